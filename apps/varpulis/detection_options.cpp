@@ -19,11 +19,11 @@ Result<std::unique_ptr<codec::EventReader>> open_events(const RuleFiles& rules, 
     for (const RuleFile& file : rules.files) use_declarations(input, *file.plan);
     input.bad_records = bad_records;
   }
-  if (inputs.size() > 1) return codec::open_merged_reader(inputs);
+  if (inputs.size() > 1 && !invocation.gave("equal-times")) return codec::open_merged_reader(inputs);
   codec::OrderingOptions ordering;
   ordering.temporary_directory = session.environment("TMPDIR").value_or("/tmp");
   ordering.note = [&session](std::string_view note) { session.error.write(fmt::format("note: {}\n", note)); };
-  return codec::open_ordered_reader(inputs[0], ordering);
+  return codec::open_ordered_reader(inputs, ordering);
 }
 
 }  // namespace
@@ -39,6 +39,7 @@ std::vector<Option> with_detection_options(std::vector<Option> own) {
   const Option skip = {.name = "skip-invalid", .summary = "Leave out rule files with errors, with a warning; otherwise they end the command"};
   own.push_back(skip);
   own.push_back(credentials_option());
+  own.push_back(equal_times_option());
   for (std::vector<Option> more : {std::move(own), input_options(input_format), plain_engine_options()}) {
     options.insert(options.end(), std::make_move_iterator(more.begin()), std::make_move_iterator(more.end()));
   }

@@ -43,8 +43,9 @@ Result<LoopResult> run_loop(live::Deployment& deployment, codec::EventReader& re
   ProgressLine& progress = options.line == nullptr ? own_line : *options.line;
   using Step = live::Deployment::Step;
   Step step = Step::went_on;
+  WarningReader warning_reader(reader, session);
   while (step == Step::went_on && !session.interrupted && session.out.is_open()) {
-    const Result<Step> taken = deployment.step(reader);
+    const Result<Step> taken = deployment.step(warning_reader);
     if (!taken) {
       progress.clear();
       return taken.error();

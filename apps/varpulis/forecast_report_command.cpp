@@ -60,6 +60,7 @@ Command forecast_report_command() {
        .required = true},
       {.name = "json", .summary = "Print one JSON object"},
   };
+  options.push_back(equal_times_option());
   for (Option& option : input_options()) {
     if (option.name != "dead-letter") options.push_back(std::move(option));
   }

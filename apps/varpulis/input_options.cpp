@@ -19,7 +19,8 @@ std::vector<Option> input_options(std::string_view format_name) {
       {.name = "time-field",
        .kind = ValueKind::text,
        .value_name = "FIELD",
-       .summary = "What holds the event time: a field, a path (payload.ts_ms), or two fields (Date,Time)"},
+       .summary = "What holds the event time: a field, a path (payload.ts_ms), or two fields (Date,Time); without it timestamp, else the field whose "
+                  "values are times in order; none looks for no such field"},
       {.name = "time-format",
        .kind = ValueKind::text,
        .value_name = "FORMAT",
@@ -71,6 +72,16 @@ std::vector<Option> input_options(std::string_view format_name) {
   };
 }
 
+Option equal_times_option() {
+  return {.name = "equal-times",
+          .kind = ValueKind::choice,
+          .value_name = "ORDER",
+          .default_value = "auto",
+          .summary = "In which order sorting leaves events of equal times: that of the input, or reversed; auto reverses them where the input "
+                     "runs backwards, newest first",
+          .choices = {"auto", "keep", "reverse"}};
+}
+
 bool keeps_bad_records(const Invocation& invocation) { return invocation.text("dead-letter") != "none"; }
 
 namespace {
@@ -117,6 +128,9 @@ codec::ReaderOptions reader_options(const Invocation& invocation, const std::str
   if (decimal == "comma") options.csv.decimal = codec::DecimalMark::comma;
   if (decimal == "point") options.csv.decimal = codec::DecimalMark::point;
   if (invocation.has("header-line")) options.csv.header_line = static_cast<std::uint64_t>(invocation.integer("header-line"));
+  const std::string equal_times = invocation.text("equal-times");
+  if (equal_times == "keep") options.equal_times = codec::EqualTimes::keep;
+  if (equal_times == "reverse") options.equal_times = codec::EqualTimes::reverse;
   options.encoding = invocation.text("encoding");
   options.strict = invocation.has("strict");
   return options;

@@ -1,6 +1,7 @@
 #include <unistd.h>
 
 #include "apps/varpulis/commands.h"
+#include "apps/varpulis/input_options.h"
 #include "apps/varpulis/program_run.h"
 #include "apps/varpulis/version.h"
 
@@ -17,6 +18,7 @@ int run_program_of(const Invocation& invocation, Session& terminal) {
     if (invocation.has("watch") && invocation.has(other))
       return misused(fmt::format("--watch and --{} exclude each other", other));
   }
+  if (invocation.gave("equal-times") && invocation.text("order") != "time") return misused("--equal-times says how --order time sorts; add that");
   if (invocation.has("metrics")) {
     if (const Result<void> address = MetricsServer::check_address(invocation.text("metrics")); !address)
       return misused(address.error().message());
@@ -86,6 +88,7 @@ Command run_command() {
        .summary = "arrival takes events as they stand in the input; time sorts them first, which waits for the end of "
                   "the input",
        .choices = {"arrival", "time"}},
+      equal_times_option(),
       {.name = "watch",
        .summary =
            "Take the program over whenever its file changes, with all of the state that still has a meaning; see plan"},

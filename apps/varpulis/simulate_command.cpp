@@ -289,12 +289,13 @@ Command simulate_command() {
       {.name = "verbose", .letter = 'v', .summary = "Show events and outputs as they come"},
       {.name = "watch", .summary = "Run again whenever one of the two files changes, until Ctrl-C"},
       {.name = "trace", .summary = "Show for every event which streams it reaches and what their operators do with it"},
+      equal_times_option(),
   };
   return {
       .name = "simulate",
       .summary = "Run a program over a file of events, in the order of their times",
       .description =
-          "Events are sorted by time; equal times keep their order in the file. Time is virtual: it moves with the "
+          "Events are sorted by time; equal times keep their order in the file, unless it runs backwards. Time is virtual: it moves with the "
           "events, so that a run gives the same "
           "results every time, in every mode.\n\nNo connectors are opened: rows for .to(...) are counted, alerts are "
           "printed. A bad record is counted and "

@@ -137,6 +137,7 @@ Command whynot_command() {
        .minimum = 1},
       {.name = "json", .summary = "Print the answer as one JSON object"},
   };
+  options.push_back(equal_times_option());
   for (Option& each : input_options()) {
     if (each.name != "dead-letter" && each.name != "strict") options.push_back(std::move(each));
   }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "codec/time_order.h"
 #include "codec/utf8.h"
 
 namespace varpulis::codec {
@@ -16,6 +17,7 @@ ReadCounts& ReadCounts::operator+=(const ReadCounts& other) {
   cells_unfit += other.cells_unfit;
   times_unread += other.times_unread;
   times_back += other.times_back;
+  times_forward += other.times_forward;
   return *this;
 }
 
@@ -53,7 +55,6 @@ void Faults::set_silent(bool is_silent) {
   is_silent_ = is_silent;
   counts = {};
   untimed = 0;
-  likely_time_field.clear();
 }
 
 void Faults::misread(std::uint64_t line, std::string_view topic, std::string_view cause) {
@@ -66,14 +67,37 @@ void Faults::tell(std::string_view topic, std::string text, Severity severity) {
   findings_.push_back({.topic = std::string(topic), .text = std::move(text), .severity = severity});
 }
 
+void Faults::tell_first(std::string_view topic, std::string text) {
+  findings_.push_back({.topic = std::string(topic), .text = std::move(text), .comes_first = true});
+}
+
+/// What matters where the program asks for time.
+void Faults::add_findings_of_order(std::vector<Finding>& all) const {
+  const StepCounts steps{.forward = std::max<std::uint64_t>(counts.times_forward, 1) - 1, .back = counts.times_back};
+  // One step back may be a late event.
+  if (steps.runs_backwards() && counts.events > 2) {
+    all.push_back({.topic = "backwards",
+                   .text = fmt::format("{}: the events run backwards, newest first, and are taken as they come: .watermark puts them in the order "
+                                       "of their times, but those of equal times stay reversed. Read them from a file with --order time, which turns "
+                                       "it round as a whole",
+                                       options_.source)});
+  }
+  static constexpr std::int64_t year_1971 = 365 * ns_per_day;  // offsets, as in `@5s`, are no dates
+  if (untimed > 0 && times.last.ns >= year_1971) {
+    all.push_back({.topic = "untimed",
+                   .text = fmt::format("{}: some events have no time while others have one; for {} they are of 1970-01-01. A declaration says where "
+                                       "those of a type have theirs: event Name @time(field: ...)",
+                                       options_.source, options_.time_use)});
+  }
+}
+
 std::vector<Finding> Faults::findings() const {
   std::vector<Finding> all = findings_;
-  if (!likely_time_field.empty() && untimed == counts.events) {
-    all.push_back({.topic = "time-field",
-                   .text = fmt::format("{}: no event has a time, so all are taken for events of 1970-01-01; if it is "
-                                       "in `{}`, add --time-field {}",
-                                       options_.source, likely_time_field, likely_time_field),
-                   .severity = Severity::note});
+  if (!options_.time_use.empty()) add_findings_of_order(all);
+  if (!times.open_zone.empty()) {
+    all.push_back({.topic = "zone",
+                   .text = fmt::format("{}: several time zones are called `{}`, so its times are taken for UTC; --time-zone says which one it is",
+                                       options_.source, times.open_zone)});
   }
   if (!times.serial_day.empty()) {
     all.push_back({.topic = "serial-day",

@@ -39,6 +39,7 @@ struct ReadCounts {
   std::uint64_t cells_unfit = 0;      // CSV cells that are not of their column's type
   std::uint64_t times_unread = 0;     // events whose time is not where it should be, or cannot be read
   std::uint64_t times_back = 0;       // events that are earlier than the one before them
+  std::uint64_t times_forward = 0;    // events that are later than the one before them, or the first
 
   ReadCounts& operator+=(const ReadCounts& other);
   /// With the bad records and times of `other`: what scanning finds out. All else counts when a record is decoded.
@@ -47,6 +48,7 @@ struct ReadCounts {
     result.bad_records = other.bad_records;
     result.times_unread = other.times_unread;
     result.times_back = other.times_back;
+    result.times_forward = other.times_forward;
     return result;
   }
 };
@@ -56,6 +58,7 @@ struct Finding {
   std::string topic;  // of several with one topic the first is enough
   std::string text;
   Severity severity = Severity::warning;
+  bool comes_first = false;  // results make no sense without it: it is told before them
 };
 /// Adds those whose topics are new.
 void add_findings(std::vector<Finding>& to, const std::vector<Finding>& more);
@@ -69,6 +72,7 @@ class Faults {
     std::string source;
     BadRecords* sink = nullptr;  // may be null; outlives the reader
     bool strict = false;         // the first record that is bad or misread ends the input with an error
+    std::string time_use = {};   // as in DecodeOptions
   };
   explicit Faults(Options options) : options_(std::move(options)) {}
 
@@ -78,6 +82,8 @@ class Faults {
   void misread(std::uint64_t line, std::string_view topic, std::string_view cause);
   /// Something to be told that is no reason to stop.
   void tell(std::string_view topic, std::string text, Severity severity = Severity::warning);
+  /// A warning that is to be read before the first result.
+  void tell_first(std::string_view topic, std::string text);
   /// What was told turns out not to be so.
   void take_back(std::string_view topic) { std::erase_if(findings_, [topic](const Finding& finding) { return finding.topic == topic; }); }
   /// Whether misread() would do anything with this topic: worth making its text.
@@ -101,11 +107,11 @@ class Faults {
 
   ReadCounts counts;
   InputTimes times;
-  std::uint64_t untimed = 0;      // records that have no field for their time
-  std::string likely_time_field;  // what some of them have instead
+  std::uint64_t untimed = 0;  // records that have no field for their time
 
  private:
   void stop_at(std::uint64_t line, std::string_view cause);
+  void add_findings_of_order(std::vector<Finding>& all) const;
 
   Options options_;
   std::optional<Error> stop_;

@@ -424,10 +424,7 @@ class CsvDecoder final : public Decoder {
       records_.report(place_, fmt::format("`{}` is no time, as `{}` has in other rows", excerpt(own.text), own.field), record);
       return std::nullopt;
     }
-    if (time_columns_.empty() && time_keeper_.searches()) {
-      for (std::size_t i = 0; i < columns_.size(); ++i) time_keeper_.suggest(columns_[i].name, cells()[i].text);
-    }
-    return time_keeper_.time_of(own, place_.line, {});
+    return time_keeper_.time_of(own, place_.line);
   }
 
   [[nodiscard]] OwnTime own_time() {

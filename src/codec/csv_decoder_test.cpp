@@ -89,8 +89,8 @@ TEST(CsvDecoder, tells_of_times_that_cannot_be_read) {
               "<text>, line 2: the time `01/03/24 08:00` in `timestamp`"},
         Times{"timestamp,v\n2024-01-01,1\n", "when", 1, "<text>, line 2: there is no field `when`"},
         Times{"timestamp,when\n2024-01-01,\n", "when", 1, "<text>, line 2: the time in `when` is empty"},
-        Times{"Date,v\n01/03/2024,1\n", "", 0,
-              "<text>: no event has a time, so all are taken for events of 1970-01-01; if it is in `Date`"},
+        Times{"Due,v\n01/03/2024,1\n", "", 0,
+              "<text>: no event has a time, so all are taken for events of 1970-01-01; if it is in `Due`"},
         Times{"UtcTime,timestamp\n?,2024-01-01\n", "", 0, ""}, Times{"v\n1\n", "", 0, ""}}) {
     ReaderOptions options = csv_options(entry.text);
     options.decode.time_field = entry.time_field;

@@ -6,6 +6,7 @@
 #include "base/time.h"
 #include "codec/bad_record.h"
 #include "codec/limits.h"
+#include "codec/log_time.h"
 #include "codec/record_path.h"
 #include "codec/time_text.h"
 #include "data/epoch_builder.h"
@@ -47,6 +48,10 @@ struct DecodeOptions {
   EventLimits limits;
   std::string event_type;  // for records that name none; empty: such a record is bad
   std::string time_field;  // what holds the event time, see TimePlace; empty: the format's own rule
+  bool finds_time = true;  // where that rule finds none in a file, a sample of it says where it is (found_times.h)
+  bool is_time_found = false;               // that sample has named `time_field`, not the user
+  std::optional<LogTimeForm> time_in_line;  // what it has shown of a log
+  std::string time_use;                     // an operator that asks for time, in words for messages; empty: there is none
   TimeUnit time_unit = TimeUnit::automatic;
   bool is_utf8 = false;    // the input was made UTF-8 already: what is not is damaged
   /// What counts as a record is judged as release 0.1 did it: of an input that a run of that release began to read, the same events are to be

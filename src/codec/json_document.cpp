@@ -155,7 +155,7 @@ std::size_t JsonDocumentDecoder::decode(const Chunk& chunk, data::EpochBuilder& 
   while (builder.positions() < positions_max && !builder.full() && !faults_.stop() &&
          next_object(chunk, used, object)) {
     if (!read(object, &builder)) continue;
-    const EventTime time = time_keeper_.time_of(json_.time(), object.line, object.body);
+    const EventTime time = time_keeper_.time_of(json_.time(), object.line);
     if (faults_.stop()) {
       json_.type()->abandon_row();
       break;
@@ -179,7 +179,7 @@ std::size_t JsonDocumentDecoder::scan(const Chunk& chunk, std::vector<Record>& r
   Record object;
   while (records.size() < records_max && !faults_.stop() && next_object(chunk, used, object)) {
     if (!read(object, nullptr)) continue;
-    object.time = time_keeper_.time_of(json_.time(), object.line, object.body);
+    object.time = time_keeper_.time_of(json_.time(), object.line);
     if (faults_.stop()) break;
     if (!faults_.is_halted()) records.push_back(object);
     else if (!put_back_and_judge(chunk, used, object)) break;

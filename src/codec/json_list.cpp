@@ -228,7 +228,7 @@ std::size_t JsonListDecoder::decode(const Chunk& chunk, data::EpochBuilder& buil
       ++next_;
       continue;
     }
-    const EventTime time = time_keeper_.time_of(json_.time(), record.line, record.body);
+    const EventTime time = time_keeper_.time_of(json_.time(), record.line);
     if (faults_.is_halted()) {
       json_.take_back();
       if (!faults_.stop()) judge();
@@ -254,7 +254,7 @@ std::size_t JsonListDecoder::scan(const Chunk& chunk, std::vector<Record>& recor
       ++next_;
       continue;
     }
-    record.time = time_keeper_.time_of(json_.time(), record.line, record.body);
+    record.time = time_keeper_.time_of(json_.time(), record.line);
     if (faults_.is_halted()) {
       if (!faults_.stop()) judge();
       continue;

@@ -1,4 +1,4 @@
-// `lines`: each line as it is, in the field `line`. A time at its front is the event's.
+// `lines`: each line as it is, in the field `line`. A plain time at its front is the event's; in files a sample finds others (log_time.h).
 #include <algorithm>
 
 #include "codec/log_format.h"
@@ -17,13 +17,14 @@ class LinesFormat final : public LogFormat {
   [[nodiscard]] std::string_view name() const override { return "lines"; }
   bool read(std::string_view line, LogRecord& record) override {
     record.add_text("line", line);
-    std::string_view rest = line;
-    record.time = take_front_time(rest);
+    record.time = time_in_front_of(line);
     return true;
   }
 };
 
 }  // namespace
+
+std::string_view time_in_front_of(std::string_view line) { return take_front_time(line); }
 
 std::unique_ptr<LogFormat> make_lines_format() { return std::make_unique<LinesFormat>(); }
 

@@ -42,12 +42,30 @@ bool LogDecoder::next_line(const Chunk& chunk, std::size_t& used, std::string_vi
 bool LogDecoder::read(std::string_view line, std::uint64_t number, std::uint64_t offset) {
   text_ = line;
   std::string_view cause;
-  record_.clear();
   if (!is_ascii(text_) && !characters_.to_utf8(text_, number)) cause = "not valid UTF-8";
-  else if (!format_->read(text_, record_)) cause = "not a line of this format";
+  else if (!take_apart(text_)) cause = "not a line of this format";
   if (cause.empty()) return true;
   faults_.bad(number, offset, cause, line);
   return false;
+}
+
+bool LogDecoder::take_apart(std::string_view line) {
+  record_.clear();
+  if (!format_->read(line, record_)) return false;
+  if (options_.time_in_line) record_.time = time_in_line(line, *options_.time_in_line, options_.time_format.get());
+  return true;
+}
+
+std::optional<EventTime> LogDecoder::read_time(std::string_view text) {
+  if (!options_.time_in_line || options_.time_in_line->kind != LogTimeForm::Kind::time_of_day) return time_reader_.read(text);
+  dated_.assign("1970-01-01 ").append(text);
+  std::optional<EventTime> time = time_reader_.read(dated_);
+  const EventTime last = faults_.times.last;
+  if (!time || last == EventTime::min()) return time;
+  // Threads write their lines a little out of order; a time that is more than an hour back is of the next day.
+  const std::int64_t earliest = last.ns - ns_per_hour;
+  time->ns = earliest + ((time->ns - earliest) % ns_per_day + ns_per_day) % ns_per_day;
+  return time;
 }
 
 OwnTime LogDecoder::own_time() {
@@ -62,7 +80,7 @@ OwnTime LogDecoder::own_time() {
     }
   }
   if (!own.time && !record_.time.empty()) {
-    own.time = time_reader_.read(record_.time);
+    own.time = read_time(record_.time);
     if (!own.time && !is_asked) {
       own.field = "time";
       own.text = record_.time;
@@ -81,10 +99,8 @@ OwnTime LogDecoder::own_time() {
 
 EventTime LogDecoder::time() {
   const OwnTime own = own_time();
-  if (own.field.data() == nullptr && !own.time && time_keeper_.searches()) {
-    for (const LogRecord::Field& field : record_.fields()) time_keeper_.suggest(field.name, field.text);
-  }
-  return time_keeper_.time_of(own, line_, {});
+  const bool is_settled = options_.time_in_line && options_.time_in_line->kind != LogTimeForm::Kind::unknown;
+  return is_settled ? time_keeper_.time_of_line(own, line_) : time_keeper_.time_of(own, line_);
 }
 
 bool LogDecoder::put_back_and_judge(const Chunk& chunk, std::size_t& used) {
@@ -105,8 +121,7 @@ bool LogDecoder::judge(const Chunk& chunk, std::size_t used) {
     std::string_view line = rest.substr(0, end);
     rest.remove_prefix(std::min(rest.size(), line.size() + 1));
     line = line.substr(0, line.find_last_not_of(" \t\r") + 1);
-    record_.clear();
-    if (line.empty() || !format_->read(line, record_)) continue;
+    if (line.empty() || !take_apart(line)) continue;
     sample.add(own_time());
     ++records;
   }

@@ -31,6 +31,9 @@ class LogDecoder final : public Decoder {
   bool next_line(const Chunk& chunk, std::size_t& used, std::string_view& line);
   /// Takes the line apart. False: it is bad, and reported.
   bool read(std::string_view line, std::uint64_t number, std::uint64_t offset);
+  /// Fills record_. False: the line is none of the format.
+  bool take_apart(std::string_view line);
+  [[nodiscard]] std::optional<EventTime> read_time(std::string_view text);
   /// The type of the events.
   [[nodiscard]] std::string_view name() const {
     return options_.event_type.empty() ? format_->name() : std::string_view(options_.event_type);
@@ -52,6 +55,7 @@ class LogDecoder final : public Decoder {
   TimeReader time_reader_;
   LogRecord record_;       // of the current line
   std::string_view text_;  // the line in UTF-8, in the chunk or kept by characters_
+  std::string dated_;      // a time of day with a date in front
   std::uint64_t line_ = 0, offset_ = 0;
   std::uint64_t next_offset_ = 0;
   bool discards_line_ = false;  // the rest of an overlong line is to come

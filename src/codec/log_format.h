@@ -64,6 +64,8 @@ class LogFormat {
 [[nodiscard]] bool is_cef_line(std::string_view line);
 [[nodiscard]] bool is_clf_line(std::string_view line);
 
+/// The plain time with which a line of `lines` begins, perhaps in a bracket; empty when there is none.
+[[nodiscard]] std::string_view time_in_front_of(std::string_view line);
 /// The text up to the next blank; takes it and the blanks behind it off `rest`.
 [[nodiscard]] std::string_view next_log_word(std::string_view& rest);
 /// The time at the front of a line, as far as it can be told without reading it: `2026-03-02T09:00:01Z`, `2026-03-02 09:00:01,123`,

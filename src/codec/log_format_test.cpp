@@ -26,7 +26,7 @@ constexpr std::string_view nine = "1772442000000000000";  // 2026-03-02T09:00:00
 
 TEST(LogFormat, lines_are_events_with_one_field) {
   EXPECT_EQ(read(Format::lines, "  two  words \r\n\nx\n2026-03-02 09:00:00 up\n[2026-03-02T09:00:00Z] up"),
-            (Lines{R"(lines @0 {"line": Str("  two  words")})", R"(lines @0 {"line": Str("x")})",
+            (Lines{fmt::format(R"(lines @{} {{"line": Str("  two  words")}})", nine), fmt::format(R"(lines @{} {{"line": Str("x")}})", nine),
                    fmt::format("lines @{} {{\"line\": Str(\"2026-03-02 09:00:00 up\")}}", nine),
                    fmt::format("lines @{} {{\"line\": Str(\"[2026-03-02T09:00:00Z] up\")}}", nine)}));
 }

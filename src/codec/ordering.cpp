@@ -78,17 +78,34 @@ class SortedInput {
   SortedInput(std::unique_ptr<RecordSource> source, std::size_t memory_bytes_max, const std::string& temporary_directory)
       : source_(std::move(source)), records_(memory_bytes_max, temporary_directory) {}
 
+  /// Reads and sorts the input when it is first needed: by then it is clear what an earlier run has judged of it.
   [[nodiscard]] Result<void> sort() {
+    if (std::exchange(is_sorted_, true)) return {};
     std::vector<Record> scanned;
+    StepCounts steps;
+    std::optional<EventTime> last;
     for (;;) {
       scanned.clear();
       VARPULIS_CHECK(source_->scan(scanned, records_per_scan));
       if (scanned.empty()) break;
-      for (const Record& record : scanned) VARPULIS_CHECK(records_.add(record));
+      for (const Record& record : scanned) {
+        steps.add(last.value_or(record.time), record.time);
+        last = record.time;
+        VARPULIS_CHECK(records_.add(record));
+      }
       events_ += scanned.size();
     }
     source_->faults().counts.times_back = 0;  // no longer
-    return records_.finish();
+    const bool is_turned = source_->turns_round(steps);
+    source_->set_turned(is_turned);
+    if (is_turned && steps.runs_backwards() && steps.forward + steps.back + 1 < events_) {
+      source_->faults().tell("backwards",
+                             fmt::format("{}: it runs backwards, newest first, and is turned round as a whole, events of equal times too; "
+                                         "--equal-times keep leaves those in the order of the input",
+                                         source_->name()),
+                             Severity::note);
+    }
+    return records_.finish(is_turned);
   }
   /// The next record, or null at the end; the same until decode().
   [[nodiscard]] Result<const Record*> head() {
@@ -122,6 +139,8 @@ class SortedInput {
     }
     seen_ = places[*found];
     places.erase(places.begin() + static_cast<std::ptrdiff_t>(*found));
+    if (seen_.events > 0) VARPULIS_CHECK(source_->follow(seen_.verdict));
+    VARPULIS_CHECK(sort());
     if (seen_.events > events_ && events_ > 0) return input_is_shorter(source_->name(), seen_.events, events_);
     to_pass_over_ = seen_.events;
     resumption.passed_over += seen_.events;
@@ -133,7 +152,7 @@ class SortedInput {
   SortedRecords records_;
   RecordCopier copier_;
   const Record* head_ = nullptr;
-  bool is_at_head_ = false;
+  bool is_sorted_ = false, is_at_head_ = false;
   std::uint64_t events_ = 0;
   // Of what lies in the bytes that an earlier run has seen, it took the first events in the order of times. Others may have come since.
   InputPlace seen_;
@@ -146,6 +165,7 @@ class SortingReader final : public EventReader {
   void add(std::unique_ptr<SortedInput> input) { inputs_.push_back(std::move(input)); }
 
   Result<bool> read(data::EpochBuilder& builder, std::size_t positions_max) override {
+    for (const auto& input : inputs_) VARPULIS_CHECK(input->sort());
     const std::size_t before = builder.positions();
     while (builder.positions() < positions_max && !builder.full()) {
       SortedInput* first = nullptr;
@@ -206,10 +226,9 @@ Result<std::unique_ptr<EventReader>> open_ordered_reader(const ReaderOptions& op
     again = std::make_unique<SpooledSource>(std::move(live), std::move(spool));
   }
   VARPULIS_TRY(auto source, RecordSource::open(options, std::move(again)));
-  if (in_order) return make_arrival_reader(std::move(source));
-  if (ordering.note) ordering.note(source_name(options) + ": events are not in the order of their times; sorting them");
+  if (in_order && options.equal_times != EqualTimes::reverse) return make_arrival_reader(std::move(source));
+  if (ordering.note && !in_order) ordering.note(source_name(options) + ": events are not in the order of their times; sorting them");
   auto input = std::make_unique<SortedInput>(std::move(source), ordering.memory_bytes_max, ordering.temporary_directory);
-  VARPULIS_CHECK(input->sort());
   auto reader = std::make_unique<SortingReader>();
   reader->add(std::move(input));
   return std::unique_ptr<EventReader>(std::move(reader));
@@ -222,7 +241,6 @@ Result<std::unique_ptr<EventReader>> open_ordered_reader(std::span<const ReaderO
   for (const ReaderOptions& options : inputs) {
     VARPULIS_TRY(auto source, RecordSource::open(options));
     auto input = std::make_unique<SortedInput>(std::move(source), ordering.memory_bytes_max / inputs.size(), ordering.temporary_directory);
-    VARPULIS_CHECK(input->sort());
     reader->add(std::move(input));
   }
   return std::unique_ptr<EventReader>(std::move(reader));

@@ -14,6 +14,7 @@ struct OrderingOptions {
 
 /// One input in (time, arrival) order. Reads it twice: first only the times; input that is in order is then streamed, other input sorted.
 /// Input that cannot be read twice is copied to a temporary file on the way. Bad records are reported once.
+/// An input that runs backwards is turned round as a whole, see ReaderOptions::equal_times.
 [[nodiscard]] Result<std::unique_ptr<EventReader>> open_ordered_reader(const ReaderOptions& options,
                                                                        const OrderingOptions& ordering = {});
 /// Several inputs as one in (time, input, arrival) order, each sorted by itself.

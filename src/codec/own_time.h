@@ -26,41 +26,36 @@ inline constexpr std::string_view own_time_fields[] = {"@timestamp", "UtcTime", 
 /// of the record before; in an input none of whose times can be read it is of the epoch, like records without any field for it.
 class TimeKeeper {
  public:
-  static constexpr std::size_t records_searched_max = 100;  // for a field that may be the time of records without one
-
   /// `options` and `faults` outlive it.
   TimeKeeper(const DecodeOptions& options, Faults& faults)
       : options_(options), faults_(faults), is_asked_(!options.time_field.empty()) {}
 
-  /// `record` is the text of the record, from line `line`. Where it takes further records to tell, the faults are halted afterwards.
-  [[nodiscard]] EventTime time_of(const OwnTime& own, std::uint64_t line, std::string_view record) {
+  /// The record is from line `line`. Where it takes further records to tell, the faults are halted afterwards.
+  [[nodiscard]] EventTime time_of(const OwnTime& own, std::uint64_t line) {
     if (own.time && (own.is_asked || !is_asked_)) [[likely]]
       return keep(*own.time);
-    return time_of_doubtful(own, line, record);
+    return time_of_doubtful(own, line);
   }
   /// To be called with times that the input tells in another way.
   EventTime keep(EventTime time) {
     InputTimes& times = faults_.times;
     faults_.counts.times_back += time < times.last ? 1U : 0U;
+    faults_.counts.times_forward += time > times.last ? 1U : 0U;
     return times.last = time;
   }
   /// Whether a text stands in the place of the time that is none, while other records of the input have times.
   [[nodiscard]] bool refuses(const OwnTime& own) const { return !own.time && !own.text.empty() && knows_times() && !needs_sample(own); }
-  /// Whether fields that may be the time of records without one are still looked for.
-  [[nodiscard]] bool searches() const { return searched_ < records_searched_max && faults_.likely_time_field.empty(); }
-  /// Notes such a field if it looks like a time. Told when no record of the input has one.
-  void suggest(std::string_view field, std::string_view text);
+  /// Of a line of a log that may have none by right, such as the rest of a stack trace: the time of the line before then.
+  [[nodiscard]] EventTime time_of_line(const OwnTime& own, std::uint64_t line);
 
  private:
   [[nodiscard]] bool knows_times() const { return faults_.times.has_times || faults_.times.last != EventTime::min(); }
   [[nodiscard]] bool needs_sample(const OwnTime& own) const;
-  EventTime time_of_doubtful(const OwnTime& own, std::uint64_t line, std::string_view record);
-  void suggest_from(std::string_view record);
+  EventTime time_of_doubtful(const OwnTime& own, std::uint64_t line);
 
   const DecodeOptions& options_;
   Faults& faults_;
   bool is_asked_;
-  std::size_t searched_ = 0;  // records without a time, up to the maximum
 };
 
 }  // namespace varpulis::codec

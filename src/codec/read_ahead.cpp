@@ -25,6 +25,7 @@ struct Portion {
   data::Epoch epoch;
   Result<bool> more = true;
   ReadCounts counts;
+  std::vector<Finding> findings;
   std::vector<InputPlace> places;
   std::optional<double> progress;
   bool is_whole = false;  // else there are bad records only, and more of it follows
@@ -60,11 +61,7 @@ class ReadAhead final : public EventReader, BadRecords {
   [[nodiscard]] ReadCounts counts() const override { return now_.counts; }
   [[nodiscard]] std::vector<InputPlace> places() const override { return now_.places; }
   [[nodiscard]] std::optional<double> progress() const override { return now_.progress; }
-  /// Asked when no more is to be read.
-  [[nodiscard]] std::vector<Finding> findings() const override {
-    stop();
-    return reader_->findings();
-  }
+  [[nodiscard]] std::vector<Finding> findings() const override { return now_.findings; }
   Result<bool> resume(const std::vector<InputPlace>& places, Resumption& resumption) override {
     Result<bool> is_done = reader_->resume(places, resumption);
     note_state(now_);
@@ -96,6 +93,7 @@ class ReadAhead final : public EventReader, BadRecords {
 
   void note_state(Portion& portion) const {
     portion.counts = reader_->counts();
+    portion.findings = reader_->findings();
     portion.places = reader_->places();
     portion.progress = reader_->progress();
   }
@@ -135,7 +133,7 @@ class ReadAhead final : public EventReader, BadRecords {
     return portion;
   }
 
-  void stop() const {
+  void stop() {
     if (!thread_.joinable()) return;
     {
       const std::lock_guard lock(mutex_);
@@ -155,11 +153,11 @@ class ReadAhead final : public EventReader, BadRecords {
   std::vector<KeptRecord> kept_;  // the thread's: for the next portion
   std::size_t kept_bytes_ = 0;
 
-  mutable std::mutex mutex_;
-  mutable std::condition_variable changed_;
+  std::mutex mutex_;
+  std::condition_variable changed_;
   std::deque<Portion> portions_;
-  mutable bool is_stopped_ = false;
-  mutable std::thread thread_;
+  bool is_stopped_ = false;
+  std::thread thread_;
 };
 
 }  // namespace

@@ -13,10 +13,17 @@ namespace varpulis::codec {
 
 enum class Format { guess, evt, json_lines, csv, lines, syslog, logfmt, cef, clf };
 
+/// In which order sorting leaves events of equal times.
+enum class EqualTimes : std::uint8_t {
+  automatic,  // reversed where the input runs backwards, else kept
+  keep,
+  reverse,
+};
+
 /// How times are written, in words: compiled into DecodeOptions when the input is opened.
 struct TimeWords {
   std::string event;   // whose times these are; empty: all that are not declared
-  std::string field;   // see TimePlace
+  std::string field;   // see TimePlace; `none`: no other than the format's own is looked for
   std::string format;  // see TimeFormat
   std::string zone;    // `Europe/Copenhagen`
 };
@@ -31,6 +38,7 @@ struct ReaderOptions {
   std::optional<EventTime> now;  // for times without a year in what is no file
   std::string records;  // see RecordPath; empty: JSON with one list of objects in it is found out
   CsvOptions csv;
+  EqualTimes equal_times = EqualTimes::automatic;  // of readers that sort (ordering.h)
   BadRecords* bad_records = nullptr;  // outlives the reader; null: bad records are only counted
   bool strict = false;                // the first record that is bad or misread is an error
   int idle_wait_ms = -1;              // read() gives up waiting for a pausing input after this time; negative: never

@@ -2,6 +2,7 @@
 
 #include <sys/stat.h>
 
+#include "codec/format_guess.h"
 #include "codec/json_document.h"
 #include "codec/json_list.h"
 #include "codec/log_decoder.h"
@@ -12,28 +13,8 @@
 namespace varpulis::codec {
 namespace {
 
-constexpr std::string_view records_topic = "records";
-
-std::string_view without_compression_suffix(std::string_view path) {
-  for (const std::string_view suffix : {".gz", ".zst"}) {
-    if (path.ends_with(suffix)) return path.substr(0, path.size() - suffix.size());
-  }
-  return path;
-}
-
-Format format_of_name(std::string_view path) {
-  path = without_compression_suffix(path);
-  if (path.ends_with(".evt")) return Format::evt;
-  if (path.ends_with(".jsonl") || path.ends_with(".ndjson") || path.ends_with(".json")) return Format::json_lines;
-  if (path.ends_with(".csv") || path.ends_with(".tsv")) return Format::csv;
-  return Format::guess;
-}
-
-/// Whether the name says that there is one event a line.
-bool has_line_suffix(std::string_view path) {
-  path = without_compression_suffix(path);
-  return path.ends_with(".jsonl") || path.ends_with(".ndjson");
-}
+constexpr std::string_view records_topic = "records", log_topic = "log";
+constexpr int pause_ms = 100;  // a live input that is silent for so long is judged by what is there
 
 /// Whether the first member of the object that is no plain value is a list of objects, as far as the text goes.
 bool may_have_list(std::string_view object) {
@@ -49,22 +30,6 @@ bool may_have_list(std::string_view object) {
   return p < end && *p == '{';
 }
 
-/// Whether the first line that is not blank is there.
-bool has_line(std::string_view bytes) {
-  bytes = without_byte_order_mark(bytes);
-  const std::size_t begin = bytes.find_first_not_of(" \t\r\n");
-  return begin != std::string_view::npos && bytes.find('\n', begin) != std::string_view::npos;
-}
-
-/// The format of a log by one of its lines; `guess` for anything else.
-Format format_of_log(std::string_view line) {
-  if (is_cef_line(line)) return Format::cef;
-  if (is_clf_line(line)) return Format::clf;
-  if (is_syslog_line(line)) return Format::syslog;
-  if (is_logfmt_line(line)) return Format::logfmt;
-  return is_plain_log_line(line) ? Format::lines : Format::guess;
-}
-
 std::unique_ptr<LogFormat> log_format(Format format) {
   switch (format) {
     case Format::lines: return make_lines_format();
@@ -76,42 +41,6 @@ std::unique_ptr<LogFormat> log_format(Format format) {
   }
 }
 
-/// What CSV tables may have above them that other formats do not begin with.
-bool is_above_csv(std::string_view line) {
-  static constexpr std::string_view beginnings[] = {"sep=", "\"sep=", "#separator ", "#group,", "#datatype,", "#default,"};
-  return std::ranges::any_of(beginnings, [line](std::string_view beginning) { return line.starts_with(beginning); });
-}
-
-/// By the first line that says something: JSON Lines and `.evt` are read alike; what is no log and has neither bracket is CSV.
-Format format_of_content(std::string_view bytes) {
-  bytes = without_byte_order_mark(bytes);
-  while (!bytes.empty()) {
-    const std::size_t end = std::min(bytes.find('\n'), bytes.size());
-    std::string_view line = bytes.substr(0, end);
-    bytes.remove_prefix(std::min(bytes.size(), end + 1));
-    const std::size_t begin = line.find_first_not_of(" \t\r");
-    if (begin == std::string_view::npos) continue;
-    line.remove_prefix(begin);
-    if (line.starts_with('[') && is_plain_log_line(line)) return Format::lines;
-    if (line.starts_with('{') || line.starts_with('[') || is_event_stream_line(line)) return Format::json_lines;
-    if (is_above_csv(line)) return Format::csv;
-    if (line.starts_with('#') || line.starts_with("//") || line.starts_with('@') || line.starts_with("BATCH"))
-      return Format::evt;
-    if (const Format log = format_of_log(line); log != Format::guess) return log;
-    return line.find_first_of("{(") != std::string_view::npos ? Format::evt : Format::csv;
-  }
-  return Format::evt;
-}
-
-/// The file's name without directory and suffixes; empty when there is no file.
-std::string event_type_of_path(std::string_view path) {
-  path = without_compression_suffix(path);
-  path = path.substr(path.find_last_of('/') + 1);
-  const std::size_t dot = path.find_last_of('.');
-  if (dot != std::string_view::npos && dot > 0) path = path.substr(0, dot);
-  return path == "-" ? std::string() : std::string(path);
-}
-
 }  // namespace
 
 std::string source_name(const ReaderOptions& options) {
@@ -121,8 +50,9 @@ std::string source_name(const ReaderOptions& options) {
 
 RecordSource::RecordSource(const ReaderOptions& options, std::unique_ptr<ByteSource> source)
     : options_(options),
-      faults_({.source = source_name(options), .sink = options.bad_records, .strict = options.strict}),
-      input_(std::move(source), options.decodes_in_two ? 2 * options.chunk_bytes : options.chunk_bytes) {
+      faults_({.source = source_name(options), .sink = options.bad_records, .strict = options.strict, .time_use = options.decode.time_use}),
+      input_(std::move(source), options.decodes_in_two ? 2 * options.chunk_bytes : options.chunk_bytes),
+      names_type_by_path_(options.decode.event_type.empty()) {
   options_.text.reset();  // it is in the source, and may be large
 }
 
@@ -140,7 +70,8 @@ Result<DecodeOptions> RecordSource::compiled(const ReaderOptions& options) {
       result.declared_times.push_back({.event = words.event, .field = words.field, .spelling = std::move(spelling)});
       continue;
     }
-    if (!words.field.empty()) result.time_field = words.field;
+    if (words.field == "none") result.finds_time = false;
+    else if (!words.field.empty()) result.time_field = words.field;
     result.time_format = std::move(spelling.format);
     result.time_zone = spelling.zone;
   }
@@ -168,6 +99,7 @@ Result<std::unique_ptr<RecordSource>> RecordSource::open(const ReaderOptions& op
   if (struct stat status{}; !options.text && options.path != "-" && ::stat(options.path.c_str(), &status) == 0 && S_ISREG(status.st_mode))
     result->faults_.times.written_before = EventTime{status.st_mtime * ns_per_s};
   else result->faults_.times.written_before = options.now;
+  result->faults_.times.reads_zone_names = result->options_.decode.finds_time;
   if (auto begun = result->begin(); !begun.ok())
     return std::move(begun).error().during("reading " + source_name(options));
   return result;
@@ -184,37 +116,106 @@ Result<void> RecordSource::begin() {
            input_.bytes().size() <= options_.decode.limits.line_bytes_max) {
       VARPULIS_CHECK(input_.fill());
     }
-    if (options_.format == Format::guess) options_.format = format_of_content(input_.bytes());
+    if (options_.format == Format::guess) VARPULIS_CHECK(guess_format());
   }
   if (options_.decode.records && options_.format != Format::json_lines) {
     return Error(ErrorCode::invalid_argument,
                  fmt::format("it is no JSON, so there is no list `{}` in it; leave out --records", options_.decode.records->text()));
   }
-  if (options_.format == Format::csv) {
-    if (options_.decode.event_type.empty()) options_.decode.event_type = event_type_of_path(options_.path);
-    VARPULIS_TRY(decoder_, make_csv_decoder(options_.decode, options_.csv, faults_));
-    return {};
-  }
-  if (std::unique_ptr<LogFormat> format = log_format(options_.format)) {
-    decoder_ = std::make_unique<LogDecoder>(std::move(format), options_.decode, faults_);
-    return {};
-  }
   if (options_.format == Format::json_lines && !is_told && !options_.decode.records) VARPULIS_CHECK(look_for_list());
-  make_text_decoder();
+  return renew_decoder();
+}
+
+Result<void> RecordSource::guess_format() {
+  options_.format = format_by_first_line_ = format_of_first_line(input_.bytes());
+  if (log_format(options_.format) || input_.bytes().starts_with('{')) return {};
+  static constexpr std::size_t bytes_max = 1U << 20U;
+  const int wait_ms = may_be_log(input_.bytes()) ? pause_ms : 0;
+  const auto has_lines = [this] { return static_cast<std::size_t>(std::ranges::count(input_.bytes().substr(0, bytes_max), '\n')) >= log_lines_judged; };
+  while (!input_.at_end() && input_.bytes().size() < bytes_max && !has_lines() && input_.ready(wait_ms)) VARPULIS_CHECK(input_.fill());
+  const std::string_view bytes = input_.bytes();
+  set_is_log(is_log(input_.at_end() ? bytes : bytes.substr(0, bytes.rfind('\n') + 1)));
   return {};
 }
 
-void RecordSource::make_text_decoder() {
-  if (options_.decode.records)
-    decoder_ = std::make_unique<JsonListDecoder>(options_.decode, *options_.decode.records, faults_);
+void RecordSource::set_is_log(bool is_log) {
+  if (format_by_first_line_ == Format::guess) return;
+  verdict_.is_log = is_log;
+  options_.format = is_log ? Format::lines : format_by_first_line_;
+  faults_.take_back(log_topic);
+  if (!is_log) return;
+  faults_.tell(log_topic,
+               fmt::format("{}: its lines begin with a time, so it is read as a log, each line an event with the field `line`, as --format lines "
+                           "has it; --format names another",
+                           faults_.source()),
+               Severity::note);
+}
+
+Result<std::unique_ptr<Decoder>> RecordSource::make_decoder(const DecodeOptions& options, Faults& faults) const {
+  if (options_.format == Format::csv) return make_csv_decoder(options, options_.csv, faults);
+  std::unique_ptr<Decoder> decoder;
+  if (std::unique_ptr<LogFormat> format = log_format(options_.format))
+    decoder = std::make_unique<LogDecoder>(std::move(format), options, faults);
+  else if (options.records) decoder = std::make_unique<JsonListDecoder>(options, *options.records, faults);
   else if (options_.format == Format::json_lines && JsonDocumentDecoder::is_document(input_.bytes()))
-    decoder_ = std::make_unique<JsonDocumentDecoder>(options_.decode, faults_);
-  else decoder_ = std::make_unique<TextDecoder>(options_.decode, faults_);
+    decoder = std::make_unique<JsonDocumentDecoder>(options, faults);
+  else decoder = std::make_unique<TextDecoder>(options, faults);
+  return decoder;
+}
+
+Result<void> RecordSource::renew_decoder() {
+  if (names_type_by_path_) options_.decode.event_type = options_.format == Format::csv ? event_type_of_path(options_.path) : std::string();
+  VARPULIS_TRY(decoder_, make_decoder(options_.decode, faults_));
   text_decoder_ = dynamic_cast<TextDecoder*>(decoder_.get());
+  if (!verdict_.of_decoder.empty()) decoder_->follow(verdict_.of_decoder);
+  return {};
+}
+
+Result<bool> RecordSource::look_for_times(int wait_ms) {
+  if (knows_times_) [[likely]]
+    return true;
+  const DecodeOptions& decode = options_.decode;
+  const bool may_find = decode.finds_time && decode.time_field.empty();
+  const bool is_settled = verdict_.found && !verdict_.found->empty();
+  if (!decode.finds_time || is_settled || (!may_find && decode.time_use.empty())) return knows_times_ = true;
+  if (!sample_) {
+    const auto make = [this](const DecodeOptions& options, Faults& faults) { return make_decoder(options, faults); };
+    VARPULIS_TRY(sample_, EventSample::open(decode, faults_.times, options_.format == Format::lines, make));
+  }
+  VARPULIS_TRY(const bool is_complete, take_sample(wait_ms));
+  if (!is_complete) return false;
+  const std::unique_ptr<EventSample> sample = std::move(sample_);
+  knows_times_ = true;
+  if (!verdict_.found && sample->has_begun()) verdict_.found = may_find ? find_times(*sample, decode, faults_) : FoundTimes();
+  if (!verdict_.found || verdict_.found->empty()) {
+    tell_lack_of_times(*sample, decode, faults_);
+    return true;
+  }
+  verdict_.found->tell_decoders(options_.decode);
+  VARPULIS_CHECK(renew_decoder());
+  return true;
+}
+
+Result<bool> RecordSource::take_sample(int wait_ms) {
+  // Events that trickle in without such a pause would be held back for minutes: half a second of waiting is enough, too.
+  static constexpr int step_ms = 2, waited_ms_max = 500;
+  int waited_ms = 0;
+  while (!sample_->take(chunk())) {
+    if (has_paused_ && sample_->has_begun()) break;
+    int silent_ms = 0;
+    for (; !has_paused_ && silent_ms < pause_ms && !input_.ready(step_ms); silent_ms += step_ms) {}
+    if (silent_ms >= pause_ms) {
+      has_paused_ = true;
+      continue;
+    }
+    if (sample_->has_begun() && (waited_ms += silent_ms) >= waited_ms_max) break;
+    if (!input_.ready(wait_ms)) return false;
+    VARPULIS_CHECK(fill());
+  }
+  return true;
 }
 
 Result<void> RecordSource::look_for_list() {
-  static constexpr int pause_ms = 100;
   if (has_line_suffix(options_.path)) return {};
   const auto object = [this] {
     const std::string_view bytes = without_byte_order_mark(input_.bytes());
@@ -273,6 +274,8 @@ std::size_t RecordSource::decode_chunk(data::EpochBuilder& builder, std::size_t 
 
 Result<bool> RecordSource::decode(data::EpochBuilder& builder, std::size_t positions_max) {
   const std::size_t before = builder.positions();
+  VARPULIS_TRY(const bool knows_times, look_for_times(before > 0 ? 0 : options_.idle_wait_ms));
+  if (!knows_times) return true;
   for (;;) {
     if (second_ && second_->has_events()) {
       // Each half is an epoch of its own.
@@ -304,7 +307,6 @@ void RecordSource::tell_emptiness() {
 }
 
 bool RecordSource::pauses() {
-  static constexpr int pause_ms = 100;
   if (has_paused_ || !decoder_->holds_back() || input_.ready(pause_ms)) return false;
   return has_paused_ = true;
 }
@@ -329,38 +331,39 @@ Result<std::optional<std::size_t>> RecordSource::recognise(const std::vector<Inp
   return std::optional(places.size());
 }
 
-namespace {
-
-// In front of a verdict: by which rules the events were counted. Behind `counts_lists` come what the times have shown, and a line feed.
-constexpr std::string_view counts_like_0_1 = "1 ", counts_anew = "2 ", counts_lists = "3 ";
-
-}  // namespace
-
 InputPlace RecordSource::place() const {
-  const std::string_view rules = options_.decode.counts_like_0_1 ? counts_like_0_1 : takes_whole_ ? counts_anew : counts_lists;
-  return {.front = input_.front(),
-          .events = passed_over_ + faults_.counts.events,
-          .bytes = input_.consumed(),
-          .verdict = fmt::format("{}{}\n{}", rules, faults_.times.save(), decoder_->verdict())};
+  InputVerdict verdict = verdict_;
+  verdict.times = faults_.times.save();
+  verdict.of_decoder = decoder_->verdict();
+  return {.front = input_.front(), .events = passed_over_ + faults_.counts.events, .bytes = input_.consumed(), .verdict = to_text(verdict)};
 }
 
-void RecordSource::follow(std::string_view verdict) {
-  options_.decode.counts_like_0_1 = !verdict.starts_with(counts_anew) && !verdict.starts_with(counts_lists);  // release 0.1 stored none
-  takes_whole_ = !verdict.starts_with(counts_lists);
-  if (takes_whole_ && found_list_) {
+Result<void> RecordSource::follow(std::string_view verdict) {
+  using Rules = InputVerdict::Rules;
+  verdict_ = input_verdict(verdict);
+  has_followed_ = true;
+  DecodeOptions& decode = options_.decode;
+  decode.counts_like_0_1 = verdict_.rules == Rules::of_0_1;
+  if (verdict_.rules < Rules::takes_lists && found_list_) {
     // The document was one event.
     found_list_ = false;
-    options_.decode.records.reset();
+    decode.records.reset();
     faults_.take_back(records_topic);
-    make_text_decoder();
   }
-  verdict.remove_prefix(std::min(verdict.size(), counts_lists.size()));
-  const std::size_t times_end = verdict.find('\n');
-  if (times_end != std::string_view::npos) {
-    faults_.times.load(verdict.substr(0, times_end));
-    verdict.remove_prefix(times_end + 1);
-  }
-  decoder_->follow(verdict);
+  faults_.times.reads_zone_names &= verdict_.rules >= Rules::finds_times;
+  faults_.times.load(verdict_.times);
+  set_is_log(verdict_.is_log);
+  // Options of this run win over what an earlier one has found.
+  if (verdict_.found && (!decode.finds_time || !decode.time_field.empty())) verdict_.found.emplace();
+  if (verdict_.found) verdict_.found->tell_decoders(decode);
+  return renew_decoder();
+}
+
+bool RecordSource::turns_round(StepCounts steps) const {
+  if (options_.equal_times != EqualTimes::automatic) return options_.equal_times == EqualTimes::reverse;
+  if (has_followed_) return verdict_.is_turned;
+  // An `.evt` file is a script, whose lines of one time stand as they are meant; events without a time say nothing of the order.
+  return steps.runs_backwards() && options_.format != Format::evt && faults_.untimed == 0;
 }
 
 Result<bool> RecordSource::resume(std::vector<InputPlace>& places, Resumption& resumption) {
@@ -369,10 +372,12 @@ Result<bool> RecordSource::resume(std::vector<InputPlace>& places, Resumption& r
     if (!found) return false;
     const bool is_known = *found < places.size();
     to_pass_over_ = is_known ? places[*found].events : 0;
-    if (is_known) follow(places[*found].verdict);
+    if (is_known) VARPULIS_CHECK(follow(places[*found].verdict));
     if (is_known) places.erase(places.begin() + static_cast<std::ptrdiff_t>(*found));
     else resumption.other_inputs.push_back(name());
   }
+  VARPULIS_TRY(const bool knows_times, look_for_times(options_.idle_wait_ms));
+  if (!knows_times) return false;
   faults_.set_silent(true);  // the earlier run has told
   std::vector<Record> records;
   while (passed_over_ < *to_pass_over_) {
@@ -403,6 +408,7 @@ Error input_is_shorter(const std::string& name, std::uint64_t taken, std::uint64
 }
 
 Result<void> RecordSource::scan(std::vector<Record>& records, std::size_t records_max, bool times_only) {
+  VARPULIS_CHECK(look_for_times(-1));
   for (;;) {
     input_.consume(decoder_->scan(chunk(), records, records_max, times_only));
     if (faults_.stop()) return *faults_.stop();

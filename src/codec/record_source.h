@@ -1,5 +1,7 @@
 #pragma once
+#include "codec/input_verdict.h"
 #include "codec/reader.h"
+#include "codec/time_order.h"
 
 namespace varpulis::codec {
 
@@ -28,6 +30,11 @@ class RecordSource {
   /// The place among `places` of an input that begins like this one; no result while a live input pauses before that is clear. The place
   /// beyond the last one: there is none.
   [[nodiscard]] Result<std::optional<std::size_t>> recognise(const std::vector<InputPlace>& places);
+  /// Goes on by what an earlier run judged; to be called before any record is taken.
+  [[nodiscard]] Result<void> follow(std::string_view verdict);
+  /// Whether sorting reverses the events of equal times, where the times of the input take these steps.
+  [[nodiscard]] bool turns_round(StepCounts steps) const;
+  void set_turned(bool is_turned) { verdict_.is_turned = is_turned; }
   /// Behind the events that were decoded.
   [[nodiscard]] InputPlace place() const;
   [[nodiscard]] std::string name() const { return faults_.source(); }
@@ -41,14 +48,20 @@ class RecordSource {
  private:
   RecordSource(const ReaderOptions& options, std::unique_ptr<ByteSource> source);
   [[nodiscard]] Result<void> begin();
-  void make_text_decoder();
+  [[nodiscard]] Result<void> guess_format();
+  /// Has no effect where the format was not guessed from the content.
+  void set_is_log(bool is_log);
+  [[nodiscard]] Result<std::unique_ptr<Decoder>> make_decoder(const DecodeOptions& options, Faults& faults) const;
+  /// By the options and the verdict as they are now; before any record is taken.
+  [[nodiscard]] Result<void> renew_decoder();
+  /// Settles where the times are, before any record is taken. False: a live input was silent for `wait_ms` before its first record.
+  [[nodiscard]] Result<bool> look_for_times(int wait_ms);
+  [[nodiscard]] Result<bool> take_sample(int wait_ms);
   /// Whether the input is one JSON object with a list of events in it, and nobody reads that as it is.
   [[nodiscard]] Result<void> look_for_list();
   [[nodiscard]] Chunk chunk() const {
     return {.bytes = input_.bytes(), .is_last = input_.at_end(), .has_paused = has_paused_, .owner = &input_.owner()};
   }
-  /// Goes on by what an earlier run judged.
-  void follow(std::string_view verdict);
   /// Whether the decoder waits for more to judge by, and nothing comes for a while: then it is to go by what there is.
   [[nodiscard]] bool pauses();
   /// A file in which nothing was, as a failed export leaves it.
@@ -60,6 +73,10 @@ class RecordSource {
   ReaderOptions options_;
   Faults faults_;
   Input input_;
+  bool names_type_by_path_;
+  Format format_by_first_line_ = Format::guess;  // `guess`: the name or an option has told the format
+  InputVerdict verdict_;
+  std::unique_ptr<EventSample> sample_;  // while it is taken
   std::unique_ptr<Decoder> decoder_;
   TextDecoder* text_decoder_ = nullptr;             // the same, if it is one
   std::unique_ptr<SecondDecoder> second_;           // null: one thread decodes
@@ -68,7 +85,8 @@ class RecordSource {
   std::uint64_t passed_over_ = 0;
   bool has_paused_ = false;   // since the last fill()
   bool found_list_ = false;   // by look_for_list()
-  bool takes_whole_ = false;  // an earlier run took a document with a list as one event
+  bool knows_times_ = false;  // look_for_times() is done
+  bool has_followed_ = false;
 };
 
 /// The error of an input that lacks events which an earlier run has taken from it.

@@ -99,9 +99,7 @@ void SecondDecoder::end(std::size_t used, std::size_t events) {
 bool SecondDecoder::is_as_if_first() {
   const ReadCounts& counts = faults_->counts;
   const bool is_plain = counts.bad_records + counts.texts_cut + counts.arrays_cut + counts.fields_dropped + counts.values_too_deep + counts.times_unread == 0;
-  // Of an input without times the first records are looked at more closely.
-  const bool is_untimed = faults_->untimed == counts.events && faults_->times.last == EventTime::min() && faults_of_first_.untimed >= TimeKeeper::records_searched_max;
-  faults_->likely_time_field.clear();
+  const bool is_untimed = faults_->untimed == counts.events && faults_->times.last == EventTime::min();
   return builder_.positions() > 0 && is_plain && (faults_->untimed == 0 || is_untimed) && !faults_->is_halted() && faults_->findings().empty() &&
          decoder_->reads_alike() && first_.reads_alike() && tell_the_same(times_, faults_of_first_.times) && tell_the_same(times_, faults_->times);
 }
@@ -122,6 +120,7 @@ std::size_t SecondDecoder::take(data::EpochBuilder& builder) {
   faults_of_first_.untimed += faults_->untimed;
   if (faults_->untimed == 0) {
     faults_of_first_.counts.times_back += faults_->counts.times_back + (first_time < times.last ? 1U : 0U);
+    faults_of_first_.counts.times_forward += faults_->counts.times_forward - (first_time > times.last ? 0U : 1U);
     times.last = faults_->times.last;
   }
   first_.pass_over(*decoder_, used_);

@@ -18,8 +18,8 @@ Result<void> SortedRecords::add(const Record& record) {
 
 void SortedRecords::sort_entries() {
   // Places in the input break ties: that is arrival order.
-  std::ranges::sort(entries_, [](const Entry& a, const Entry& b) {
-    return a.time != b.time ? a.time < b.time : a.offset < b.offset;
+  std::ranges::sort(entries_, [this](const Entry& a, const Entry& b) {
+    return a.time != b.time ? a.time < b.time : comes_first(a.offset, b.offset, a.begin < b.begin);
   });
 }
 
@@ -46,11 +46,30 @@ Result<void> SortedRecords::write_run() {
   return {};
 }
 
-Result<void> SortedRecords::finish() {
+Result<void> SortedRecords::finish(bool reverses_ties) {
   if (runs_.empty()) {
+    reverses_ties_ = reverses_ties;
     sort_entries();
     return {};
   }
+  VARPULIS_CHECK(merge_runs());
+  return reverses_ties == reverses_ties_ ? Result<void>() : sort_again_with_ties_reversed();
+}
+
+/// The runs were written before the end of the input showed its direction.
+Result<void> SortedRecords::sort_again_with_ties_reversed() {
+  SortedRecords again(memory_bytes_max_, temporary_directory_);
+  again.reverses_ties_ = true;
+  for (;;) {
+    VARPULIS_TRY(const Record* const record, next());
+    if (record == nullptr) break;
+    VARPULIS_CHECK(again.add(*record));
+  }
+  *this = std::move(again);
+  return finish(true);
+}
+
+Result<void> SortedRecords::merge_runs() {
   if (!entries_.empty()) VARPULIS_CHECK(write_run());
   entries_ = {};
   bodies_ = {};

@@ -7,7 +7,7 @@
 
 namespace varpulis::codec {
 
-/// Sorts records by (time, arrival) in bounded memory: an external merge sort. Sorted runs go to one temporary file whenever the records
+/// Sorts records by (time, arrival), or by time and against arrival, in bounded memory: an external merge sort. Sorted runs go to one temporary file whenever the records
 /// in memory reach the bound; reading merges the runs.
 class SortedRecords {
  public:
@@ -19,8 +19,8 @@ class SortedRecords {
 
   /// Copies a record; records come in arrival order.
   [[nodiscard]] Result<void> add(const Record& record);
-  /// Call once, behind the last add().
-  [[nodiscard]] Result<void> finish();
+  /// Call once, behind the last add(). `reverses_ties`: of equal times the record that came last comes first.
+  [[nodiscard]] Result<void> finish(bool reverses_ties = false);
   /// The next record in order, or null at the end; valid until the next call.
   [[nodiscard]] Result<const Record*> next();
   /// Runs written to the temporary file.
@@ -44,15 +44,24 @@ class SortedRecords {
     std::uint64_t line, offset, size;
   };
   void sort_entries();
+  /// Starts merging the runs.
+  [[nodiscard]] Result<void> merge_runs();
+  [[nodiscard]] Result<void> sort_again_with_ties_reversed();
   [[nodiscard]] Result<void> write_run();
   /// Reads the run's next record to its head. False: the run has ended.
   [[nodiscard]] Result<bool> advance(Run& run);
   [[nodiscard]] Result<void> need(Run& run, std::size_t bytes);
   [[nodiscard]] bool is_before(std::size_t a, std::size_t b) const {
     const std::int64_t time_a = runs_[a].head.time.ns, time_b = runs_[b].head.time.ns;
-    return time_a != time_b ? time_a < time_b : a < b;
+    return time_a != time_b ? time_a < time_b : comes_first(runs_[a].head.offset, runs_[b].head.offset, a < b);
   }
 
+  /// Of two records of one time, by their places in the input.
+  [[nodiscard]] bool comes_first(std::uint64_t offset, std::uint64_t other, bool otherwise) const {
+    return offset == other ? otherwise : (offset < other) != reverses_ties_;
+  }
+
+  bool reverses_ties_ = false;
   std::size_t memory_bytes_max_;
   std::string temporary_directory_;
   std::string bodies_;

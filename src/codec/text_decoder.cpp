@@ -196,7 +196,7 @@ TextDecoder::Event TextDecoder::read_time(Line& line, const std::shared_ptr<cons
   const bool is_in_front = is_plain && *line.begin != '{';
   const Event event = is_in_front ? classify(line) : read(line, owner, nullptr);
   if (event == Event::none) return event;
-  time_ = is_in_front ? line_time_.value_or(EventTime{0}) : time_of(event, line);
+  time_ = is_in_front ? line_time_.value_or(EventTime{0}) : time_of(event);
   return event;
 }
 
@@ -252,14 +252,14 @@ void TextDecoder::decode_alike(const Chunk& chunk, std::size_t& used, data::Epoc
     const OwnTime given{.time = line_time};
     const OwnTime& own = is_json ? json_.time() : given;
     // Whatever there is to say about a time is for the general way.
-    const bool is_clear = own.time || (!faults_.times.arrival && options_.time_field.empty() && !time_keeper_.searches());
+    const bool is_clear = own.time || (!faults_.times.arrival && options_.time_field.empty());
     if (!is_clear || own.time.value_or(EventTime{0}) > faults_.times.not_after) return;
     const auto size = static_cast<std::size_t>(end - text.data());
     ++line_number_;
     line_offset_ = bytes_consumed_;
     bytes_consumed_ += size;
     used += size;
-    const EventTime time = line_time ? time_keeper_.keep(*line_time) : time_keeper_.time_of(own, line_number_, text.substr(0, size - 1));
+    const EventTime time = line_time ? time_keeper_.keep(*line_time) : time_keeper_.time_of(own, line_number_);
     if (is_json) json_.read_recognised(chunk.owner, builder);
     else evt_.read_recognised(chunk.owner, builder);
     builder.end_event(is_json ? *json_.type() : *evt_.type(), time);
@@ -279,7 +279,7 @@ std::size_t TextDecoder::decode(const Chunk& chunk, data::EpochBuilder& builder,
     const Event event = read(line, chunk.owner, &builder);
     if (event == Event::none) continue;
     data::TypeBuilder& type = event == Event::json ? *json_.type() : *evt_.type();
-    const EventTime time = time_of(event, line);
+    const EventTime time = time_of(event);
     if (faults_.is_halted()) [[unlikely]] {
       if (faults_.stop()) {
         type.abandon_row();
@@ -316,7 +316,7 @@ std::size_t TextDecoder::scan(const Chunk& chunk, std::vector<Record>& records, 
   while (records.size() < records_max && !faults_.stop() && next_line(chunk, used, line)) {
     const Event event = times_only ? read_time(line, chunk.owner) : read(line, chunk.owner, nullptr);
     if (event == Event::none) continue;
-    const EventTime time = times_only ? time_ : time_of(event, line);
+    const EventTime time = times_only ? time_ : time_of(event);
     if (faults_.is_halted()) [[unlikely]] {
       if (faults_.stop() || !put_back_and_judge(chunk, used)) break;
       continue;

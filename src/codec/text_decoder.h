@@ -68,11 +68,10 @@ class TextDecoder final : public Decoder {
   bool take_stream_data(Line& line);
   /// Leaves in `line` the event without its offset.
   Event read(Line& line, const std::shared_ptr<const void>* owner, data::EpochBuilder* builder);
-  /// The event's time; `line` is what read() left.
-  [[nodiscard]] EventTime time_of(Event event, Line line) {
+  /// The time of the event that read() has read.
+  [[nodiscard]] EventTime time_of(Event event) {
     if (line_time_) return time_keeper_.keep(*line_time_);
-    return time_keeper_.time_of(event == Event::json ? json_.time() : evt_.time(), line_number_,
-                                {line.begin, static_cast<std::size_t>(line.end - line.begin)});
+    return time_keeper_.time_of(event == Event::json ? json_.time() : evt_.time(), line_number_);
   }
   /// Finds time_ of the line's event, looking at no more than that takes.
   Event read_time(Line& line, const std::shared_ptr<const void>* owner);

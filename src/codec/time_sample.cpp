@@ -1,5 +1,7 @@
 #include "codec/time_sample.h"
 
+#include "codec/zone_name.h"
+
 namespace varpulis::codec {
 bool is_day(std::string_view text) {
   const auto number = plain_integer(text);
@@ -7,7 +9,7 @@ bool is_day(std::string_view text) {
 }
 
 bool has_open_order(std::string_view text) {
-  const auto written = read_written_time(text);
+  const auto written = read_with_zone_name(text);
   return written && written->has_open_order;
 }
 
@@ -18,7 +20,7 @@ void TimeSample::add(const OwnTime& own) {
     return;
   }
   if (is_day(own.text)) ++days_;
-  const auto written = read_written_time(own.text);
+  const auto written = read_with_zone_name(own.text);
   if (!written || !written->has_open_order) return;
   if (order_ == DateOrder::unknown) order_ = written->possible_order();
   if (open_date_.empty()) open_date_ = own.text;

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "codec/same_bytes.h"
+#include "codec/zone_name.h"
 
 namespace varpulis::codec {
 namespace {
@@ -141,7 +142,15 @@ std::optional<EventTime> TimeReader::read_unusual(std::string_view text) {
     if (spelling_.format && written->has_open_order) return std::nullopt;
     return settled(*written);
   }
-  return spelling_.format ? std::nullopt : read_number(text);
+  const std::optional<EventTime> number = spelling_.format ? std::nullopt : read_number(text);
+  return number || !input_.reads_zone_names ? number : read_by_zone_name(text);
+}
+
+std::optional<EventTime> TimeReader::read_by_zone_name(std::string_view text) {
+  const std::optional<ZonedText> zoned = with_zone_offset(text);
+  const std::optional<EventTime> time = zoned ? read_unusual(zoned->text) : std::nullopt;
+  if (time && zoned->zone->offset.empty() && spelling_.zone == nullptr && input_.open_zone.empty()) input_.open_zone = zoned->zone->name;
+  return time;
 }
 
 std::optional<EventTime> TimeReader::read_number(std::string_view text) {

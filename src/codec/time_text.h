@@ -39,6 +39,8 @@ struct InputTimes {
   EventTime last = EventTime::min();        // time of the record before; min(): none had one
   std::optional<EventTime> arrival;         // of live input: when the records came, which is the time of those without one
   EventTime not_after = EventTime::max();   // of live input: a later time is a mistake, which would move the time of all
+  bool reads_zone_names = false;            // `CEST` is a zone: in files, not in the messages of connectors
+  std::string open_zone;                    // a first such name that several zones have, where the user names none
   std::string serial_day;                   // a first number like the days of a spreadsheet, taken for milliseconds
 
   /// What a later run has to know to read the input alike; empty when there is nothing.
@@ -66,6 +68,7 @@ class TimeReader {
  private:
   std::optional<EventTime> read_number(std::string_view text);
   std::optional<EventTime> read_unusual(std::string_view text);
+  std::optional<EventTime> read_by_zone_name(std::string_view text);
   std::optional<EventTime> settled(WrittenTime written);
 
   TimeSpelling spelling_;

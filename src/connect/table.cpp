@@ -49,6 +49,7 @@ Result<void> Table::read_csv(std::string text) {
   has_header_ = true;
   codec::ReaderOptions options{.path = {}, .text = std::move(text), .format = codec::Format::csv};
   options.decode.event_type = "row";
+  options.decode.finds_time = false;
   VARPULIS_TRY(const std::unique_ptr<codec::EventReader> reader, codec::open_reader(options));
   const data::Projection everything = data::Projection::all();
   data::EpochBuilder builder(everything);

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "plan/time_use.h"
+
 namespace varpulis::live {
 namespace {
 
@@ -25,6 +27,7 @@ void use_declarations(codec::ReaderOptions& options, const plan::Plan& plan) {
     }
     if (!fields.fields.empty()) options.decode.declared.push_back(std::move(fields));
   }
+  if (options.decode.time_use.empty()) options.decode.time_use = plan::first_use_of_time(plan);
   options.decode.fast_paths = options.decode.fast_paths && plan.fast_paths;
   std::vector<std::string>& names = options.decode.names_read;
   for (const std::string& type : plan.projection.types()) {

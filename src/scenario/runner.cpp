@@ -186,6 +186,7 @@ class ScenarioRun {
       if (!input->option("file").empty()) whole.line = 0;
       std::vector<Segment> segments = {Segment{.text = whole.text, .then = Segment::Then::end, .clock = {}}};
       if (options.format != codec::Format::csv) { VARPULIS_TRY(segments, split_input(file_, whole)); }
+      options.decode.finds_time = segments.size() == 1;  // each part would be judged by itself
       for (const Segment& segment : segments) {
         options.text = segment.text;
         auto reader = input->has_option("arrival-order") ? codec::open_reader(options) : codec::open_ordered_reader(options);

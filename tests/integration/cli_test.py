@@ -320,10 +320,9 @@ class Cli(unittest.TestCase):
         self.assertEqual(json.loads(done.stdout)["t"], "01/03/24")
 
     def test_a_field_that_looks_like_the_time_is_suggested(self):
-        data = self.path("R.csv", "Date,value\n2024-03-01,1\n2024-03-02,2\n")
-        self.assertIn("note: " + data + ": no event has a time, so all are taken for events of 1970-01-01; if it is in `Date`, add --time-field Date",
-                      self.run_program("run", "-e", self.PAIRS, data).stderr)
-        self.assertEqual(self.run_program("run", "-e", self.PAIRS, "--time-field", "Date", data).stderr.count("note"), 0)
+        data = self.path("R.csv", "Due,value\n2024-03-01,1\n2024-03-02,2\n")
+        self.assertRegex(self.run_program("run", "-e", self.PAIRS, data).stderr, "no event has a time.*; if it is in `Due`, add --time-field Due")
+        self.assertNotIn("time", self.run_program("run", "-e", self.PAIRS, "--time-field", "Due", data).stderr)
 
     def test_one_odd_cell_does_not_turn_a_column_into_text_unnoticed(self):
         data = self.path("R.csv", "a,b\n5,x\nbroken,y\n5,1\n")

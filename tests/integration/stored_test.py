@@ -67,6 +67,19 @@ class Stored(unittest.TestCase):
         return [int(row["id"]) for row in rows if "id" in row] + [f"four {row['last']:.0f}" for row in rows if "last" in row]
 
 
+class StoredFiles(Program):
+    def test_files_that_have_grown_are_read_as_the_first_run_read_them(self) -> None:
+        examples = sorted(STORED.glob("*/files.tar.gz"))
+        self.assertGreaterEqual(len(examples), 1)
+        for example in examples:
+            unpack(example, self.path(example.parent.name))
+            for folder in sorted(pathlib.Path(self.path(example.parent.name)).iterdir()):
+                with self.subTest(f"{example.parent.name}/{folder.name}"):
+                    (events,) = folder.glob("T.*")
+                    done = self.run_program("run", "--checkpoint-dir", str(folder / "state"), str(folder / "rules.vpl"), str(events))
+                    self.assertEqual(done.stdout, (folder / "rest.txt").read_text(encoding="utf-8"))
+
+
 class StoredServers(Program):
     def test_they_go_on(self) -> None:
         """A server that was killed: its tenants have their keys, their programs what they knew, and their dead letters."""

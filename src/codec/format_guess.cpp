@@ -1,0 +1,162 @@
+#include "codec/format_guess.h"
+
+#include <algorithm>
+#include <map>
+
+#include "codec/log_format.h"
+#include "codec/log_time.h"
+#include "codec/text_decoder.h"
+#include "codec/utf8.h"
+
+namespace varpulis::codec {
+namespace {
+
+constexpr std::string_view cell_separators = ",;\t|";
+
+std::string_view without_compression_suffix(std::string_view path) {
+  for (const std::string_view suffix : {".gz", ".zst"}) {
+    if (path.ends_with(suffix)) return path.substr(0, path.size() - suffix.size());
+  }
+  return path;
+}
+
+/// The format of a log by one of its lines; `guess` for anything else.
+Format format_of_log(std::string_view line) {
+  if (is_cef_line(line)) return Format::cef;
+  if (is_clf_line(line)) return Format::clf;
+  if (is_syslog_line(line)) return Format::syslog;
+  if (is_logfmt_line(line)) return Format::logfmt;
+  return is_plain_log_line(line) ? Format::lines : Format::guess;
+}
+
+/// What CSV tables may have above them that other formats do not begin with.
+bool is_above_csv(std::string_view line) {
+  static constexpr std::string_view beginnings[] = {"sep=",    "\"sep=",     "#separator ",
+                                                    "#group,", "#datatype,", "#default,"};
+  return std::ranges::any_of(beginnings, [line](std::string_view beginning) { return line.starts_with(beginning); });
+}
+
+/// Comments, and what `.evt` files tell times by.
+bool is_of_evt(std::string_view line) {
+  return line.starts_with('#') || line.starts_with("//") || line.starts_with('@') || line.starts_with("BATCH");
+}
+
+/// A line as far as it tells a log from a table.
+struct LineShape {
+  bool has_time = false;     // and more than that
+  bool has_message = false;  // words follow the time, and no separator
+  std::string rest;          // without the time, whose commas separate nothing
+};
+
+LineShape shape_of(std::string_view line) {
+  const std::optional<LineTime> time = is_of_evt(line) ? std::nullopt : first_time_in(line, nullptr);
+  if (!time) return {.rest = std::string(line)};
+  const std::string_view before(line.data(), time->text.data()),
+      behind = line.substr(before.size() + time->text.size());
+  const std::size_t next = behind.find_first_not_of(" \r");
+  if (next == std::string_view::npos || before.find('"') != std::string_view::npos) return {.rest = std::string(line)};
+  return {.has_time = true,
+          .has_message = cell_separators.find(behind[next]) == std::string_view::npos,
+          .rest = std::string(before) + std::string(behind)};
+}
+
+std::vector<LineShape> first_lines(std::string_view bytes, std::size_t lines_max) {
+  std::vector<LineShape> lines;
+  for (bytes = without_byte_order_mark(bytes); !bytes.empty() && lines.size() < lines_max;) {
+    const std::string_view line = bytes.substr(0, bytes.find('\n'));
+    bytes.remove_prefix(std::min(bytes.size(), line.size() + 1));
+    if (const std::size_t begin = line.find_first_not_of(" \t\r"); begin != std::string_view::npos)
+      lines.push_back(shape_of(line.substr(begin)));
+  }
+  return lines;
+}
+
+std::ptrdiff_t count_outside_quotes(std::string_view text, char separator) {
+  bool is_quoted = false;
+  std::ptrdiff_t count = 0;
+  for (const char c : text) {
+    is_quoted = is_quoted != (c == '"');
+    count += c == separator && !is_quoted ? 1 : 0;
+  }
+  return count;
+}
+
+/// The first of the lines that a separator divides into equal rows, where these are most of them.
+const LineShape* first_row_of_table(const std::vector<LineShape>& lines) {
+  for (const char separator : cell_separators) {
+    const auto separators = [separator](const LineShape& line) { return count_outside_quotes(line.rest, separator); };
+    std::map<std::ptrdiff_t, std::size_t> rows;  // by their separators
+    for (const LineShape& line : lines) ++rows[separators(line)];
+    for (const auto& [count, alike] : rows) {
+      if (count > 0 && alike * 2 > lines.size()) return &*std::ranges::find(lines, count, separators);
+    }
+  }
+  return nullptr;
+}
+
+}  // namespace
+
+Format format_of_name(std::string_view path) {
+  path = without_compression_suffix(path);
+  if (path.ends_with(".evt")) return Format::evt;
+  if (path.ends_with(".jsonl") || path.ends_with(".ndjson") || path.ends_with(".json")) return Format::json_lines;
+  if (path.ends_with(".csv") || path.ends_with(".tsv")) return Format::csv;
+  return Format::guess;
+}
+
+bool has_line_suffix(std::string_view path) {
+  path = without_compression_suffix(path);
+  return path.ends_with(".jsonl") || path.ends_with(".ndjson");
+}
+
+std::string event_type_of_path(std::string_view path) {
+  path = without_compression_suffix(path);
+  path = path.substr(path.find_last_of('/') + 1);
+  const std::size_t dot = path.find_last_of('.');
+  if (dot != std::string_view::npos && dot > 0) path = path.substr(0, dot);
+  return path == "-" ? std::string() : std::string(path);
+}
+
+bool has_line(std::string_view bytes) {
+  bytes = without_byte_order_mark(bytes);
+  const std::size_t begin = bytes.find_first_not_of(" \t\r\n");
+  return begin != std::string_view::npos && bytes.find('\n', begin) != std::string_view::npos;
+}
+
+Format format_of_first_line(std::string_view bytes) {
+  bytes = without_byte_order_mark(bytes);
+  while (!bytes.empty()) {
+    const std::size_t end = std::min(bytes.find('\n'), bytes.size());
+    std::string_view line = bytes.substr(0, end);
+    bytes.remove_prefix(std::min(bytes.size(), end + 1));
+    const std::size_t begin = line.find_first_not_of(" \t\r");
+    if (begin == std::string_view::npos) continue;
+    line.remove_prefix(begin);
+    if (line.starts_with('[') && is_plain_log_line(line)) return Format::lines;
+    if (line.starts_with('{') || line.starts_with('[') || is_event_stream_line(line)) return Format::json_lines;
+    if (is_above_csv(line)) return Format::csv;
+    if (is_of_evt(line)) return Format::evt;
+    if (const Format log = format_of_log(line); log != Format::guess) return log;
+    return line.find_first_of("{(") != std::string_view::npos ? Format::evt : Format::csv;
+  }
+  return Format::evt;
+}
+
+bool may_be_log(std::string_view bytes) {
+  const std::vector<LineShape> lines = first_lines(bytes, 1);
+  if (lines.empty()) return false;
+  return lines[0].has_time || (format_of_first_line(bytes) == Format::csv &&
+                               lines[0].rest.find_first_of(cell_separators) == std::string::npos);
+}
+
+bool is_log(std::string_view whole_lines) {
+  const std::vector<LineShape> lines = first_lines(whole_lines, log_lines_judged);
+  if (lines.empty()) return false;
+  const auto with_message = static_cast<std::size_t>(std::ranges::count_if(lines, &LineShape::has_message));
+  // Messages may happen to have a comma each. Above the rows of a table stand names, which have no time.
+  if (const LineShape* const first_row = first_row_of_table(lines))
+    return first_row->has_message && with_message * 2 > lines.size();
+  return lines[0].has_time || with_message * 2 >= lines.size();
+}
+
+}  // namespace varpulis::codec

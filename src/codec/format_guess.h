@@ -1,0 +1,29 @@
+#pragma once
+// The format of an input that names none: by its name, else by its first lines.
+#include <string>
+#include <string_view>
+
+#include "codec/reader.h"
+
+namespace varpulis::codec {
+
+/// `guess`: the name does not tell.
+[[nodiscard]] Format format_of_name(std::string_view path);
+/// Whether the name says that there is one event a line.
+[[nodiscard]] bool has_line_suffix(std::string_view path);
+/// The file's name without directory and suffixes; empty when there is no file.
+[[nodiscard]] std::string event_type_of_path(std::string_view path);
+
+/// Whether the first line that is not blank is there.
+[[nodiscard]] bool has_line(std::string_view bytes);
+/// By the first line that says something: JSON Lines and `.evt` are read alike; what is no log and has neither bracket is CSV.
+[[nodiscard]] Format format_of_first_line(std::string_view bytes);
+
+/// Lines by which is_log() judges.
+inline constexpr std::size_t log_lines_judged = 50;
+/// Whether a text whose first line is none of a known log may turn out to be one by the next lines: they are worth waiting for.
+[[nodiscard]] bool may_be_log(std::string_view bytes);
+/// Whether the lines begin with a time, perhaps behind a level or a bracket, and no separator makes a table of them.
+[[nodiscard]] bool is_log(std::string_view whole_lines);
+
+}  // namespace varpulis::codec

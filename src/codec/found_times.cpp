@@ -1,0 +1,114 @@
+#include "codec/found_times.h"
+
+#include <algorithm>
+#include <map>
+
+#include "codec/log_format.h"
+#include "codec/sampled_field.h"
+#include "codec/time_field.h"
+#include "codec/time_hints.h"
+#include "codec/time_place.h"
+
+namespace varpulis::codec {
+namespace {
+
+using SampledEvents = std::vector<const SampledEvent*>;
+
+/// Without the types whose declaration says where their time is.
+SampledEvents undeclared_events(const EventSample& sample, const DecodeOptions& options) {
+  SampledEvents events;
+  for (const SampledEvent& event : sample.events()) {
+    if (std::ranges::find(options.declared_times, event.type, &DeclaredTime::event) == options.declared_times.end())
+      events.push_back(&event);
+  }
+  return events;
+}
+
+bool has_time_place(const SampledEvents& events, const std::string& place) {
+  const std::string first_part = TimePlace(place).parts().front();
+  return std::ranges::any_of(
+      fields_of(events), [&](const SampledField& field) { return field.path == place || field.path == first_part; });
+}
+
+FoundTimes find_time_fields(const EventSample& sample, const DecodeOptions& options, Faults& faults) {
+  const SampledEvents events = undeclared_events(sample, options);
+  const std::optional<TimeField> field = find_time_field(events, options.time_spelling(), faults.times);
+  if (!field) return {};
+  FoundTimes found{.field = field->place, .by_type = {}, .in_line = {}};
+  std::string text = fmt::format("{}: the time of the events is taken from `{}`, as --time-field {} has it",
+                                 faults.source(), field->place, option_value(field->place));
+  std::vector<std::string> others = field->others;
+  std::map<std::string, SampledEvents> by_type;
+  for (const SampledEvent* const event : events) by_type[event->type].push_back(event);
+  for (const auto& [type, of_type] : by_type) {
+    if (by_type.size() == 1 || has_time_place(of_type, found.field)) continue;
+    const std::optional<TimeField> own = find_time_field(of_type, options.time_spelling(), faults.times);
+    if (!own) continue;
+    found.by_type.emplace_back(type, own->place);
+    std::erase(others, own->place);
+    text += fmt::format(", that of `{}` from `{}`", type, own->place);
+  }
+  if (!others.empty()) text += fmt::format("; times are also in `{}`", fmt::join(others, "`, `"));
+  faults.tell("time-field " + found.field, text + ". --time-field names another field, or none", Severity::note);
+  return found;
+}
+
+FoundTimes find_times_in_lines(const EventSample& sample, const DecodeOptions& options, Faults& faults) {
+  const std::optional<LogTimeForm> form = judge_log_times(sample.lines(), options.time_format.get());
+  if (!form) return {};
+  using Kind = LogTimeForm::Kind;
+  for (const std::string& line : sample.lines()) {
+    const std::optional<LineTime> time = first_time_in(line, options.time_format.get());
+    if (!time || time->form.place != form->place || time->form.kind != form->kind) continue;
+    const std::string_view text = time_in_line(line, *form, options.time_format.get());
+    // Plain times in front, and those that the user has described, need no word.
+    if (text == time_in_front_of(line) || form->kind == Kind::told || form->kind == Kind::unknown) break;
+    faults.tell(
+        "time-in-line",
+        fmt::format("{}: the time of a line is taken from where `{}` stands{}. --time-format says another form, "
+                    "--time-field none "
+                    "looks for no time but a plain one in front",
+                    faults.source(), excerpt(text),
+                    form->kind == Kind::time_of_day ? "; it has no date, so days are counted from 1970-01-01" : ""),
+        Severity::note);
+    break;
+  }
+  return {.field = {}, .by_type = {}, .in_line = form};
+}
+
+}  // namespace
+
+void FoundTimes::tell_decoders(DecodeOptions& options) const {
+  options.time_in_line = in_line;
+  if (field.empty()) return;
+  options.time_field = field;
+  options.is_time_found = true;
+  for (const auto& [type, place] : by_type)
+    options.declared_times.push_back({.event = type, .field = place, .spelling = options.time_spelling()});
+}
+
+FoundTimes find_times(const EventSample& sample, const DecodeOptions& options, Faults& faults) {
+  if (!sample.lines().empty()) return find_times_in_lines(sample, options, faults);
+  return sample.has_times() ? FoundTimes() : find_time_fields(sample, options, faults);
+}
+
+void tell_lack_of_times(const EventSample& sample, const DecodeOptions& options, Faults& faults) {
+  const bool is_log = !sample.lines().empty();
+  if (sample.has_times() || (sample.events().empty() && !is_log)) return;
+  SampledEvents events;
+  for (const SampledEvent& event : sample.events()) events.push_back(&event);
+  const std::string hints =
+      time_hints(events, options.records ? options.records->text() : std::string(), !options.time_use.empty());
+  const std::string lack =
+      fmt::format("{}: no event has a time, so all are taken for events of 1970-01-01", faults.source());
+  if (!options.time_use.empty()) {
+    const std::string_view remedy = is_log ? "--time-format says how the lines write it"
+                                           : "give them a field `timestamp`, or name theirs with --time-field";
+    faults.tell_first("no-time", fmt::format("{}, and no time passes for {}; {}", lack, options.time_use,
+                                             hints.empty() ? remedy : hints));
+  } else if (!hints.empty() && !sample.has_unread_times()) {  // a time that cannot be read has a warning of its own
+    faults.tell("no-time", fmt::format("{}; {}", lack, hints), Severity::note);
+  }
+}
+
+}  // namespace varpulis::codec
