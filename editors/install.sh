@@ -20,8 +20,27 @@ queries() {
   cp "$grammar"/queries/*.scm "$1"
 }
 
+# Says what the Neovim on the PATH lacks, and ends if it cannot use anything.
+check_neovim() {
+  local version remedy="install Neovim 0.9 or newer (https://neovim.io); nothing has to be installed again here"
+  version=$(nvim --version 2>/dev/null | sed -n '1s/^NVIM v\([0-9.]*\).*/\1/p') || true
+  case $version in
+    "") echo "note: no nvim on the PATH tells its version; all of this works from Neovim 0.9 on" ;;
+    0.[0-6].*)
+      echo "Error: Neovim $version is too old: it cannot load the plugin, so nothing was installed."
+      echo "  Install Neovim 0.9 or newer (https://neovim.io), and run this again."
+      exit 1 ;;
+    0.[78].*)
+      echo "warning: Neovim $version is older than 0.9, so only a part will work."
+      echo "  works:         the file type and the language server (findings, completion, renaming, layout)"
+      echo "  does not work: $([[ $version == 0.7.* ]] && echo "colours and ")folds by tree-sitter"
+      echo "  for all of it: $remedy" ;;
+  esac >&2
+}
+
 case ${1:-} in
   neovim)
+    check_neovim
     to=$data/nvim/site/pack/varpulis/start/varpulis
     parser "$to/parser/varpulis.so"
     queries "$to/queries/varpulis"
