@@ -20,7 +20,6 @@ namespace {
 
 using Json = InteractiveSession::Json;
 
-constexpr std::size_t remembered_bytes_max = 4U << 20U;  // of events, for scenarios and questions about them
 constexpr std::int64_t passed_seconds_max = 24 * 60 * 60;  // at once
 constexpr std::int64_t generator_interval = 50 * ns_per_ms;
 constexpr std::uint64_t generated_at_once_max = 100'000;  // whoever comes late gets these; what he has missed is not made up
@@ -147,7 +146,7 @@ const std::vector<InteractiveSession::Command>& InteractiveSession::commands() {
 }
 
 InteractiveSession::InteractiveSession(const Session& session, live::Clock& clock, Options options, std::function<void(const Json&)> answer)
-    : session_(session), clock_(clock), options_(options), answer_(std::move(answer)), input_(clock_, [this](const TypedEvent& event, EventTime time) { remember(event, time); }) {
+    : session_(session), clock_(clock), options_(options), answer_(std::move(answer)), input_(clock_) {
   answer_({{"type", "ready"}, {"version", version()}});
 }
 
@@ -206,7 +205,10 @@ void InteractiveSession::begin(std::shared_ptr<const plan::Plan> plan) {
   options.stage_observer = this;
   options.idle_timeout = ns_per_ms;  // what is typed comes when it is typed
   auto engine = std::make_unique<engine::Engine>(std::move(plan), options, static_cast<engine::OutputSink&>(*this));
-  deployment_ = std::make_unique<live::Deployment>(std::move(engine), live::Surroundings{.clock = &clock_}, live::Deployment::Options{.answers_at_once = true, .is_live = true});
+  live::Deployment::Options running{.answers_at_once = true, .is_live = true, .reads_everything = options_.keeps_history};
+  if (options_.keeps_history) running.before_epoch = [this](const data::Epoch& epoch) { history_.add(epoch); };
+  history_ = {};
+  deployment_ = std::make_unique<live::Deployment>(std::move(engine), live::Surroundings{.clock = &clock_}, std::move(running));
 }
 
 Result<InteractiveSession::FileRead> InteractiveSession::inject_file(const std::string& path) {
@@ -216,7 +218,7 @@ Result<InteractiveSession::FileRead> InteractiveSession::inject_file(const std::
     begin(plan_);
     tell("note", "", "the file begins before what has come so far, so the streams begin anew");
   }
-  events_are_cut_ = true;
+  history_.keep_dates();
   const engine::Statistics before = deployment_->engine().statistics();
   input_.add(std::move(file));
   run();
@@ -232,15 +234,6 @@ void InteractiveSession::pass(std::int64_t time) {
 void InteractiveSession::inject(TypedEvent event) {
   input_.add(std::move(event));
   run();
-}
-
-void InteractiveSession::remember(const TypedEvent& event, EventTime time) {
-  if (!first_event_) first_event_ = time;
-  std::string line = fmt::format("@{}ms {} ", std::max<std::int64_t>(time.ns - first_event_->ns, 0) / ns_per_ms, event.type);
-  scenario::append_fields(line, event.fields);
-  const bool has_room = events_.size() + line.size() <= remembered_bytes_max;
-  if (has_room) events_ += line + "\n";
-  else events_are_cut_ = true;
 }
 
 void InteractiveSession::run() {

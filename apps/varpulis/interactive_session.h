@@ -9,6 +9,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include "apps/varpulis/interactive_history.h"
 #include "apps/varpulis/moved_clock.h"
 #include "apps/varpulis/session.h"
 #include "apps/varpulis/typed_input.h"
@@ -23,6 +24,7 @@ class InteractiveSession final : engine::OutputSink, runtime::StageObserver {
   using Json = nlohmann::ordered_json;
   struct Options {
     bool uses_files = true;  // false: commands that name a file are refused, and programs compute and do nothing else: no imports, no lookups
+    bool keeps_history = false;
   };
   /// `answer` is told every response, also such as come by themselves. All arguments outlive the session.
   InteractiveSession(const Session& session, live::Clock& clock, Options options, std::function<void(const Json& response)> answer);
@@ -46,9 +48,8 @@ class InteractiveSession final : engine::OutputSink, runtime::StageObserver {
 
   [[nodiscard]] const std::string& source() const { return source_; }
   [[nodiscard]] const std::shared_ptr<const plan::Plan>& plan() const { return plan_; }
-  /// What was typed and generated, as `.evt` lines with the time since the first one. `events_are_cut()`: there were others, of files or too many.
-  [[nodiscard]] const std::string& events() const { return events_; }
-  [[nodiscard]] bool events_are_cut() const { return events_are_cut_; }
+  /// The events since the streams began; empty without Options::keeps_history.
+  [[nodiscard]] const EventHistory& history() const { return history_; }
 
  private:
   struct Command;
@@ -57,7 +58,6 @@ class InteractiveSession final : engine::OutputSink, runtime::StageObserver {
   void begin(std::shared_ptr<const plan::Plan> plan);
   void run();
   void refuse(std::string_view message);
-  void remember(const TypedEvent& event, EventTime time);
   void begin_generating(const Json& command);
   void tell_generator();
   void tell_numbers();
@@ -79,9 +79,8 @@ class InteractiveSession final : engine::OutputSink, runtime::StageObserver {
   mutable MovedClock clock_;
   Options options_;
   std::function<void(const Json&)> answer_;
-  std::string source_, events_;
-  bool events_are_cut_ = false;
-  std::optional<EventTime> first_event_;
+  std::string source_;
+  EventHistory history_;
   std::size_t findings_told_ = 0;
   std::shared_ptr<const plan::Plan> plan_;  // null: there is no program yet
   std::unique_ptr<live::Deployment> deployment_;

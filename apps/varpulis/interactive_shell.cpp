@@ -5,9 +5,9 @@
 #include <nlohmann/json.hpp>
 
 #include "apps/varpulis/inner_command.h"
+#include "apps/varpulis/interactive_questions.h"
 #include "apps/varpulis/program_file.h"
 #include "apps/varpulis/readable_times.h"
-#include "apps/varpulis/temporary_folder.h"
 #include "apps/varpulis/written_program.h"
 #include "base/name.h"
 #include "live/text_file.h"
@@ -70,15 +70,16 @@ const std::vector<InteractiveShell::Command>& InteractiveShell::commands() {
       {":source", "", "the program so far", [](Self& self, const std::string&) { self.work_.take({{"cmd", "get_source"}}); }},
       {":stop", "", "make up no more events", [](Self& self, const std::string&) { self.work_.take({{"cmd", "stop_generate"}}); }},
       {":streams", "", "the streams and what they read", [](Self& self, const std::string&) { self.work_.take({{"cmd", "get_streams"}}); }},
-      {":timeline", "", "the matches of the events so far, drawn over time", [](Self& self, const std::string&) { self.ask_about_events({"simulate", "--output", "timeline", "--program", "typed.vpl", "--events", "typed.evt"}); }},
+      {":timeline", "", "the matches of the events so far, drawn over time", [](Self& self, const std::string&) { self.draw_matches(); }},
       {":topology", "", "who reads whom", [](Self& self, const std::string&) { self.work_.take({{"cmd", "get_topology"}}); }},
       {":trace", "on|off", "show the way of each event", [](Self& self, const std::string& wanted) { self.work_.take({{"cmd", "set_trace"}, {"enabled", wanted != "off"}}); }},
-      {":why", "STREAM", "why the events so far gave no result of a stream", [](Self& self, const std::string& stream) { self.ask_about_events({"whynot", "typed.vpl", "--rule", stream, "--events", "typed.evt"}); }},
+      {":why", "STREAM", "why the events so far gave no result of a stream", [](Self& self, const std::string& stream) { self.tell_why(stream); }},
+      {":whynot", "STREAM", "the same as :why", [](Self& self, const std::string& stream) { self.tell_why(stream); }},
   };
   return all;
 }
 
-InteractiveShell::InteractiveShell(Session& session, live::Clock& clock) : session_(session), work_(session, clock, {}, [this](const Json& response) { show(response); }) {}
+InteractiveShell::InteractiveShell(Session& session, live::Clock& clock) : session_(session), work_(session, clock, {.keeps_history = true}, [this](const Json& response) { show(response); }) {}
 
 void InteractiveShell::say(std::string_view text) { session_.out.write(fmt::format("{}{}", text, text.ends_with('\n') ? "" : "\n")); }
 
@@ -158,30 +159,37 @@ void InteractiveShell::let_time_pass(const std::string& time) {
   is_recording_ = false;
 }
 
-void InteractiveShell::ask_about_events(const std::vector<std::string>& command) {
-  if (work_.plan() == nullptr || work_.events().empty()) return say("type a program and some events first");
-  const Result<TemporaryFolder> folder = TemporaryFolder::make(session_);
-  if (!folder) return say(folder.error().message());
-  const std::string program = folder->path() + "/typed.vpl", events = folder->path() + "/typed.evt";
-  for (const auto& [path, text] : {std::pair(program, work_.source()), std::pair(events, work_.events())}) {
-    if (const Result<void> written = live::write_file(path, text); !written) return say(written.error().message());
+bool InteractiveShell::can_look_back() {
+  const EventHistory& history = work_.history();
+  if (history.events() == 0) {
+    say("there are no events yet: type some, or take those of a file with `:file FILE`");
+    return false;
   }
-  std::vector<std::string> arguments = command;
-  for (std::string& each : arguments) {
-    if (each == "typed.vpl") each = program;
-    if (each == "typed.evt") each = events;
+  if (history.left_out() > 0) {
+    say(fmt::format("(this is about the first {} of {} events, as a session remembers {} MB; `varpulis whynot` and `varpulis run -o timeline` take files of any size)", history.events(),
+                    history.events() + history.left_out(), EventHistory::megabytes_max));
   }
-  if (work_.events_are_cut()) say("(events of files, and beyond 4 MB, are not remembered: this is about the others)");
-  say(print_of(arguments, session_));
+  return true;
+}
+
+void InteractiveShell::tell_why(const std::string& stream) {
+  if (!can_look_back()) return;
+  const Result<std::string> text = why_text(stream, {.name = "typed.vpl", .text = work_.source()}, work_.history(), session_);
+  say(text ? *text : text.error().message());
+}
+
+void InteractiveShell::draw_matches() {
+  if (!can_look_back()) return;
+  const Result<std::string> text = timelines_text({.name = "typed.vpl", .text = work_.source()}, work_.history(), session_);
+  say(text ? *text : text.error().message());
 }
 
 void InteractiveShell::save(const std::string& path) {
   const std::string program = beside(path, ".vpl"), scenario = beside(path, ".scn");
   work_.take({{"cmd", "save"}, {"path", program}});
-  if (work_.events().empty() || work_.plan() == nullptr) return;
-  const std::string text = fmt::format("# typed in a session\n--- program\n{}--- input\n{}--- expect\n", work_.source(), work_.events());
+  if (work_.history().events() == 0 || !can_look_back()) return;
+  const std::string text = fmt::format("# typed in a session\n--- program\n{}{}{}--- expect\n", work_.source(), work_.source().ends_with('\n') ? "" : "\n", work_.history().scenario_input());
   if (const Result<void> written = live::write_file(scenario, text); !written) return say(written.error().message());
-  if (work_.events_are_cut()) say("(events of files, and beyond 4 MB, are not remembered: the scenario has the others)");
   static_cast<void>(print_of({"test", "--rewrite", scenario}, session_));
   say(fmt::format("{}: its events and what comes of them; `varpulis test {}` runs them", scenario, scenario));
 }

@@ -34,7 +34,9 @@ class InteractiveShell {
   void show(const InteractiveSession::Json& response);
   void show_loaded(const InteractiveSession::Json& response);
   void say(std::string_view text);
-  void ask_about_events(const std::vector<std::string>& command);
+  [[nodiscard]] bool can_look_back();
+  void tell_why(const std::string& stream);
+  void draw_matches();
   void save(const std::string& path);
 
   Session& session_;

@@ -26,7 +26,6 @@ Result<bool> TypedInput::read(data::EpochBuilder& builder, std::size_t positions
       if (data::ColumnBuilder* column = type.field(name)) column->value(type.row(), value);
     }
     builder.end_event(type, time);
-    taken_(next.event, time);
     ++counts_.events;
     last_at_ = clock_.now();
     waiting_.pop_front();

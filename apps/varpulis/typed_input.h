@@ -1,6 +1,5 @@
 #pragma once
 #include <deque>
-#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -20,9 +19,7 @@ struct TypedEvent {
 /// Events that somebody types, and files that are read in between. Time goes on from the last event, whatever day it was of.
 class TypedInput final : public codec::EventReader {
  public:
-  using Taken = std::function<void(const TypedEvent& event, EventTime time)>;
-  /// `taken` is told of each typed event when its time is known.
-  TypedInput(live::Clock& clock, Taken taken) : clock_(clock), taken_(std::move(taken)) {}
+  explicit TypedInput(live::Clock& clock) : clock_(clock) {}
 
   void add(TypedEvent event) { waiting_.push_back({.event = std::move(event), .file = nullptr}); }
   void add(std::unique_ptr<codec::EventReader> file) { waiting_.push_back({.event = {}, .file = std::move(file)}); }
@@ -42,7 +39,6 @@ class TypedInput final : public codec::EventReader {
   [[nodiscard]] EventTime time_now(const data::EpochBuilder& builder);
 
   live::Clock& clock_;
-  Taken taken_;
   std::deque<Waiting> waiting_;
   codec::ReadCounts counts_;
   std::vector<codec::Finding> findings_;

@@ -9,6 +9,7 @@ from typing import Any
 from program import Live, Program, main
 
 HOT = "stream Hot = Reading .where(celsius > 30) .emit(room: room)"
+PAID = "stream Paid = Order as o -> Payment where order == o.id as p .within(5m) .emit(id: o.id)"
 
 
 class Interactive(Program):
@@ -87,6 +88,57 @@ what is this?
             text = scenario.read()
         self.assertIn("Hot {room: \"lab\"}", text)
         self.assertIn("@0ms Reading", text)
+
+    def typed(self, lines: str) -> str:
+        said: str = self.start("interactive").process.communicate(lines, timeout=60)[0]
+        return said
+
+    def orders(self) -> None:
+        """Order 1 is paid in time. Order 2 is paid too late, with a field that no stream reads."""
+        events = [("Order", "09:00", {"id": 1}), ("Order", "09:01", {"id": 2, "note": "a \"gift\""}), ("Payment", "09:02", {"order": 1}),
+                  ("Payment", "09:09", {"order": 2})]
+        self.path("orders.jsonl", "".join(json.dumps({"event_type": kind, "timestamp": f"2026-03-02T{at}:00Z"} | fields) + "\n" for kind, at, fields in events))
+
+    def test_why_looks_back_on_a_file(self) -> None:
+        self.orders()
+        self.path("paid.vpl", PAID.replace("5m", "1m") + "\n")
+        expected = self.run_program("whynot", "paid.vpl", "--rule", "Paid", "--events", "orders.jsonl").stdout
+        self.assertIn("2026-03-02T09:01:00Z", expected)
+        for lines in (":load paid.vpl\n:file orders.jsonl\n:why Paid\n", ":file orders.jsonl\n:load paid.vpl\n:whynot Paid\n",
+                      ":load paid.vpl\n:file orders.jsonl\n:file orders.jsonl\n:why Paid\n"):
+            self.assertIn(expected.replace("paid.vpl", "typed.vpl"), self.typed(lines), lines)
+
+    def test_timeline_and_save_have_the_events_of_a_file_and_typed_ones(self) -> None:
+        self.orders()
+        self.path("paid.vpl", PAID)  # without an end of line
+        said = self.typed(":load paid.vpl\n:file orders.jsonl\nOrder {id: 3}\nPayment {order: 3}\n:timeline\n:save kept\n")
+        self.assertEqual(said.count("\nmatch "), 2, said)
+        self.assertRegex(said, r"09:02:00 +\+2m +Payment as p")
+        self.assertIn("1 passed", self.run_program("test", "kept.scn").stdout)
+        with open(self.path("kept.scn"), encoding="utf-8") as scenario:
+            expected = scenario.read().split("--- expect\n")[1]
+        self.assertRegex(expected, r"^@2026-03-02T09:02:00Z +Paid {id: 1}\n@2026-03-02T09:09\S+ +Paid {id: 3}\n$")
+
+    def test_looks_back_on_events_as_they_came(self) -> None:
+        """The file is gone, and was not in the order of times."""
+        self.path("Step.csv", "timestamp,n\n2026-03-02T09:00:05Z,1\n2026-03-02T09:00:01Z,2\n")
+        live = self.start("interactive")
+        live.output.readline()
+        self.assertEqual(live.ask(":file Step.csv"), "2 events, 0 results\n")
+        os.remove(self.path("Step.csv"))
+        said, _ = live.process.communicate("stream Up = Step .where(n > prev(n)) .emit(n: n)\n:why Up\n:save up\n", timeout=60)
+        self.assertNotIn("Step.csv", said)
+        with open(self.path("up.scn"), encoding="utf-8") as scenario:
+            self.assertRegex(scenario.read(), r"--- expect\n@2026-03-02T09:00:01Z +Up {n: 2}\n$")
+
+    def test_looks_back_on_time_that_has_passed(self) -> None:
+        self.path("order.evt", "@0s Order {id: 1}\n")
+        said = self.typed("stream Lost = Order as o -> NOT Payment .within(5m) .emit(id: o.id)\n:why Lost\n:file order.evt\n:timeline\n:later 6m\n:timeline\n:why Found\n")
+        self.assertRegex(said, r"(?s)there are no events yet.*no match in 1 event\n.*00:05:00  the time was over.*Found")
+
+    def test_says_when_it_does_not_remember_all(self) -> None:
+        self.path("long.jsonl", (json.dumps({"event_type": "Line", "timestamp": 1, "text": "x" * 100_000}) + "\n") * 700)
+        self.assertIn("this is about the first 640 of 700 events", self.typed(":file long.jsonl\n:timeline\n"))
 
     def test_a_terminal(self) -> None:
         process, terminal = pty.fork()
