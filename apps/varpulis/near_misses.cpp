@@ -26,6 +26,19 @@ std::string sentence_of(std::string text) {
   return text;
 }
 
+whynot::Run without_added_fields(whynot::Run run, const report::AddedFields& added) {
+  const auto clean = [&](whynot::EventPtr& event) {
+    if (!event) return;
+    whynot::Event shown = *event;
+    shown.fields = added.shown(shown.type, shown.fields);
+    event = std::make_shared<const whynot::Event>(std::move(shown));
+  };
+  for (whynot::StepEvent& each : run.events) clean(each.event);
+  for (whynot::Refusal& each : run.refusals) clean(each.event);
+  clean(run.ended_by);
+  return run;
+}
+
 report::NearMiss near_miss(const whynot::Run& run, const std::string& stream, const catalog::PatternPtr& pattern) {
   report::NearMiss miss{.run = {}, .reached = run.reached, .why = {}};
   miss.run.stream = stream;
@@ -47,7 +60,7 @@ report::NearMiss near_miss(const whynot::Run& run, const std::string& stream, co
   return miss;
 }
 
-report::WhyNot told(const whynot::Answer& answer, const catalog::PatternPtr& pattern) {
+report::WhyNot told(const whynot::Answer& answer, const catalog::PatternPtr& pattern, const report::AddedFields& added) {
   report::WhyNot rule{.stream = answer.rule, .runs = {}, .others = {}, .changes = {}, .findings = {}};
   // The later part of a match is no miss.
   const auto has_matched = [&](const whynot::Run& run) {
@@ -56,7 +69,7 @@ report::WhyNot told(const whynot::Answer& answer, const catalog::PatternPtr& pat
     });
   };
   for (const whynot::Run& run : answer.runs) {
-    if (is_near(run) && !has_matched(run)) rule.runs.push_back(near_miss(run, answer.rule, pattern));
+    if (is_near(run) && !has_matched(run)) rule.runs.push_back(near_miss(without_added_fields(run, added), answer.rule, pattern));
   }
   if (!rule.runs.empty()) {
     for (const auto& [what, count] : answer.others) {
@@ -96,6 +109,7 @@ void add_near_misses(const whynot::Case& of, const plan::Plan& plan, const repor
       if (each->match) matched.insert(each->match->stream);
     }
   }
+  const report::AddedFields added(plan);
   for (const auto& [stream, pattern] : rules) {
     whynot::Question question{.rule = stream, .where = {}, .around = {}, .span = {}};
     question.tries_changes = !matched.contains(stream) && facts.events <= events_changed_max;
@@ -108,7 +122,7 @@ void add_near_misses(const whynot::Case& of, const plan::Plan& plan, const repor
       if (!match.stop) continue;
       for (const whynot::Reason& reason : match.stop->reasons) facts.stop_reasons[match.id].push_back(whynot::reason_text(reason));
     }
-    facts.why_not.push_back(told(*answer, pattern));
+    facts.why_not.push_back(told(*answer, pattern, added));
   }
 }
 

@@ -143,6 +143,7 @@ engine::OutputSink& ProgramRun::first_sink() {
   if (invocation_.has("report")) {
     report_.emplace(invocation_.text("report"),
                     report::RunFacts{.command = "run",
+                                     .title = invocation_.text("title"),
                                      .program_name = program_.name,
                                      .program_text = sema::without_secrets(program_.text, session_.catalog),
                                      .inputs = invocation_.positionals,

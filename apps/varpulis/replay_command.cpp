@@ -8,6 +8,7 @@
 #include "apps/varpulis/run_outlets.h"
 #include "apps/varpulis/trace_printer.h"
 #include "base/time.h"
+#include "sema/secret_places.h"
 
 namespace varpulis::app {
 namespace {
@@ -58,8 +59,10 @@ std::string_view misuse(const Invocation& invocation) {
   if (exports && (invocation.has("events") || invocation.has("step") || until_match)) return "--export writes a file and goes with --from, --until TIME and --mask alone";
   if (invocation.has("events") && (invocation.has("step") || until_match)) return "--events does not run the program, so there is no match and no step";
   if (invocation.has("step") && until_match) return "--step and --until match exclude each other: `m` goes up to the next result";
-  if (invocation.has("html") && (invocation.has("step") || until_match)) return "--html is about a whole run";
-  return {};
+  const bool is_whole_run = !exports && !invocation.has("events") && !invocation.has("step") && !until_match;
+  if (invocation.has("html") && !is_whole_run) return "--html is about a whole run";
+  if (invocation.has("report") && !is_whole_run) return "--report is about a whole run";
+  return title_misuse(invocation);
 }
 
 int replay(const Invocation& given, Session& session) {
@@ -78,8 +81,11 @@ int replay(const Invocation& given, Session& session) {
     const Result<void> exported = export_incident(**recording, {.path = invocation.text("export"), .from = from, .until = until, .masked = fields_of(invocation)}, invocation, session);
     return exported ? exit_fine : fail(session, exported.error());
   }
-  const auto plan = load((*recording)->program(), sema::Purpose::simulate, session, nullptr, wants_matches(invocation) || steps || until_match);
+  const ProgramText& program = (*recording)->program();
+  std::string diagnostics;
+  const auto plan = load(program, sema::Purpose::simulate, session, &diagnostics, wants_matches(invocation) || steps || until_match);
   if (!plan) return exit_failed;
+  if (const Result<void> checked = check_drawings(invocation, *plan, session); !checked) return fail(session, checked.error());
   RunClock clock(session.interrupted);
   const auto open_intake = [&](const plan::Plan& of) {
     live::Intake::Options options{.input = reader_options(invocation, ""), .journal = &(*recording)->journal(), .is_replay = true, .until = until};
@@ -101,11 +107,28 @@ int replay(const Invocation& given, Session& session) {
   RunOutlets outlets(sink, nullptr, nullptr, session);
   engine::EngineOptions engine_options = engine_options_of(invocation);
   live::Deployment::Options options = deployment_options_of(invocation, *plan);
+  std::optional<RunReport> report;
+  if (invocation.has("report")) {
+    report.emplace(invocation.text("report"),
+                   report::RunFacts{.command = "replay",
+                                    .title = invocation.text("title"),
+                                    .program_name = program.name,
+                                    .program_text = sema::without_secrets(program.text, session.catalog),
+                                    .inputs = invocation.positionals,
+                                    .diagnostics = diagnostics},
+                   *plan, sink, false);
+  }
+  engine::OutputSink& reported = report ? report->sink() : sink;
   std::optional<AlertReport> alerts;
   if (invocation.has("html")) {
-    alerts.emplace(invocation.text("html"), *plan, sink, nullptr);
+    alerts.emplace(invocation.text("html"), *plan, reported, nullptr);
     engine_options.stage_observer = alerts->observer();
-    options.before_epoch = [&](const data::Epoch& epoch) { alerts->look_at(epoch); };
+  }
+  if (report || alerts) {
+    options.before_epoch = [&](const data::Epoch& epoch) {
+      if (report) report->look_at(epoch);
+      if (alerts) alerts->look_at(epoch);
+    };
   }
   if (steps || until_match) options.epoch_size = engine::EpochSize::fixed(1);
   if (steps) {
@@ -116,7 +139,7 @@ int replay(const Invocation& given, Session& session) {
       else session.out.write(fmt::format("CLOCK {}, while nothing came\n", format_time(EventTime{epoch.clock[0]})));
     };
   }
-  engine::OutputSink& first = steps || until_match ? static_cast<engine::OutputSink&>(results) : alerts ? alerts->sink() : sink;
+  engine::OutputSink& first = steps || until_match ? static_cast<engine::OutputSink&>(results) : alerts ? alerts->sink() : reported;
   live::Deployment deployment(std::make_unique<engine::Engine>(plan, engine_options, first),
                               {.clock = &clock, .outlets = &outlets, .checkpoints = &(*recording)->start()}, std::move(options));
   StepQuestions questions(session);
@@ -127,7 +150,6 @@ int replay(const Invocation& given, Session& session) {
     session.error.write(reader.has_stopped() ? fmt::format("note: stopped at {}, the first event with a result\n", format_time(deployment.engine().clock())) : std::string("note: there is no result in the recording\n"));
   }
   InputFindings findings;
-  const ProgramText& program = (*recording)->program();
   const whynot::Case again{.name = program.name,
                            .text = program.text,
                            .read_file = [&](const std::string& path) { return program.read_import(path); },
@@ -142,6 +164,7 @@ int replay(const Invocation& given, Session& session) {
                      .reader = reader,
                      .findings = findings,
                      .sink = sink,
+                     .report = report ? &*report : nullptr,
                      .alerts = alerts ? &*alerts : nullptr,
                      .again = alerts ? &again : nullptr,
                      .plan = *plan,

@@ -17,6 +17,7 @@ int run_program_of(const Invocation& invocation, Session& terminal) {
     if (invocation.has("watch") && invocation.has(other))
       return misused(fmt::format("--watch and --{} exclude each other", other));
   }
+  if (const std::string_view wrong = title_misuse(invocation); !wrong.empty()) return misused(wrong);
   if (invocation.has("metrics")) {
     if (const Result<void> address = MetricsServer::check_address(invocation.text("metrics")); !address)
       return misused(address.error().message());

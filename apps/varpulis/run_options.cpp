@@ -66,8 +66,12 @@ std::vector<Option> engine_options() {
       {.name = "report",
        .kind = ValueKind::file,
        .value_name = "FILE",
-       .summary = "Write a page about the run to this file, HTML that needs nothing else: rates, emitted numbers over time, the plan "
-                  "with its counters, findings"},
+       .summary = "Write a page about the run to this file, HTML that needs nothing else: findings, the latest outputs, their numbers over time, "
+                  "rates, the plan with its counters"},
+      {.name = "title",
+       .kind = ValueKind::text,
+       .value_name = "TEXT",
+       .summary = "The heading of the pages of --html and --report; without it the name of the program"},
       {.name = "times",
        .kind = ValueKind::choice,
        .value_name = "FORM",
@@ -167,6 +171,12 @@ engine::EngineOptions engine_options_of(const Invocation& invocation) {
   return options;
 }
 
+std::string_view title_misuse(const Invocation& invocation) {
+  if (!invocation.has("title")) return {};
+  if (!invocation.has("html") && !invocation.has("report")) return "--title is the heading of a page: add --html FILE or --report FILE";
+  return invocation.text("title").find_first_not_of(" \t\r\n") == std::string::npos ? "--title needs a text, found nothing" : "";
+}
+
 void check_division(const Invocation& invocation, const plan::Plan& plan, Session& session) {
   if (!invocation.has("partition-by")) return;
   const std::string field = invocation.text("partition-by"), why = plan::obstacle_to_division_by(plan, field);
@@ -239,7 +249,7 @@ int finish_run(const EndedRun& run, const Result<LoopResult>& outcome, Session& 
     if (drawings.left_out > 0) summary.losses.push_back(fmt::format("{} matches were not drawn: {} are enough for a page", drawings.left_out, drawings.matches.size()));
   }
   if (drawn && run.alerts != nullptr) {
-    report::AlertPageFacts facts{.title = run.title, .inputs = run.inputs, .events = statistics.events, .failure = {}, .why_not = {}, .why_not_note = {}, .stop_reasons = {}};
+    report::AlertPageFacts facts{.title = run.invocation.text("title"), .program_name = run.title, .inputs = run.inputs, .events = statistics.events, .failure = {}, .why_not = {}, .why_not_note = {}, .stop_reasons = {}};
     if (!result) facts.failure = result.error().message();
     const bool is_whole = result && result->finished && !result->interrupted && result->resumed_after == 0;
     drawn = run.alerts->write(std::move(facts), run.plan, is_whole ? run.again : nullptr);

@@ -29,6 +29,8 @@ namespace varpulis::app {
 /// The checkpoints of that name in --checkpoint-dir; null: there is none.
 [[nodiscard]] std::unique_ptr<live::CheckpointFolder> checkpoints_of(const Invocation& invocation, std::string_view name);
 
+/// What is wrong with --title; empty: nothing.
+[[nodiscard]] std::string_view title_misuse(const Invocation& invocation);
 /// Warns where --partition-by names a field by which the program does not divide rows.
 void check_division(const Invocation& invocation, const plan::Plan& plan, Session& session);
 /// Errors: a file that is written after the run cannot be. Warns where matches are to be drawn and the program has no patterns.

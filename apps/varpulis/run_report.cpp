@@ -11,7 +11,7 @@ RunReport::RunReport(std::string path, report::RunFacts facts, const plan::Plan&
       plan_(plan),
       tells_clock_(tells_clock),
       collector_(plan),
-      recorder_(collector_, next) {}
+      recorder_(collector_, next, &outputs_) {}
 
 void RunReport::look_at(const data::Epoch& epoch) {
   if (tells_clock_) collector_.set_wall_time((std::chrono::steady_clock::now() - start_) / std::chrono::nanoseconds(1));
@@ -34,7 +34,7 @@ void RunReport::set_outcome(const Result<LoopResult>& result, double seconds, st
 }
 
 Result<void> RunReport::write(const engine::Statistics& statistics) const {
-  return live::write_file(path_, report::page(facts_, plan_, statistics, collector_));
+  return live::write_file(path_, report::page(facts_, plan_, statistics, collector_, outputs_));
 }
 
 }  // namespace varpulis::app

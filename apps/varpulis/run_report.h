@@ -31,6 +31,7 @@ class RunReport {
   const plan::Plan& plan_;
   bool tells_clock_;
   report::Collector collector_;
+  report::OutputTables outputs_;
   report::Recorder recorder_;
   std::chrono::steady_clock::time_point start_ = std::chrono::steady_clock::now();
 };

@@ -34,6 +34,7 @@ std::optional<std::string> contradiction(const Invocation& invocation) {
     return "--json excludes --verbose and --quiet";
   if (invocation.gave("trace") && invocation.gave("checkpoint-dir"))
     return "--trace and --checkpoint-dir exclude each other";
+  if (const std::string_view wrong = title_misuse(invocation); !wrong.empty()) return std::string(wrong);
   return std::nullopt;
 }
 
@@ -141,6 +142,7 @@ int simulate(const Invocation& invocation, Session& session) {
   if (invocation.has("report")) {
     report.emplace(invocation.text("report"),
                    report::RunFacts{.command = "simulate",
+                                    .title = invocation.text("title"),
                                     .program_name = invocation.text("program"),
                                     .program_text = sema::without_secrets(*text, session.catalog),
                                     .inputs = {invocation.text("events")},

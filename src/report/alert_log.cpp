@@ -77,18 +77,14 @@ void AlertLog::match(const catalog::MatchRecord& record) {
 }
 
 void AlertLog::output(const data::Rows& rows, std::size_t begin, std::size_t count) {
-  std::size_t first = begin;
-  if (by_root_.empty() && !rows.types && count > rows_max) {
-    // Of many rows the table keeps the last ones only.
-    first = begin + count - rows_max;
-    add_row(rows, begin);
-    if (const auto table = tables_.find(rows.type_of(begin)); table != tables_.end()) table->second.rows += first - begin - 1;
-    else untabled_rows_ += first - begin - 1;
+  if (by_root_.empty()) {
+    tables_.add(rows, begin, count);
+    return next_.output(rows, begin, count);
   }
-  for (std::size_t i = first; i < begin + count; ++i) {
-    const FindingPtr of = by_root_.empty() ? nullptr : find(rows.root(i), rows.type_of(i));
+  for (std::size_t i = begin; i < begin + count; ++i) {
+    const FindingPtr of = find(rows.root(i), rows.type_of(i));
     if (!of) {
-      add_row(rows, i);
+      tables_.add(rows, i, 1);
     } else if (of->outputs.size() < Finding::outputs_max) {
       of->outputs.push_back({.type = std::string(rows.type_of(i)), .time = rows.time(i), .fields = data::row_as_map(*rows.batch, rows.row(i))});
     } else {
@@ -96,21 +92,6 @@ void AlertLog::output(const data::Rows& rows, std::size_t begin, std::size_t cou
     }
   }
   next_.output(rows, begin, count);
-}
-
-void AlertLog::add_row(const data::Rows& rows, std::size_t i) {
-  auto table = tables_.find(rows.type_of(i));
-  if (table == tables_.end()) {
-    if (tables_.size() == tables_max) {
-      ++untabled_rows_;
-      return;
-    }
-    table = tables_.emplace(std::string(rows.type_of(i)), OutputTable()).first;
-  }
-  OutputTable& own = table->second;
-  ++own.rows;
-  own.last.push_back({.type = {}, .time = rows.time(i), .fields = data::row_as_map(*rows.batch, rows.row(i))});
-  if (own.last.size() > rows_max) own.last.pop_front();
 }
 
 void AlertLog::alert_origin(std::uint64_t root, EventTime time) {

@@ -1,6 +1,5 @@
 #pragma once
 // What a run found, for people on duty: matches with what became of them, messages of `.alert`, other outputs. Bounded memory.
-#include <deque>
 #include <map>
 #include <memory>
 #include <optional>
@@ -10,15 +9,9 @@
 
 #include "catalog/match_record.h"
 #include "engine/engine.h"
+#include "report/output_tables.h"
 
 namespace varpulis::report {
-
-/// An output event.
-struct FoundOutput {
-  std::string type;
-  EventTime time;
-  data::Map fields;
-};
 
 /// A match, or an event that `.alert` told of.
 struct Finding {
@@ -41,20 +34,12 @@ struct Finding {
 };
 using FindingPtr = std::shared_ptr<Finding>;
 
-/// Outputs of one type that stem from no match.
-struct OutputTable {
-  std::uint64_t rows = 0;
-  std::deque<FoundOutput> last;
-};
-
 /// Stands between the engine and its sink, and passes everything on.
 class AlertLog final : public engine::OutputSink, public runtime::StageObserver {
  public:
   static constexpr std::size_t alerts_max = 200;     // the most severe, of these the latest
   static constexpr std::size_t held_back_max = 50;   // the latest
   static constexpr std::size_t waiting_max = 1'000;  // matches that may still come out, the latest
-  static constexpr std::size_t rows_max = 50;        // of each table, the latest
-  static constexpr std::size_t tables_max = 20;
 
   /// All outlive it; `observer`: who else looks on, or null.
   AlertLog(const plan::Plan& plan, engine::OutputSink& next, runtime::StageObserver* observer);
@@ -73,8 +58,8 @@ class AlertLog final : public engine::OutputSink, public runtime::StageObserver 
   [[nodiscard]] std::uint64_t held_back_count() const { return held_back_dropped_ + count(&is_held_back); }
   /// Matches that only went into later results.
   [[nodiscard]] std::uint64_t absorbed_count() const { return absorbed_dropped_ + count(&is_absorbed); }
-  [[nodiscard]] const std::map<std::string, OutputTable, std::less<>>& tables() const { return tables_; }
-  [[nodiscard]] std::uint64_t untabled_rows() const { return untabled_rows_; }
+  /// Outputs that stem from no match.
+  [[nodiscard]] const OutputTables& tables() const { return tables_; }
 
   void output(const data::Rows& rows, std::size_t begin, std::size_t count) override;
   void print(std::string_view line) override { next_.print(line); }
@@ -99,7 +84,6 @@ class AlertLog final : public engine::OutputSink, public runtime::StageObserver 
   [[nodiscard]] std::vector<FindingPtr> those(bool (*are)(const Finding&)) const;
   FindingPtr add(Finding finding);
   [[nodiscard]] FindingPtr find(std::uint64_t root, std::string_view stream) const;
-  void add_row(const data::Rows& rows, std::size_t i);
   void forget();
 
   engine::OutputSink& next_;
@@ -114,8 +98,7 @@ class AlertLog final : public engine::OutputSink, public runtime::StageObserver 
   std::unordered_map<std::uint64_t, Stop> stops_;  // of the epoch at hand, by root
   std::vector<FindingPtr> findings_;
   std::unordered_multimap<std::uint64_t, FindingPtr> by_root_;
-  std::map<std::string, OutputTable, std::less<>> tables_;
-  std::uint64_t untabled_rows_ = 0;
+  OutputTables tables_;
   std::uint64_t alerts_dropped_ = 0, held_back_dropped_ = 0, absorbed_dropped_ = 0;
   std::uint64_t numbers_ = 0;
   std::uint64_t alert_root_ = 0;

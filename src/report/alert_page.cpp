@@ -1,16 +1,18 @@
 #include "report/alert_page.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "catalog/pattern_forms.h"
 #include "data/text.h"
-#include "report/axis.h"
+#include "report/listed_fields.h"
 #include "report/markup.h"
 #include "report/match_lanes.h"
 #include "report/match_markup.h"
 #include "report/number_text.h"
 #include "report/overview.h"
-#include "report/page.h"
+#include "report/page_frame.h"
+#include "report/time_markup.h"
 
 namespace varpulis::report {
 namespace {
@@ -21,14 +23,6 @@ constexpr std::size_t told_fields_max = 6;
 constexpr std::array<std::string_view, 5> severity_names{"info", "low", "medium", "high", "critical"};
 
 std::string plural(std::uint64_t count, std::string_view one, std::string_view many) { return fmt::format("{} {}", grouped(count), count == 1 ? one : many); }
-
-/// `2026-03-02 09:00:31`; the page says that times are UTC.
-std::string date_and_time(EventTime time) {
-  std::string text = format_time(time);
-  text.pop_back();
-  std::ranges::replace(text, 'T', ' ');
-  return text;
-}
 
 const data::Value* text_field(const Finding& finding, std::string_view name) {
   for (const FoundOutput& output : finding.outputs) {
@@ -41,6 +35,7 @@ const data::Value* text_field(const Finding& finding, std::string_view name) {
 /// Fields of which the card tells elsewhere.
 bool is_told(std::string_view name) { return name == "rule" || name == "severity" || name == "summary"; }
 
+/// As markup, like the other words below.
 std::string words_of(const data::Map& fields) {
   std::string text;
   std::size_t told = 0;
@@ -48,7 +43,7 @@ std::string words_of(const data::Map& fields) {
     const bool is_simple = value.kind() != data::Kind::map && value.kind() != data::Kind::array && !value.is_absent();
     if (!is_simple || is_told(name) || told == told_fields_max) continue;
     ++told;
-    text += fmt::format("{}{} {}", text.empty() ? "" : ", ", name, shortened(data::display(value), value_characters_max));
+    text += fmt::format("{}{} {}", text.empty() ? "" : ", ", escaped(name), value_markup(value, value_characters_max));
   }
   return text;
 }
@@ -66,11 +61,41 @@ std::string_view absent_type(const catalog::PatternDescription& pattern) {
 
 std::string words_of(const catalog::MatchRecord& match) {
   const EventTime last = match.events.back().time;
-  if (match.timed_out) return fmt::format("not complete {} after {}", length_text(static_cast<std::uint64_t>(match.time.ns - match.events.front().time.ns)), time_of_day(match.events.front().time));
+  if (match.timed_out) return fmt::format("not complete {} after {}", length_text(static_cast<std::uint64_t>(match.time.ns - match.events.front().time.ns)), clock_markup(match.events.front().time));
   if (!match.deadline || match.time <= last) return {};
   const std::string_view absent = absent_type(*match.pattern);
   const std::string length = length_text(static_cast<std::uint64_t>(match.time.ns - last.ns));
-  return absent.empty() ? std::string() : fmt::format("no {} for {} after {}", absent, length, time_of_day(last));
+  return absent.empty() ? std::string() : fmt::format("no {} for {} after {}", escaped(absent), length, clock_markup(last));
+}
+
+/// A sentence about a finding: its stream, the message of `.alert` or the event's own words, else its fields.
+std::string sentence(const Finding& finding) {
+  const data::Value* const rule = text_field(finding, "rule");
+  const std::string name = escaped(rule != nullptr ? std::string(rule->as_text()) : finding.outputs.empty() ? finding.stream : finding.outputs.front().type);
+  std::string words;
+  if (!finding.messages.empty()) words = sentence_markup(finding.messages.front());
+  else if (const data::Value* const summary = text_field(finding, "summary")) words = sentence_markup(summary->as_text());
+  if (words.empty()) {
+    if (finding.match) words = words_of(*finding.match);
+    std::string fields;
+    if (!finding.outputs.empty()) fields = words_of(finding.outputs.front().fields);
+    else if (finding.match) fields = words_of(told_fields(finding.match->events.back()));
+    words += (words.empty() || fields.empty() ? "" : ", ") + fields;
+  }
+  if (words.empty() && finding.match) words = sentence_markup(facts_text(*finding.match));
+  return words.empty() || words.starts_with(name) ? (words.empty() ? name : words) : fmt::format("{}: {}", name, words);
+}
+
+Finding without_added_fields(Finding finding, const AddedFields& added) {
+  // `.alert` without a message lists all fields, those that were added too.
+  for (std::string& message : std::exchange(finding.messages, {})) {
+    std::optional<data::Map> fields = listed_fields(message);
+    if (!fields) finding.messages.push_back(std::move(message));
+    else if (finding.outputs.empty()) finding.outputs.push_back({.type = finding.stream, .time = finding.time, .fields = std::move(*fields)});
+  }
+  for (FoundOutput& output : finding.outputs) output.fields = added.shown(output.type, output.fields);
+  if (finding.match) finding.match = std::make_shared<const catalog::MatchRecord>(added.shown(*finding.match));
+  return finding;
 }
 
 // ---- Parts of a card ----
@@ -79,36 +104,34 @@ std::string fields_markup(const data::Map& fields) {
   std::string out;
   for (const auto& [name, value] : fields.entries()) {
     if (is_told(name)) continue;
-    out += fmt::format("<div><dt>{}</dt><dd>{}</dd></div>", escaped(name), escaped(shortened(data::display(value), 2'000)));
+    out += fmt::format("<div><dt>{}</dt><dd>{}</dd></div>", escaped(name), value_markup(value, 2'000));
   }
   return out.empty() ? out : "<dl class=\"fields\">" + out + "</dl>\n";
 }
 
 std::string list_markup(const std::vector<std::string>& lines, std::string_view style) {
   std::string out;
-  for (const std::string& line : lines) out += fmt::format("<li>{}</li>", escaped(line));
+  for (const std::string& line : lines) out += fmt::format("<li>{}</li>", sentence_markup(line));
   return out.empty() ? out : fmt::format("<ul class=\"{}\">{}</ul>\n", style, out);
 }
 
 std::string match_part(const catalog::MatchRecord& match) {
-  return fmt::format("<p class=\"note\">{}</p>\n{}{}", escaped(facts_text(match)), lanes_markup(match), events_markup(match));
+  return fmt::format("<p class=\"note\">{}</p>\n{}{}", sentence_markup(facts_text(match)), lanes_markup(match), events_markup(match));
 }
 
 struct Card {
   std::string style;  // classes
-  std::string time, mark, title, body;
+  std::string time, mark, title, body;  // markup
   bool is_open = false;
 };
 
 std::string markup(const Card& card) {
   return fmt::format("<details class=\"card {}\"{}><summary><span class=\"when\">{}{}</span> <h3>{}</h3></summary>\n<div class=\"body\">\n{}</div></details>\n", card.style,
-                     card.is_open ? " open=\"open\"" : "", card.time, card.mark, escaped(card.title), card.body);
+                     card.is_open ? " open=\"open\"" : "", card.time, card.mark, card.title, card.body);
 }
 
-std::string time_markup(EventTime time) { return fmt::format("<time datetime=\"{}\">{}</time>", format_time(time), date_and_time(time)); }
-
 Card card_of(const Finding& finding, const AlertPageFacts& facts) {
-  Card card{.style = finding.is_alert() ? fmt::format("level{}", finding.severity()) : "held", .time = time_markup(finding.time), .mark = {}, .title = sentence(finding), .body = {}};
+  Card card{.style = finding.is_alert() ? fmt::format("level{}", finding.severity()) : "held", .time = date_markup(finding.time), .mark = {}, .title = sentence(finding), .body = {}};
   if (text_field(finding, "severity") != nullptr) {
     card.mark = fmt::format(" <span class=\"badge\">{}</span>", severity_names[static_cast<std::size_t>(finding.severity())]);
   }
@@ -117,7 +140,7 @@ Card card_of(const Finding& finding, const AlertPageFacts& facts) {
     const auto reasons = finding.match ? facts.stop_reasons.find(finding.match->id) : facts.stop_reasons.end();
     if (reasons != facts.stop_reasons.end()) card.body += list_markup(reasons->second, "reasons");
   }
-  for (std::size_t i = 1; i < finding.messages.size(); ++i) card.body += fmt::format("<p>{}</p>\n", escaped(finding.messages[i]));
+  for (std::size_t i = 1; i < finding.messages.size(); ++i) card.body += fmt::format("<p>{}</p>\n", sentence_markup(finding.messages[i]));
   for (const FoundOutput& output : finding.outputs) {
     if (finding.outputs.size() > 1) card.body += fmt::format("<h4>{}</h4>", escaped(output.type));
     card.body += fields_markup(output.fields);
@@ -136,10 +159,10 @@ std::string section(std::string_view id, std::string_view title, std::string_vie
   return fmt::format("<section id=\"{0}\" aria-labelledby=\"{0}-title\"><h2 id=\"{0}-title\">{1}</h2>\n{2}</section>\n", id, title, contents);
 }
 
-std::string cards(const std::vector<FindingPtr>& findings, const AlertPageFacts& facts, std::size_t open) {
+std::string cards(const std::vector<FindingPtr>& findings, const AlertPageFacts& facts, const AddedFields& added, std::size_t open) {
   std::string out;
   for (const FindingPtr& each : findings) {
-    Card card = card_of(*each, facts);
+    Card card = card_of(without_added_fields(*each, added), facts);
     card.is_open = open > 0;
     if (open > 0) --open;
     out += markup(card);
@@ -147,7 +170,7 @@ std::string cards(const std::vector<FindingPtr>& findings, const AlertPageFacts&
   return out;
 }
 
-std::string alerts(const AlertPageFacts& facts, const AlertLog& found) {
+std::string alerts(const AlertPageFacts& facts, const AlertLog& found, const AddedFields& added) {
   const std::vector<FindingPtr> shown = found.alerts();
   if (shown.empty()) return found.tables().empty() ? "<p>There is no alert: nothing came out.</p>\n" : "<p>There is no alert; other outputs stand below.</p>\n";
   const bool has_levels = std::ranges::any_of(shown, [&](const FindingPtr& each) { return each->severity() != shown.front()->severity(); });
@@ -156,24 +179,24 @@ std::string alerts(const AlertPageFacts& facts, const AlertLog& found) {
   if (found.alert_count() > shown.size()) {
     note += fmt::format(" Shown are {} of {}; the outputs of the run have them all.", grouped(shown.size()), grouped(found.alert_count()));
   }
-  return (note.empty() ? std::string() : fmt::format("<p class=\"note\">{}</p>\n", note)) + cards(shown, facts, open_max);
+  return (note.empty() ? std::string() : fmt::format("<p class=\"note\">{}</p>\n", note)) + cards(shown, facts, added, open_max);
 }
 
-std::string held_back(const AlertPageFacts& facts, const AlertLog& found) {
+std::string held_back(const AlertPageFacts& facts, const AlertLog& found, const AddedFields& added) {
   const std::vector<FindingPtr> shown = found.held_back();
   std::string out = "<p class=\"note\">The pattern matched, and a later condition stopped what came of it.";
   if (found.held_back_count() > shown.size()) out += fmt::format(" Shown are the latest {} of {}.", grouped(shown.size()), grouped(found.held_back_count()));
-  return out + "</p>\n" + cards(shown, facts, found.alerts().empty() ? 3 : 0);
+  return out + "</p>\n" + cards(shown, facts, added, found.alerts().empty() ? 3 : 0);
 }
 
 std::string nearly(const AlertPageFacts& facts, std::size_t open) {
   std::string out;
   if (!facts.why_not_note.empty()) out += fmt::format("<p class=\"note\">{}</p>\n", escaped(facts.why_not_note));
   for (const WhyNot& rule : facts.why_not) {
-    for (const std::string& change : rule.changes) out += fmt::format("<p class=\"advice\"><b>{}</b> would have matched with {}</p>\n", escaped(rule.stream), escaped(change));
+    for (const std::string& change : rule.changes) out += fmt::format("<p class=\"advice\"><b>{}</b> would have matched with {}</p>\n", escaped(rule.stream), sentence_markup(change));
     for (const NearMiss& miss : rule.runs) {
       const std::string fields = words_of(told_fields(miss.run.events.back()));
-      Card card{.style = "near", .time = time_markup(miss.run.events.front().time), .mark = {}, .title = fmt::format("{} came as far as {}{}{}", rule.stream, miss.reached, fields.empty() ? "" : ": ", fields), .body = list_markup(miss.why, "reasons"), .is_open = open > 0};
+      Card card{.style = "near", .time = date_markup(miss.run.events.front().time), .mark = {}, .title = fmt::format("{} came as far as {}{}{}", escaped(rule.stream), escaped(miss.reached), fields.empty() ? "" : ": ", fields), .body = list_markup(miss.why, "reasons"), .is_open = open > 0};
       if (open > 0) --open;
       card.body += match_part(miss.run);
       out += markup(card);
@@ -184,72 +207,23 @@ std::string nearly(const AlertPageFacts& facts, std::size_t open) {
   return out;
 }
 
-std::string tables(const AlertLog& found) {
-  if (found.tables().empty()) return "<p>Nothing came out.</p>\n";
-  std::string out;
-  for (const auto& [type, table] : found.tables()) {
-    std::vector<std::string> names;
-    for (const FoundOutput& row : table.last) {
-      for (const auto& [name, value] : row.fields.entries()) {
-        if (std::ranges::find(names, name) == names.end()) names.emplace_back(name);
-      }
-    }
-    out += fmt::format("<h3>{} <span class=\"note\">{}{}</span></h3>\n<div class=\"scroll\" tabindex=\"0\"><table><thead><tr><th>time</th>", escaped(type), plural(table.rows, "output", "outputs"),
-                       table.rows > table.last.size() ? fmt::format(", the latest {}", table.last.size()) : std::string());
-    for (const std::string& name : names) out += fmt::format("<th>{}</th>", escaped(name));
-    out += "</tr></thead><tbody>\n";
-    for (auto row = table.last.rbegin(); row != table.last.rend(); ++row) {
-      out += fmt::format("<tr><td class=\"time\">{}</td>", date_and_time(row->time));
-      for (const std::string& name : names) {
-        const data::Value* const value = row->fields.find(name);
-        out += fmt::format("<td>{}</td>", value == nullptr ? std::string() : escaped(shortened(data::display(*value), value_characters_max)));
-      }
-      out += "</tr>\n";
-    }
-    out += "</tbody></table></div>\n";
-  }
-  if (found.untabled_rows() > 0) out += fmt::format("<p class=\"note\">{} of further streams are not shown.</p>\n", plural(found.untabled_rows(), "output", "outputs"));
-  return out;
-}
-
 std::string tile(std::uint64_t count, std::string_view one, std::string_view many, std::string_view style = "") {
   return fmt::format("<div class=\"tile {}\"><b>{}</b><span>{}</span></div>", style, grouped(count), count == 1 ? one : many);
 }
 
 }  // namespace
 
-std::string sentence(const Finding& finding) {
-  const data::Value* const rule = text_field(finding, "rule");
-  const std::string name = rule != nullptr ? std::string(rule->as_text()) : finding.outputs.empty() ? finding.stream : finding.outputs.front().type;
-  std::string words;
-  if (!finding.messages.empty()) words = finding.messages.front();
-  else if (const data::Value* const summary = text_field(finding, "summary")) words = summary->as_text();
-  if (words.empty()) {
-    if (finding.match) words = words_of(*finding.match);
-    std::string fields;
-    if (!finding.outputs.empty()) fields = words_of(finding.outputs.front().fields);
-    else if (finding.match) fields = words_of(told_fields(finding.match->events.back()));
-    words += (words.empty() || fields.empty() ? "" : ", ") + fields;
-  }
-  if (words.empty() && finding.match) words = facts_text(*finding.match);
-  return words.empty() || words.starts_with(name) ? (words.empty() ? name : words) : fmt::format("{}: {}", name, words);
-}
-
-std::string alert_page(const AlertPageFacts& facts, const AlertLog& found, const Collector& collector) {
-  const std::string name = escaped(facts.title);
+std::string alert_page(const AlertPageFacts& facts, const AlertLog& found, const Collector& collector, const AddedFields& added) {
   const bool has_events = collector.times().has_value();
-  std::string out = fmt::format(
-      "<!DOCTYPE html>\n<html xmlns=\"http://www.w3.org/1999/xhtml\" lang=\"en\">\n<head>\n<meta charset=\"utf-8\"/>\n"
-      "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\"/>\n"
-      "<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'\"/>\n"
-      "<title>{}{}</title>\n<style>\n{}{}</style>\n</head>\n<body>\n<main>\n",
-      name, found.can_have_alerts() ? ": " + plural(found.alert_count(), "alert", "alerts") : std::string(), page_style(), alert_page_style());
-  out += fmt::format("<header><p class=\"kicker\">Varpulis · alerts</p><h1>{}</h1><p class=\"inputs\">over {}{}</p></header>\n", breakable(facts.title),
-                     escaped(facts.inputs.empty() ? std::string("standard input") : fmt::format("{}", fmt::join(facts.inputs, ", "))),
-                     has_events ? " · " + range_text({.from = collector.times()->first, .to = collector.times()->second}) : "");
+  std::string out = page_begin({.title = facts.title,
+                                .program_name = facts.program_name,
+                                .kind = "alerts",
+                                .in_short = found.can_have_alerts() ? plural(found.alert_count(), "alert", "alerts") : std::string(),
+                                .inputs = facts.inputs,
+                                .times = has_events ? std::optional(TimeRange{.from = collector.times()->first, .to = collector.times()->second}) : std::nullopt,
+                                .style = alert_page_style()});
   if (!facts.failure.empty()) out += fmt::format("<p class=\"failure\">The run ended early: {}</p>\n", escaped(facts.failure));
-  std::uint64_t rows = found.untabled_rows();
-  for (const auto& [type, table] : found.tables()) rows += table.rows;
+  const std::uint64_t rows = found.tables().rows();
   out += "<div class=\"tiles\">";
   if (found.can_have_alerts()) out += tile(found.alert_count(), "alert", "alerts", found.alert_count() > 0 ? "loss" : "");
   if (rows > 0 || !found.can_have_alerts()) out += tile(rows, found.can_have_alerts() ? "other output" : "output", found.can_have_alerts() ? "other outputs" : "outputs");
@@ -257,16 +231,16 @@ std::string alert_page(const AlertPageFacts& facts, const AlertLog& found, const
   if (found.absorbed_count() > 0) out += tile(found.absorbed_count(), "match without output of its own", "matches without output of their own");
   out += tile(facts.events, "event", "events") + "</div>\n";
 
-  if (found.can_have_alerts()) out += section("alerts", "Alerts", alerts(facts, found));
-  if (found.held_back_count() > 0) out += section("held-back", "Held back", held_back(facts, found));
+  if (found.can_have_alerts()) out += section("alerts", "Alerts", alerts(facts, found, added));
+  if (found.held_back_count() > 0) out += section("held-back", "Held back", held_back(facts, found, added));
   if (const std::string misses = nearly(facts, found.alerts().empty() ? 1 : 0); !misses.empty()) {
     const bool came_near = std::ranges::any_of(facts.why_not, [](const WhyNot& rule) { return !rule.runs.empty(); });
     out += section("nearly", came_near || !facts.why_not_note.empty() ? "Nearly" : "Why nothing matched", misses);
   }
-  if (!found.tables().empty() || !found.can_have_alerts()) out += section("outputs", found.can_have_alerts() ? "Other outputs" : "Outputs", tables(found));
+  if (!found.tables().empty() || !found.can_have_alerts()) out += section("outputs", found.can_have_alerts() ? "Other outputs" : "Outputs", found.tables().markup(added));
   HoverTexts hover;
   if (has_events) out += section("rates", "Over time", rate_charts(collector, hover));
-  return out + fmt::format("</main>\n<div id=\"tip\" hidden=\"hidden\"></div>\n<script type=\"application/json\" id=\"hover\">{}</script>\n<script>\n{}</script>\n</body>\n</html>\n", hover.json(), page_script());
+  return out + page_end(hover);
 }
 
 }  // namespace varpulis::report

@@ -26,7 +26,8 @@ struct WhyNot {
 };
 
 struct AlertPageFacts {
-  std::string title;                     // the program's name
+  std::string title;                     // that the user gave; empty: none
+  std::string program_name;
   std::vector<std::string> inputs;       // as the user named them
   std::uint64_t events = 0;
   std::string failure;                   // why the run ended early; empty: it did not
@@ -36,10 +37,7 @@ struct AlertPageFacts {
 };
 
 /// Well-formed XML and HTML, nothing loaded from anywhere. Alerts first, then what was held back, what nearly matched, other outputs, and charts.
-[[nodiscard]] std::string alert_page(const AlertPageFacts& facts, const AlertLog& found, const Collector& collector);
-
-/// A sentence about a finding: its stream, the message of `.alert` or the event's own words, else its fields.
-[[nodiscard]] std::string sentence(const Finding& finding);
+[[nodiscard]] std::string alert_page(const AlertPageFacts& facts, const AlertLog& found, const Collector& collector, const AddedFields& added);
 
 [[nodiscard]] std::string_view alert_page_style();
 

@@ -32,7 +32,7 @@ std::string_view alert_page_style() {
 .lanes .f0 { --mark: var(--c0); } .lanes .f1 { --mark: var(--c1); } .lanes .f2 { --mark: var(--c2); } .lanes .f3 { --mark: var(--c3); }
 .lanes .f4 { --mark: var(--c4); } .lanes .f5 { --mark: var(--c5); } .lanes .f6 { --mark: var(--c6); } .lanes .f7 { --mark: var(--c7); }
 .axis { min-height: 20px; } .axis .track { display: flex; justify-content: space-between; margin: 0; background: none; color: var(--soft); font-size: 12.5px; font-variant-numeric: tabular-nums; }
-.events { width: 100%; } .events td:first-child, .events td:nth-child(2), td.time { white-space: nowrap; font-variant-numeric: tabular-nums; }
+.events { width: 100%; } .events td:first-child, .events td:nth-child(2) { white-space: nowrap; font-variant-numeric: tabular-nums; }
 .events td:nth-child(4) { white-space: pre-wrap; width: 42%; }
 .advice { margin: 0 0 4px; } .advice b { font-weight: 600; } .card + .note { margin-top: 10px; }
 .ids { margin: 10px 0 0; overflow-wrap: anywhere; }

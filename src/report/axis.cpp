@@ -66,27 +66,18 @@ std::vector<Tick> number_ticks(double low, double high, std::size_t wanted) {
   return ticks;
 }
 
-std::vector<Tick> time_ticks(TimeRange range, std::size_t wanted) {
+std::int64_t time_tick_step(TimeRange range, std::size_t wanted) {
   const std::int64_t least = std::max<std::int64_t>((range.to - range.from) / static_cast<std::int64_t>(wanted), 1);
-  const std::int64_t step = least > ns_per_s / 2 ? time_step(least) : short_step(least);
+  return least > ns_per_s / 2 ? time_step(least) : short_step(least);
+}
+
+std::vector<Tick> time_ticks(TimeRange range, std::size_t wanted) {
+  const std::int64_t step = time_tick_step(range, wanted);
   std::vector<Tick> ticks;
   for (std::int64_t at = bucket_begin(range.from + step - 1, step); at <= range.to; at += step) {
     ticks.push_back({.at = static_cast<double>(at), .text = time_text(at, step)});
   }
   return ticks;
-}
-
-std::string range_text(TimeRange range) {
-  if (range.to - range.from > 10 * ns_per_s)
-    range = {bucket_begin(range.from, ns_per_s), bucket_begin(range.to, ns_per_s)};
-  std::string from = format_time({range.from}), to = format_time({range.to});
-  for (std::string* text : {&from, &to}) {
-    text->pop_back();  // Z
-    std::ranges::replace(*text, 'T', ' ');
-  }
-  constexpr std::size_t date_size = 10;
-  if (from.substr(0, date_size) == to.substr(0, date_size)) to = to.substr(date_size + 1);
-  return fmt::format("{} to {} UTC", from, to);
 }
 
 }  // namespace varpulis::report

@@ -27,8 +27,7 @@ struct TimeRange {
 };
 /// Round times (UTC) within the range, about `wanted` of them: `09:05`, `09:05:30`, or `02 Mar` at midnight and for steps of days.
 [[nodiscard]] std::vector<Tick> time_ticks(TimeRange range, std::size_t wanted);
-
-/// The range as words: `2026-03-02 09:00:00 to 09:30:00 UTC`; in whole seconds when it is longer than a few.
-[[nodiscard]] std::string range_text(TimeRange range);
+/// The time between two of them, ns.
+[[nodiscard]] std::int64_t time_tick_step(TimeRange range, std::size_t wanted);
 
 }  // namespace varpulis::report

@@ -32,12 +32,6 @@ TEST(Axis, has_round_times) {
   EXPECT_LT(time_ticks({-(std::int64_t{1} << 61), std::int64_t{1} << 61}, 8).size(), 12U);
 }
 
-TEST(Axis, says_a_range_in_words) {
-  const std::int64_t nine = parse_time("2026-03-02T09:00:00Z")->ns;
-  EXPECT_EQ(range_text({nine, nine + ns_per_hour}), "2026-03-02 09:00:00 to 10:00:00 UTC");
-  EXPECT_EQ(range_text({nine, nine + ns_per_day}), "2026-03-02 09:00:00 to 2026-03-03 09:00:00 UTC");
-}
-
 TEST(NumberText, shows_bytes_in_the_unit_that_fits) {
   EXPECT_EQ(bytes_text(0), "0 B");
   EXPECT_EQ(bytes_text(1023), "1023 B");

@@ -1,6 +1,8 @@
 #include "report/chart_frame.h"
 
+#include "base/time.h"
 #include "report/markup.h"
+#include "report/time_buckets.h"
 
 namespace varpulis::report {
 namespace {
@@ -19,6 +21,24 @@ std::string legend(const std::vector<LegendEntry>& entries) {
   return out + "</ul>";
 }
 
+std::string x_axis(const ChartFrame& frame) {
+  const auto in_ms = [](double ns) { return ns / static_cast<double>(ns_per_ms); };
+  std::string out = frame.time_step == 0 ? "<g>"
+                                         : fmt::format("<g data-scale=\"{} {} {} {} {}\">", in_ms(frame.x.low), in_ms(frame.x.high),
+                                                       in_ms(static_cast<double>(frame.time_step)), px(frame.left), px(frame.right));
+  for (const Tick& tick : frame.x_ticks) {
+    const double x = frame.x(tick.at);
+    // Near the edge the text would leave the picture.
+    const double text_x = std::clamp(x, frame.left, frame.right - 14);
+    // As a double the tick has lost its last digits.
+    const auto time = [&] { return format_time({bucket_begin(static_cast<std::int64_t>(tick.at) + frame.time_step / 2, frame.time_step)}); };
+    out += fmt::format("<g{}><path d=\"M{} {}v5\"/><text x=\"{}\" y=\"{}\" text-anchor=\"middle\">{}</text></g>",
+                       frame.time_step == 0 ? std::string() : fmt::format(" data-at=\"{}\"", time()), px(x), px(frame.height - 24), px(text_x),
+                       px(frame.height - 6), escaped(tick.text));
+  }
+  return out + "</g>";
+}
+
 }  // namespace
 
 std::string framed(const ChartFrame& frame, std::string_view drawing) {
@@ -32,13 +52,7 @@ std::string framed(const ChartFrame& frame, std::string_view drawing) {
     out += fmt::format("<path d=\"M{} {}H{}\"/><text x=\"{}\" y=\"{}\" dy=\"4\" text-anchor=\"end\">{}</text>",
                        px(frame.left), y, px(frame.right), px(frame.left - 8), y, escaped(tick.text));
   }
-  for (const Tick& tick : frame.x_ticks) {
-    const double x = frame.x(tick.at);
-    // Near the edge the text would leave the picture.
-    const double text_x = std::clamp(x, frame.left, frame.right - 14);
-    out += fmt::format("<path d=\"M{} {}v5\"/><text x=\"{}\" y=\"{}\" text-anchor=\"middle\">{}</text>", px(x),
-                       px(frame.height - 24), px(text_x), px(frame.height - 6), escaped(tick.text));
-  }
+  out += x_axis(frame);
   out += fmt::format("<path class=\"axis\" d=\"M{} {}H{}\"/></g>\n{}", px(frame.left), px(frame.plot_bottom),
                      px(frame.right), drawing);
   out += fmt::format("\n<path class=\"cursor\" visibility=\"hidden\" d=\"M0 {}V{}\"/></svg></div></figure>\n", px(plot_top),

@@ -31,6 +31,7 @@ struct ChartFrame {
   double plot_bottom = 0;  // of the plot; lanes may follow below
   double height = 0;
   std::vector<Tick> x_ticks, y_ticks;
+  std::int64_t time_step = 0;  // between x_ticks that are times, ns: the browser draws them anew for its zone. 0: they are none
   Scale x, y;
 };
 

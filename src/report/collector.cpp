@@ -26,12 +26,14 @@ std::optional<double> number(const data::Column& column, std::size_t row) {
   return column.values[row].as_double();
 }
 
-std::string group_field(const data::Rows& rows, std::size_t i) {
+std::string group_field(const data::Rows& rows, std::size_t i, const AddedFields& added) {
   std::string found;
   rows.batch->for_each_field(rows.row(i), [&](std::size_t c) {
     const std::string& name = rows.batch->schema->name(c);
-    if (name == partition_field) found = name;
-    else if (found.empty() && rows.batch->columns[c]->value(rows.row(i)).kind() == data::Kind::text) found = name;
+    if (added.label(rows.type_of(i), name).empty()) return;
+    const data::Value value = rows.batch->columns[c]->value(rows.row(i));
+    const bool is_name = value.kind() == data::Kind::text && !parse_time(value.as_text());
+    if (name == partition_field || (found.empty() && is_name)) found = name;
   });
   return found;
 }
@@ -44,7 +46,7 @@ std::string group_of(const OutputStream& stream, const data::Rows& rows, std::si
 
 }  // namespace
 
-Collector::Collector(const plan::Plan& plan) {
+Collector::Collector(const plan::Plan& plan) : added_(plan) {
   for (const plan::Stage& stage : plan.stages) {
     for (const plan::Input& input : stage.inputs) events_by_type_.try_emplace(input.type, 0);
   }
@@ -66,6 +68,7 @@ void Collector::add_events(const data::Epoch& epoch) {
                      .total = is_read ? &read->second : &unread_events_});
   }
   for (std::size_t position = 0; position < epoch.type_of_position.size(); ++position) {
+    if (epoch.type_of_position[position] == data::Epoch::no_type) continue;  // only the clock moved
     Type& type = types[epoch.type_of_position[position]];
     const data::KeysPtr& keys = epoch.types[epoch.type_of_position[position]].keys;
     // Types that nobody reads need not have rows; then the clock tells about when it was.
@@ -76,8 +79,8 @@ void Collector::add_events(const data::Epoch& epoch) {
     extend_times(time);
     ++events_.counts.at(time).counts[type.category];
   }
-  if (wall_time_ && epoch.positions > 0) {
-    wall_rates_.counts.at(*wall_time_).counts[wall_rates_.categories.index_of("events")] += epoch.positions;
+  if (wall_time_ && epoch.positions > epoch.ticks) {
+    wall_rates_.counts.at(*wall_time_).counts[wall_rates_.categories.index_of("events")] += epoch.positions - epoch.ticks;
   }
 }
 
@@ -111,6 +114,7 @@ EmittedField* Collector::field(OutputStream& stream, std::string_view name) {
   for (EmittedField& each : stream.fields) {
     if (each.name == name) return &each;
   }
+  if (added_.contains(stream.name, name)) return nullptr;
   if (fields_ < fields_max) {
     ++fields_;
     EmittedField& added = stream.fields.emplace_back();
@@ -130,7 +134,10 @@ void Collector::add_row(OutputStream& stream, const data::Rows& rows, std::size_
   extend_times(time);
   ++outputs_.counts.at(time).counts[outputs_.categories.index_of(stream.name)];
   ++stream.times.at(time).count;
-  if (stream.rows++ == 0) stream.group_field = group_field(rows, i);
+  if (stream.rows++ == 0) {
+    stream.group_field = group_field(rows, i, added_);
+    stream.group_label = added_.label(stream.name, stream.group_field);
+  }
   const bool is_grouped = !stream.group_field.empty() && !stream.has_too_many_groups;
   std::optional<std::string> group;
   rows.batch->for_each_field(rows.row(i), [&](std::size_t c) {

@@ -8,6 +8,7 @@
 
 #include "data/batch.h"
 #include "plan/plan.h"
+#include "report/added_fields.h"
 #include "report/categories.h"
 #include "report/series.h"
 
@@ -39,7 +40,8 @@ struct OutputStream {
   std::uint64_t rows = 0;
   TimeBuckets<RowCount> times{Series::buckets_max};
   std::vector<EmittedField> fields;
-  std::string group_field;  // `_partition`, else the first text field of the first row; empty: none
+  std::string group_field;  // `_partition`, else the first text of the first row that is no time; empty: none
+  std::string group_label;  // what the page calls it
   bool has_too_many_groups = false;
 };
 
@@ -61,6 +63,7 @@ class Collector {
 
   /// The least and the greatest time of events and outputs, ns; none: there were none.
   [[nodiscard]] const std::optional<std::pair<std::int64_t, std::int64_t>>& times() const { return times_; }
+  [[nodiscard]] const AddedFields& added_fields() const { return added_; }
   [[nodiscard]] const Rates& events() const { return events_; }
   [[nodiscard]] const Rates& outputs() const { return outputs_; }
   /// By time since the start; empty unless the caller told it.
@@ -83,6 +86,7 @@ class Collector {
   void add_row(OutputStream& stream, const data::Rows& rows, std::size_t i);
   EmittedField* field(OutputStream& stream, std::string_view name);
 
+  AddedFields added_;
   std::optional<std::pair<std::int64_t, std::int64_t>> times_;
   Rates events_, outputs_, wall_rates_;
   std::optional<std::int64_t> wall_time_;

@@ -2,6 +2,7 @@
 
 #include "report/markup.h"
 #include "report/number_text.h"
+#include "report/time_markup.h"
 
 namespace varpulis::report {
 namespace {
@@ -9,6 +10,7 @@ namespace {
 struct Cell {
   std::string text;
   bool is_number = true;
+  bool is_markup = false;
 };
 
 /// Rows of cells under headings; columns from `optional` on stand only where some row has something.
@@ -28,7 +30,7 @@ std::string table(const std::vector<std::string>& headings, std::size_t optional
     out += "<tr>";
     for (std::size_t c = 0; c < row.size(); ++c) {
       if (shown[c])
-        out += fmt::format("<td{}>{}</td>", row[c].is_number ? " class=\"number\"" : "", escaped(row[c].text));
+        out += fmt::format("<td{}>{}</td>", row[c].is_number ? " class=\"number\"" : "", row[c].is_markup ? row[c].text : escaped(row[c].text));
     }
     out += "</tr>\n";
   }
@@ -58,7 +60,7 @@ std::string stream_table(const engine::Statistics& statistics) {
     row.push_back({unless_zero(stream.state.rows)});
     row.push_back({unless_zero(stream.state.most_rows)});
     row.push_back({bytes_unless_zero(stream.state.bytes)});
-    row.push_back({stream.time ? format_time(*stream.time) : std::string(), false});
+    row.push_back({stream.time ? date_markup(*stream.time) : std::string(), false, true});
     row.push_back({stream.held_back_by, false});
     std::string taps;
     for (const auto& [name, amount] : stream.named)

@@ -107,9 +107,9 @@ std::string drawn(const ChartFrame& frame, const ChartMarks& marks, std::size_t 
 std::string note_on(const LineChart& chart, bool is_grouped) {
   const Series& all = chart.field.all;
   std::string note = counted(all.count(), "value");
-  if (is_grouped) note += fmt::format(", a line for each {}", chart.stream.group_field);
+  if (is_grouped) note += fmt::format(", a line for each {}", chart.stream.group_label);
   if (chart.stream.has_too_many_groups) {
-    note += fmt::format(", all in one line: {} has more than {} different texts", chart.stream.group_field,
+    note += fmt::format(", all in one line: {} has more than {} different texts", chart.stream.group_label,
                         Collector::groups_max);
   }
   if (all.is_merged()) {
@@ -164,6 +164,7 @@ std::string line_chart(const LineChart& chart, HoverTexts& hover) {
              .to = plot_right};
   frame.y = {.low = low, .high = high, .from = frame.plot_bottom, .to = plot_top};
   frame.x_ticks = time_ticks(chart.range, 9);
+  frame.time_step = time_tick_step(chart.range, 9);
   frame.y_ticks = number_ticks(low, high, 5);
 
   std::string drawing;

@@ -89,7 +89,8 @@ std::string fields_text(const data::Map& fields) {
 data::Map told_fields(const catalog::MatchRecord::Event& event) {
   data::Map told;
   for (const auto& [name, value] : event.fields->entries()) {
-    const bool is_time = name == "timestamp" && value.kind() == data::Kind::text && parse_time(value.as_text()) == event.time;
+    const bool is_time = name == "timestamp" && (value.kind() == data::Kind::text ? parse_time(value.as_text()) == event.time
+                                                                                 : value.kind() == data::Kind::timestamp && value.as_time() == event.time);
     if (!is_time) told.set(name, value);
   }
   return told;

@@ -5,6 +5,7 @@
 #include "catalog/unknown_position.h"
 #include "report/markup.h"
 #include "report/match_lanes.h"
+#include "report/time_markup.h"
 
 namespace varpulis::report {
 namespace {
@@ -14,6 +15,25 @@ constexpr std::size_t lane_colors = 8;
 // In hundredths of a narrow axis: events that are nearer are one mark, with their number. Where there are many, numbers are long.
 constexpr double mark_width = 6, long_mark_width = 10;
 constexpr std::size_t few_events = 15;
+
+/// As fields_text().
+std::string event_fields_markup(const catalog::MatchRecord::Event& event) {
+  std::string out;
+  const data::Map fields = told_fields(event);
+  for (const auto& [name, value] : fields.entries()) {
+    data::Map one;
+    one.set(name, value);
+    const std::string text = fields_text(one);
+    const bool holds_no_time = value.kind() == data::Kind::text && !parse_time(value.as_text());
+    out += (out.empty() ? "" : "  ") + (holds_no_time ? escaped(text) : sentence_markup(text));
+  }
+  return out;
+}
+
+/// The pointer shows `says`. Its times cannot be elements in an attribute, so the script takes them from a hidden copy.
+std::string mark_markup(std::string_view style, double at, std::string_view says, std::string_view label) {
+  return fmt::format("<b class=\"mark {}\" style=\"left:{}%\" title=\"{}\">{}<span class=\"says\" hidden=\"hidden\">{}</span></b>", style, px(at), without_elements(says), label, says);
+}
 
 class Lanes {
  public:
@@ -25,7 +45,7 @@ class Lanes {
     std::string out = fmt::format("<div class=\"lanes\" role=\"img\" aria-label=\"{}\">\n", escaped(fmt::format("Events over {}. {}", length_text(drawn_.length()), told)));
     for (std::size_t number = 0; number < drawn_.lanes.size(); ++number) out += lane(number);
     out += fmt::format("<div class=\"lane axis\"><span class=\"step\"></span><span class=\"track\"><span>{}</span><span>{}</span><span>{}</span></span></div>\n</div>\n",
-                       time_of_day(drawn_.from), drawn_.length() == 0 ? "" : length_text(drawn_.length()), drawn_.length() == 0 ? "" : time_of_day(drawn_.to));
+                       clock_markup(drawn_.from), drawn_.length() == 0 ? "" : length_text(drawn_.length()), drawn_.length() == 0 ? "" : clock_markup(drawn_.to));
     return out;
   }
 
@@ -56,12 +76,15 @@ class Lanes {
     }
     for (const auto& [at, events] : marks) {
       const catalog::MatchRecord::Event& first = match_.events[events.front()];
-      const std::string title = events.size() == 1 ? fmt::format("{} {}", time_of_day(first.time), fields_text(told_fields(first))) : fmt::format("{} events from {} on", events.size(), time_of_day(first.time));
-      out += fmt::format("<b class=\"mark{} f{}\" style=\"left:{}%\" title=\"{}\">{}</b>", events.size() == 1 ? "" : " many", number % lane_colors, px(at), escaped(title),
-                         events.size() == 1 ? "" : events.size() > 99 ? "99+" : fmt::format("{}", events.size()));
+      const std::string color = fmt::format("f{}", number % lane_colors);
+      if (events.size() == 1) {
+        out += mark_markup(color, at, fmt::format("{} {}", clock_markup(first.time), event_fields_markup(first)), "");
+      } else {
+        out += mark_markup("many " + color, at, fmt::format("{} events from {} on", events.size(), clock_markup(first.time)), events.size() > 99 ? "99+" : fmt::format("{}", events.size()));
+      }
     }
     const bool ends_here = match_.deadline && number + 1 == drawn_.lanes.size();
-    if (ends_here) out += fmt::format("<b class=\"mark end\" style=\"left:{}%\" title=\"{}: the time was over\"></b>", px(place(match_.time)), time_of_day(match_.time));
+    if (ends_here) out += mark_markup("end", place(match_.time), clock_markup(match_.time) + ": the time was over", "");
     return out + "</span></div>\n";
   }
 
@@ -82,12 +105,12 @@ std::string events_markup(const catalog::MatchRecord& match) {
       i = count - listed_max / 2;
     }
     const catalog::MatchRecord::Event& event = match.events[i];
-    out += fmt::format("<tr><td>{}</td><td>{}</td><td>{}</td><td>{}</td><td class=\"number\">{}</td></tr>\n", time_of_day(event.time), escaped(gap_text(match, i)),
-                       escaped(step_name(match, event.step)), escaped(fields_text(told_fields(event))),
+    out += fmt::format("<tr><td>{}</td><td>{}</td><td>{}</td><td>{}</td><td class=\"number\">{}</td></tr>\n", clock_markup(event.time), escaped(gap_text(match, i)),
+                       escaped(step_name(match, event.step)), event_fields_markup(event),
                        event.position == catalog::unknown_position ? "" : fmt::format("{}", event.position));
   }
   if (match.deadline && match.time > match.events.back().time) {
-    out += fmt::format("<tr><td>{}</td><td></td><td colspan=\"3\">the time was over</td></tr>\n", time_of_day(match.time));
+    out += fmt::format("<tr><td>{}</td><td></td><td colspan=\"3\">the time was over</td></tr>\n", clock_markup(match.time));
   }
   return out + "</tbody></table>\n";
 }

@@ -59,8 +59,7 @@ std::string line_charts(const Collector& collector, HoverTexts& hover) {
     out += fmt::format("<p class=\"note\">Not drawn, as there are more than {} numeric fields: {}.</p>\n",
                        Collector::fields_max, escaped(fmt::format("{}", fmt::join(collector.fields_left_out(), ", "))));
   }
-  if (!out.empty()) return out;
-  return streams.empty() ? "<p>Nothing came out.</p>\n" : "<p>No output has a field that is a number.</p>\n";
+  return out.empty() ? "<p>No output has a field that is a number.</p>\n" : out;
 }
 
 }  // namespace varpulis::report

@@ -4,8 +4,10 @@
 #include "report/markup.h"
 #include "report/number_text.h"
 #include "report/overview.h"
+#include "report/page_frame.h"
 #include "report/plan_graph.h"
 #include "report/program_listing.h"
+#include "report/time_markup.h"
 
 namespace varpulis::report {
 namespace {
@@ -53,7 +55,7 @@ std::string tiles(const RunFacts& facts, const engine::Statistics& statistics, c
 
 std::string list(const std::vector<std::string>& lines) {
   std::string out = "<ul class=\"findings\">";
-  for (const std::string& line : lines) out += fmt::format("<li>{}</li>", escaped(line));
+  for (const std::string& line : lines) out += fmt::format("<li>{}</li>", sentence_markup(line));
   return out + "</ul>\n";
 }
 
@@ -77,41 +79,27 @@ std::string findings(const RunFacts& facts, const Collector& collector) {
 }  // namespace
 
 std::string page(const RunFacts& facts, const plan::Plan& plan, const engine::Statistics& statistics,
-                 const Collector& collector) {
+                 const Collector& collector, const OutputTables& outputs) {
   std::optional<TimeRange> range;  // of all charts over event time
   if (collector.times()) range = TimeRange{.from = collector.times()->first, .to = collector.times()->second};
   HoverTexts hover;
-  std::string out =
-      "<!DOCTYPE html>\n<html xmlns=\"http://www.w3.org/1999/xhtml\" lang=\"en\">\n<head>\n<meta charset=\"utf-8\"/>\n"
-      "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\"/>\n"
-      "<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src 'unsafe-inline'; "
-      "script-src 'unsafe-inline'\"/>\n";
-  const std::string name = escaped(facts.program_name);
-  out += fmt::format("<title>{}: report of a run</title>\n<style>\n{}</style>\n</head>\n<body>\n<main>\n", name,
-                     page_style());
-  out += fmt::format(
-      "<header><p class=\"kicker\">Varpulis · {}</p><h1>{}</h1><p class=\"inputs\">over {}{}</p></header>\n",
-      escaped(facts.command), breakable(facts.program_name),
-      escaped(facts.inputs.empty() ? std::string("standard input") : fmt::format("{}", fmt::join(facts.inputs, ", "))),
-      range ? " · " + range_text(*range) : "");
+  std::string out = page_begin({.title = facts.title,
+                                .program_name = facts.program_name,
+                                .kind = facts.command,
+                                .in_short = "report of a run",
+                                .inputs = facts.inputs,
+                                .times = range,
+                                .style = {}});
   out += tiles(facts, statistics, collector, range);
   out += section("findings", "Findings", findings(facts, collector));
-  if (range) {
-    out += section("rates", "Rates over event time", rate_charts(collector, hover));
-    out += section("lines", "Emitted numbers over event time", line_charts(collector, hover));
-  } else {
-    out += section("rates", "Rates over event time", "<p>There were no events.</p>\n");
-  }
+  out += section("outputs", "Outputs", outputs.markup(collector.added_fields()));
+  if (!outputs.empty()) out += section("lines", "Emitted numbers over event time", line_charts(collector, hover));
+  out += section("rates", "Rates over event time", range ? rate_charts(collector, hover) : "<p>There were no events.</p>\n");
   out += section("plan", "Plan", plan_graph(plan, statistics, collector));
   out += section("counters", "Counters",
                  stream_table(statistics) + "<h3>Operators</h3>\n" + operator_table(plan, statistics));
   out += section("program", "Program", program_listing(facts.program_text));
-  out += fmt::format(
-      "</main>\n<div id=\"tip\" hidden=\"hidden\"></div>\n<script type=\"application/json\" "
-      "id=\"hover\">{}</script>\n<script>\n{}</script>\n"
-      "</body>\n</html>\n",
-      hover.json(), page_script());
-  return out;
+  return out + page_end(hover);
 }
 
 }  // namespace varpulis::report

@@ -7,12 +7,14 @@
 #include "engine/engine.h"
 #include "plan/plan.h"
 #include "report/collector.h"
+#include "report/output_tables.h"
 
 namespace varpulis::report {
 
 /// What a run was, apart from what the collector saw of it.
 struct RunFacts {
-  std::string command;  // "run" or "simulate"
+  std::string command;  // "run", "simulate" or "replay"
+  std::string title;    // that the user gave; empty: none
   std::string program_name;
   std::string program_text;
   std::vector<std::string> inputs;  // as the user named them
@@ -26,7 +28,7 @@ struct RunFacts {
 
 /// The whole page: well-formed XML and HTML, nothing loaded from anywhere.
 [[nodiscard]] std::string page(const RunFacts& facts, const plan::Plan& plan, const engine::Statistics& statistics,
-                               const Collector& collector);
+                               const Collector& collector, const OutputTables& outputs);
 
 /// Its style sheet and its script; both stand in XML as they are.
 [[nodiscard]] std::string_view page_style();

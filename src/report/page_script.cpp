@@ -22,7 +22,7 @@ std::string_view page_script() {
       });
       cursor.setAttribute("transform", "translate(" + places.x[nearest] + " 0)");
       cursor.setAttribute("visibility", "visible");
-      tip.textContent = places.text[nearest];
+      tip.textContent = places.text[nearest].replace(/^\d+-\d+-\d+T\S+Z/, localText);
       tip.hidden = false;
       var left = event.clientX + 16, top = event.clientY + 16;
       if (left + tip.offsetWidth > window.innerWidth - 8) left = event.clientX - tip.offsetWidth - 16;

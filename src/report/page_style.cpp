@@ -26,7 +26,8 @@ h3 { margin: 16px 0 6px; font-size: 14px; }
 p { margin: 0 0 8px; }
 .kicker { margin: 0 0 4px; color: var(--soft); font-size: 13px; letter-spacing: 0.04em; }
 .inputs, .note { color: var(--soft); font-size: 14px; }
-.inputs { margin: 6px 0 0; }
+.inputs { margin: 6px 0 0; overflow-wrap: anywhere; }
+#zone { margin: 0; }
 section { margin-top: 22px; padding: 20px 22px; background: var(--panel); border: 1px solid var(--line); border-radius: 10px; }
 .tiles { display: grid; grid-template-columns: repeat(auto-fit, minmax(130px, 1fr)); gap: 12px; }
 .tile { padding: 12px 16px; background: var(--panel); border: 1px solid var(--line); border-radius: 10px; }
@@ -79,6 +80,8 @@ table { border-collapse: collapse; font-size: 13.5px; min-width: 60%; }
 th, td { padding: 5px 14px 5px 0; text-align: left; vertical-align: top; border-bottom: 1px solid var(--line); }
 th { color: var(--soft); font-weight: 500; vertical-align: bottom; max-width: 150px; }
 td { overflow-wrap: anywhere; }
+time { white-space: nowrap; }
+td.time { font-variant-numeric: tabular-nums; }
 .scroll td { overflow-wrap: break-word; }
 #counters td:nth-child(2):not(.number) { min-width: 240px; }
 th.number, td.number { text-align: right; font-variant-numeric: tabular-nums; overflow-wrap: normal; }

@@ -46,6 +46,8 @@ std::string draw(const RateChart& chart, bool is_narrow, HoverTexts& hover) {
   frame.x_ticks = time_ticks({from, to}, is_narrow ? 4 : 9);
   if (chart.is_wall_time) {
     for (Tick& tick : frame.x_ticks) tick.text = seconds_text(tick.at);
+  } else {
+    frame.time_step = time_tick_step({from, to}, is_narrow ? 4 : 9);
   }
   for (Tick& tick : number_ticks(0, frame.y.high, 4)) {
     if (tick.at == std::floor(tick.at)) frame.y_ticks.push_back(std::move(tick));

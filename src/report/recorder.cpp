@@ -4,6 +4,7 @@ namespace varpulis::report {
 
 void Recorder::output(const data::Rows& rows, std::size_t begin, std::size_t count) {
   collector_.add_outputs(rows, begin, count);
+  if (tables_ != nullptr) tables_->add(rows, begin, count);
   next_.output(rows, begin, count);
 }
 

@@ -1,14 +1,15 @@
 #pragma once
 #include "engine/engine.h"
 #include "report/collector.h"
+#include "report/output_tables.h"
 
 namespace varpulis::report {
 
 /// Tells the collector what leaves the engine and passes it on.
 class Recorder final : public engine::OutputSink {
  public:
-  /// Both outlive the recorder.
-  Recorder(Collector& collector, engine::OutputSink& next) : collector_(collector), next_(next) {}
+  /// All outlive the recorder. `tables` get the outputs too, unless null.
+  Recorder(Collector& collector, engine::OutputSink& next, OutputTables* tables = nullptr) : collector_(collector), next_(next), tables_(tables) {}
 
   void output(const data::Rows& rows, std::size_t begin, std::size_t count) override;
   void print(std::string_view line) override;
@@ -23,6 +24,7 @@ class Recorder final : public engine::OutputSink {
  private:
   Collector& collector_;
   engine::OutputSink& next_;
+  OutputTables* tables_;
 };
 
 }  // namespace varpulis::report

@@ -60,7 +60,7 @@ class Alerts(Program):
         _, page = self.page(SSH, SLOW)
         self.assertIn("There is no alert", self.text_of(page, "alerts"))
         near = self.text_of(page, "nearly")
-        for part in ("SshBruteForce would have matched with `within` of 15m 30s instead of 2m", "Its time was over at 2026-03-02T03:02:01Z, 2m after its first event",
+        for part in ("SshBruteForce would have matched with `within` of 15m 30s instead of 2m", "Its time was over at 2026-03-02 03:02:01", "2m after its first event",
                      "It waited for one or more FailedPassword as again where ip == first.ip"):
             self.assertIn(part, near)
 
