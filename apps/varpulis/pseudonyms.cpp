@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "codec/json_scanner.h"
+#include "data/amount.h"
 #include "data/text.h"
 #include "state/snapshot.h"
 
@@ -13,7 +14,7 @@ namespace {
 std::string name_of(const data::Value& value) {
   state::SnapshotWriter name;
   if (value.is_number()) name.put(value.kind() == data::Kind::integer ? static_cast<double>(value.as_integer()) : value.as_real());
-  else name.put(value);
+  else name.put(data::without_number(value));
   return name.take();
 }
 

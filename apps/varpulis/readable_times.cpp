@@ -4,6 +4,7 @@
 
 #include "base/time.h"
 #include "data/column_builder.h"
+#include "data/duration_text.h"
 
 namespace varpulis::app {
 namespace {
@@ -13,7 +14,7 @@ using data::Value;
 Value readable(const Value& value) {
   switch (value.kind()) {
     case data::Kind::timestamp: return Value::text(format_time(value.as_time()));
-    case data::Kind::duration: return Value::text(whole_duration(value.as_duration()));
+    case data::Kind::duration: return Value::text(data::whole_duration(value.as_duration()));
     case data::Kind::array: {
       data::Array array;
       for (const Value& each : value.as_array()) array.push_back(readable(each));
@@ -33,21 +34,6 @@ bool may_hold_times(const data::ColumnPtr& column) {
 }
 
 }  // namespace
-
-std::string whole_duration(std::uint64_t ns) {
-  struct Unit {
-    std::uint64_t ns;
-    std::string_view name;
-  };
-  static constexpr Unit units[] = {{86'400'000'000'000, "d"}, {3'600'000'000'000, "h"}, {60'000'000'000, "m"}, {1'000'000'000, "s"},
-                                   {1'000'000, "ms"},         {1'000, "us"},            {1, "ns"}};
-  std::string text;
-  for (const Unit& unit : units) {
-    if (ns >= unit.ns) text += fmt::format("{}{}", ns / unit.ns, unit.name);
-    ns %= unit.ns;
-  }
-  return text.empty() ? "0s" : text;
-}
 
 data::Rows with_readable_times(const data::Rows& rows, std::size_t begin, std::size_t count) {
   data::Rows own = rows.slice(begin, count);

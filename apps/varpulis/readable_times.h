@@ -6,7 +6,4 @@ namespace varpulis::app {
 /// Rows [begin, begin + count) with times and durations as texts: `2026-03-02T09:00:00Z`, `1m5s`. Free where they hold none.
 [[nodiscard]] data::Rows with_readable_times(const data::Rows& rows, std::size_t begin, std::size_t count);
 
-/// All units that it takes: `1d2h`, `1m5s`, `1s250ms`.
-[[nodiscard]] std::string whole_duration(std::uint64_t ns);
-
 }  // namespace varpulis::app

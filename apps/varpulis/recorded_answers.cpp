@@ -1,5 +1,6 @@
 #include "apps/varpulis/recorded_answers.h"
 
+#include "data/amount.h"
 #include "data/fingerprint.h"
 #include "state/snapshot.h"
 
@@ -12,7 +13,7 @@ enum AnswerEntry : std::uint8_t { begin_entry = 1, answer_entry = 2 };
 std::string name_of(std::size_t lookup, const data::Value& key) {
   state::SnapshotWriter name;
   name.put(std::uint64_t{lookup});
-  name.put(key);
+  name.put(data::without_number(key));
   return name.take();
 }
 

@@ -32,6 +32,10 @@ class Accumulator {
   virtual void reset() = 0;
   virtual void save(state::SnapshotWriter& to) const = 0;
   virtual Result<void> load(state::SnapshotReader& from) = 0;
+  /// It is an aggregate of numbers (data/quantity.h): the operator counts and reports the texts in its first argument.
+  [[nodiscard]] virtual bool takes_numbers() const { return false; }
+  /// Numbers behind a duration, or durations behind a number, that it passed over; likewise.
+  [[nodiscard]] virtual std::uint64_t of_other_kind() const { return 0; }
 };
 
 struct AggregateDescriptor {

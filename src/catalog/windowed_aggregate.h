@@ -70,6 +70,18 @@ class WindowedAggregate {
   [[nodiscard]] virtual std::uint64_t bytes() const = 0;
   virtual void save(state::SnapshotWriter& to) const = 0;
   virtual Result<void> load(state::SnapshotReader& from) = 0;
+
+  /// It is an aggregate of numbers (data/quantity.h): the operator counts and reports the texts in its first argument.
+  [[nodiscard]] virtual bool takes_numbers() const { return false; }
+  /// Numbers and durations that met in windows in the last run().
+  struct OtherKind {
+    std::uint64_t rows = 0;            // that joined a window which began with the other kind
+    std::vector<std::size_t> results;  // of windows with both, counted among the emitting steps
+  };
+  [[nodiscard]] virtual OtherKind take_other_kind() { return {}; }
+  /// After load(), of the first argument of rows that are in windows: the release that saved them passed over some that count now, so that
+  /// the windows have to be filled anew before one leaves.
+  [[nodiscard]] virtual bool has_missed(const data::Column& /*held*/) const { return false; }
 };
 
 }  // namespace varpulis::catalog

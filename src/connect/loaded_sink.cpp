@@ -13,6 +13,7 @@
 #include "connect/loaded_lookup.h"
 #include "connect/network.h"
 #include "connect/row_format.h"
+#include "data/duration_text.h"
 #include "data/fingerprint.h"
 #include "data/text.h"
 #include "net/backoff.h"
@@ -282,7 +283,7 @@ std::string target_of_loaded(const catalog::ConnectorSettings& settings) {
   std::string given;
   for (const auto& [name, value] : settings.parameters) {
     data::append_bytes(given, name);
-    data::append_bytes(given, data::display(value));
+    data::append_bytes(given, data::stored_setting(value));
   }
   return fmt::format("{} {}", settings.connector, data::fingerprint(given));
 }

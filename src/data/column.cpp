@@ -101,6 +101,10 @@ ColumnPtr repeat(const Value& value, std::size_t rows) {
   result->rows = static_cast<std::uint32_t>(rows);
   if (value.is_missing()) result->present.assign(rows, false);
   if (value.is_null()) result->nulls.assign(rows, true);
+  if (value.as_amount() != nullptr) {
+    result->values.assign(rows, value);
+    return result;
+  }
   switch (value.kind()) {
     case Kind::boolean:
       result->kind = ColumnKind::boolean;

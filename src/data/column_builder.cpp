@@ -145,9 +145,11 @@ void ColumnBuilder::value(std::size_t row, const Value& value) {
     case Kind::boolean: return boolean(row, value.as_boolean());
     case Kind::integer: return integer(row, value.as_integer());
     case Kind::real: return real(row, value.as_real());
-    case Kind::text: return text(row, value.as_text());
     case Kind::timestamp: return timestamp(row, value.as_time());
     case Kind::duration: return duration(row, value.as_duration());
+    case Kind::text:
+      if (value.as_amount() == nullptr) return text(row, value.as_text());
+      [[fallthrough]];
     case Kind::array:
     case Kind::map:
       if (prepare(row, ColumnKind::dynamic)) {

@@ -115,7 +115,7 @@ void KeptColumn::put(const Column* from, std::span<const std::uint32_t> rows, st
 }
 
 void KeptColumn::put(Value value, std::uint32_t id, std::uint32_t id_end, bool held) {
-  begin(value.kind(), held);
+  begin(value.as_amount() != nullptr ? Kind::missing : value.kind(), held);
   if (is_word(kind_)) {
     if (words_.size() < id_end) data::resize(words_, id_end);
     words_[id] = value.bits();
@@ -153,7 +153,7 @@ Value KeptColumn::value(std::uint32_t id) const {
 
 ColumnPtr KeptColumn::gather(std::span<const std::uint32_t> ids, const Column* present, std::uint32_t first) const {
   const Kind kind = present != nullptr ? uniform_kind(*present) : ids.empty() ? Kind::missing : kind_of(ids.front());
-  const auto has_value = [&](std::uint32_t id) { return id < values_.size() && values_[id].kind() == kind; };
+  const auto has_value = [&](std::uint32_t id) { return id < values_.size() && values_[id].kind() == kind && values_[id].as_amount() == nullptr; };
   auto column = std::make_shared<Column>();
   column->rows = static_cast<std::uint32_t>(ids.size());
   if (kind == Kind::text) {

@@ -56,7 +56,8 @@ bool is_short_text(const Value& key, const TextView& view) {
   std::memcpy(other, &view, sizeof other);
   const std::uint64_t head = other[0] >> 32U | other[1] << 32U;
   const std::uint64_t tail = other[1] >> 32U | (other[0] & 0xff) << 48U | std::uint64_t{static_cast<std::uint8_t>(Kind::text)} << 56U;
-  return own[0] == head && own[1] == tail;
+  if (own[0] == head && own[1] == tail) return true;
+  return key.as_amount() != nullptr && key.as_text() == view.view();
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <charconv>
 #include <cmath>
 
+#include "data/duration_text.h"
 #include "data/number_text.h"
 
 namespace varpulis::data {
@@ -85,7 +86,7 @@ void append_display(std::string& out, const Value& value) {
       out += '@';
       append_time(out, value.as_time());
       return;
-    case Kind::duration: out += format_duration(value.as_duration()); return;
+    case Kind::duration: out += whole_duration(value.as_duration()); return;
     case Kind::array:
       append_list(out, value.as_array(), [&](const Value& element) { append_nested(out, element); });
       return;

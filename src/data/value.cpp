@@ -1,5 +1,7 @@
 #include "data/value.h"
 
+#include "data/amount.h"
+
 namespace varpulis::data {
 
 std::string_view name(Kind kind) {
@@ -41,15 +43,35 @@ struct Value::Block {
   explicit Block(Array from) : array(std::move(from)) {}
   explicit Block(Map from) : map(std::move(from)) {}
   std::atomic<std::uint32_t> references{1};
+  bool is_amount = false;  // it is part of an AmountBlock
   std::string text;
   Array array;
   Map map;
 };
 
+struct Value::AmountBlock : Block {
+  AmountBlock(std::string_view from, Amount meant) : Block(std::string(from)), amount(std::move(meant)) { is_amount = true; }
+  Amount amount;
+};
+
 void Value::retain() const noexcept { block()->references.fetch_add(1, std::memory_order_relaxed); }
 
 void Value::drop() noexcept {
-  if (block()->references.fetch_sub(1, std::memory_order_acq_rel) == 1) delete block();
+  if (block()->references.fetch_sub(1, std::memory_order_acq_rel) != 1) return;
+  if (block()->is_amount) delete static_cast<AmountBlock*>(block());
+  else delete block();
+}
+
+Value Value::amount(std::string_view text, Amount amount) {
+  Value value;
+  value.kind_ = Kind::text;
+  value.block_ = new AmountBlock(text, std::move(amount));
+  value.size_ = on_heap;
+  return value;
+}
+
+const Amount* Value::amount_of_block() const {
+  return block()->is_amount ? &static_cast<const AmountBlock*>(block())->amount : nullptr;
 }
 
 Value Value::text(std::string_view text) {
@@ -98,7 +120,7 @@ const Map& Value::as_map() const {
 
 std::size_t Value::heap_bytes() const {
   if (!is_shared()) return 0;
-  std::size_t bytes = sizeof(Block) + block()->text.capacity();
+  std::size_t bytes = (block()->is_amount ? sizeof(AmountBlock) : sizeof(Block)) + block()->text.capacity();
   for (const Value& element : block()->array) bytes += sizeof(Value) + element.heap_bytes();
   for (const auto& [key, value] : block()->map.entries()) {
     bytes += sizeof(Map::Entry) + key.capacity() + value.heap_bytes();

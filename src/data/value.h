@@ -26,6 +26,7 @@ using Array = std::vector<Value>;
 inline constexpr std::size_t array_elements_max = 10'000;
 
 class Map;
+struct Amount;
 
 class Value {
  public:
@@ -42,6 +43,8 @@ class Value {
   static Value timestamp(EventTime time) { return Value(Kind::timestamp, static_cast<std::uint64_t>(time.ns)); }
   static Value duration(std::uint64_t ns) { return Value(Kind::duration, ns); }
   static Value text(std::string_view text);
+  /// A text that stands for a number (amount.h).
+  static Value amount(std::string_view text, Amount amount);
   static Value array(Array elements);
   static Value map(Map map);
 
@@ -85,6 +88,8 @@ class Value {
   [[nodiscard]] std::string_view as_text() const;
   [[nodiscard]] const Array& as_array() const;
   [[nodiscard]] const Map& as_map() const;
+  /// Of any value: null unless it is a text that stands for a number.
+  [[nodiscard]] const Amount* as_amount() const { return kind_ == Kind::text && size_ == on_heap ? amount_of_block() : nullptr; }
   /// The number as a double; requires is_number().
   [[nodiscard]] double as_double() const { return kind_ == Kind::integer ? static_cast<double>(as_integer()) : as_real(); }
   /// The 8 payload bytes of a boolean, number, timestamp or duration.
@@ -97,6 +102,7 @@ class Value {
   static constexpr std::size_t inline_max = 14;
   static constexpr std::uint8_t on_heap = 0xff;
   struct Block;  // reference-counted heap part
+  struct AmountBlock;
 
   Value(Kind kind, std::uint64_t payload) : payload_(payload), size_(0), kind_(kind) {}
   [[nodiscard]] bool is_shared() const {
@@ -116,6 +122,7 @@ class Value {
   }
   void retain() const noexcept;
   void drop() noexcept;
+  [[nodiscard]] const Amount* amount_of_block() const;
   [[nodiscard]] Block* block() const { return block_; }
 
   [[nodiscard]] char* inline_text() { return reinterpret_cast<char*>(this); }

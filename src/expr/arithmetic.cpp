@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "data/amount.h"
 #include "data/text.h"
 
 namespace varpulis::expr {
@@ -73,6 +74,19 @@ Value divided(std::uint64_t duration, const Value& divisor, NoValue* why) {
   return none(why, NoValueCause::out_of_range, "negative duration");
 }
 
+bool either_amount(const Value& a, const Value& b) { return a.as_amount() != nullptr || b.as_amount() != nullptr; }
+
+/// An operation on the numbers of amounts.
+Value of_amounts(BinaryOperator op, const Value& a, const Value& b, NoValue* why) {
+  if ((op == BinaryOperator::add || op == BinaryOperator::subtract) && data::differ_in_unit(a, b)) {
+    return none(why, NoValueCause::type_error,
+                fmt::format("`{}` and `{}` have different units; float(...) gives their bare numbers", a.as_text(), b.as_text()));
+  }
+  return apply(op, data::for_calculation(a), data::for_calculation(b), why);
+}
+
+bool joins_text(const Value& value) { return value.is_number() || value.kind() == Kind::duration; }
+
 }  // namespace
 
 Value add(const Value& a, const Value& b, NoValue* why) {
@@ -83,6 +97,8 @@ Value add(const Value& a, const Value& b, NoValue* why) {
     return Value::integer(result);
   }
   if (both_numbers(a, b)) return Value::real(a.as_double() + b.as_double());
+  if (either_amount(a, b) && data::for_comparison(a).kind() != Kind::text && data::for_comparison(b).kind() != Kind::text)
+    return of_amounts(BinaryOperator::add, a, b, why);
   if (both(a, b, Kind::text)) {
     std::string text;
     text.reserve(a.as_text().size() + b.as_text().size());
@@ -90,7 +106,7 @@ Value add(const Value& a, const Value& b, NoValue* why) {
     text += b.as_text();
     return Value::text(text);
   }
-  if ((a.kind() == Kind::text && b.is_number()) || (a.is_number() && b.kind() == Kind::text)) {
+  if ((a.kind() == Kind::text && joins_text(b)) || (joins_text(a) && b.kind() == Kind::text)) {
     std::string text = data::display(a);
     data::append_display(text, b);
     return Value::text(text);
@@ -119,6 +135,7 @@ Value subtract(const Value& a, const Value& b, NoValue* why) {
   if (both(a, b, Kind::duration)) return difference(a.bits(), b.bits(), a.bits() < b.bits(), why);
   if (a.kind() == Kind::timestamp && b.kind() == Kind::duration)
     return shifted(a.as_time().ns, b.as_duration(), true, why);
+  if (either_amount(a, b)) return of_amounts(BinaryOperator::subtract, a, b, why);
   return unfit(why, "cannot subtract {1} from {0}", a, b);
 }
 
@@ -132,6 +149,7 @@ Value multiply(const Value& a, const Value& b, NoValue* why) {
   if (both_numbers(a, b)) return Value::real(a.as_double() * b.as_double());
   if (a.kind() == Kind::duration && b.is_number()) return scaled(a.as_duration(), b, why);
   if (b.kind() == Kind::duration && a.is_number()) return scaled(b.as_duration(), a, why);
+  if (either_amount(a, b)) return of_amounts(BinaryOperator::multiply, a, b, why);
   return unfit(why, "cannot multiply {} and {}", a, b);
 }
 
@@ -147,11 +165,16 @@ Value divide(const Value& a, const Value& b, NoValue* why) {
     return Value::real(a.as_double() / b.as_double());
   }
   if (a.kind() == Kind::duration && b.is_number()) return divided(a.as_duration(), b, why);
+  if (both(a, b, Kind::duration)) return divide(Value::real(static_cast<double>(a.bits())), Value::real(static_cast<double>(b.bits())), why);
+  if (either_amount(a, b)) return of_amounts(BinaryOperator::divide, a, b, why);
   return unfit(why, "cannot divide {} by {}", a, b);
 }
 
 Value remainder(const Value& a, const Value& b, NoValue* why) {
   if (either_missing(a, b)) return {};
+  if (either_amount(a, b)) return of_amounts(BinaryOperator::remainder, a, b, why);
+  if (both(a, b, Kind::duration))
+    return b.bits() == 0 ? none(why, NoValueCause::division_by_zero, "division by zero") : Value::duration(a.bits() % b.bits());
   if (!both_numbers(a, b)) return unfit(why, "cannot take the remainder of {} by {}", a, b);
   if (b.as_double() == 0) return none(why, NoValueCause::division_by_zero, "division by zero");
   if (both(a, b, Kind::integer)) return Value::integer(b.as_integer() == -1 ? 0 : a.as_integer() % b.as_integer());
@@ -160,6 +183,7 @@ Value remainder(const Value& a, const Value& b, NoValue* why) {
 
 Value power(const Value& a, const Value& b, NoValue* why) {
   if (either_missing(a, b)) return {};
+  if (either_amount(a, b)) return of_amounts(BinaryOperator::power, a, b, why);
   if (!both_numbers(a, b)) return unfit(why, "cannot raise {} to the power of {}", a, b);
   const double result = std::pow(a.as_double(), b.as_double());
   if (!both(a, b, Kind::integer)) return Value::real(result);
@@ -191,7 +215,7 @@ Value negate(const Value& a, NoValue* why) {
       if (a.as_integer() == std::numeric_limits<std::int64_t>::min()) return overflow(why, "int");
       return Value::integer(-a.as_integer());
     case Kind::real: return Value::real(-a.as_real());
-    default: return unfit(why, "cannot negate {}", a, a);
+    default: return a.as_amount() != nullptr ? negate(data::for_calculation(a), why) : unfit(why, "cannot negate {}", a, a);
   }
 }
 

@@ -2,6 +2,7 @@
 
 #include <bit>
 
+#include "data/amount.h"
 #include "data/compare.h"
 #include "expr/kernel_compare.h"
 
@@ -36,6 +37,7 @@ ConstantSet::ConstantSet(const data::Array& elements) : slots_(std::bit_ceil(ele
 }
 
 bool ConstantSet::contains(const Value& value) const {
+  if (value.as_amount() != nullptr && data::for_comparison(value).is_number() && contains(data::for_comparison(value))) return true;
   return find(data::hash(value), [&](const Value& element) { return data::equal(element, value); });
 }
 

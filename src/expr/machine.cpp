@@ -1,6 +1,7 @@
 #include "expr/machine.h"
 
 #include "base/assert.h"
+#include "data/quantity.h"
 #include "expr/arithmetic.h"
 #include "expr/call_context.h"
 #include "expr/machine_frame.h"
@@ -184,6 +185,14 @@ catalog::NoValue call_without_value(std::string_view function, const std::vector
   for (const Value& argument : arguments) {
     if (!kinds.empty()) kinds += ", ";
     kinds += argument.is_missing() ? "null" : name(argument.kind());
+  }
+  const bool is_aggregate = function == "sum" || function == "avg" || function == "min" || function == "max" || function == "variance";
+  if (is_aggregate && arguments.size() == 1 && arguments[0].kind() == data::Kind::array) {
+    const data::Array& elements = arguments[0].as_array();
+    const auto text = std::ranges::find(elements, data::Quantity::text, &data::quantity_of);
+    if (text != elements.end()) {
+      kinds = fmt::format("an array of texts such as `{}`: make numbers of them with `map(..., x => float(x))`", text->as_text());
+    }
   }
   return {NoValueCause::type_error, kinds.empty() ? fmt::format("`{}` has no value", function)
                                                   : fmt::format("`{}` has no value for {}", function, kinds)};

@@ -1,6 +1,7 @@
 // Comparison, membership and logic on single values (arithmetic.h).
 #include <cmath>
 
+#include "data/amount.h"
 #include "data/compare.h"
 #include "expr/arithmetic.h"
 
@@ -24,10 +25,27 @@ Value not_boolean(const char* text, const Value& a, const Value& b, NoValue* why
   return {};
 }
 
+/// Whether a side is an amount that is compared by its number. What may be a code is only ordered by it, and only beside a number.
+bool compares_amounts(BinaryOperator op, const Value& a, const Value& b) {
+  if (a.as_amount() == nullptr && b.as_amount() == nullptr) return false;
+  const auto counts = [](const Value& side) { return side.is_number() || (side.as_amount() != nullptr && !side.as_amount()->may_be_code); };
+  const bool is_order = op != BinaryOperator::equal && op != BinaryOperator::not_equal;
+  return (counts(a) && counts(b)) || (is_order && (a.is_number() || b.is_number()));
+}
+
+Value compare_amounts(BinaryOperator op, const Value& a, const Value& b, NoValue* why) {
+  if (!data::differ_in_unit(a, b)) return compare(op, data::for_calculation(a), data::for_calculation(b), why);
+  if (op == BinaryOperator::equal || op == BinaryOperator::not_equal) return Value::boolean(op == BinaryOperator::not_equal);
+  if (why != nullptr)
+    *why = {NoValueCause::type_error, fmt::format("`{}` and `{}` have different units; float(...) gives their bare numbers", a.as_text(), b.as_text())};
+  return {};
+}
+
 }  // namespace
 
 Value compare(BinaryOperator op, const Value& a, const Value& b, NoValue* why) {
   if (a.is_missing() || b.is_missing()) return {};
+  if (compares_amounts(op, a, b)) return compare_amounts(op, a, b, why);
   if (op == BinaryOperator::equal) return Value::boolean(data::equal(a, b));
   if (op == BinaryOperator::not_equal) return Value::boolean(!data::equal(a, b));
   const bool or_equal = op == BinaryOperator::less_equal || op == BinaryOperator::greater_equal;
@@ -47,7 +65,7 @@ Value contains(const Value& a, const Value& b, NoValue* why) {
   if (b.kind() == Kind::array) {
     const data::Array& elements = b.as_array();
     return Value::boolean(
-        std::any_of(elements.begin(), elements.end(), [&](const Value& x) { return data::equal(a, x); }));
+        std::any_of(elements.begin(), elements.end(), [&](const Value& x) { return compare(BinaryOperator::equal, a, x).is_true(); }));
   }
   if (a.kind() == Kind::text && b.kind() == Kind::map) return Value::boolean(b.as_map().find(a.as_text()) != nullptr);
   if (a.kind() == Kind::text && b.kind() == Kind::text)

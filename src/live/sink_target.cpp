@@ -1,5 +1,6 @@
 #include "live/sink_target.h"
 
+#include "data/duration_text.h"
 #include "data/fingerprint.h"
 #include "data/text.h"
 
@@ -14,7 +15,7 @@ std::string target_of(const sema::BoundSink& sink, const catalog::ConnectorDescr
 
 std::string settings_of(const sema::BoundSink& sink) {
   std::string text = fmt::format("{} {}", sink.type, sink.connector);
-  for (const auto& [name, value] : sink.parameters) text += fmt::format("\n{}: {}", name, data::display(value));
+  for (const auto& [name, value] : sink.parameters) text += fmt::format("\n{}: {}", name, data::stored_setting(value));
   return text;
 }
 

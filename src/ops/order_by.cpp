@@ -2,6 +2,7 @@
 #include <cmath>
 #include <numeric>
 
+#include "data/amount.h"
 #include "data/compare.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/rows/evaluate.h"
@@ -82,7 +83,7 @@ class OrderBy final : public Operator {
     std::iota(order.begin(), order.end(), 0U);
     // One stable sort per key, the least important first, amounts to one sort by all of them.
     for (auto key = keys_->rbegin(); key != keys_->rend(); ++key) {
-      const data::ColumnPtr column = evaluate(*key->expression, rows, context);
+      const data::ColumnPtr column = data::for_comparison(evaluate(*key->expression, rows, context));
       for (const auto& [begin, end] : lists_) sort(*column, key->descending, std::span(order.data() + begin, end - begin));
     }
     if (std::ranges::is_sorted(order)) return out.emit(rows);
@@ -160,7 +161,7 @@ OperatorDescriptor order_by_operator() {
                       .repeated = true,
                       .summary = "What to sort by, most important first; `desc` after one, with or without a comma, turns it round."}},
       .summary = "Sorts the current list of events.",
-      .details = "The list is what `.window` or `.process` has just given; a single event is a list of one. Numbers are sorted by value, "
+      .details = "The list is what `.window` or `.process` has just given; a single event is a list of one. Numbers and amounts are sorted by value, "
                  "texts by bytes, timestamps and durations by time; events with equal keys keep their order. Events whose key "
                  "cannot be compared (missing, null, bools, NaN, arrays, maps) stay at their place in the list, and of keys of "
                  "different kinds each kind is sorted over the places that it holds.",

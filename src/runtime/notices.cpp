@@ -14,7 +14,7 @@ namespace {
 bool spells_number(const data::Column& column, std::uint32_t row) {
   if (column.kind == data::ColumnKind::text) return catalog::spells_number(column.texts[row].view());
   const data::Value value = column.value(row);
-  return value.kind() == data::Kind::text && catalog::spells_number(value.as_text());
+  return value.kind() == data::Kind::text && value.as_amount() == nullptr && catalog::spells_number(value.as_text());
 }
 
 /// The first row that has the field as what matters; rows.size(): none.

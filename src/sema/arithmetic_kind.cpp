@@ -12,21 +12,25 @@ StaticKind arithmetic_kind(vpl::BinaryOperator op, StaticKind a, StaticKind b, b
   }
   switch (op) {
     case vpl::BinaryOperator::add:
-      if (a == text && (b == text || is_number(b))) return text;
-      if (is_number(a) && b == text) return text;
-      if ((a == timestamp && b == duration) || (a == duration && b == timestamp)) return timestamp;
-      if (a == duration && b == duration) return duration;
+      if (a == text && (b == text || is_number(b) || b == duration)) return text;
+      if ((is_number(a) || a == duration) && b == text) return text;
+      if ((a == timestamp && may_be_duration(b)) || (may_be_duration(a) && b == timestamp)) return timestamp;
+      if (may_be_duration(a) && may_be_duration(b)) return duration;
       break;
     case vpl::BinaryOperator::subtract:
       if (a == timestamp && b == timestamp) return duration;
-      if (a == timestamp && b == duration) return timestamp;
-      if (a == duration && b == duration) return duration;
+      if (a == timestamp && may_be_duration(b)) return timestamp;
+      if (may_be_duration(a) && may_be_duration(b)) return duration;
       break;
     case vpl::BinaryOperator::multiply:
       if ((a == duration && is_number(b)) || (is_number(a) && b == duration)) return duration;
       break;
     case vpl::BinaryOperator::divide:
-      if (a == duration && is_number(b)) return duration;
+      if (a == duration && b == integer) return duration;
+      if (may_be_duration(a) && may_be_duration(b)) return real;
+      break;
+    case vpl::BinaryOperator::remainder:
+      if (may_be_duration(a) && may_be_duration(b)) return duration;
       break;
     default: break;
   }

@@ -25,8 +25,11 @@ std::string_view describe(StaticKind kind) {
   return "a value";
 }
 
+bool may_be_duration(StaticKind kind) { return kind == StaticKind::duration || kind == StaticKind::real || kind == StaticKind::number; }
+
 bool comparable(StaticKind a, StaticKind b) {
   if (!is_known(a) || !is_known(b)) return true;
+  if (a == StaticKind::duration || b == StaticKind::duration) return may_be_duration(a) && may_be_duration(b);
   return a == b || (is_number(a) && is_number(b));
 }
 

@@ -40,6 +40,8 @@ struct Shape {
 
 [[nodiscard]] bool is_known(StaticKind kind);
 [[nodiscard]] bool is_number(StaticKind kind);
+/// A duration, or the kind of aggregates and functions such as `max`, which give a duration of durations.
+[[nodiscard]] bool may_be_duration(StaticKind kind);
 /// "a string", "an int", "a number": for messages.
 [[nodiscard]] std::string_view describe(StaticKind kind);
 /// Whether values of the two kinds can be equal at all; true when either is unknown or null.

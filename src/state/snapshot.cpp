@@ -6,12 +6,14 @@
 
 #include <fmt/format.h>
 
+#include "data/amount.h"
+
 namespace varpulis::state {
 namespace {
 
 enum Tag : std::uint8_t {
   tag_bool = 1, tag_signed, tag_unsigned, tag_real, tag_text, tag_section,
-  tag_missing, tag_null, tag_timestamp, tag_duration, tag_array, tag_map,
+  tag_missing, tag_null, tag_timestamp, tag_duration, tag_array, tag_map, tag_amount,
 };
 constexpr std::size_t value_depth_max = 256;
 
@@ -67,7 +69,14 @@ void SnapshotWriter::put(const data::Value& value) {
     case Kind::boolean: return put(value.as_boolean());
     case Kind::integer: return put(value.as_integer());
     case Kind::real: return put(value.as_real());
-    case Kind::text: return put(value.as_text());
+    case Kind::text:
+      if (const data::Amount* const amount = value.as_amount()) {
+        append_tag(bytes_, tag_amount);
+        put(amount->number);
+        put(std::string_view(amount->unit));
+        put(amount->may_be_code);
+      }
+      return put(value.as_text());
     case Kind::timestamp:
       append_tag(bytes_, tag_timestamp);
       return append_raw(bytes_, value.as_time().ns);
@@ -171,6 +180,18 @@ Result<void> SnapshotReader::get_value(data::Value& value, std::size_t depth) {
       std::string text;
       VARPULIS_CHECK(get(text));
       value = Value::text(text);
+      return {};
+    }
+    case tag_amount: {
+      ++at_;
+      data::Amount amount;
+      std::string text;
+      VARPULIS_CHECK(get_value(amount.number, depth + 1));
+      if (!amount.number.is_number() && !amount.number.is_null()) return damaged("the number of an amount");
+      VARPULIS_CHECK(get(amount.unit));
+      VARPULIS_CHECK(get(amount.may_be_code));
+      VARPULIS_CHECK(get(text));
+      value = Value::amount(text, std::move(amount));
       return {};
     }
     case tag_timestamp:

@@ -2,6 +2,7 @@
 #include <cfloat>
 
 #include "functions/inputs.h"
+#include "functions/of_quantities.h"
 #include "functions/window/two_stacks.h"
 
 namespace varpulis::functions {
@@ -62,6 +63,8 @@ struct WindowedAverage {
       running.weight = decayed(running.weight);
     }
   }
+  static bool has_number(const Running& running) { return running.any != 0; }
+  static bool is_number(const std::uint64_t* entry, bool) { return !std::isnan(std::bit_cast<double>(*entry)); }
   static void store(std::uint64_t* entry, Number number) { *entry = std::bit_cast<std::uint64_t>(number.as_double()); }
   Running flip(std::uint64_t* ring, std::uint32_t mask, std::uint32_t head, std::uint32_t rows, const Running&) const {
     std::uint64_t average = no_number;
@@ -105,11 +108,16 @@ double period_of(Arguments constants) {
   return period.is_number() ? period.as_double() : default_period;
 }
 
-std::unique_ptr<catalog::Accumulator> make(Arguments constants) { return std::make_unique<ExponentialMovingAverage>(period_of(constants)); }
+std::unique_ptr<catalog::Accumulator> make(Arguments constants) {
+  return of_quantities(std::make_unique<ExponentialMovingAverage>(period_of(constants)));
+}
 
 std::unique_ptr<catalog::WindowedAggregate> make_windowed(Arguments constants, bool sliding) {
-  if (sliding) return std::make_unique<WindowedStacks<WindowedAverage<true>>>(WindowedAverage<true>(period_of(constants)));
-  return std::make_unique<WindowedRunning<WindowedAverage<false>>>(WindowedAverage<false>(period_of(constants)));
+  const auto make_one = [sliding, period = period_of(constants)]() -> std::unique_ptr<NumberAggregate> {
+    if (sliding) return std::make_unique<WindowedStacks<WindowedAverage<true>>>(WindowedAverage<true>(period));
+    return std::make_unique<WindowedRunning<WindowedAverage<false>>>(WindowedAverage<false>(period));
+  };
+  return windows_of_quantities(make_one, sliding);
 }
 
 std::optional<std::string> check(Arguments constants) {
@@ -128,7 +136,7 @@ AggregateDescriptor ema_aggregate() {
       .result = "float",
       .summary = "The exponential moving average with k = 2 / (n + 1), from the first number on.",
       .details = "Each number x moves the average y to k * x + (1 - k) * y. Starts anew with every list of events. Null, NaN, missing and other "
-                 "kinds are passed over. Null for none.",
+                 "kinds are passed over. Null for none. Of durations it is a duration.",
       .example = "trend: ema(ms, 3)",
       .make = &make,
       .make_windowed = &make_windowed,

@@ -3,6 +3,7 @@
 #include <functional>
 
 #include "functions/inputs.h"
+#include "functions/of_quantities.h"
 #include "functions/window/two_stacks.h"
 
 namespace varpulis::functions {
@@ -55,7 +56,7 @@ class Extreme final : public catalog::Accumulator {
 
 template <typename Better>
 std::unique_ptr<catalog::Accumulator> make(Arguments) {
-  return std::make_unique<Extreme<Better>>();
+  return of_quantities(std::make_unique<Extreme<Better>>());
 }
 
 /// Of a window: the first of the best numbers. A front entry is the best of its rows, NaN where none of them is a number.
@@ -73,6 +74,8 @@ struct WindowedExtreme {
     running.best = Better()(x, running.best) ? x : running.best;
     running.any |= x == x ? 1U : 0U;
   }
+  static bool has_number(const Running& running) { return running.any != 0; }
+  static bool is_number(const std::uint64_t* entry, bool) { return !std::isnan(std::bit_cast<double>(*entry)); }
   static void store(std::uint64_t* entry, Number number) { *entry = std::bit_cast<std::uint64_t>(number.as_double()); }
   static Running flip(std::uint64_t* ring, std::uint32_t mask, std::uint32_t head, std::uint32_t rows, const Running&) {
     double best = std::numeric_limits<double>::quiet_NaN();
@@ -183,7 +186,7 @@ class WindowedTimes {
 
 /// Numbers go the fast way; from the first timestamp on those are looked after as well, and are the result where there is no number.
 template <typename Better, typename Numbers>
-class WindowedExtremes final : public catalog::WindowedAggregate {
+class WindowedExtremes final : public NumberAggregate {
  public:
   void run(const catalog::WindowScript& script, const catalog::WindowColumns& columns, data::ColumnBuilder& results, std::size_t first) override {
     const ColumnPtr& added = columns.added[0];
@@ -199,6 +202,7 @@ class WindowedExtremes final : public catalog::WindowedAggregate {
     });
   }
   [[nodiscard]] std::uint64_t bytes() const override { return numbers_.bytes() + (times_ ? times_->bytes() : 0); }
+  [[nodiscard]] std::vector<HeldRows> held() const override { return numbers_.held(); }
   void save(state::SnapshotWriter& to) const override {
     if (times_) {
       to.put(times_follow);
@@ -237,8 +241,8 @@ class WindowedExtremes final : public catalog::WindowedAggregate {
 template <typename Better>
 std::unique_ptr<catalog::WindowedAggregate> make_windowed(Arguments, bool sliding) {
   using Operation = WindowedExtreme<Better>;
-  if (sliding) return std::make_unique<WindowedExtremes<Better, WindowedStacks<Operation>>>();
-  return std::make_unique<WindowedExtremes<Better, WindowedRunning<Operation>>>();
+  if (sliding) return windows_of_quantities([] { return std::make_unique<WindowedExtremes<Better, WindowedStacks<Operation>>>(); }, true);
+  return windows_of_quantities([] { return std::make_unique<WindowedExtremes<Better, WindowedRunning<Operation>>>(); }, false);
 }
 
 }  // namespace
@@ -246,10 +250,10 @@ std::unique_ptr<catalog::WindowedAggregate> make_windowed(Arguments, bool slidin
 AggregateDescriptor min_aggregate() {
   return {
       .name = "min",
-      .parameters = {{.name = "x", .summary = "The numbers or timestamps to compare."}},
+      .parameters = {{.name = "x", .summary = "The numbers, durations or timestamps to compare."}},
       .result = "float",
       .summary = "The smallest number.",
-      .details = "A float, also of ints: beyond 2^53 it is rounded. Timestamps count where there is no number. Null, NaN, missing and other kinds are "
+      .details = "A float, also of ints: beyond 2^53 it is rounded. Of durations it is a duration. Timestamps count where there is neither. Null, NaN, missing and other kinds are "
                  "passed over. Null for none.",
       .example = "fastest: min(ms)",
       .make = &make<std::less<>>,
@@ -260,10 +264,10 @@ AggregateDescriptor min_aggregate() {
 AggregateDescriptor max_aggregate() {
   return {
       .name = "max",
-      .parameters = {{.name = "x", .summary = "The numbers or timestamps to compare."}},
+      .parameters = {{.name = "x", .summary = "The numbers, durations or timestamps to compare."}},
       .result = "float",
       .summary = "The greatest number.",
-      .details = "A float, also of ints: beyond 2^53 it is rounded. Timestamps count where there is no number. Null, NaN, missing and other kinds are "
+      .details = "A float, also of ints: beyond 2^53 it is rounded. Of durations it is a duration. Timestamps count where there is neither. Null, NaN, missing and other kinds are "
                  "passed over. Null for none.",
       .example = "slowest: max(ms)",
       .make = &make<std::greater<>>,

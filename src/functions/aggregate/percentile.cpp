@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "functions/inputs.h"
+#include "functions/of_quantities.h"
 #include "functions/window/windowed_ranks.h"
 
 namespace varpulis::functions {
@@ -85,8 +86,8 @@ struct WindowedPercentile {
 };
 
 std::unique_ptr<catalog::WindowedAggregate> make_windowed(double q, bool sliding) {
-  if (sliding) return std::make_unique<WindowedRanks<WindowedPercentile, true>>(WindowedPercentile{q});
-  return std::make_unique<WindowedRanks<WindowedPercentile, false>>(WindowedPercentile{q});
+  if (sliding) return windows_of_quantities([q] { return std::make_unique<WindowedRanks<WindowedPercentile, true>>(WindowedPercentile{q}); }, true);
+  return windows_of_quantities([q] { return std::make_unique<WindowedRanks<WindowedPercentile, false>>(WindowedPercentile{q}); }, false);
 }
 
 double share_of(Arguments constants) {
@@ -94,7 +95,7 @@ double share_of(Arguments constants) {
   return q.is_number() ? std::clamp(q.as_double(), 0.0, 1.0) : 0.5;
 }
 
-std::unique_ptr<catalog::Accumulator> make_percentile(Arguments constants) { return std::make_unique<Percentile>(share_of(constants)); }
+std::unique_ptr<catalog::Accumulator> make_percentile(Arguments constants) { return of_quantities(std::make_unique<Percentile>(share_of(constants))); }
 
 std::unique_ptr<catalog::WindowedAggregate> make_windowed_percentile(Arguments constants, bool sliding) {
   return make_windowed(share_of(constants), sliding);
@@ -108,7 +109,7 @@ std::optional<std::string> check_percentile(Arguments constants) {
 
 template <int percent>
 std::unique_ptr<catalog::Accumulator> make(Arguments) {
-  return std::make_unique<Percentile>(percent / 100.0);
+  return of_quantities(std::make_unique<Percentile>(percent / 100.0));
 }
 
 template <int percent>
@@ -118,7 +119,7 @@ std::unique_ptr<catalog::WindowedAggregate> make_windowed(Arguments, bool slidin
 
 constexpr std::string_view rules =
     "Linear interpolation between the two neighbours of position q * (n - 1) of the sorted numbers. Null, NaN, missing and other kinds are "
-    "passed over. Keeps every number. Null for none.";
+    "passed over. Keeps every number. Null for none. Of durations it is a duration.";
 
 }  // namespace
 

@@ -4,6 +4,7 @@
 
 #include "data/compare.h"
 #include "functions/inputs.h"
+#include "functions/of_quantities.h"
 #include "functions/window/windowed_ranks.h"
 
 namespace varpulis::functions {
@@ -91,11 +92,14 @@ struct WindowedRank {
   }
 };
 
-std::unique_ptr<catalog::Accumulator> make(Arguments) { return std::make_unique<Rank>(); }
+std::unique_ptr<catalog::Accumulator> make(Arguments) { return of_quantities(std::make_unique<Rank>(), OfDurations::number_of_last); }
 
 std::unique_ptr<catalog::WindowedAggregate> make_windowed(Arguments, bool sliding) {
-  if (sliding) return std::make_unique<WindowedRanks<WindowedRank, true>>(WindowedRank());
-  return std::make_unique<WindowedRanks<WindowedRank, false>>(WindowedRank());
+  const auto make_one = [sliding]() -> std::unique_ptr<NumberAggregate> {
+    if (sliding) return std::make_unique<WindowedRanks<WindowedRank, true>>(WindowedRank());
+    return std::make_unique<WindowedRanks<WindowedRank, false>>(WindowedRank());
+  };
+  return windows_of_quantities(make_one, sliding, OfDurations::number_of_last);
 }
 
 }  // namespace
@@ -103,7 +107,7 @@ std::unique_ptr<catalog::WindowedAggregate> make_windowed(Arguments, bool slidin
 AggregateDescriptor rank_aggregate() {
   return {
       .name = "rank",
-      .parameters = {{.name = "x", .summary = "The numbers to compare."}},
+      .parameters = {{.name = "x", .summary = "The numbers or durations to compare."}},
       .result = "int",
       .summary = "1 plus the number of events whose x exceeds the last one's.",
       .details = "1 for the greatest; equal numbers have one rank. Null, missing and other kinds are passed over; null if the last event's x "

@@ -2,6 +2,7 @@
 #include "data/as_reals.h"
 #include "data/large_memory.h"
 #include "functions/inputs.h"
+#include "functions/of_quantities.h"
 #include "functions/window/argument.h"
 #include "functions/window/number_view.h"
 #include "functions/window/run_script.h"
@@ -283,7 +284,7 @@ struct TaggedKernel {
 };
 
 template <Wanted wanted>
-class WindowedSum final : public catalog::WindowedAggregate {
+class WindowedSum final : public NumberAggregate {
  public:
   explicit WindowedSum(bool sliding) : sliding_(sliding) {}
   ~WindowedSum() override { release_all(); }
@@ -311,6 +312,11 @@ class WindowedSum final : public catalog::WindowedAggregate {
     for (const ExactSum& sum : sums_) bytes += sum.heap_bytes();
     return bytes;
   }
+  [[nodiscard]] std::vector<HeldRows> held() const override {
+    std::vector<HeldRows> held;
+    for (const ExactSum& sum : sums_) held.push_back({.to_last_number = sum.count});
+    return held;
+  }
   void save(state::SnapshotWriter& to) const override {
     to.put(std::uint64_t{sums_.size()});
     for (const ExactSum& sum : sums_) sum.save(to);
@@ -335,12 +341,12 @@ class WindowedSum final : public catalog::WindowedAggregate {
 
 template <typename Kind>
 std::unique_ptr<catalog::Accumulator> make(Arguments) {
-  return std::make_unique<Kind>();
+  return of_quantities(std::make_unique<Kind>());
 }
 
 template <Wanted wanted>
 std::unique_ptr<catalog::WindowedAggregate> make_windowed(Arguments, bool sliding) {
-  return std::make_unique<WindowedSum<wanted>>(sliding);
+  return windows_of_quantities([sliding] { return std::make_unique<WindowedSum<wanted>>(sliding); }, sliding);
 }
 
 }  // namespace
@@ -352,7 +358,7 @@ AggregateDescriptor sum_aggregate() {
       .result = "float",
       .summary = "The sum of the numbers.",
       .details = "Null, NaN, missing and other kinds are passed over. The exact sum, rounded once to a float: neither the order of the events nor "
-                 "those that have left a sliding window matter. 0 for none.",
+                 "those that have left a sliding window matter. 0 for none, null for texts alone. Of durations it is a duration.",
       .example = "total: sum(ms)",
       .make = &make<Total>,
       .make_windowed = &make_windowed<Wanted::total>,
@@ -365,7 +371,7 @@ AggregateDescriptor avg_aggregate() {
       .parameters = {{.name = "x", .summary = "The numbers to average."}},
       .result = "float",
       .summary = "The arithmetic mean of the numbers.",
-      .details = "Null, NaN, missing and other kinds are passed over. Summed as sum() does. Null for none.",
+      .details = "Null, NaN, missing and other kinds are passed over. Summed as sum() does. Null for none. Of durations it is a duration.",
       .example = "mean: avg(ms)",
       .make = &make<Average>,
       .make_windowed = &make_windowed<Wanted::average>,

@@ -3,6 +3,7 @@
 
 #include "functions/inputs.h"
 #include "functions/moments.h"
+#include "functions/of_quantities.h"
 #include "functions/window/two_stacks.h"
 
 namespace varpulis::functions {
@@ -57,6 +58,10 @@ struct WindowedVariance {
     const Number number{entry[0], static_cast<Number::Kind>(entry[1])};
     return std::isnan(number.as_double()) ? Number() : number;
   }
+  static bool has_number(const Running& running) { return running.back.sums.count > 0; }
+  static bool is_number(const std::uint64_t* entry, bool in_front) {
+    return in_front ? entry[1] >> 63 != 0 : number_at(entry).kind != Number::Kind::none;
+  }
   static Number newest(const std::uint64_t* ring, std::uint32_t mask, std::uint32_t head, std::uint32_t rows) {
     for (std::uint32_t i = rows; i-- > 0;) {
       const Number number = number_at(ring + 2 * ((head + i) & mask));
@@ -105,15 +110,18 @@ struct WindowedVariance {
 };
 
 template <Wanted wanted>
+constexpr OfDurations of_durations = wanted == Wanted::variance ? OfDurations::number : OfDurations::duration;
+
+template <Wanted wanted>
 std::unique_ptr<catalog::Accumulator> make(Arguments) {
-  return std::make_unique<Variance<wanted>>();
+  return of_quantities(std::make_unique<Variance<wanted>>(), of_durations<wanted>);
 }
 
 template <Wanted wanted>
 std::unique_ptr<catalog::WindowedAggregate> make_windowed(Arguments, bool sliding) {
   using Operation = WindowedVariance<wanted>;
-  if (sliding) return std::make_unique<WindowedStacks<Operation>>(Operation());
-  return std::make_unique<WindowedRunning<Operation>>(Operation());
+  if (sliding) return windows_of_quantities([] { return std::make_unique<WindowedStacks<Operation>>(Operation()); }, true, of_durations<wanted>);
+  return windows_of_quantities([] { return std::make_unique<WindowedRunning<Operation>>(Operation()); }, false, of_durations<wanted>);
 }
 
 }  // namespace
@@ -124,7 +132,7 @@ AggregateDescriptor variance_aggregate() {
       .parameters = {{.name = "x", .summary = "The numbers of the sample."}},
       .result = "float",
       .summary = "The sample variance (n - 1) of the numbers.",
-      .details = "Null, NaN, missing and other kinds are passed over. Null for fewer than two numbers; NaN if one is infinite.",
+      .details = "Null, NaN, missing and other kinds are passed over. Null for fewer than two numbers; NaN if one is infinite. Of durations it is a float, in square nanoseconds.",
       .example = "spread: variance(ms)",
       .make = &make<Wanted::variance>,
       .make_windowed = &make_windowed<Wanted::variance>,
@@ -137,7 +145,7 @@ AggregateDescriptor stddev_aggregate() {
       .parameters = {{.name = "x", .summary = "The numbers of the sample."}},
       .result = "float",
       .summary = "The sample standard deviation (n - 1) of the numbers.",
-      .details = "The root of variance(). Null for fewer than two numbers; NaN if one is infinite.",
+      .details = "The root of variance(). Null for fewer than two numbers; NaN if one is infinite. Of durations it is a duration.",
       .example = "noise: stddev(ms)",
       .make = &make<Wanted::deviation>,
       .make_windowed = &make_windowed<Wanted::deviation>,

@@ -1,6 +1,7 @@
 // abs(x): the magnitude of a number.
 #include <cmath>
 
+#include "data/amount.h"
 #include "functions/kernel.h"
 
 namespace varpulis::functions {
@@ -9,7 +10,8 @@ namespace {
 constexpr std::int64_t integer_min = std::numeric_limits<std::int64_t>::min();
 
 Value call(Arguments arguments, const CallContext&) {
-  const Value& x = arguments[0];
+  const Value& x = data::for_calculation(arguments[0]);
+  if (x.kind() == Kind::duration) return x;
   if (x.kind() == Kind::real) return Value::real(std::fabs(x.as_real()));
   if (x.kind() != Kind::integer || x.as_integer() == integer_min) return {};
   return Value::integer(std::abs(x.as_integer()));

@@ -1,4 +1,5 @@
 // clamp(x, low, high): x within bounds.
+#include "data/amount.h"
 #include "data/compare.h"
 #include "functions/vocabulary.h"
 
@@ -6,12 +7,13 @@ namespace varpulis::functions {
 namespace {
 
 Value call(Arguments arguments, const CallContext&) {
-  for (const Value& argument : arguments) {
-    if (!argument.is_number()) return {};
-  }
-  if (data::order(arguments[0], arguments[1]) < 0) return arguments[1];
-  if (data::order(arguments[0], arguments[2]) > 0) return arguments[2];
-  return arguments[0];
+  const Value& x = data::for_calculation(arguments[0]);
+  const Value& low = data::for_calculation(arguments[1]);
+  const Value& high = data::for_calculation(arguments[2]);
+  const auto fits = [&x](const Value& each) { return x.kind() == Kind::duration ? each.kind() == Kind::duration : each.is_number(); };
+  if (!fits(x) || !fits(low) || !fits(high)) return {};
+  if (data::order(x, low) < 0) return low;
+  return data::order(x, high) > 0 ? high : x;
 }
 
 }  // namespace

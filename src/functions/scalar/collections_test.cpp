@@ -109,7 +109,7 @@ TEST(Collections, statistics_pass_over_what_is_no_number) {
          {"sum", {array({HUGE_VAL, 1})}, "Float(inf)"},
          {"sum", {5}, "missing"},
          {"avg", {array({1, 2, 6, "a"})}, "Float(3.0)"},
-         {"avg", {array({"a"})}, "Float(0.0)"},
+         {"avg", {array({"a"})}, "missing"},
          {"avg", {null}, "missing"},
          {"variance", {array({2, 4, true})}, "Float(2.0)"},
          {"variance", {array({2})}, "missing"},

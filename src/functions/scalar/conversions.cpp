@@ -1,6 +1,7 @@
 // to_int, try_int, to_float, try_float: conversions to numbers.
 #include <charconv>
 
+#include "data/amount.h"
 #include "data/number_text.h"
 #include "functions/integers.h"
 #include "functions/vocabulary.h"
@@ -60,7 +61,8 @@ Value to_float(const Value& x) {
 
 template <Value (*convert)(const Value&)>
 Value call(Arguments arguments, const CallContext&) {
-  return convert(arguments[0]);
+  Value result = convert(arguments[0]);
+  return result.is_missing() ? convert(data::for_calculation(arguments[0])) : result;
 }
 
 template <Value (*convert)(const Value&)>
@@ -93,7 +95,7 @@ FunctionDescriptor try_int_function() {
       .parameters = {{.name = "x", .summary = "Anything."}},
       .result = "int or null",
       .summary = "A value as an int, or null where to_int() has no value.",
-      .details = "Converts as to_int() does. A missing argument gives null too.",
+      .details = "Converts as to_int() does, but takes an amount such as `$5` for the text that it is. A missing argument gives null too.",
       .example = "try_int(\"4x\")",
       .example_result = "null",
       .category = "conversion",
@@ -124,7 +126,7 @@ FunctionDescriptor try_float_function() {
       .parameters = {{.name = "x", .summary = "Anything."}},
       .result = "float or null",
       .summary = "A value as a float, or null where to_float() has no value.",
-      .details = "Converts as to_float() does. A missing argument gives null too.",
+      .details = "Converts as to_float() does, but takes an amount such as `$5` for the text that it is. A missing argument gives null too.",
       .example = "try_float(\"abc\")",
       .example_result = "null",
       .category = "conversion",

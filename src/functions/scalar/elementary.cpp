@@ -1,6 +1,7 @@
 // Elementary functions of one number, as C computes them: sqrt, log, log10, exp, sin, cos, tan.
 #include <cmath>
 
+#include "data/amount.h"
 #include "functions/kernel.h"
 
 namespace varpulis::functions {
@@ -16,8 +17,8 @@ double tangent(double x) { return std::tan(x); }
 
 template <double (*function)(double)>
 Value call(Arguments arguments, const CallContext&) {
-  if (!arguments[0].is_number()) return {};
-  return Value::real(function(arguments[0].as_double()));
+  const Value& x = data::for_calculation(arguments[0]);
+  return x.is_number() ? Value::real(function(x.as_double())) : Value();
 }
 
 template <double (*function)(double)>

@@ -1,7 +1,9 @@
 // min and max of two numbers, or of the numbers of an array.
 #include <cmath>
 
+#include "data/amount.h"
 #include "data/compare.h"
+#include "data/quantity.h"
 #include "functions/kernel.h"
 
 namespace varpulis::functions {
@@ -35,8 +37,10 @@ template <typename Pick>
 Value of_array(const Value& array) {
   if (array.kind() != Kind::array) return {};
   Value best;
-  for (const Value& element : array.as_array()) {
-    if (!element.is_number()) continue;
+  data::Quantities quantities;
+  for (const Value& given : array.as_array()) {
+    if (quantities.take(given).is_null()) continue;
+    const Value& element = data::for_calculation(given);
     const bool is_nan = element.kind() == Kind::real && std::isnan(element.as_real());
     const bool best_is_nan = best.kind() == Kind::real && std::isnan(best.as_real());
     if (best.is_missing() || (best_is_nan && !is_nan) || Pick::better(element, best)) best = element;
@@ -47,8 +51,10 @@ Value of_array(const Value& array) {
 template <typename Pick>
 Value call(Arguments arguments, const CallContext&) {
   if (arguments.size() == 1) return of_array<Pick>(arguments[0]);
-  const Value& a = arguments[0];
-  const Value& b = arguments[1];
+  if (data::differ_in_unit(arguments[0], arguments[1])) return {};
+  const Value& a = data::for_calculation(arguments[0]);
+  const Value& b = data::for_calculation(arguments[1]);
+  if (a.kind() == Kind::duration && b.kind() == Kind::duration) return Pick::better(b, a) ? b : a;
   if (!a.is_number() || !b.is_number()) return {};
   if (a.kind() == Kind::integer && b.kind() == Kind::integer) return Value::integer(Pick()(a.as_integer(), b.as_integer()));
   return Value::real(pick_real<Pick>(a.as_double(), b.as_double()));
@@ -95,7 +101,7 @@ FunctionDescriptor describe(std::string_view name, std::string_view summary, std
                      {.name = "b", .required = false, .summary = "An int or a float."}},
       .result = "int or float",
       .summary = summary,
-      .details = "A NaN gives way to the other number. Elements of an array that are no numbers are passed over. No value for an array without "
+      .details = "Takes durations as well. A NaN gives way to the other number. Elements of an array that are no numbers are passed over. No value for an array without "
                  "numbers and for other kinds.",
       .example = example,
       .example_result = example_result,

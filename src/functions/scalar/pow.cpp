@@ -1,6 +1,7 @@
 // pow(base, exponent): like the operator **.
 #include <cmath>
 
+#include "data/amount.h"
 #include "functions/integers.h"
 #include "functions/vocabulary.h"
 
@@ -8,8 +9,8 @@ namespace varpulis::functions {
 namespace {
 
 Value call(Arguments arguments, const CallContext&) {
-  const Value& base = arguments[0];
-  const Value& exponent = arguments[1];
+  const Value& base = data::for_calculation(arguments[0]);
+  const Value& exponent = data::for_calculation(arguments[1]);
   if (!base.is_number() || !exponent.is_number()) return {};
   const double result = std::pow(base.as_double(), exponent.as_double());
   if (base.kind() == Kind::real || exponent.kind() == Kind::real) return Value::real(result);

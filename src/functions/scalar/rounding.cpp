@@ -1,6 +1,7 @@
 // floor, ceil, round: a number to an int.
 #include <cmath>
 
+#include "data/amount.h"
 #include "functions/integers.h"
 #include "functions/kernel.h"
 
@@ -13,7 +14,7 @@ double half_away_from_zero(double x) { return std::round(x); }
 
 template <double (*rounded)(double)>
 Value call(Arguments arguments, const CallContext&) {
-  const Value& x = arguments[0];
+  const Value& x = data::for_calculation(arguments[0]);
   if (x.kind() == Kind::integer) return x;
   if (x.kind() != Kind::real) return {};
   const auto result = truncated(rounded(x.as_real()));

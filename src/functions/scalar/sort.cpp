@@ -2,14 +2,17 @@
 #include <algorithm>
 #include <cmath>
 
+#include "data/amount.h"
 #include "data/compare.h"
 #include "functions/vocabulary.h"
 
 namespace varpulis::functions {
 namespace {
 
+std::partial_ordering order_of(const Value& a, const Value& b) { return data::order(data::for_comparison(a), data::for_comparison(b)); }
+
 /// Whether two elements have an order at all. An equivalence relation over what is ordered with itself.
-bool ordered(const Value& a, const Value& b) { return data::order(a, b) != std::partial_ordering::unordered; }
+bool ordered(const Value& a, const Value& b) { return order_of(a, b) != std::partial_ordering::unordered; }
 
 Value call(Arguments arguments, const CallContext&) {
   if (arguments[0].kind() != Kind::array) return {};
@@ -17,7 +20,7 @@ Value call(Arguments arguments, const CallContext&) {
   for (auto begin = array.begin(); begin != array.end();) {
     auto end = begin + 1;
     while (end != array.end() && ordered(*begin, *end)) ++end;
-    std::stable_sort(begin, end, [](const Value& a, const Value& b) { return data::order(a, b) < 0; });
+    std::stable_sort(begin, end, [](const Value& a, const Value& b) { return order_of(a, b) < 0; });
     begin = end;
   }
   return Value::array(std::move(array));

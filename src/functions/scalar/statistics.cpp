@@ -1,4 +1,5 @@
 // sum, avg, variance of the numbers of an array, computed as the aggregates of these names do.
+#include "data/quantity.h"
 #include "sums/exact_sum.h"
 #include "functions/moments.h"
 #include "functions/vocabulary.h"
@@ -6,28 +7,25 @@
 namespace varpulis::functions {
 namespace {
 
+/// The sum or the mean. Of texts alone there is no value, so that the evaluation says why.
+template <bool averages>
 Value call_sum(Arguments arguments, const CallContext&) {
   if (arguments[0].kind() != Kind::array) return {};
   sums::Sum sum;
+  data::Quantities quantities;
   for (const Value& element : arguments[0].as_array()) {
-    if (element.is_number()) sum.add(element);
+    if (const Value number = quantities.take(element); number.is_number()) sum.add(number);
   }
-  return Value::real(sum.total());
-}
-
-Value call_avg(Arguments arguments, const CallContext&) {
-  if (arguments[0].kind() != Kind::array) return {};
-  sums::Sum sum;
-  for (const Value& element : arguments[0].as_array()) {
-    if (element.is_number()) sum.add(element);
-  }
-  return Value::real(sum.count() == 0 ? 0.0 : sum.total() / static_cast<double>(sum.count()));
+  if (quantities.kind() == data::Quantity::text) return {};
+  return quantities.result(Value::real(averages && sum.count() > 0 ? sum.total() / static_cast<double>(sum.count()) : sum.total()));
 }
 
 Value call_variance(Arguments arguments, const CallContext&) {
   if (arguments[0].kind() != Kind::array) return {};
   Moments moments;
-  for (const Value& element : arguments[0].as_array()) {
+  data::Quantities quantities;
+  for (const Value& given : arguments[0].as_array()) {
+    const Value element = quantities.take(given);
     if (!element.is_number()) continue;
     // A NaN among the numbers has the effect of an infinity.
     moments.add(number_of(std::isnan(element.as_double()) ? Value::real(HUGE_VAL) : element));
@@ -43,12 +41,12 @@ FunctionDescriptor sum_function() {
       .parameters = {{.name = "array", .summary = "An array."}},
       .result = "float",
       .summary = "The sum of the numbers of an array.",
-      .details = "0 for an array without numbers; elements of other kinds are passed over, NaN is not. The exact sum, rounded once. No value "
-                 "for anything but an array.",
+      .details = "0 for an array without numbers; elements of other kinds are passed over, NaN is not. The exact sum, rounded once; of durations "
+                 "a duration. No value for texts without a number, and for anything but an array.",
       .example = "sum([1, 2.5, 3])",
       .example_result = "6.5",
       .category = "collections",
-      .call = &call_sum,
+      .call = &call_sum<false>,
   };
 }
 
@@ -58,11 +56,12 @@ FunctionDescriptor avg_function() {
       .parameters = {{.name = "array", .summary = "An array."}},
       .result = "float",
       .summary = "The arithmetic mean of the numbers of an array.",
-      .details = "0 for an array without numbers; elements of other kinds are passed over, NaN is not. No value for anything but an array.",
+      .details = "0 for an array without numbers; elements of other kinds are passed over, NaN is not. Of durations a duration. No value "
+                 "for texts without a number, and for anything but an array.",
       .example = "avg([1, 2, 6])",
       .example_result = "3",
       .category = "collections",
-      .call = &call_avg,
+      .call = &call_sum<true>,
   };
 }
 

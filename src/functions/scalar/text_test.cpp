@@ -111,7 +111,7 @@ TEST(Text, to_string_format_and_concat_use_display_texts) {
          {"to_string", {null}, "Str(\"null\")"},
          {"to_string", {array({1, "a"})}, "Str(\"[1, \\\"a\\\"]\")"},
          {"to_string", {Value::timestamp({0})}, "Str(\"@1970-01-01T00:00:00Z\")"},
-         {"to_string", {Value::duration(90'000'000'000)}, "Str(\"1m\")"},
+         {"to_string", {Value::duration(90'000'000'000)}, "Str(\"1m30s\")"},
          {"to_string", {missing}, "missing"},
          {"str", {true}, "Str(\"true\")"},
          {"format", {"{} of {}", 3, 7.5}, "Str(\"3 of 7.5\")"},

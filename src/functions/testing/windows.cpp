@@ -3,6 +3,7 @@
 #include <cmath>
 #include <map>
 
+#include "data/amount.h"
 #include "data/column_builder.h"
 
 namespace varpulis::functions {
@@ -22,6 +23,16 @@ Value random_value(std::mt19937_64& random, Data data) {
       return random() % 3 == 0 ? Value::integer(random() % 20 == 0 ? (std::int64_t{1} << 60) + small : small)
                                : Value::real(static_cast<double>(small) / 8);
     case Data::texts: return Value::text(random() % 2 == 0 ? std::to_string(random() % 8) : "a long text, beyond what is inline " + std::to_string(random() % 8));
+    case Data::few_durations:  // the first comes when windows hold numbers and gaps
+      if (random() % 40 == 0) return Value::duration(random() % 1000);
+      return random() % 2 == 0 ? Value() : Value::integer(small);
+    case Data::quantities:
+      switch (random() % 6) {
+        case 0: return Value::null();
+        case 1: return Value::text("text");
+        case 2: return Value::amount(fmt::format("${}", small), {.number = Value::integer(small), .unit = "$"});
+        default: return Value::duration(random() % 1000);
+      }
     case Data::anything:
       switch (random() % 12) {
         case 0: return {};

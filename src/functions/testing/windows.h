@@ -16,7 +16,7 @@ struct Step {
 };
 
 enum class Shape : std::uint8_t { tumbling, sliding, bursts };
-enum class Data : std::uint8_t { ints, reals, wide_reals, huge_ints, mixed, anything, texts };
+enum class Data : std::uint8_t { ints, reals, wide_reals, huge_ints, mixed, anything, texts, few_durations, quantities };
 
 struct Workload {
   Shape shape = Shape::tumbling;

@@ -1,6 +1,7 @@
 #pragma once
 #include "data/large_memory.h"
 #include "functions/window/argument.h"
+#include "functions/window/number_aggregate.h"
 #include "functions/window/number_view.h"
 #include "functions/window/run_script.h"
 
@@ -9,10 +10,11 @@ namespace varpulis::functions {
 /// An aggregate of numbers over windows that only grow and start anew: one running state per window. The operation has
 ///   Running                            the state, plain data; that of an empty window by default;
 ///   add(running, number)               another row; none and NaN included;
+///   has_number(running)                among the rows so far;
 ///   result(running, front, value)      false where there is none; `front` is null here, see WindowedStacks;
 ///   save(running, to), load(running, from).
 template <typename Operation>
-class WindowedRunning final : public catalog::WindowedAggregate {
+class WindowedRunning final : public NumberAggregate {
  public:
   explicit WindowedRunning(Operation operation) : operation_(operation) {}
 
@@ -28,6 +30,11 @@ class WindowedRunning final : public catalog::WindowedAggregate {
     }
   }
   [[nodiscard]] std::uint64_t bytes() const override { return states_.size() * sizeof(Running); }
+  [[nodiscard]] std::vector<HeldRows> held() const override {
+    std::vector<HeldRows> held;
+    for (const Running& state : states_) held.push_back({.to_last_number = Operation::has_number(state) ? 1U : 0U});
+    return held;
+  }
   void save(state::SnapshotWriter& to) const override {
     to.put(std::uint64_t{states_.size()});
     for (const Running& state : states_) Operation::save(state, to);

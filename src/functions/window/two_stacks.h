@@ -25,9 +25,10 @@ struct Stacks {
 ///                                                   empty back; `running` is that of the back so far;
 ///   leave(running, ring, mask, head, rows, front, back)   optional: the first `rows` rows of the front leave; so many front and back rows
 ///                                                   there are before;
+///   is_number(entry, in_front)                      of a row; of one in the front it may be true if a later one there is;
 ///   result(running, front, value)                   `front`: the entry of the oldest row; null where the front is empty.
 template <typename Operation>
-class WindowedStacks final : public catalog::WindowedAggregate {
+class WindowedStacks final : public NumberAggregate {
  public:
   explicit WindowedStacks(Operation operation) : operation_(operation) {}
 
@@ -48,6 +49,17 @@ class WindowedStacks final : public catalog::WindowedAggregate {
     std::vector<std::uint64_t> rows;
     for (const Slot& slot : slots_) rows.push_back(std::uint64_t{slot.stacks.front} + slot.stacks.back);
     return rows;
+  }
+  [[nodiscard]] std::vector<HeldRows> held() const override {
+    std::vector<HeldRows> held;
+    for (const Slot& slot : slots_) {
+      const Stacks& stacks = slot.stacks;
+      const auto is_number = [&](std::uint32_t i) { return Operation::is_number(entry(stacks.ring, (stacks.head + i) & stacks.mask()), i < stacks.front); };
+      std::uint32_t end = stacks.front + stacks.back;
+      while (end > 0 && !is_number(end - 1)) --end;
+      held.push_back({.to_last_number = end, .behind = stacks.front + stacks.back - end});
+    }
+    return held;
   }
 
   void save(state::SnapshotWriter& to) const override {

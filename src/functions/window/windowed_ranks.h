@@ -1,5 +1,6 @@
 #pragma once
 #include "functions/window/argument.h"
+#include "functions/window/number_aggregate.h"
 #include "functions/window/number_view.h"
 #include "functions/window/run_script.h"
 #include "functions/window/sorted_numbers.h"
@@ -14,7 +15,7 @@ namespace varpulis::functions {
 ///   State                                what else is kept of a window, plain data: add(state, number), evict(state, rows), save, load;
 ///   parts(key), key_of_parts(parts)      the doubles of a key, for snapshots.
 template <typename Operation, bool sliding>
-class WindowedRanks final : public catalog::WindowedAggregate {
+class WindowedRanks final : public NumberAggregate {
  public:
   explicit WindowedRanks(Operation operation) : operation_(operation) {}
 
@@ -34,6 +35,11 @@ class WindowedRanks final : public catalog::WindowedAggregate {
     std::uint64_t bytes = slots_.capacity() * sizeof(Slot) + slab_.bytes();
     for (const Slot& slot : slots_) bytes += slot.numbers.heap_bytes();
     return bytes;
+  }
+  [[nodiscard]] std::vector<HeldRows> held() const override {
+    std::vector<HeldRows> held;
+    for (const Slot& slot : slots_) held.push_back({.to_last_number = slot.numbers.size()});
+    return held;
   }
   void save(state::SnapshotWriter& to) const override {
     to.put(std::uint64_t{slots_.size()});

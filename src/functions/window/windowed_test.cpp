@@ -4,6 +4,7 @@
 #include <cmath>
 #include <map>
 
+#include "data/amount.h"
 #include "functions/testing/windows.h"
 
 namespace varpulis::functions {
@@ -24,7 +25,8 @@ Value fold(const AggregateDescriptor& descriptor, std::span<const Value> rows) {
 
 double largest(std::span<const Value> rows) {
   double magnitude = 0;
-  for (const Value& row : rows) {
+  for (const Value& given : rows) {
+    const Value& row = data::for_calculation(given);
     if (row.is_number() && std::isfinite(row.as_double())) magnitude = std::max(magnitude, std::fabs(row.as_double()));
   }
   return magnitude;
@@ -36,6 +38,8 @@ void expect_same(std::string_view name, const Value& found, const Value& wanted,
   if (rounds && found.kind() == Kind::real && wanted.kind() == Kind::real && std::isfinite(wanted.as_real())) {
     const double tolerance = name == "ema" ? 1e-12 * largest(rows) : 1e-9 * std::fabs(wanted.as_real());
     EXPECT_NEAR(found.as_real(), wanted.as_real(), tolerance) << name;
+  } else if (rounds && found.kind() == Kind::duration && wanted.kind() == Kind::duration) {
+    EXPECT_NEAR(static_cast<double>(found.as_duration()), static_cast<double>(wanted.as_duration()), 1) << name;
   } else {
     EXPECT_EQ(show(found), show(wanted)) << name;
   }
@@ -44,7 +48,8 @@ void expect_same(std::string_view name, const Value& found, const Value& wanted,
 std::vector<Workload> workloads() {
   std::vector<Workload> workloads;
   for (const Shape shape : {Shape::tumbling, Shape::sliding, Shape::bursts}) {
-    for (const Data data : {Data::ints, Data::reals, Data::wide_reals, Data::huge_ints, Data::mixed, Data::anything, Data::texts}) {
+    for (const Data data : {Data::ints, Data::reals, Data::wide_reals, Data::huge_ints, Data::mixed, Data::anything, Data::texts, Data::few_durations,
+                            Data::quantities}) {
       for (const std::uint32_t slots : {1U, 7U}) {
         for (const std::size_t window : {1U, 10U, 64U}) {
           workloads.push_back({.shape = shape, .data = data, .slots = slots, .window = window, .steps = 300 + 10 * window});

@@ -136,6 +136,14 @@ class AggregatedWindows final : public StoredWindows {
   [[nodiscard]] std::uint64_t bytes() const override { return store_.bytes() + fold_.bytes(); }
   void save(state::SnapshotWriter& to) const override { fold_.save(to); }
   Result<void> load(state::SnapshotReader& from) override { return fold_.load(from); }
+  [[nodiscard]] bool has_missed(const KeyRows& key) override {
+    std::vector<std::uint32_t> fed;
+    for (std::uint32_t i = key.head; i < key.fed; ++i) fed.push_back(key.rows[i].id);
+    for (std::size_t a = 0; !fed.empty() && a < fold_.arguments(); ++a) {
+      if (fold_.wants_evicted(a) && fold_.has_missed(a, *store_.gather(schema_->name(a), fed))) return true;
+    }
+    return false;
+  }
 
  private:
   void step(std::uint32_t slot, std::uint8_t what, std::uint32_t evictions = 0) {

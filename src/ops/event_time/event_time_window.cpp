@@ -278,6 +278,7 @@ class EventTimeWindows final : public Operator {
     }
     if ((count == 0 && !key.folded) || fed > count || split > count) return Error(ErrorCode::invalid_data, "the snapshot has a window that cannot be");
     key.fed = static_cast<std::uint32_t>(fed);
+    key.stale = key.stale || closed_->has_missed(key);
     key.split = static_cast<std::uint32_t>(split);
     wait(static_cast<std::uint32_t>(slot));
     return {};

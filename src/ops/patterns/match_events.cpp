@@ -6,6 +6,7 @@
 #include "ops/patterns/match_items.h"
 #include "ops/rows/evaluate.h"
 #include "ops/rows/key_evaluation.h"
+#include "ops/rows/passed_over.h"
 #include "ops/rows/row_builder.h"
 
 namespace varpulis::ops {
@@ -30,6 +31,17 @@ pattern::Events::Numbers numbers_of(const data::Column* column, std::uint32_t it
   if (column->kind != data::ColumnKind::number) return {};
   if (column->numbers == data::Numbers::integers) return {.integers = column->as_integers()};
   return column->numbers == data::Numbers::reals ? pattern::Events::Numbers{.reals = column->as_reals()} : pattern::Events::Numbers{};
+}
+
+/// Once for each field of a step, however many aggregates are over it.
+void report_passed_over(const catalog::PatternDescription& pattern, std::span<const std::uint64_t> items, const data::Rows& rows, catalog::Effects& effects) {
+  using enum catalog::SequenceValue::Kind;
+  const auto takes_numbers = [](const catalog::SequenceValue& value) { return value.kind == sum || value.kind == avg || value.kind == min || value.kind == max; };
+  for (auto value = pattern.values.begin(); value != pattern.values.end(); ++value) {
+    const auto is_alike = [&](const catalog::SequenceValue& other) { return takes_numbers(other) && other.step == value->step && other.field == value->field; };
+    if (!takes_numbers(*value) || std::any_of(pattern.values.begin(), value, is_alike)) continue;
+    report_of_steps(value->field, items, std::uint64_t{1} << value->step, rows, effects);
+  }
 }
 
 /// Fills `to` with what `of` says of each selected row.
@@ -84,6 +96,7 @@ void MatchEvents::begin(const data::Rows& rows, catalog::OperatorContext& contex
   if (plan_->description->siblings == catalog::Siblings::together) find_siblings();
   partition_column = plan_->description->partition ? ops::evaluate(*plan_->description->partition, rows, context) : nullptr;
   find_items(*plan_, rows, context, items_.data());
+  report_passed_over(*plan_->description, {items_.data(), size}, rows, context.effects);
   if (partition_column) {
     const std::uint64_t steps = plan_->programs.front().step_bits();
     warn_of_missing_partition(*plan_->description->partition, *partition_column, rows, context, [&](std::size_t i) { return (items_[i] & steps) != 0; });

@@ -2,6 +2,7 @@
 
 #include "catalog/evaluate.h"
 #include "catalog/secret.h"
+#include "data/duration_text.h"
 #include "data/text.h"
 
 namespace varpulis::ops {
@@ -30,7 +31,7 @@ std::string describe_argument(const BoundArgument& argument) {
   } else if (argument.constant.kind() == data::Kind::text) {
     text = fmt::format("\"{}\"", catalog::without_secrets(nullptr, {}, argument.constant.as_text()));
   } else if (!argument.constant.is_missing()) {
-    text = data::display(argument.constant);
+    text = data::stored_setting(argument.constant);
   } else {
     text = argument.bare_name;
   }

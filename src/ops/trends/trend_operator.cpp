@@ -4,8 +4,10 @@
 #include <cmath>
 #include <limits>
 
+#include "data/amount.h"
 #include "data/text.h"
 #include "ops/rows/evaluate.h"
+#include "ops/rows/passed_over.h"
 #include "ops/rows/time_merge.h"
 
 namespace varpulis::ops {
@@ -21,8 +23,10 @@ TrendOperator::TrendOperator(std::shared_ptr<const TrendPlan> plan, RootNumbers 
       events_(plan_->match),
       results_(plan_, *type_),
       trends_(trend::make_trends(plan_->program)),
+      kinds_(*plan_),
       windows_(plan_->window()),
       values_(plan_->columns.size()),
+      quantities_(plan_->columns.size()),
       compared_values_(plan_->comparisons.size()) {}
 
 void TrendOperator::process(const Rows& rows, OperatorContext& context, catalog::Emitter& out) {
@@ -107,7 +111,7 @@ void TrendOperator::begin(const Rows& rows, OperatorContext& context) {
   rows_ = &rows;
   events_.begin(rows, context);
   taken_ = 0;
-  find_values(rows);
+  find_values(rows, context);
   find_compared(rows, context);
   if (plan_->window()) find_step_types(rows);
   const std::size_t size = rows.size();
@@ -125,18 +129,36 @@ void TrendOperator::begin(const Rows& rows, OperatorContext& context) {
   }
 }
 
-/// Finite numbers of the fields that aggregates are over.
-void TrendOperator::find_values(const Rows& rows) {
+/// Finite numbers of the fields that aggregates are over; of durations the nanoseconds.
+void TrendOperator::find_values(const Rows& rows, OperatorContext& context) {
   columns_.clear();
   for (std::size_t c = 0; c < values_.size(); ++c) {
     const data::Column* const column = rows.batch->find(plan_->columns[c]);
     values_[c].resize(rows.size());
+    quantities_[c].resize(rows.size());
     for (std::size_t i = 0; i < rows.size(); ++i) {
       const Value value = column == nullptr ? Value() : column->value(rows.row(i));
-      const double number = value.is_number() ? value.as_double() : std::numeric_limits<double>::quiet_NaN();
+      const data::Quantity kind = quantities_[c][i] = data::quantity_of(value);
+      const double number = kind == data::Quantity::number     ? data::for_calculation(value).as_double()
+                            : kind == data::Quantity::duration ? static_cast<double>(value.as_duration())
+                                                               : std::numeric_limits<double>::quiet_NaN();
       values_[c][i] = std::isfinite(number) ? number : std::numeric_limits<double>::quiet_NaN();
     }
     columns_.push_back(values_[c].data());
+    std::uint64_t steps = 0;
+    for (const TrendKinds::Measure& each : kinds_.measures()) steps |= each.column == c ? each.steps : 0;
+    report_of_steps(plan_->columns[c], {events_.items, rows.size()}, steps, rows, context.effects);
+  }
+}
+
+/// Before the trends take an event: values of the other kind become none.
+void TrendOperator::take_kinds(std::uint32_t event, std::int64_t now) {
+  const std::span<const TrendKinds::Measure> measures = kinds_.measures();
+  for (std::size_t m = 0; m < measures.size(); ++m) {
+    const std::uint32_t c = measures[m].column;
+    if ((events_.items[event] & measures[m].steps) == 0 || kinds_.take(partitions_[event], m, quantities_[c][event], events_.times[event], now)) continue;
+    values_[c][event] = std::numeric_limits<double>::quiet_NaN();
+    ++of_other_kind_;
   }
 }
 
@@ -205,15 +227,17 @@ void TrendOperator::take_row(std::uint32_t event) {
     }
   }
   if (items == 0 || plan_->window()) return;
+  take_kinds(event, now);
   const bool completes = trends_->take(partition, event, now, {.events = events_, .columns = columns_, .compared = compared_});
   if (!completes) return;
-  results_.add(TrendCause::row(*rows_, event), events_.times[event], trends_->total(partition), spelled_[partition]);
+  results_.add(TrendCause::row(*rows_, event), events_.times[event], trends_->total(partition), kinds_.of(partition, now), spelled_[partition]);
 }
 
 // ---- Windows ----
 
 /// Events before `end` that are in no trends yet: results are asked for when windows close, so that they are taken many at a time.
 void TrendOperator::take_run(std::uint32_t end) {
+  for (std::uint32_t event = taken_; event < end && !values_.empty(); ++event) take_kinds(event, time_);
   if (taken_ < end) trends_->take_run(partitions_, taken_, end, {.events = events_, .columns = columns_, .compared = compared_});
   taken_ = end;
 }
@@ -236,8 +260,9 @@ void TrendOperator::join_window(std::uint32_t event, std::uint32_t partition) {
 void TrendOperator::close_window(std::uint32_t partition, const TrendCause& cause) {
   const std::int64_t last = windows_.of(partition).last;
   windows_.close(partition);
-  results_.add(cause, last, trends_->total(partition), spelled_[partition]);
+  results_.add(cause, last, trends_->total(partition), kinds_.of(partition, time_), spelled_[partition]);
   trends_->forget(partition);
+  kinds_.forget(partition);
   if (!is_queued_[partition]) {
     is_queued_[partition] = true;
     closed_.push_back(partition);
@@ -288,6 +313,7 @@ void TrendOperator::end(const Rows& rows, OperatorContext& context, catalog::Emi
   if (plan_->window()) take_run(static_cast<std::uint32_t>(rows.size()));
   hand_on(context, out);
   if (const std::uint64_t late = trends_->take_out_of_order(); late > 0) context.effects.count(catalog::Counter::out_of_order, late);
+  if (of_other_kind_ > 0) context.effects.count(catalog::Counter::type_error, std::exchange(of_other_kind_, 0));
   if (!rows.empty()) events_.end();
   taken_ = 0;
   forget_partitions();
@@ -327,6 +353,7 @@ void TrendOperator::forget_partitions() {
 
 void TrendOperator::forget(std::uint32_t partition) {
   trends_->forget(partition);
+  kinds_.forget(partition);
   spelled_[partition] = Value();
   if (keys_.holds(partition)) keys_.erase(partition);
 }
@@ -335,7 +362,7 @@ void TrendOperator::forget(std::uint32_t partition) {
 
 catalog::StateUsage TrendOperator::usage() const {
   const trend::Trends::Usage own = trends_->usage();
-  return {.keys = keys_.size(), .rows = own.totals, .bytes = own.bytes + keys_.bytes()};
+  return {.keys = keys_.size(), .rows = own.totals, .bytes = own.bytes + keys_.bytes() + kinds_.bytes()};
 }
 
 void TrendOperator::save(state::SnapshotWriter& to) const {
@@ -361,6 +388,7 @@ void TrendOperator::save(state::SnapshotWriter& to) const {
       to.put(window.events);
     }
     trends_->save(partition, to);
+    kinds_.save(partition, to);
   }
 }
 
@@ -394,6 +422,7 @@ Result<void> TrendOperator::load(state::SnapshotReader& from) {
       windows_.restore(partition, std::move(window));
     }
     VARPULIS_CHECK(trends_->load(partition, from));
+    VARPULIS_CHECK(kinds_.load(partition, time_, from));
     if (plan_->description().partition && plan_->program.within && !plan_->window()) {
       is_queued_[partition] = true;
       idle_.push({.time = time_, .id = partition});

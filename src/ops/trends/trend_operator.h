@@ -2,6 +2,7 @@
 #include "data/key_table.h"
 #include "ops/patterns/match_events.h"
 #include "ops/rows/time_queue.h"
+#include "ops/trends/trend_kinds.h"
 #include "ops/trends/trend_results.h"
 #include "ops/trends/trend_windows.h"
 #include "trend/trends.h"
@@ -31,7 +32,8 @@ class TrendOperator final : public catalog::Operator {
   void advance_window(catalog::TimeSteps steps, const data::Rows& rows);
   [[nodiscard]] bool has_one_window(const data::Rows& rows);
   void begin(const data::Rows& rows, catalog::OperatorContext& context);
-  void find_values(const data::Rows& rows);
+  void find_values(const data::Rows& rows, catalog::OperatorContext& context);
+  void take_kinds(std::uint32_t event, std::int64_t now);
   void find_compared(const data::Rows& rows, catalog::OperatorContext& context);
   void find_step_types(const data::Rows& rows);
   void take_row(std::uint32_t event);
@@ -51,6 +53,7 @@ class TrendOperator final : public catalog::Operator {
   MatchEvents events_;
   TrendResults results_;
   std::unique_ptr<trend::Trends> trends_;
+  TrendKinds kinds_;
   std::int64_t time_ = EventTime::min().ns;  // stream time
   bool inferred_ = false;                    // it has gone on while the input was idle
   bool end_of_input_ = false;
@@ -64,6 +67,8 @@ class TrendOperator final : public catalog::Operator {
   data::Buffer<std::uint32_t> partitions_;
   std::uint32_t taken_ = 0;  // events before this one are in their trends; of programs with windows
   std::vector<data::Buffer<double>> values_;
+  std::vector<data::Buffer<data::Quantity>> quantities_;  // of these
+  std::uint64_t of_other_kind_ = 0;                       // values that did not count
   std::vector<data::Buffer<double>> compared_values_;  // by step
   std::vector<const double*> columns_, compared_;
   const data::Rows* rows_ = nullptr;

@@ -43,7 +43,7 @@ void TrendResults::add_flags(std::size_t row, std::uint8_t flags) {
   if ((flags & data::Keys::rounded) != 0) ++rounded_;
 }
 
-void TrendResults::add(const TrendCause& cause, std::int64_t time, const trend::Cell* total, const Value& key) {
+void TrendResults::add(const TrendCause& cause, std::int64_t time, const trend::Cell* total, std::span<const data::Quantity> kinds, const Value& key) {
   begin();
   const std::size_t row = keys_->position.size();
   bool is_rounded = false;
@@ -51,15 +51,16 @@ void TrendResults::add(const TrendCause& cause, std::int64_t time, const trend::
     const TrendPlan::Output& output = plan_->outputs[o];
     const trend::Cell& cell = total[output.cell];
     data::ColumnBuilder& column = columns_[o];
+    const auto put = [&](double number) { column.value(row, data::Quantities::result(kinds[o], Value::real(number))); };
     switch (output.kind) {
       case Kind::trends:
       case Kind::events: is_rounded = add_count(column, row, cell.count) || is_rounded; break;
-      case Kind::sum: column.real(row, cell.sum.value()); break;
+      case Kind::sum: put(cell.sum.value()); break;
       case Kind::avg:
         if (total[0].count.is_zero()) {
           column.null(row);
         } else {
-          column.real(row, cell.sum.value() / total[0].count.as_double());
+          put(cell.sum.value() / total[0].count.as_double());
         }
         break;
       case Kind::min:
@@ -67,7 +68,7 @@ void TrendResults::add(const TrendCause& cause, std::int64_t time, const trend::
         if (std::isinf(cell.extreme)) {
           column.null(row);
         } else {
-          column.real(row, cell.extreme);
+          put(cell.extreme);
         }
         break;
     }

@@ -2,6 +2,7 @@
 #include <deque>
 
 #include "data/column_builder.h"
+#include "data/quantity.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/trends/trend_plan.h"
 #include "trend/window_run.h"
@@ -24,8 +25,8 @@ class TrendResults {
  public:
   TrendResults(std::shared_ptr<const TrendPlan> plan, const std::string& stream);
 
-  /// `total`: of Layout::width() cells. `key` of the partition; missing: it is not shown.
-  void add(const TrendCause& cause, std::int64_t time, const trend::Cell* total, const data::Value& key);
+  /// `total`: of Layout::width() cells. `key` of the partition; missing: it is not shown. `kinds`: by output, what it is of.
+  void add(const TrendCause& cause, std::int64_t time, const trend::Cell* total, std::span<const data::Quantity> kinds, const data::Value& key);
   /// Of a plan that takes_bursts(), window by window.
   void add(std::span<const trend::WindowEnd> ends);
   [[nodiscard]] bool empty() const { return !keys_ || keys_->position.empty(); }

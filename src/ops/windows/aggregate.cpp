@@ -3,6 +3,7 @@
 // ops/aggregated_window.h.
 #include "ops/rows/evaluate.h"
 #include "ops/rows/key_evaluation.h"
+#include "ops/rows/passed_over.h"
 #include "ops/windows/aggregate_plan.h"
 
 namespace varpulis::ops {
@@ -25,6 +26,7 @@ class Aggregate final : public Operator {
         arguments[k].push_back(argument ? evaluate(*argument, rows, context) : nullptr);
       }
     }
+    report_texts_of(arguments, rows, context);
     const Groups groups = plan_->partition ? groups_by_key(rows, context) : groups_by_list(rows);
     std::vector<data::ColumnPtr> results;
     std::vector<std::uint8_t> flags(groups.size(), 0);
@@ -32,6 +34,10 @@ class Aggregate final : public Operator {
       data::ColumnBuilder result;
       for (std::size_t g = 0; g < groups.size(); ++g) {
         result.value(g, accumulate(k, arguments[k], groups.members(g)));
+        if (const std::uint64_t others = accumulators_[k]->of_other_kind(); others > 0) {
+          context.effects.count(Counter::type_error, others);
+          warn_of_kinds(plan_->calls[k].arguments[0]->text(), rows, groups.members(g).front(), context.effects);
+        }
         const std::uint64_t left_out = accumulators_[k]->left_out();
         if (left_out == 0) continue;
         flags[g] |= data::Keys::truncated;
@@ -61,6 +67,18 @@ class Aggregate final : public Operator {
       return {order.data() + begin[group], end - begin[group]};
     }
   };
+
+  /// Once for each argument, however many calls have it.
+  void report_texts_of(const std::vector<std::vector<data::ColumnPtr>>& arguments, const data::Rows& rows, OperatorContext& context) const {
+    std::vector<std::string> reported;
+    for (std::size_t k = 0; k < arguments.size(); ++k) {
+      if (!accumulators_[k]->takes_numbers() || arguments[k][0]->kind == data::ColumnKind::number) continue;
+      std::string text = plan_->calls[k].arguments[0]->text();
+      if (std::ranges::find(reported, text) != reported.end()) continue;
+      report_texts(text, *arguments[k][0], rows, context.effects);
+      reported.push_back(std::move(text));
+    }
+  }
 
   /// Where the lists are windows: when the window of each group began and ended.
   [[nodiscard]] WindowSpan span_of(const data::Rows& rows, const Groups& groups) const {

@@ -46,6 +46,9 @@ class AggregatedWindow final : public WindowedOperator {
     VARPULIS_CHECK(fold_.load(from));
     if (from.version() == 1) {
       for (ArgumentRings& ring : rings_) VARPULIS_CHECK(ring.load(from));
+      for (std::size_t a = 0; a < rings_.size(); ++a) {
+        if (has_ring(a) && fold_.has_missed(a, *rings_[a].all())) catch_up(std::vector<bool>(rings_.size(), true));
+      }
       return {};
     }
     std::vector<bool> is_known(rings_.size(), false);

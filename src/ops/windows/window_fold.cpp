@@ -4,6 +4,7 @@
 
 #include "data/text.h"
 #include "ops/rows/evaluate.h"
+#include "ops/rows/passed_over.h"
 #include "ops/windows/accumulated_window.h"
 
 namespace varpulis::ops {
@@ -47,6 +48,7 @@ WindowFold::WindowFold(std::shared_ptr<const AggregatePlan> plan, RootNumbers ro
       call.arguments.push_back(bound.arguments[a] ? argument_index(bound.arguments[a]) : none);
       if (call.arguments.back() != none && sliding && call.aggregate->wants_evicted()) arguments_[call.arguments.back()].evicted = true;
     }
+    if (call.aggregate->takes_numbers()) arguments_[call.arguments[0]].wants_numbers = true;
     call.text = text_of(bound, given);
     calls_.push_back(std::move(call));
   }
@@ -65,7 +67,10 @@ std::size_t WindowFold::argument_index(const ExpressionPtr& expression) {
 std::vector<data::ColumnPtr> WindowFold::evaluate_arguments(const data::Rows& rows, OperatorContext& context) const {
   std::vector<data::ColumnPtr> columns;
   columns.reserve(arguments_.size());
-  for (const Argument& argument : arguments_) columns.push_back(evaluate(*argument.expression, rows, context));
+  for (const Argument& argument : arguments_) {
+    columns.push_back(evaluate(*argument.expression, rows, context));
+    if (argument.wants_numbers) report_texts(argument.text, *columns.back(), rows, context.effects);
+  }
   return columns;
 }
 
@@ -84,7 +89,7 @@ void WindowFold::run(const WindowScript& script, std::span<const data::ColumnPtr
   }
   joining_.clear();
   leaving_.clear();
-  if (script.emitted == 0) return;
+  if (script.emitted == 0) return report_other_kinds({}, order, context);
   VARPULIS_DCHECK(stamps.position.size() == script.emitted);
   auto keys = std::make_shared<data::Keys>();
   keys->first_position = context.epoch.first_position;
@@ -115,7 +120,23 @@ void WindowFold::run(const WindowScript& script, std::span<const data::ColumnPtr
   }
   data::Rows events = events_.make(std::move(results), std::move(keys), stamps.key, stamps.span, context);
   for (const LeftOut& each : left_out) report_left_out(*plan_, each.call, each.values, events, each.result, context);
+  report_other_kinds(events, order, context);
   out.emit(std::move(events));
+}
+
+void WindowFold::report_other_kinds(const data::Rows& events, std::span<const std::uint32_t> order, OperatorContext& context) {
+  for (const Call& call : calls_) {
+    const WindowedAggregate::OtherKind other = call.aggregate->take_other_kind();
+    if (other.rows > 0) context.effects.count(Counter::type_error, other.rows);
+    if (other.results.empty()) continue;
+    const auto has_both = [&](std::uint32_t result) { return std::ranges::binary_search(other.results, std::size_t{result}); };
+    const std::size_t first = order.empty() ? other.results.front() : static_cast<std::size_t>(std::ranges::find_if(order, has_both) - order.begin());
+    warn_of_kinds(arguments_[call.arguments[0]].text, events, first, context.effects);
+  }
+}
+
+bool WindowFold::has_missed(std::size_t argument, const data::Column& held) const {
+  return std::ranges::any_of(calls_, [&](const Call& call) { return call.aggregate->has_missed(held) && call.arguments[0] == argument; });
 }
 
 std::uint64_t WindowFold::bytes() const {
@@ -163,6 +184,10 @@ bool WindowFold::catch_up(const WindowScript& rows, std::span<const data::Column
   const data::ColumnPtr unknown = data::ColumnBuilder().finish(rows.added);
   for (std::size_t k = 0; k < calls_.size(); ++k) {
     Call& call = calls_[k];
+    if (call.aggregate->takes_numbers() && values[call.arguments[0]] && call.aggregate->has_missed(*values[call.arguments[0]])) {
+      call.aggregate = plan_->calls[k].descriptor->make_windowed(plan_->calls[k].constants, true);
+      call.is_new = true;
+    }
     if (!std::exchange(call.is_new, false)) continue;
     if (rows.added == 0) {
       lacks_some = true;

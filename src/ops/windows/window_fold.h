@@ -44,14 +44,17 @@ class WindowFold {
   /// The text of an argument, which names it in saved states.
   [[nodiscard]] const std::string& argument_text(std::size_t argument) const { return arguments_[argument].text; }
   /// Tells the calls that load() did not find of the rows that are in windows: `rows` adds them, and `values[a]` holds argument a of each, null where
-  /// nobody has kept it. Without steps such a call begins with the next row. True: some call lacks values.
+  /// nobody has kept it. Without steps such a call begins with the next row. Calls that have missed some of the values begin anew likewise. True: some call lacks values.
   [[nodiscard]] bool catch_up(const catalog::WindowScript& rows, std::span<const data::ColumnPtr> values);
+  /// After load(), of values of an argument that are in windows: WindowedAggregate::has_missed() of some call.
+  [[nodiscard]] bool has_missed(std::size_t argument, const data::Column& held) const;
 
  private:
   struct Argument {
     catalog::ExpressionPtr expression;
     std::string text;
     bool evicted = false;
+    bool wants_numbers = false;  // an aggregate of numbers is over it
   };
   struct Call {
     std::unique_ptr<catalog::WindowedAggregate> aggregate;
@@ -66,6 +69,7 @@ class WindowFold {
   };
   static constexpr std::size_t none = static_cast<std::size_t>(-1);
   std::size_t argument_index(const catalog::ExpressionPtr& expression);
+  void report_other_kinds(const data::Rows& events, std::span<const std::uint32_t> order, catalog::OperatorContext& context);
 
   std::shared_ptr<const AggregatePlan> plan_;
   RootNumbers roots_;

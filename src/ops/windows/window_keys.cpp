@@ -79,7 +79,7 @@ data::ColumnPtr WindowKeys::keys_of(std::span<const std::uint32_t> slots) const 
     const data::Value& key = keys_.key(slots[i])[0];
     switch (key.kind()) {
       case data::Kind::missing: break;
-      case data::Kind::text: keys.text(i, key.as_text()); break;
+      case data::Kind::text: key.as_amount() == nullptr ? keys.text(i, key.as_text()) : keys.value(i, key); break;
       case data::Kind::integer: keys.integer(i, key.as_integer()); break;
       default: keys.value(i, key);
     }

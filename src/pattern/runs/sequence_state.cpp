@@ -43,16 +43,19 @@ void SequenceState::add(const SequenceValue& of, const Value& value, std::uint32
       if (!value.is_absent()) ++present_;
       return;
     case sum:
-    case avg:
-      if (!is_summed(value)) return;
+    case avg: {
+      const Value taken = quantities_.take(value);
+      if (!is_summed(taken)) return;
       ++numbers_;
       if (!sum_) sum_ = std::make_unique<sums::Sum>();
-      sum_->add(value);
+      sum_->add(taken);
       return;
+    }
     case min:
     case max: {
-      if (!is_summed(value)) return;
-      const double number = value.as_double();
+      const Value taken = quantities_.take(value);
+      if (!is_summed(taken)) return;
+      const double number = taken.as_double();
       if (numbers_++ == 0) extreme_ = number;
       extreme_ = of.kind == min ? std::min(extreme_, number) : std::max(extreme_, number);
       return;
@@ -78,10 +81,10 @@ Value SequenceState::result(const SequenceValue& of) const {
   const auto whole = [](std::uint64_t number) { return Value::integer(static_cast<std::int64_t>(number)); };
   if (of.kind == count) return whole(of.of_field ? present_ : events_);
   if (of.kind == distinct_count) return whole(distinct_ ? distinct_->size() : 0);
-  if (numbers_ == 0) return {};
-  if (of.kind == sum) return Value::real(sum_->total());
-  if (of.kind == avg) return Value::real(sum_->total() / static_cast<double>(numbers_));
-  return Value::real(extreme_);
+  if (numbers_ == 0) return quantities_.result({});
+  if (of.kind == sum) return quantities_.result(Value::real(sum_->total()));
+  if (of.kind == avg) return quantities_.result(Value::real(sum_->total() / static_cast<double>(numbers_)));
+  return quantities_.result(Value::real(extreme_));
 }
 
 }  // namespace varpulis::pattern

@@ -3,7 +3,7 @@
 #include <memory>
 #include <vector>
 
-#include "data/value.h"
+#include "data/quantity.h"
 #include "pattern/program.h"
 #include "sums/exact_sum.h"
 
@@ -36,6 +36,7 @@ class SequenceState {
   std::uint64_t present_ = 0;              // neither missing nor null
   double extreme_ = 0;
   std::uint32_t element_ = none;
+  data::Quantities quantities_;
   std::unique_ptr<sums::Sum> sum_;  // made when it is asked for, as the other
   std::unique_ptr<Distinct> distinct_;
 };

@@ -4,6 +4,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "data/amount.h"
 #include "data/compare.h"
 #include "pattern/runs/sequence_state.h"
 #include "pattern/truncatable_deque.h"
@@ -164,6 +165,34 @@ class SuffixDistinct final : public SuffixValue {
   std::unordered_multimap<std::uint64_t, Last> last_places_;
 };
 
+/// A sum or extreme that takes amounts and durations too. It computes with numbers and nanoseconds alike, so a suffix that has both is left to
+/// be computed from the events.
+class SuffixOfQuantities final : public SuffixValue {
+ public:
+  SuffixOfQuantities(std::unique_ptr<SuffixValue> of_numbers, std::uint64_t begin) : of_numbers_(std::move(of_numbers)), next_(begin) {}
+  void add(const Value& value) override {
+    const data::Quantity kind = data::quantity_of(value);
+    ends_[static_cast<std::size_t>(kind)] = ++next_;
+    if (kind == data::Quantity::duration) of_numbers_->add(data::nanoseconds_of(value));
+    else of_numbers_->add(data::for_calculation(value));
+  }
+  void cut(std::uint64_t before) override { of_numbers_->cut(before); }
+  [[nodiscard]] std::optional<Value> result(std::uint64_t from) const override {
+    using enum data::Quantity;
+    const auto has = [&](data::Quantity kind) { return ends_[static_cast<std::size_t>(kind)] > from; };
+    if (has(number)) return has(duration) ? std::nullopt : of_numbers_->result(from);
+    const std::optional<Value> computed = of_numbers_->result(from);
+    if (!computed) return std::nullopt;
+    return data::Quantities::result(has(duration) ? duration : has(text) ? text : other, *computed);
+  }
+  [[nodiscard]] std::uint64_t bytes() const override { return of_numbers_->bytes(); }
+
+ private:
+  std::unique_ptr<SuffixValue> of_numbers_;
+  std::uint64_t next_;
+  std::array<std::uint64_t, 4> ends_{};  // by kind: the place behind its last event
+};
+
 }  // namespace
 
 std::unique_ptr<SuffixValue> make_suffix_value(const SequenceValue& of, std::uint64_t begin) {
@@ -171,9 +200,9 @@ std::unique_ptr<SuffixValue> make_suffix_value(const SequenceValue& of, std::uin
   switch (of.kind) {
     case count: return of.of_field ? std::make_unique<PresentCount>(begin) : nullptr;
     case sum:
-    case avg: return std::make_unique<SuffixSum>(of.kind == avg, begin);
+    case avg: return std::make_unique<SuffixOfQuantities>(std::make_unique<SuffixSum>(of.kind == avg, begin), begin);
     case min:
-    case max: return std::make_unique<SuffixExtreme>(of.kind == max, begin);
+    case max: return std::make_unique<SuffixOfQuantities>(std::make_unique<SuffixExtreme>(of.kind == max, begin), begin);
     case distinct_count: return std::make_unique<SuffixDistinct>(begin);
     case first:
     case last:

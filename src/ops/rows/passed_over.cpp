@@ -1,0 +1,100 @@
+#include "ops/rows/passed_over.h"
+
+#include <algorithm>
+
+#include "catalog/field_path.h"
+#include "catalog/notice.h"
+#include "data/quantity.h"
+
+namespace varpulis::ops {
+namespace {
+
+using data::Quantity;
+
+std::string example_of(std::string_view text) {
+  std::size_t size = std::min<std::size_t>(text.size(), 40);
+  while (size > 0 && size < text.size() && (static_cast<unsigned char>(text[size]) & 0xc0U) == 0x80U)
+    --size;  // whole characters
+  std::string example(text.substr(0, size));
+  std::ranges::replace_if(example, [](char c) { return static_cast<unsigned char>(c) < ' '; }, ' ');
+  return size < text.size() ? example + "..." : example;
+}
+
+std::string remedy(std::string_view argument, std::string_view text) {
+  if (catalog::spells_number(text)) {
+    const bool is_field = argument.find_first_of(" ([.") == std::string_view::npos;
+    return is_field ? fmt::format("declare `{0}: float`, or write `float({0})`", argument)
+                    : fmt::format("write `float({})`", argument);
+  }
+  return fmt::format("make numbers of them, as in `float(replace({}, \"$\", \"\"))`, or leave such events out",
+                     argument);
+}
+
+std::string of_both_kinds(std::string_view argument) {
+  return fmt::format(
+      "`{}` has numbers and durations, of which an aggregate takes those of the first one's kind: make durations of "
+      "the "
+      "numbers, as `x * 1s` does",
+      argument);
+}
+
+/// A path as a program may write it.
+std::string written(std::string_view path) {
+  std::string text(path);
+  std::ranges::replace_if(text, [](char c) { return static_cast<unsigned char>(c) < ' '; }, '.');
+  return text;
+}
+
+}  // namespace
+
+void warn_of_text(std::string_view argument, std::string_view text, const data::Rows& rows, std::size_t i,
+                  catalog::Effects& effects) {
+  effects.warn_once(
+      rows, i, fmt::format("aggregate of texts: {}", argument),
+      fmt::format(
+          "`{}` has texts such as `{}`, which an aggregate of numbers passes over; of texts alone it is null: {}",
+          argument, example_of(text), remedy(argument, text)));
+}
+
+void report_texts(std::string_view argument, const data::Column& column, const data::Rows& rows,
+                  catalog::Effects& effects) {
+  if (column.kind != data::ColumnKind::text && column.kind != data::ColumnKind::dynamic) return;
+  std::uint64_t texts = 0;
+  for (std::size_t i = 0; i < column.rows; ++i) {
+    if (column.is_absent(i) ||
+        (column.kind == data::ColumnKind::dynamic && data::quantity_of(column.values[i]) != Quantity::text))
+      continue;
+    if (texts++ == 0) warn_of_text(argument, column.value(i).as_text(), rows, i, effects);
+  }
+  if (texts > 0) effects.count(catalog::Counter::type_error, texts);
+}
+
+void warn_of_kinds(std::string_view argument, const data::Rows& rows, std::size_t i, catalog::Effects& effects) {
+  effects.warn_once(rows, i, fmt::format("aggregate of two kinds: {}", argument), of_both_kinds(argument));
+}
+
+void report_of_steps(std::string_view path, std::span<const std::uint64_t> items, std::uint64_t steps,
+                     const data::Rows& rows, catalog::Effects& effects) {
+  const std::string_view field = catalog::FieldPath::field(path);
+  const data::Column* const column = rows.batch->find(field);
+  if (column == nullptr) return;
+  const bool has_one_kind = column->kind != data::ColumnKind::text && column->kind != data::ColumnKind::dynamic;
+  std::uint64_t texts = 0;
+  std::array<bool, 2> is_seen{};  // a number, a duration
+  for (std::size_t i = 0; i < items.size(); ++i) {
+    if ((items[i] & steps) == 0) continue;
+    data::Value value = column->value(rows.row(i));
+    if (field.size() != path.size()) value = catalog::FieldPath::follow(value, path);
+    const Quantity kind = data::quantity_of(value);
+    if (kind == Quantity::text && texts++ == 0) warn_of_text(written(path), value.as_text(), rows, i, effects);
+    if (kind != Quantity::number && kind != Quantity::duration) continue;
+    const unsigned which = kind == Quantity::duration ? 1 : 0;
+    if (std::exchange(is_seen[which], true)) continue;
+    const std::string argument = written(path);
+    effects.warn_of_both(rows, i, "steps of two kinds: " + argument, which, of_both_kinds(argument));
+    if (has_one_kind) break;
+  }
+  if (texts > 0) effects.count(catalog::Counter::type_error, texts);
+}
+
+}  // namespace varpulis::ops

@@ -1,0 +1,25 @@
+#pragma once
+// What aggregates of numbers pass over (data/quantity.h), counted and told alike for windows, lists, steps of patterns and trends.
+#include <string_view>
+
+#include "catalog/operator.h"
+
+namespace varpulis::ops {
+
+/// The i-th row has `text` for `argument`, of which an aggregate wants numbers.
+void warn_of_text(std::string_view argument, std::string_view text, const data::Rows& rows, std::size_t i,
+                  catalog::Effects& effects);
+
+/// Counts the texts in a dense column of the rows, and warns of the first.
+void report_texts(std::string_view argument, const data::Column& column, const data::Rows& rows,
+                  catalog::Effects& effects);
+
+/// The i-th row is of a list that has both numbers and durations for `argument`.
+void warn_of_kinds(std::string_view argument, const data::Rows& rows, std::size_t i, catalog::Effects& effects);
+
+/// Both for the events of a pattern. `path`: as catalog::FieldPath has it. `items`: by row, the steps that it fits, as bits; `steps`: those that
+/// the aggregate is over.
+void report_of_steps(std::string_view path, std::span<const std::uint64_t> items, std::uint64_t steps,
+                     const data::Rows& rows, catalog::Effects& effects);
+
+}  // namespace varpulis::ops
