@@ -4,6 +4,7 @@
 #include "codec/asked_time.h"
 #include "codec/csv_number.h"
 #include "codec/csv_records.h"
+#include "codec/csv_spellings.h"
 #include "codec/csv_types.h"
 #include "codec/csv_verdict.h"
 #include "codec/known_fields.h"
@@ -91,6 +92,8 @@ class CsvDecoder final : public Decoder {
     bool is_watched = false;   // is_spare, of an open type, or there is something to tell about it
     CsvTypeGuess::NotedCell noted;  // what there is to tell, once somebody reads the column
     std::string remark;
+    bool is_usual = false;     // the remark is a note
+    bool is_told = false;      // that it has amounts
   };
 
   /// Finds the header and judges the columns by the first records. False: more input is needed.
@@ -160,7 +163,8 @@ class CsvDecoder final : public Decoder {
       use_types_of(*restored_);
       return true;
     }
-    if (!std::ranges::all_of(columns_, &Column::is_given)) return may_be_enough && judge_columns(chunk, at, place);
+    const bool may_have_commas = layout_.delimiter == ',' && csv_.decimal == DecimalMark::open && chunk.bytes.find('"', at) != std::string_view::npos;
+    if (may_have_commas || !std::ranges::all_of(columns_, &Column::is_given)) return may_be_enough && judge_columns(chunk, at, place);
     for (Column& column : columns_) {
       column.type.mark = layout_.delimiter == ',' && csv_.decimal == DecimalMark::open ? DecimalMark::point : csv_.decimal;
       watch(column);
@@ -281,6 +285,7 @@ class CsvDecoder final : public Decoder {
   bool judge_columns(const Chunk& chunk, std::size_t at, CsvPlace place) {
     const bool allows_comma = layout_.delimiter != ',' || csv_.decimal == DecimalMark::comma;
     std::vector<CsvTypeGuess> guesses(columns_.size(), CsvTypeGuess(allows_comma));
+    CsvSpellings spellings(columns_.size(), layout_.delimiter, csv_.decimal);
     const std::size_t begin = at;
     std::size_t rows = 0;
     for (; rows < rows_sampled && at - begin < sample_bytes_max; ++rows) {
@@ -289,6 +294,7 @@ class CsvDecoder final : public Decoder {
       if (!records_.next(chunk, at, place, record)) break;
       if (!records_.split(record, place.line, cause) || !fits_columns()) continue;
       for (std::size_t i = 0; i < columns_.size(); ++i) guesses[i].add(cells()[i], place.line);
+      spellings.add(cells(), place.line);
     }
     const bool is_enough = rows == rows_sampled || at - begin >= sample_bytes_max || (chunk.has_paused && rows > 0);
     if (!is_enough && !chunk.is_last) return false;
@@ -300,7 +306,18 @@ class CsvDecoder final : public Decoder {
       shown = guess.mark();
     }
     for (std::size_t i = 0; i < columns_.size(); ++i) judge_column(columns_[i], guesses[i], is_divided ? DecimalMark::open : shown);
+    spellings.finish(is_divided ? DecimalMark::open : shown);
+    for (std::size_t i = 0; i < columns_.size(); ++i) follow(columns_[i], spellings.settle(i, columns_[i].is_given, columns_[i].type));
     return true;
+  }
+
+  static void follow(Column& column, const CsvSpellings::Outcome& outcome) {
+    if (outcome.is_changed || outcome.doubtful.line != 0) {
+      column.noted = outcome.doubtful;
+      column.remark = ambiguity(column, outcome.doubtful.text);
+      column.is_usual = outcome.is_usual;
+    }
+    watch(column);
   }
 
   void judge_column(Column& column, const CsvTypeGuess& guess, DecimalMark shown) {
@@ -320,7 +337,7 @@ class CsvDecoder final : public Decoder {
     } else if (!column.is_given && column.type.type == CsvType::text && odd.line != 0) {
       column.noted = odd;
       column.remark = fmt::format("because of `{}` the column `{}` holds texts: numbers never equal them, and their sum is "
-                                  "0. Name its type with --columns {}:float (or str), or in a declaration of the event {}",
+                                  "null. Name its type with --columns {}:float (or str), or in a declaration of the event {}",
                                   excerpt(odd.text), column.name, column.name, options_.event_type);
     }
     watch(column);
@@ -341,7 +358,8 @@ class CsvDecoder final : public Decoder {
     const bool is_open = column.type.type == CsvType::open;
     column.is_spare = column.is_spare && is_open;
     column.is_watched =
-        is_open || column.noted.line != 0 || (column.type.type == CsvType::real && column.type.mark == DecimalMark::open);
+        is_open || column.noted.line != 0 || (column.type.type == CsvType::real && column.type.mark == DecimalMark::open) ||
+        (column.type.amounts && !column.is_told);
   }
 
   /// The next record that can be an event, and its cells. False: there is none in the chunk.
@@ -487,16 +505,33 @@ class CsvDecoder final : public Decoder {
     if (column.is_watched) [[unlikely]]
       look_at(column, cell);
     if (has_no_value_text_ && cell.text == layout_.no_value) values.null(row);
-    else if (!writer_.write(cell, column.type, values, row, owner)) [[unlikely]]
-      report_unfit(column, cell, line);
+    else if (!writer_.write(cell, column.type, values, row, owner)) [[unlikely]] {
+      if (!column.is_given || !takes_amounts(column.type) || !begin_amounts(cell.text, column.type)) return report_unfit(column, cell, line);
+      values.drop_last();
+      tell_amounts(column, cell);
+      write_cell(owner, row, values, i, line);
+    }
+  }
+
+  static bool takes_amounts(const CsvColumnType& type) { return type.type == CsvType::integer || type.type == CsvType::real; }
+
+  void tell_amounts(Column& column, const CsvCell& cell) {
+    if (!column.type.amounts || is_no_value(cell.text) || column.is_told || !faults_.wants("amounts " + column.name + column.type.amounts->unit)) return;
+    column.is_told = true;
+    faults_.tell("amounts " + column.name + column.type.amounts->unit,
+                 fmt::format("{}: {}", faults_.source(), note_of_amounts(column.name, *column.type.amounts, excerpt(cell.text))), Severity::note);
   }
 
   /// Somebody reads a column that was not settled, or about which there is something to tell.
   void look_at(Column& column, const CsvCell& cell) {
     if (column.noted.line != 0) {
       const CsvTypeGuess::NotedCell noted = std::exchange(column.noted, {});
-      faults_.misread(noted.line, "column " + column.name, column.remark);
+      if (!column.is_usual) faults_.misread(noted.line, "column " + column.name, column.remark);
+      else faults_.tell("column " + column.name, fmt::format("{}, line {}: {}", faults_.source(), noted.line, column.remark), Severity::note);
     }
+    if (column.type.type == CsvType::open && begin_amounts(cell.text, column.type)) column.type.type = CsvType::text;
+    tell_amounts(column, cell);
+    if (column.type.amounts) return watch(column);
     if (is_no_value(cell.text) || std::ranges::all_of(cell.text, is_digit)) {
       if (column.type.type != CsvType::open || is_no_value(cell.text)) return watch(column);
     }
@@ -511,6 +546,10 @@ class CsvDecoder final : public Decoder {
     static constexpr std::string_view topic = "cell";
     ++faults_.counts.cells_unfit;
     if (!faults_.wants(topic)) return;
+    if (column.type.amounts) {
+      return faults_.misread(line, topic, fmt::format("`{}` is not written like the amounts above it in the column `{}`, and stays a text; --decimal "
+                                                      "settles marks, and other units need a column of their own", excerpt(cell.text), column.name));
+    }
     const bool is_doubtful = column.type.mark == DecimalMark::open && local_cell_number(cell.text, ',') &&
                              local_cell_number(cell.text, '.');
     faults_.misread(line, topic,

@@ -77,7 +77,7 @@ TEST(CsvSpreadsheet, reads_numbers_as_they_are_written_elsewhere) {
   EXPECT_EQ(values(csv_options("w;v\nx;1.234,5\nx;\u22121.234.567\n")), (Lines{"Float(1234.5)", "Float(-1234567.0)"}));
   EXPECT_EQ(values(csv_options("w;v\nx;1\u00a0234,5\nx;12 345,75\n")), (Lines{"Float(1234.5)", "Float(12345.75)"}));
   EXPECT_EQ(values(csv_options("w,v\nx,\"1,234.5\"\nx,7\nx,\"1,234\"\n")), (Lines{"Float(1234.5)", "Float(7.0)", "Float(1234.0)"}));
-  EXPECT_EQ(values(csv_options("w,v\nx,\"71,5\"\n")), Lines{"Str(\"71,5\")"});
+  EXPECT_EQ(values(csv_options("w,v\nx,\"71,5\"\n")), Lines{"Float(71.5)"});
   ReaderOptions options = csv_options("w,v\nx,\"71,5\"\n");
   options.csv.decimal = DecimalMark::comma;
   EXPECT_EQ(values(options), Lines{"Float(71.5)"});

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "codec/csv_amount.h"
 #include "codec/value_span.h"
+#include "data/amount.h"
 
 namespace varpulis::codec {
 namespace {
@@ -135,13 +137,13 @@ bool CsvCellWriter::write_text(const CsvCell& cell, data::ColumnBuilder& column,
   return true;
 }
 
-bool CsvCellWriter::write(const CsvCell& cell, CsvColumnType type, data::ColumnBuilder& column, std::size_t row,
+bool CsvCellWriter::write(const CsvCell& cell, const CsvColumnType& type, data::ColumnBuilder& column, std::size_t row,
                           const std::shared_ptr<const void>& owner) {
   if (cell.is_null()) {
     column.null(row);
     return true;
   }
-  if (type.type == CsvType::text) return write_text(cell, column, row, owner);
+  if (type.type == CsvType::text) return type.amounts ? write_amount(cell, type, column, row, owner) : write_text(cell, column, row, owner);
   if (type.type == CsvType::boolean) {
     if (const auto value = boolean(cell.text)) return column.boolean(row, *value), true;
   }
@@ -163,7 +165,23 @@ bool CsvCellWriter::write(const CsvCell& cell, CsvColumnType type, data::ColumnB
   return write_odd(cell, type, column, row, owner);
 }
 
-bool CsvCellWriter::write_odd(const CsvCell& cell, CsvColumnType type, data::ColumnBuilder& column, std::size_t row,
+bool CsvCellWriter::write_amount(const CsvCell& cell, const CsvColumnType& type, data::ColumnBuilder& column, std::size_t row,
+                                 const std::shared_ptr<const void>& owner) {
+  const CsvColumnType::Amounts& amounts = *type.amounts;
+  data::Amount amount{.number = data::Value::null(), .unit = {}, .may_be_code = amounts.may_be_code};
+  if (!is_no_value(cell.text)) {
+    const std::optional<AmountCell> parts = amount_cell(cell.text);
+    const std::optional<Number> number = parts && parts->unit == amounts.unit ? cell_number(parts->number, type.mark) : std::nullopt;
+    if (!number) return write_text(cell, column, row, owner), false;
+    amount.number = number->is_integer ? data::Value::integer(number->as_integer()) : data::Value::real(number->as_real());
+    if (amounts.is_real) amount.number = data::Value::real(amount.number.as_double());
+    amount.unit = amounts.unit;
+  }
+  column.value(row, data::Value::amount(cell.text, std::move(amount)));
+  return true;
+}
+
+bool CsvCellWriter::write_odd(const CsvCell& cell, const CsvColumnType& type, data::ColumnBuilder& column, std::size_t row,
                               const std::shared_ptr<const void>& owner) {
   if (type.type == CsvType::open) return write_text(cell, column, row, owner);  // `NA`, and nobody knows for what
   if (is_no_value(cell.text)) {
@@ -183,6 +201,7 @@ bool CsvCellWriter::write_odd(const CsvCell& cell, CsvColumnType type, data::Col
     else column.real(row, value->is_integer ? static_cast<double>(value->as_integer()) : value->as_real());
     return is_real || (type.type == CsvType::integer && value->is_integer);
   }
+  if (type.amounts) return write_amount(cell, type, column, row, owner);
   write_text(cell, column, row, owner);
   return false;
 }

@@ -24,8 +24,15 @@ enum class CsvType : std::uint8_t { text, integer, real, boolean, timestamp, ope
 [[nodiscard]] bool is_no_value(std::string_view text);
 
 struct CsvColumnType {
+  /// What the cells of a column of amounts (csv_amount.h) have in common.
+  struct Amounts {
+    std::string unit;
+    bool is_real = false;
+    bool may_be_code = false;
+  };
   CsvType type = CsvType::text;
   DecimalMark mark = DecimalMark::point;
+  std::optional<Amounts> amounts = {};
 };
 
 /// What the cells of a column have in common: ints and floats together are floats, any other mixture is text. Cells without value do not
@@ -76,7 +83,7 @@ class CsvCellWriter {
  public:
   /// `times` outlives the writer.
   CsvCellWriter(TimeSpelling spelling, InputTimes& times) : time_reader_(std::move(spelling), times) {}
-  bool write(const CsvCell& cell, CsvColumnType type, data::ColumnBuilder& column, std::size_t row,
+  bool write(const CsvCell& cell, const CsvColumnType& type, data::ColumnBuilder& column, std::size_t row,
              const std::shared_ptr<const void>& owner);
   /// The event time that a cell gives.
   [[nodiscard]] std::optional<EventTime> time(const CsvCell& cell);
@@ -84,7 +91,9 @@ class CsvCellWriter {
  private:
   static bool write_text(const CsvCell& cell, data::ColumnBuilder& column, std::size_t row,
                          const std::shared_ptr<const void>& owner);
-  bool write_odd(const CsvCell& cell, CsvColumnType type, data::ColumnBuilder& column, std::size_t row,
+  static bool write_amount(const CsvCell& cell, const CsvColumnType& type, data::ColumnBuilder& column, std::size_t row,
+                           const std::shared_ptr<const void>& owner);
+  bool write_odd(const CsvCell& cell, const CsvColumnType& type, data::ColumnBuilder& column, std::size_t row,
                  const std::shared_ptr<const void>& owner);
 
   TimeReader time_reader_;
