@@ -40,6 +40,7 @@ std::string_view describe(Counter counter) {
     case Counter::left_open: return "left open at the end of the input (unfinished matches, count windows)";
     case Counter::ticks_passed_over: return "timer ticks passed over in gaps of the clock";
     case Counter::rounded_count: return "numbers of trends that were rounded";
+    case Counter::timed_out: return "unfinished matches ended by .within";
     case Counter::count_: break;
   }
   return "";
@@ -70,6 +71,7 @@ std::string_view name(Counter counter) {
     case Counter::left_open: return "left_open";
     case Counter::ticks_passed_over: return "ticks_passed_over";
     case Counter::rounded_count: return "rounded_count";
+    case Counter::timed_out: return "timed_out";
     case Counter::count_: break;
   }
   return "";

@@ -38,6 +38,7 @@ enum class Counter : std::uint8_t {
   left_open,                 // unfinished matches and windows that the end of input left without a result
   ticks_passed_over,         // ticks of a timer that did not fire because a gap had too many
   rounded_count,             // numbers of trends that did not fit an int
+  timed_out,                 // unfinished matches that `.within` ended
   count_
 };
 [[nodiscard]] std::string_view describe(Counter counter);

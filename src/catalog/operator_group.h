@@ -33,6 +33,8 @@ class OperatorGroup {
 
   /// What a member has come to at its stream time, as an operator of its own.
   [[nodiscard]] virtual std::unique_ptr<Operator> member(std::size_t member, EventTime time) const = 0;
+  /// Unfinished matches of a member that its bound has ended up to its stream time, since the last call or take_over().
+  [[nodiscard]] virtual std::uint64_t take_timed_out(std::size_t member, EventTime time) = 0;
   /// Goes on with what the operators of the members have come to. False: they are not of one past, so that they have to go on by themselves.
   [[nodiscard]] virtual bool take_over(std::span<const Operator* const> members) = 0;
   /// The end of input: what each member, at its stream time, has to leave unfinished, in rows. Nothing is left afterwards.

@@ -22,6 +22,8 @@ class EpochMatching {
   virtual void expire() = 0;
   /// Candidates that came behind the deadline at which what they could have continued had gone.
   [[nodiscard]] virtual std::uint64_t take_out_of_order() = 0;
+  /// Runs that the bound has ended, since the last call.
+  [[nodiscard]] virtual std::uint64_t take_timed_out() = 0;
 
   /// Behind the last event: the rows of the epoch that open runs hold, for their copies' names to take their place.
   [[nodiscard]] virtual std::span<std::uint32_t> rows_to_keep() = 0;

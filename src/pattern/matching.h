@@ -113,6 +113,8 @@ class Matching {
   virtual void may_be_empty(std::span<const std::uint32_t> partitions) = 0;
   /// Candidates that came behind the deadline at which what they could have continued had gone.
   [[nodiscard]] virtual std::uint64_t take_out_of_order() = 0;
+  /// Runs that the bound has ended before they were complete, since the last call. A selection keeps events, not runs: it has none.
+  [[nodiscard]] virtual std::uint64_t take_timed_out() { return 0; }
 
   /// Of matches that come one by one.
   [[nodiscard]] virtual const MatchElements* elements() const = 0;

@@ -161,7 +161,9 @@ void FirstOperatorGroup::sync() {
     counts.operators.emplace_back(counts.rows_in, matched_[member]);
     pipeline_.count(member, matched_[member] - passed_on_[member], 0, counts);
     stage(member).add(counts);
-    stage(member).replace_first(first_->member(member, state_.times[group_.stages[member]].time()));
+    const EventTime time = state_.times[group_.stages[member]].time();
+    stage(member).count(catalog::Counter::timed_out, first_->take_timed_out(member, time));
+    stage(member).replace_first(first_->member(member, time));
   }
   std::ranges::fill(matched_, 0);
   std::ranges::fill(passed_on_, 0);

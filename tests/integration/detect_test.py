@@ -52,7 +52,8 @@ class Detect(unittest.TestCase):
             done = self.run_program("detect", "-r", RULES, "-f", format, ATTACK)
             self.assertEqual(done.stdout, (GOLDEN / name).read_text(), format)
             self.assertEqual(done.stderr, "12 events · 4 alerts · 0 dropped\n  examples/rules/fraud/two_countries.vpl: TwoCountries: 2 left open at the "
-                                          "end of the input (unfinished matches, count windows)\n")
+                                          "end of the input (unfinished matches, count windows)\n"
+                                          "  examples/rules/security/ssh_brute_force.vpl: SshBruteForce: 2 unfinished matches ended by .within\n")
 
     def test_verdicts_in_every_format(self):
         for format, name in (("table", "verdicts.txt"), ("json", "verdicts.json"), ("markdown", "verdicts.md")):

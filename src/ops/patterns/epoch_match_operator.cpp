@@ -49,6 +49,7 @@ void EpochMatchOperator::end(const Rows& rows, OperatorContext& context, catalog
   if (const std::uint64_t out_of_order = matching_.take_out_of_order(); out_of_order > 0) {
     context.effects.count(catalog::Counter::out_of_order, out_of_order);
   }
+  if (const std::uint64_t timed_out = matching_.take_timed_out(); timed_out > 0) context.effects.count(catalog::Counter::timed_out, timed_out);
   if (evicted_ > 0) {
     context.effects.count(catalog::Counter::run_evicted, evicted_);
     context.effects.warn_once(rows, evicted_at_, "state",

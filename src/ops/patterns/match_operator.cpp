@@ -288,6 +288,9 @@ void MatchOperator::end(const Rows& rows, OperatorContext& context, catalog::Emi
   for (pattern::Matching* matching : matchings_) out_of_order += matching->take_out_of_order();
   for (LeadingNot& silence : silences_) out_of_order += silence.take_out_of_order();
   if (out_of_order > 0) context.effects.count(catalog::Counter::out_of_order, out_of_order);
+  for (pattern::Matching* matching : matchings_) {
+    if (const std::uint64_t timed_out = matching->take_timed_out(); timed_out > 0) context.effects.count(catalog::Counter::timed_out, timed_out);
+  }
   if (evicted_ > 0) {
     context.effects.count(catalog::Counter::run_evicted, evicted_);
     context.effects.warn_once(rows, evicted_at_, "state",

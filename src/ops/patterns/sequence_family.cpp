@@ -32,6 +32,9 @@ struct RowsOfMember final : pattern::SavedEvents {
   std::vector<std::uint32_t> rows;
 };
 
+/// Runs that have ended without a match.
+std::uint64_t without_match(const SequenceTrie::Open& open, std::uint64_t matches) { return open.next_serial - open.runs.size() - matches; }
+
 }  // namespace
 
 std::optional<std::vector<ShownField>> sequence_fields(const MatchPlan& plan) {
@@ -82,6 +85,7 @@ SequenceFamily::SequenceFamily(std::span<const catalog::OperatorSpecPtr> members
   shown_schema_ = std::make_shared<const data::Schema>(std::move(names));
   schema_ = std::make_shared<const data::Schema>(fields_);
   matches_.resize(members_.size(), 0);
+  accounted_.resize(members_.size(), 0);
   places_.resize(fields_.size() * types_.size());
   trie_.emplace(sequences, types_.size(), shown_steps_);
   program_.steps.resize(sequences.front().types.size());
@@ -190,6 +194,12 @@ std::unique_ptr<catalog::Operator> SequenceFamily::member(std::size_t member, Ev
   return own;
 }
 
+/// The trie gives runs up lazily, so they are not counted one by one: a run that is neither open nor a match has run out of time.
+std::uint64_t SequenceFamily::take_timed_out(std::size_t member, EventTime time) {
+  const std::uint64_t ended = without_match(trie_->open(static_cast<std::uint32_t>(member), time.ns), matches_[member]);
+  return ended - std::exchange(accounted_[member], ended);
+}
+
 bool SequenceFamily::take_over(std::span<const catalog::Operator* const> members) {
   std::vector<SequenceTrie::Open> all(members.size());
   kept_.clear();
@@ -198,6 +208,7 @@ bool SequenceFamily::take_over(std::span<const catalog::Operator* const> members
     members[m]->save(to);
     state::SnapshotReader from(to.bytes(), pattern_state_version);
     if (!load(m, from, all[m]) || !from.at_end()) return false;
+    accounted_[m] = without_match(all[m], matches_[m]);
   }
   return trie_->restore(all);
 }
@@ -246,6 +257,7 @@ std::vector<std::uint64_t> SequenceFamily::finish(std::span<const EventTime> tim
     // What is due at the last moment is over.
     const std::int64_t end = times[m].ns < INT64_MAX ? times[m].ns + 1 : INT64_MAX;
     left.push_back(trie_->open_count(static_cast<std::uint32_t>(m), end));
+    accounted_[m] += left.back();
   }
   trie_->clear();
   kept_.clear();

@@ -34,6 +34,7 @@ class SequenceFamily final : public catalog::OperatorGroup {
   [[nodiscard]] Results run(const data::Epoch& epoch, std::span<const std::uint32_t> number_of) override;
 
   [[nodiscard]] std::unique_ptr<catalog::Operator> member(std::size_t member, EventTime time) const override;
+  [[nodiscard]] std::uint64_t take_timed_out(std::size_t member, EventTime time) override;
   [[nodiscard]] bool take_over(std::span<const catalog::Operator* const> members) override;
   [[nodiscard]] std::vector<std::uint64_t> finish(std::span<const EventTime> times) override;
 
@@ -54,6 +55,7 @@ class SequenceFamily final : public catalog::OperatorGroup {
 
   std::vector<Member> members_;
   std::vector<std::uint64_t> matches_;  // of each, so far
+  std::vector<std::uint64_t> accounted_;  // of each: runs that ended without a match and were counted
   std::vector<std::string> types_;
   std::vector<ShownField> shown_;
   std::uint64_t shown_steps_ = 0;      // as bits

@@ -143,6 +143,7 @@ void Chain::end_epoch() {
 
 void Chain::expire() {
   expired_.add(expiries_.front().time, [&] { return runs_.value(expiries_.front().slot, 0); });
+  ++timed_out_;
   give_up(expiries_.front().slot);
 }
 

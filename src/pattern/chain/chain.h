@@ -84,6 +84,7 @@ class Chain final : public EpochMatching {
   bool evict() override;
   void clear() override;
   [[nodiscard]] std::uint64_t take_out_of_order() override { return std::exchange(out_of_order_, 0); }
+  [[nodiscard]] std::uint64_t take_timed_out() override { return std::exchange(timed_out_, 0); }
 
   // ---- Snapshots (chain_state.cpp) ----
   /// What a run holds of an event that it has taken.
@@ -194,6 +195,7 @@ class Chain final : public EpochMatching {
   ChainRuns runs_;
   data::DeadlineQueue expiries_;
   ExpiredRuns expired_{program_.partitioned};
+  std::uint64_t timed_out_ = 0;
   std::uint64_t out_of_order_ = 0;
   std::uint64_t taken_ = 0;                // events, by all open runs
   bool holds_rows_ = false;                // some of the runs do

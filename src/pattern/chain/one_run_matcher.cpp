@@ -308,6 +308,7 @@ void OneRunMatcher::expire() {
   const data::DeadlineQueue::Entry front = expiries_.front();
   expiries_.pop();
   expired_.add(front.time, [&] { return partitions_.key(front.slot)[0]; });
+  ++timed_out_;
   see(front.slot);
   close(front.slot);
 }

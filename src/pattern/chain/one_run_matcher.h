@@ -58,6 +58,7 @@ class OneRunMatcher final : public EpochMatching {
   bool evict() override;
   void clear() override;
   [[nodiscard]] std::uint64_t take_out_of_order() override { return std::exchange(out_of_order_, 0); }
+  [[nodiscard]] std::uint64_t take_timed_out() override { return std::exchange(timed_out_, 0); }
 
   /// What runs hold, in the order in which save() names them.
   [[nodiscard]] std::vector<std::uint32_t> rows() const;
@@ -170,6 +171,7 @@ class OneRunMatcher final : public EpochMatching {
   std::uint64_t events_taken_ = 0;             // by all open runs
   data::DeadlineQueue expiries_;
   ExpiredRuns expired_{program_.partitioned};
+  std::uint64_t timed_out_ = 0;
   std::uint64_t out_of_order_ = 0;
   std::vector<std::pair<std::uint64_t, std::uint32_t>> by_age_;  // the oldest runs, for evict(): serial and partition, the oldest last
 

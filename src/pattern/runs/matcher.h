@@ -93,6 +93,7 @@ class Matcher final : public Matching, public MatchElements {
   [[nodiscard]] Runs& runs() { return runs_; }
   [[nodiscard]] const Runs& runs() const { return runs_; }
   [[nodiscard]] std::uint64_t take_out_of_order() override { return std::exchange(out_of_order_, 0); }
+  [[nodiscard]] std::uint64_t take_timed_out() override { return std::exchange(timed_out_, 0); }
 
   void save(state::SnapshotWriter& to, const RowNumbers& rows) const;
   [[nodiscard]] Result<void> load(state::SnapshotReader& from, SavedEvents& saved, Events& events);
@@ -241,6 +242,7 @@ class Matcher final : public Matching, public MatchElements {
   std::uint64_t barred_ = 0;  // items that keep an event from opening a run: steps that take none
   data::DeadlineQueue expiries_;
   ExpiredRuns expired_{program_.partitioned};
+  std::uint64_t timed_out_ = 0;
   std::uint64_t out_of_order_ = 0;
   data::HeldTimes held_;  // of runs that come out when they end, by held_by()
   // Scratch memory.

@@ -141,6 +141,7 @@ void Matcher::expire(Events& events, Matches& matches) {
     come_out(run, absence ? front.time : runs_.element(runs_.last_of(run)).time, RunObserver::End::expired, events, matches);
     return;
   }
+  if (!is_complete(run)) ++timed_out_;
   if (program_.reports_timeouts && !is_complete(run)) matches.timed_out(view(run, front.time, events));
   end(run, RunObserver::End::expired, events);
 }

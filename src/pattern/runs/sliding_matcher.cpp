@@ -13,6 +13,7 @@ namespace varpulis::pattern {
 /// False: nothing is left of the run for the event at hand, and it has ended.
 bool Matcher::leave_out_older(std::uint32_t run, Events& events, Matches& matches) {
   if (!program_.within || runs_.leave_out_older(run, time_, *program_.within)) return true;
+  if (!is_complete(run)) ++timed_out_;
   if (comes_out_at_end(run)) come_out(run, runs_.element(runs_.last_of(run)).time, RunObserver::End::expired, events, matches);
   else end(run, RunObserver::End::expired, events);
   return false;
@@ -63,6 +64,7 @@ void Matcher::end_all(std::uint32_t partition, RunObserver::End why, Events& eve
 bool Matcher::end_together(std::uint32_t partition, std::optional<std::int64_t> deadline, RunObserver::End why, Events& events, Matches& matches) {
   const std::uint32_t shown = runs_.first_of_partition(partition);
   const bool comes_out = comes_out_at_end(shown);
+  if (why == RunObserver::End::expired && !is_complete(shown)) ++timed_out_;
   if (comes_out) come_out(shown, runs_.element(runs_.last_of(shown)).time, why, events, matches);
   else if (deadline && program_.reports_timeouts && !is_complete(shown)) matches.timed_out(view(shown, *deadline, events));
   end_all(partition, why, events);
