@@ -1,5 +1,7 @@
 #include "catalog/evaluate.h"
 
+#include "catalog/field_hint.h"
+
 namespace varpulis::catalog {
 
 data::ColumnPtr evaluate(const BoundExpression& expression, const data::Rows& rows, EvaluationContext& context, Effects& effects) {
@@ -46,7 +48,7 @@ void report_missing(const BoundExpression& expression, const data::Column& colum
     }
     if (why.cause == warned) return;
     warned = why.cause;
-    effects.warn_once(rows, i, fmt::format("{}: {}", what, name(why.cause)), fmt::format("{} has no value: {}", what, why.text));
+    effects.warn_once(rows, i, fmt::format("{}: {}", what, name(why.cause)), fmt::format("{} has no value: {}", what, with_field_hint(why, rows)));
   });
   if (errors > 0) effects.count(Counter::type_error, errors);
 }

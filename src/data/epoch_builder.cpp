@@ -3,6 +3,7 @@
 #include <ranges>
 
 #include "base/assert.h"
+#include "base/similar_name.h"
 
 namespace varpulis::data {
 
@@ -70,6 +71,13 @@ bool is_plain(std::string_view name) {
   });
 }
 
+/// Of a type's names only so many are compared with those that are read: irregular input brings the same ones again and again.
+constexpr std::size_t names_compared_max = 256;
+
+bool is_similar_to_read(std::string_view name, const Projection::Type& wanted) {
+  return std::ranges::any_of(wanted.fields, [&](const std::string& read) { return may_mean_field(read, name); });
+}
+
 /// Whether `order` names fields of the layout in the layout's order.
 template <typename Slots>
 bool follows(const std::vector<std::uint32_t>& order, const Slots& slots) {
@@ -115,10 +123,16 @@ TypeBuilder::Slot TypeBuilder::make_slot(std::string_view name) {
   Slot slot{.name = {}, .plain_name = {}, .column = nullptr, .index = unwanted};
   if (const auto known = field_index_.find(name); known != field_index_.end()) {
     slot.index = known->second;
+    if (slot.index == unwanted) ++names_;  // its name is stored once more below
   } else if (++names_; wanted_->wants(name)) {
     slot.index = static_cast<std::uint32_t>(fields_.size());
     fields_.emplace_back(name, wanted_->extras_of(name));
     field_index_.emplace(fields_.back().name, slot.index);
+    schema_ = nullptr;
+  } else if (names_ <= names_compared_max && is_similar_to_read(name, *wanted_)) {
+    // A column that never gets a value: the warning about a missing field finds its name in the schema (catalog/field_hint.h).
+    fields_.emplace_back(name, ColumnExtras());
+    field_index_.emplace(fields_.back().name, unwanted);
     schema_ = nullptr;
   }
   if (slot.index == unwanted) {
@@ -141,6 +155,7 @@ void TypeBuilder::deviate() {
 
 ColumnBuilder* TypeBuilder::deviating_field(std::string_view name) {
   const auto known = field_index_.find(name);
+  if (known != field_index_.end() && known->second == unwanted) return nullptr;
   const std::uint32_t index = known != field_index_.end() ? known->second : make_slot(name).index;
   if (index == unwanted) {
     unwanted_names_.pop_back();  // the layout of such a row has only fields that somebody reads

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/edit_distance.h"
+#include "base/similar_name.h"
 #include "catalog/notice.h"
 #include "whynot/entrance.h"
 
@@ -13,7 +14,10 @@ constexpr std::size_t batch_size = 2048;
 
 std::string unknown(std::string_view what, std::string_view name, const std::set<std::string, std::less<>>& known) {
   std::string text = fmt::format("no event of the input {} `{}`", what, name);
-  if (const std::optional<std::string> nearest = nearest_name(name, {known.begin(), known.end()})) text += fmt::format("; did you mean `{}`?", *nearest);
+  const std::vector<std::string> names(known.begin(), known.end());
+  std::optional<std::string> meant = nearest_name(name, names);
+  if (!meant) meant = field_meant(name, names);
+  if (meant) text += "; " + did_you_mean(*meant);
   return text;
 }
 

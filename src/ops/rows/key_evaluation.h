@@ -1,4 +1,5 @@
 #pragma once
+#include "catalog/field_hint.h"
 #include "catalog/operator.h"
 #include "data/key_table.h"
 
@@ -19,7 +20,8 @@ void warn_of_missing_partition(const catalog::BoundExpression& partition, const 
     if (!keys.is_missing(i) || !counts(i) || rows.type_of(i) == warned) continue;
     warned = rows.type_of(i);
     context.effects.warn_once(rows, i, fmt::format("partition of {}", warned),
-                              fmt::format("`{}` has no value for an event of type `{}`: such events are a partition of their own", partition.text(), warned));
+                              fmt::format("`{}` has no value for an event of type `{}`: such events are a partition of their own{}", partition.text(), warned,
+                                          catalog::field_hint(partition.text(), rows)));
     if (!rows.types) return;
   }
 }

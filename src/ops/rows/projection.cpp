@@ -1,5 +1,6 @@
 #include "ops/rows/projection.h"
 
+#include "catalog/field_hint.h"
 #include "data/column_builder.h"
 #include "ops/rows/evaluate.h"
 
@@ -56,7 +57,8 @@ data::ColumnPtr Projection::evaluate_field(const OutputField& field, const data:
     while (!missing[first]) ++first;
     context.effects.count(Counter::lookup_fallback, missing.count());
     context.effects.warn_once(rows, first, fmt::format("lookup: {}", field.text),
-                              fmt::format("`{0}` in {1} is no field of the event and came out as the text \"{0}\"", field.text, owner_));
+                              fmt::format("`{0}` in {1} is no field of the event and came out as the text \"{0}\"{2}", field.text, owner_,
+                                          field_hint(field.text, rows)));
     if (missing.all()) return data::repeat(text, rows.size());
   }
   data::ColumnBuilder builder;
