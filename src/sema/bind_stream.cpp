@@ -149,6 +149,7 @@ class StreamBinding {
     check_forecast(analysis_, stream_);
     if (const Preparation preparation = preparation_of(stream_); !preparation.calls.empty()) bind_preparation(preparation);
     const catalog::PatternPtr pattern = bind_pattern(analysis_, stream_, pipeline_, bound_.inputs);
+    if (!pattern) pipeline_.scope.sequence_values = &values_without_pattern_;
     const vpl::Call* const trends = trend_call(stream_);
     has_trends_ = trends != nullptr;
     pipeline_.shape = pattern && !has_trends_ ? match_shape(analysis_, *pattern) : Shape{};
@@ -270,6 +271,7 @@ class StreamBinding {
   std::vector<const vpl::Call*> calls_;
   Pipeline pipeline_;
   BoundStream bound_;
+  std::vector<catalog::SequenceValue> values_without_pattern_;  // operators behind a refused pattern are checked all the same
   bool is_join_ = false;
   bool has_trends_ = false;
 };
