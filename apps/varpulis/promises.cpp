@@ -95,7 +95,7 @@ std::string promises_text(const plan::Plan& plan, const catalog::Catalog& catalo
   std::string text = "\nresults of a program that is killed and started again with its --state-dir\n" +
                      text_table({std::move(from), std::move(to), std::move(kept), std::move(not_kept)}, 2);
   if (events_repeat)
-    text += "  Messages can come twice: `.distinct(id, within: 1h)` drops repetitions of an `id` that they carry.\n";
+    text += "  Messages can come twice: `.distinct(id, within: ...)`, for as long as an outage may last, drops repetitions of an `id` that they carry.\n";
   for (const auto& [sink, id] : row_ids) {
     text +=
         id.empty()

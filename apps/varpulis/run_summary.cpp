@@ -35,7 +35,7 @@ std::string summary_text(const RunSummary& summary) {
   line(summary.read.times_unread, "events whose time could not be read");
   if (summary.could_be_sorted && summary.read.times_back > 0) {
     out += fmt::format("  {} earlier than the one before: windows and patterns take events as they come. --order time sorts them "
-                       "first; for live input there is .watermark(out_of_order: 1m)\n",
+                       "first; for live input there is .watermark(out_of_order: ...), with the longest delay\n",
                        summary.read.times_back == 1 ? "1 event is" : fmt::format("{} events are", grouped(summary.read.times_back)));
   }
   line(summary.read.cells_unfit, "cells that are not of the type of their column");

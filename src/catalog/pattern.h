@@ -98,6 +98,14 @@ struct PatternPart {
   std::vector<std::uint32_t> absent;  // of a conjunction: `AND NOT X`
 };
 
+/// What a function over a step computes of each of its events: `s.n * 2` in `sum(s.n * 2)`. The result depends on the event alone, so that a
+/// matcher may ask for it at any time, also while it loads a snapshot.
+struct ElementExpression {
+  ExpressionPtr expression;         // over captured values
+  std::vector<std::string> fields;  // of the event, by slot
+  Globals constants;                // of the program
+};
+
 /// A value over the sequence of events that a step took, which later operators read: `count(a)`, `sum(a.f)`, `a[1].f`.
 struct SequenceValue {
   enum class Kind : std::uint8_t { count, sum, avg, min, max, distinct_count, first, last, element, collect };
@@ -106,6 +114,7 @@ struct SequenceValue {
   std::string field;       // empty: of whole events
   std::int64_t index = 0;  // of an element; negative: from the end
   std::string name;        // the canonical text: the name of the (hidden) column that holds it
+  std::shared_ptr<const ElementExpression> computed = nullptr;  // in place of a field; `field` is its text then
 };
 
 /// A function of `.trend_aggregate`, over all trends of a pattern.
@@ -127,6 +136,7 @@ struct TrendWindow {
 /// What `.trend_aggregate` says, with the window that stands in its stream.
 struct TrendDescription {
   std::vector<TrendValue> values;
+  std::vector<std::string> keys;      // fields of the partition's key that results have: those that no function is named after
   std::optional<TrendWindow> window;  // none: a result for each event that completes a trend
   SourceSpan at;
 };

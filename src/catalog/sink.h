@@ -108,6 +108,8 @@ struct SinkSupport {
   bool tells_people = false;  // about something that has happened: a program never waits for it
   bool has_one_topic = false;  // all rows go to one place: a topic that depends on the event is refused
   std::string_view row_id = {};  // by what the other side knows rows again that come twice: "the header Idempotency-Key"; empty: by their content
+  /// Not null: without `topic`, rows go to a topic named after their stream. Fails, with the rule, for a name that no topic may have.
+  Result<void> (*check_stream_as_topic)(std::string_view stream) = nullptr;
 };
 
 }  // namespace varpulis::catalog

@@ -1,4 +1,6 @@
 // kafka: Kafka topics: events as JSON records.
+#include <algorithm>
+
 #include "connect/loaded_connector.h"
 #include "connect/loaded_lookup.h"
 #include "connect/loaded_sink.h"
@@ -14,6 +16,16 @@ constexpr std::string_view part = "kafka";
 bool is_exactly_once(const catalog::ConnectorSettings& settings) {
   const data::Value* const given = settings.find("exactly_once");
   return given != nullptr && given->kind() == data::Kind::boolean && given->as_boolean();
+}
+
+/// The rule of Kafka's brokers (org.apache.kafka.common.internals.Topic).
+Result<void> check_topic_name(std::string_view name) {
+  constexpr std::size_t bytes_max = 249;
+  const auto is_legal = [](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' || c == '_' || c == '-'; };
+  if (name.empty() || name.size() > bytes_max || name == "." || name == ".." || !std::ranges::all_of(name, is_legal)) {
+    return Error(ErrorCode::invalid_argument, fmt::format("the name of a Kafka topic has up to {} of the characters a-z, A-Z, 0-9, `.`, `_` and `-`", bytes_max));
+  }
+  return {};
 }
 
 constexpr catalog::SourceSupport sources = {
@@ -35,6 +47,7 @@ constexpr catalog::SinkSupport sinks = {
       VARPULIS_CHECK(row_writer(settings));
       return {};
     },
+    .check_stream_as_topic = &check_topic_name,
 };
 
 }  // namespace
@@ -45,7 +58,7 @@ catalog::ConnectorDescriptor kafka_connector() {
   return {
       .name = "kafka",
       .parameters = {required(setting("brokers", ParameterKind::names, "Addresses of brokers, a list or a text separated by commas.")),
-                     required(anywhere("topic", ParameterKind::text, "Topic.")),
+                     required(anywhere("topic", ParameterKind::text, "Topic. `.to` may do without: then rows go to the topic that is named after their stream.")),
                      source_only("group_id", ParameterKind::text, "Consumer group, where others see how far the program has read; `varpulis-<name>` without it."),
                      anywhere("partition", ParameterKind::integer, "Only this partition."),
                      source_only("auto_offset_reset", ParameterKind::text, "Where a program begins that has no state yet, in a new group: latest (without it) or earliest."),

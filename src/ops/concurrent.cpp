@@ -37,7 +37,7 @@ OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
           .error("E091", workers->at,
                  fmt::format(".concurrent needs a number of workers from 1 to {}, found {}", workers_max,
                              data::display(workers->constant)))
-          .help = "write `workers: 4`, or leave it out to use all cores";
+          .help = "give `workers` the number of cores that it may use, or leave it out to use all cores";
       return nullptr;
     }
     says.workers = static_cast<std::uint32_t>(workers->constant.as_integer());

@@ -183,7 +183,7 @@ OperatorSpecPtr bind_limit(const BoundCall& call, Diagnostics& diagnostics) {
   if (rows == nullptr || rows->constant.kind() != data::Kind::integer || rows->constant.as_integer() < 0) {
     const SourceSpan at = rows == nullptr ? call.at : rows->at;
     const std::string found = rows == nullptr ? "nothing" : data::display(rows->constant);
-    diagnostics.error("E154", at, fmt::format("limit() needs a row count of 0 or more, found {}", found)).help = "write `.limit(10)`";
+    diagnostics.error("E154", at, fmt::format("limit() needs a row count of 0 or more, found {}", found)).help = "give it the number of rows that may pass";
     return nullptr;
   }
   return std::make_shared<LimitSpec>(call.name, static_cast<std::uint64_t>(rows->constant.as_integer()), per_of(call),

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "base/edit_distance.h"
+#include "base/name.h"
+#include "base/similar_name.h"
 
 namespace varpulis::sema {
 
@@ -23,6 +25,21 @@ bool Analysis::is_damaged(const vpl::Call& call) const {
   });
 }
 
+namespace {
+
+/// Only `is_certain` lets `check --fix` apply it.
+void propose(Diagnostic& diagnostic, SourceSpan at, std::string_view name, const std::string& meant, bool is_certain) {
+  const std::string written = written_name(meant);
+  diagnostic.label = did_you_mean(meant);
+  diagnostic.help = written == meant ? fmt::format("replace `{}` by `{}`", name, meant) : fmt::format("replace `{}` by {}", name, written);
+  diagnostic.fixes.push_back({.at = at,
+                              .replacement = written,
+                              .title = diagnostic.help,
+                              .applicability = is_certain ? Applicability::machine_applicable : Applicability::maybe_incorrect});
+}
+
+}  // namespace
+
 void suggest(Diagnostic& diagnostic, SourceSpan at, std::string_view name, const std::vector<std::string>& candidates,
              std::string_view otherwise) {
   const std::optional<std::string> near = nearest_name(name, candidates);
@@ -31,15 +48,26 @@ void suggest(Diagnostic& diagnostic, SourceSpan at, std::string_view name, const
     diagnostic.help = otherwise;
     return;
   }
-  diagnostic.label = fmt::format("did you mean `{}`?", *near);
-  diagnostic.help = fmt::format("replace `{}` by `{}`", name, *near);
   // A name that a compile-time loop made (`Zone{z}`) does not stand in the text as it is.
-  const bool is_certain = at.size() == name.size() && is_certain_misspelling(name, *near, candidates);
-  diagnostic.fixes.push_back(
-      {.at = at,
-       .replacement = *near,
-       .title = diagnostic.help,
-       .applicability = is_certain ? Applicability::machine_applicable : Applicability::maybe_incorrect});
+  propose(diagnostic, at, name, *near, at.size() == name.size() && is_certain_misspelling(name, *near, candidates));
+}
+
+void suggest_field(Diagnostic& diagnostic, SourceSpan at, std::string_view name, const std::vector<std::string>& fields, std::string_view otherwise) {
+  const std::optional<std::string> meant = field_meant(name, fields);
+  const std::optional<std::string> near = nearest_name(name, fields);
+  // `Temperatur` is `Temperatur (°C)` rather than `Temperature`; `amoun` is `amount` rather than `amount_eur`.
+  const bool has_unit = meant && meant->size() > name.size() && written_name(*meant) != *meant;
+  if (meant && meant != near && (!near || has_unit)) return propose(diagnostic, at, name, *meant, false);
+  suggest(diagnostic, at, name, fields, otherwise);
+}
+
+void suggest_word(Diagnostic& diagnostic, SourceSpan at, std::string_view name, const std::vector<std::string>& words, std::string_view otherwise) {
+  suggest(diagnostic, at, name, words, otherwise);
+  if (!diagnostic.fixes.empty()) return;
+  const std::optional<std::string> meant = other_spelling(name, words);
+  if (!meant || *meant == name) return;
+  propose(diagnostic, at, name, *meant, false);
+  if (!otherwise.empty()) diagnostic.help += fmt::format("\n{}", otherwise);
 }
 
 }  // namespace varpulis::sema

@@ -61,5 +61,9 @@ struct Analysis {
 /// Adds "did you mean" with a fix that replaces `at`, if one of the candidates is near; otherwise the help text, if there is one.
 void suggest(Diagnostic& diagnostic, SourceSpan at, std::string_view name, const std::vector<std::string>& candidates,
              std::string_view otherwise = {});
+/// The same for a field, which may also be the beginning of the one that is meant.
+void suggest_field(Diagnostic& diagnostic, SourceSpan at, std::string_view name, const std::vector<std::string>& fields, std::string_view otherwise);
+/// The same for a word of the language, which may also be spelt longer or shorter. That is a guess, so `otherwise` stays in the help.
+void suggest_word(Diagnostic& diagnostic, SourceSpan at, std::string_view name, const std::vector<std::string>& words, std::string_view otherwise);
 
 }  // namespace varpulis::sema

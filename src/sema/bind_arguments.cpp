@@ -2,10 +2,12 @@
 #include "data/text.h"
 #include "sema/bind_connector.h"
 #include "sema/bind_list_condition.h"
+#include "sema/check_braces.h"
 #include "sema/claims.h"
 #include "sema/constant_value.h"
 #include "sema/other_words.h"
 #include "sema/pipeline.h"
+#include "sema/remedies.h"
 
 namespace varpulis::sema {
 namespace {
@@ -189,9 +191,12 @@ class ArgumentBinding {
     }
     if (const std::string_view meant = argument_meant(descriptor_.name, argument.name->text); !meant.empty()) {
       found.help = meant;
+      // The time that was given goes into the right spelling.
+      const auto* const time = argument.value ? std::get_if<vpl::DurationLiteral>(&argument.value->node) : nullptr;
+      if (const std::size_t gap = found.help.find(": ..."); time != nullptr && gap != std::string::npos) found.help.replace(gap + 2, 3, time->text);
     } else {
-      suggest(found, argument.name->at, argument.name->text, names,
-              names.empty() ? std::string("it takes none") : fmt::format("its parameters: {}", fmt::join(names, ", ")));
+      suggest_word(found, argument.name->at, argument.name->text, names,
+                   names.empty() ? std::string("it takes none") : fmt::format("its parameters: {}", fmt::join(names, ", ")));
     }
     look_at(argument);
   }
@@ -212,6 +217,7 @@ class ArgumentBinding {
                             fmt::format("field `{}` is given twice; the later value replaces the earlier one", name));
       found.help = "rename or delete one of them";
     }
+    if (makes_field && argument.value) check_braces(analysis_, pipeline_.scope, *argument.value);
     bind(Parameter{.name = name, .kind = descriptor_.traits.open_kind}, argument, name);
   }
 
@@ -425,9 +431,10 @@ class ArgumentBinding {
     const auto key = std::ranges::find_if(call_.arguments, [](const vpl::Argument& each) { return each.name && each.name->text == "key"; });
     const std::string* const field = key == call_.arguments.end() || !key->value ? nullptr : bare_name(*key->value);
     const std::string event = source != nullptr ? source->step.type.text : "A";
-    found.help = fmt::format("events are joined: stream {0} = join({1}, {2}) .on({1}.{3} == {2}.{3}) .window(5m)", pipeline_.stream, event, name,
-                             field != nullptr ? *field : "key");
+    found.help = fmt::format("events are joined: stream {0} = join({1}, {2}) .on({1}.{3} == {2}.{3}) .window(...), with {4}", pipeline_.stream, event, name,
+                             field != nullptr ? *field : "key", remedy::join_window);
     const bool is_type = analysis_.declarations.events.contains(name) || analysis_.declarations.streams.contains(name);
+    found.help += fmt::format("\na table in a file is named: .enrich(file(\"{}.csv\"), ...)", name);
     if (!is_type) found.help += fmt::format("\na connector is declared: connector {} = http(url: \"...\")", name);
   }
 
@@ -441,7 +448,7 @@ class ArgumentBinding {
       bound_.arguments.push_back(std::move(computed));
     }
     bound_.arguments[sink_argument_].sink =
-        sema::bind_sink(analysis_, *sink_connector_, bound_.arguments[sink_argument_].at, sink_arguments_, !descriptor_.traits.outputs_final);
+        sema::bind_sink(analysis_, *sink_connector_, pipeline_.stream, bound_.arguments[sink_argument_].at, sink_arguments_, !descriptor_.traits.outputs_final);
   }
 
   void bind_branch(const vpl::Argument& argument, BoundArgument& result) {

@@ -149,6 +149,24 @@ void check_required(Analysis& analysis, const ConnectorSymbol& connector, Source
   }
 }
 
+/// For types that allow it, where neither declaration, profile nor call names a topic.
+void name_topic_after_stream(Analysis& analysis, const ConnectorSymbol& connector, std::string_view stream, SourceSpan at, GivenSettings& settings) {
+  const catalog::SinkSupport* const sinks = connector.descriptor == nullptr ? nullptr : connector.descriptor->sinks;
+  if (sinks == nullptr || sinks->check_stream_as_topic == nullptr || settings.has("topic") || settings.lacks_profile()) return;
+  const auto is_topic = [](const vpl::Argument& each) { return each.name && each.name->text == "topic"; };
+  if (std::ranges::any_of(connector.node->parameters, is_topic)) return;  // it is no constant, which is reported
+  const std::string& name = connector.node->name.text;
+  if (const Result<void> legal = sinks->check_stream_as_topic(stream); !legal) {
+    analysis.error(code::missing_connector_parameter, at, fmt::format("connector `{}` has no `topic`, and no topic can be named after the stream `{}`", name, stream))
+        .help = fmt::format("add `topic: \"...\"` here or to the declaration; {}", legal.error().message());
+    return;
+  }
+  settings.set("topic", data::Value::text(std::string(stream)), at);
+  Diagnostic& note = analysis.warning(code::topic_of_stream, at, fmt::format("connector `{}` has no `topic`: rows go to the topic \"{}\", named after their stream", name, stream));
+  note.severity = Severity::note;
+  note.help = "add `topic: \"...\"` here or to the declaration for another one, or to keep it when the stream is renamed";
+}
+
 /// Values that the type cannot do anything with.
 void check_settings(Analysis& analysis, const ConnectorSymbol& connector, const BoundSink& sink) {
   if (connector.descriptor == nullptr || connector.descriptor->sinks == nullptr || connector.descriptor->sinks->check == nullptr) return;
@@ -360,7 +378,7 @@ bool is_computed(const vpl::Argument& argument) {
   return sum != nullptr && sum->op == vpl::BinaryOperator::add;
 }
 
-std::size_t bind_sink(Analysis& analysis, const ConnectorSymbol& connector, SourceSpan at,
+std::size_t bind_sink(Analysis& analysis, const ConnectorSymbol& connector, std::string_view stream, SourceSpan at,
                       std::span<const vpl::Argument* const> arguments, bool for_alerts) {
   check_direction(analysis, connector, at, connector.descriptor == nullptr || connector.descriptor->is_sink, "`.to`");
   if (connector.descriptor != nullptr) {
@@ -371,6 +389,7 @@ std::size_t bind_sink(Analysis& analysis, const ConnectorSymbol& connector, Sour
   std::erase_if(constants, [](const vpl::Argument* argument) { return is_computed(*argument); });
   const std::size_t errors = analysis.errors;
   GivenSettings settings = settings_of(analysis, connector, at, constants, analysis.options.purpose == Purpose::run);
+  if (analysis.errors == errors && constants.size() == arguments.size()) name_topic_after_stream(analysis, connector, stream, at, settings);
   if (analysis.errors == errors) check_required(analysis, connector, at, arguments, settings);
   check_can_open(analysis, connector, at);
   const bool has_one_topic = for_alerts || (connector.descriptor != nullptr && connector.descriptor->sinks != nullptr && connector.descriptor->sinks->has_one_topic);

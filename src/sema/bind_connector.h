@@ -22,7 +22,7 @@ void bind_from(Analysis& analysis, std::string_view event, const vpl::Call& from
 /// Whether a parameter of `.to` varies per event: a topic that is a name or a concatenation.
 [[nodiscard]] bool is_computed(const vpl::Argument& argument);
 /// Adds the sink to the program; `arguments` are those of the call after the connector's name. `for_alerts`: of `.alert`, not `.to`. Returns its index.
-[[nodiscard]] std::size_t bind_sink(Analysis& analysis, const ConnectorSymbol& connector, SourceSpan at,
+[[nodiscard]] std::size_t bind_sink(Analysis& analysis, const ConnectorSymbol& connector, std::string_view stream, SourceSpan at,
                                     std::span<const vpl::Argument* const> arguments, bool for_alerts);
 
 /// `.alert(webhook: "...")`: adds a sink for the address to the program, and the name by which messages call it and the sink's index to the argument.

@@ -12,6 +12,7 @@
 #include "sema/constant_value.h"
 #include "sema/lint_pattern.h"
 #include "sema/pattern_parts.h"
+#include "sema/remedies.h"
 #include "sema/step_condition.h"
 #include "sema/stream_graph.h"
 
@@ -216,6 +217,7 @@ class PatternBinding {
     const auto* call = std::get_if<vpl::CallExpression>(&value.node);
     const std::string* strategy = bare_name(call == nullptr ? value : *call->callee);
     const std::string text = strategy == nullptr ? std::string() : *strategy;
+    skip_to_ = nullptr;  // of an earlier `.skip`
     if (call == nullptr && text == "past_last") {
       pattern_->after_match = catalog::AfterMatch::past_last;
     } else if (call == nullptr && text == "to_next") {
@@ -321,7 +323,7 @@ class PatternBinding {
       analysis_
           .error(code::negation_without_bound, *absence_at_,
                  fmt::format("without a time limit nobody knows when `{}` is absent", absence_type_))
-          .help = "add `.within(...)`, or `within 5m` to a named pattern";
+          .help = remedy::absence_bound;
     }
     if (selection_at_) check_selection(analysis_, *pattern_, *selection_at_);
     name_steps();

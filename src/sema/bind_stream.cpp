@@ -7,6 +7,7 @@
 #include "sema/check_join.h"
 #include "sema/check_pattern.h"
 #include "sema/check_pipeline.h"
+#include "sema/check_skip.h"
 #include "sema/check_source.h"
 #include "sema/claims.h"
 #include "sema/lower_conjuncts.h"
@@ -49,6 +50,7 @@ class StreamBinding {
     if (is_join_) std::erase_if(calls_, [](const vpl::Call* call) { return is_join_setting(*call); });
     std::vector<catalog::BoundOperator> operators = bind_operators(analysis_, pipeline_, calls_);
     std::ranges::move(operators, std::back_inserter(bound_.operators));
+    check_skip(analysis_, stream_, bound_);
     decide_outputs();
     for (const auto& [name, type] : std::exchange(analysis_.stream_shapes[stream_.name.text + "#timeouts"], Shape()).fields) {
       const auto [known, is_new] = pipeline_.shape.fields.try_emplace(name, type);
@@ -202,11 +204,14 @@ class StreamBinding {
   /// Results of trends have fields of their own; what stands behind them does not see the pattern's steps.
   bool bind_trends(const vpl::Call& call, catalog::PatternDescription& pattern) {
     pattern.trends = bind_trend(analysis_, stream_, call, pipeline_, pattern);
+    trend_names_.steps = names_of(pipeline_.scope.aliases);
     pipeline_.scope.aliases.clear();
     pipeline_.scope.sequence_values = nullptr;
     pipeline_.pattern = nullptr;
     if (!pattern.trends) return false;
     pipeline_.shape = trend_shape(pattern);
+    trend_names_.keys = pattern.trends->keys;
+    pipeline_.scope.trends = &trend_names_;
     return true;
   }
 
@@ -271,6 +276,7 @@ class StreamBinding {
   std::vector<const vpl::Call*> calls_;
   Pipeline pipeline_;
   BoundStream bound_;
+  TrendNames trend_names_;
   std::vector<catalog::SequenceValue> values_without_pattern_;  // operators behind a refused pattern are checked all the same
   bool is_join_ = false;
   bool has_trends_ = false;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "catalog/key_fields.h"
 #include "catalog/pattern_forms.h"
 #include "sema/constant_value.h"
 
@@ -64,10 +65,21 @@ class TrendBinding {
       analysis_.error(code::operator_argument, call_.at, "`.trend_aggregate` needs to know what to compute").help =
           "for example: `.trend_aggregate(n: count_trends())`";
     }
+    add_keys();
     return analysis_.errors == errors_ ? trends_ : nullptr;
   }
 
  private:
+  void add_keys() {
+    if (!pattern_.partition) return;
+    const std::string& only = pattern_.partition_field;
+    for (std::string& key : only.empty() ? catalog::fields_of_key(*pattern_.partition) : std::vector{only}) {
+      const bool is_taken = key == "stream" || std::ranges::find(trends_->values, key, &TrendValue::name) != trends_->values.end() ||
+                            std::ranges::find(trends_->keys, key) != trends_->keys.end();
+      if (!is_taken) trends_->keys.push_back(std::move(key));
+    }
+  }
+
   void check_structure() {
     for (const PatternPart& part : pattern_.alternatives) {
       if (part.kind != PatternPart::Kind::sequence) {
@@ -79,7 +91,7 @@ class TrendBinding {
       catalog::for_each_silence(pattern_, part, [&](std::uint32_t) { follows_silence = true; });
       if (follows_silence) {
         refer_to_call(analysis_.error(code::pattern_operator_conflict, pattern_.at, "trends know of no time before their first event")).help =
-            "let a stream of its own find the first event (`NOT A within 5m -> B as b`) and begin with that";
+            "let a stream of its own find the first event (`NOT A within ... -> B as b`) and begin with that";
       }
       const bool ends_with_not = std::ranges::any_of(part.gaps, [&](const PatternPart::Gap& gap) { return catalog::is_absence(part, gap); });
       if (ends_with_not) {
@@ -133,7 +145,7 @@ class TrendBinding {
       return;
     }
     analysis_.error(code::operator_argument, call.at, "the window of `.trend_aggregate` is a length of time, a number of events, or a session").help =
-        "write `.window(5m)`, `.window(100)` or `.window(session: 30s)`; for a horizon that moves with each event write `.within(5m)` instead";
+        "give it the time or the number of events that one result covers, or `session:` and the pause that ends one; for a horizon that moves with each event write `.within(...)` instead";
   }
 
   // ---- Functions ----
@@ -168,7 +180,7 @@ class TrendBinding {
       std::vector<std::string> names;
       for (const Function& each : functions) names.emplace_back(each.name);
       Diagnostic& found = analysis_.error(code::unknown_aggregate, call->callee->at, fmt::format("`{}` is no function over trends", *written));
-      suggest(found, call->callee->at, *written, names, functions_text());
+      suggest_word(found, call->callee->at, *written, names, functions_text());
       return;
     }
     bind(name, *function, *call, argument.value->at);
@@ -288,7 +300,7 @@ Shape trend_shape(const catalog::PatternDescription& pattern) {
     shape.fields[each.name] = {counts ? StaticKind::number : StaticKind::real};
   }
   shape.fields["stream"] = {StaticKind::text};
-  if (!pattern.partition_field.empty()) shape.fields.try_emplace(pattern.partition_field);
+  for (const std::string& key : pattern.trends->keys) shape.fields.try_emplace(key);
   return shape;
 }
 

@@ -5,6 +5,7 @@
 #include "sema/check_pattern.h"
 #include "sema/constant_value.h"
 #include "sema/join_keys.h"
+#include "sema/remedies.h"
 
 namespace varpulis::sema {
 namespace {
@@ -40,9 +41,9 @@ class JoinBinding {
     bind_settings();
     if (keys_.empty() && analysis_.errors == errors) default_symbol();
     if (analysis_.errors != errors || descriptor_ == nullptr) return std::nullopt;
-    if (!has_window_) {
+    if (!has_window_ && call_.find("before") == nullptr && call_.find("after") == nullptr) {
       analysis_.warning(join_without_window, source_.kind.at, "this join has no `.window`: events meet when they are at most one minute apart").help =
-          "say how long events are kept, for example `.window(1h)`";
+          fmt::format("add `.window(...)` with {}", remedy::join_window);
     }
     std::vector<SourceSpan> items;
     for (const vpl::SourceItem& item : source_.items) items.push_back(item.at);
@@ -190,7 +191,7 @@ class JoinBinding {
     Diagnostic& found =
         analysis_.warning(code::unknown_alias_field, at, fmt::format("`{}` has no field `{}`", names_[source], field));
     const std::vector<std::string> fields = names_of(shape.fields);
-    suggest(found, at, field, fields, fmt::format("declared fields: {}", fmt::join(fields, ", ")));
+    suggest_field(found, at, field, fields, fmt::format("declared fields: {}", fmt::join(fields, ", ")));
   }
 
   /// What later operators may read: every field behind the names of its source, and without one.
@@ -256,7 +257,7 @@ class JoinBinding {
 
   void no_effect(SourceSpan at, std::string message) {
     analysis_.warning(code::join_window, at, std::move(message)).help =
-        "a join keeps events for a time: `.window(30s)`; without it for one minute";
+        fmt::format("a join keeps events for a time: give `.window(...)` {}", remedy::join_window);
   }
 
   void default_symbol() {

@@ -5,6 +5,7 @@
 #include "sema/check_source.h"
 #include "sema/constant_value.h"
 #include "sema/pattern_parts.h"
+#include "sema/remedies.h"
 #include "sema/stream_graph.h"
 
 namespace varpulis::sema {
@@ -63,14 +64,14 @@ void check_negation(Analysis& analysis, const std::vector<const vpl::Step*>& ste
   } else if (first.negated) {
     const vpl::Step& next = **std::ranges::find_if(steps, [](const vpl::Step* step) { return !step->negated; });
     analysis.error(code::negation_without_bound, first.at, fmt::format("how long must no `{}` have come before `{}`?", first.type.text, next.type.text)).help =
-        fmt::format("write the time behind the NOT: `NOT {} within 5m -> {}`", first.type.text, next.type.text);
+        fmt::format("write behind the NOT for how long before it must not have come: `NOT {} within ... -> {}`", first.type.text, next.type.text);
   }
   const vpl::Step& last = *steps.back();
   if (!last.negated || has_within || bound_before(last) != nullptr) return;  // a bound at the wrong place is told there
   analysis
       .error(code::negation_without_bound, last.at,
              fmt::format("without a time limit nobody knows when `{}` is absent", last.type.text))
-      .help = "add `.within(...)`, or `within 5m` to a named pattern";
+      .help = remedy::absence_bound;
 }
 
 /// The same for each sequence of a declared pattern, and `AND NOT`.
@@ -94,7 +95,7 @@ void check_negation(Analysis& analysis, const vpl::Pattern& pattern, bool has_wi
       analysis
           .error(code::negation_without_bound, operand.at,
                  "`AND NOT` needs a time limit: only then is the event known to be absent")
-          .help = "add `within 5m` to the pattern";
+          .help = "add `within ...` to the pattern, with the longest time that the awaited event may take";
     }
   }
 }
@@ -194,7 +195,7 @@ void check_before_first(Analysis& analysis, const vpl::StreamDeclaration& stream
     const catalog::OperatorDescriptor* descriptor = analysis.catalog.find_operator(call->name.text);
     if (descriptor == nullptr || descriptor->traits.setting || call->name.text == "partition_by" || call->name.text == "watermark") continue;
     Diagnostic& found = analysis.error(code::between_steps, call->at, fmt::format("`.{}` stands before the first event", call->name.text));
-    found.help = call->name.text == "where" || call->name.text == "filter" ? fmt::format("write the condition of `{0}` before its time: `NOT {0} where ... within 5m`", event->step.type.text)
+    found.help = call->name.text == "where" || call->name.text == "filter" ? fmt::format("write the condition of `{0}` before its time: `NOT {0} where ... within ...`", event->step.type.text)
                                                                            : std::string("put it behind the steps");
     return;
   }

@@ -1,5 +1,6 @@
 #include "sema/check_pipeline.h"
 
+#include "sema/aggregated_rows.h"
 #include "sema/lower_expression.h"
 #include "sema/window_rows.h"
 
@@ -59,7 +60,8 @@ class PipelineCheck {
 
   void check_order(const vpl::Call& call) {
     const std::string& name = call.name.text;
-    if (name == "having" && earlier("aggregate") == nullptr && !branch_aggregates_ && !facts_.is_pattern) {
+    if (name == "having" && earlier("aggregate") == nullptr && !branch_aggregates_ && !facts_.is_pattern &&
+        !reads_aggregated_rows(analysis_, facts_.stream)) {
       Diagnostic& found = analysis_.error(code::having_without_aggregate, call.name.at,
                                           "`.having` filters the results of `.aggregate`, and there is none before it");
       found.help = "use `.where` for events";
@@ -75,7 +77,7 @@ class PipelineCheck {
         analysis_
             .warning(code::aggregate_without_window, call.name.at,
                      "without `.window` each event is aggregated on its own")
-            .help = "add `.window(1m)` or `.window(100)` before it";
+            .help = "add `.window(...)` before it, with the time or the number of events that one result is to cover";
       }
     } else if (name == "window") {
       if (const vpl::Call* first = earlier("window")) second(code::second_window, call, *first);
@@ -123,7 +125,7 @@ class PipelineCheck {
 
   void check_repeated_setting(const vpl::Call& call) {
     const std::string& name = call.name.text;
-    if (!is_one_of(name, {"within", "watermark", "allowed_lateness"}) || earlier(name) == nullptr) return;
+    if (!is_one_of(name, {"within", "watermark", "allowed_lateness", "skip"}) || earlier(name) == nullptr) return;
     Diagnostic& found = analysis_.warning(code::repeated_setting, call.name.at,
                                           fmt::format("`.{}` stands here more than once; this last one counts", name));
     found.labels.push_back({.at = earlier(name)->name.at, .message = "has no effect"});
@@ -228,7 +230,7 @@ class PipelineCheck {
     analysis_
         .warning(code::lateness_without_watermark, lateness->name.at,
                  "`.allowed_lateness` has no effect without `.watermark`: no event is late")
-        .help = "add `.watermark(out_of_order: 5s)`, or remove it";
+        .help = "add `.watermark(out_of_order: ...)` with the longest delay that events have, or remove it";
   }
 
   void check_alignment() {

@@ -14,7 +14,7 @@ std::optional<std::int64_t> timer_duration(Analysis& analysis, const vpl::Expres
   const auto ns = static_cast<std::int64_t>(std::min<std::uint64_t>(*duration, EventTime::max().ns));
   if (ns > 0 || may_be_zero) return ns;
   analysis.error(code::operator_argument, value.at, fmt::format("{} must be longer than 0s", what)).help =
-      "a timer ticks again and again: give it time between, for example 1s";
+      "a timer ticks again and again: give it the time from one tick to the next";
   return std::nullopt;
 }
 
@@ -46,7 +46,7 @@ BoundTimer check_timer(Analysis& analysis, const vpl::TimerSource& source) {
     if (!argument.name) {
       if (has_period) {
         analysis.error(code::operator_argument, argument.at, "`timer` takes one period").help =
-            "for example: timer(5s, initial_delay: 1s)";
+            "write `timer(..., initial_delay: ...)`, with the time between ticks and that before the first";
         continue;
       }
       has_period = true;
@@ -61,7 +61,7 @@ BoundTimer check_timer(Analysis& analysis, const vpl::TimerSource& source) {
   }
   if (!has_period)
     analysis.error(code::operator_argument, source.keyword.at, "`timer` needs a period").help =
-        "for example: timer(5s)";
+        "write `timer(...)`, with the time from one tick to the next";
   return {.period = period.value_or(second), .delay = delay.value_or(period.value_or(second))};
 }
 

@@ -46,7 +46,7 @@ constexpr CodeDescription texts[] = {
      "connector Db = postgres_cdc(host: \"db\")\nstream S = Row.from(Db) .emit()",
      "connector Db = postgres_cdc(host: \"db\", dbname: \"shop\")\nstream S = Row.from(Db) .emit()"},
     {"E010", "`.having` without `.aggregate`",
-     "`.having` filters the results of an aggregate that stands before it in the same stream. For events there is "
+     "`.having` filters the results of an aggregate that stands before it, in the same stream or in one that it reads. For events there is "
      "`.where`.",
      "stream S = T .having(x > 5) .emit()", "stream S = T .where(x > 5) .emit()"},
     {"E011", "second `.aggregate`",

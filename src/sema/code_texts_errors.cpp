@@ -129,6 +129,17 @@ constexpr CodeDescription texts[] = {
      "The model of `.score` is opened before the run: the file is missing or no ONNX model, or the model takes another number of\n"
      "inputs than are named. `check` does not look.",
      "", ""},
+    {"E183", "function over a step that reads more than the step",
+     "`sum(s.n * 2)` and its like compute a value of each event of one step, whenever the matcher needs it. The value may depend on the fields of\n"
+     "that event, constants and built-in functions. Other steps, variables that change and functions of the program stand outside, or in a\n"
+     "lambda over the events: `sum(collect(s).map(e => e.n * p.price))`.",
+     "stream S = Price as p -> all Sale as s .within(1h) .emit(total: sum(s.n * p.price))",
+     "stream S = Price as p -> all Sale as s .within(1h) .emit(total: sum(s.n) * p.price)"},
+    {"E184", "field that trends do not share",
+     "A result of `.trend_aggregate` stands for all trends of a partition. Their events share its keys, which may be read as fields of any step;\n"
+     "other fields differ from trend to trend.",
+     "stream S = Tick as first -> all Tick as more .within(1m) .trend_aggregate(n: count_trends()) .emit(symbol: first.symbol)",
+     "stream S = Tick as first -> all Tick as more .within(1m) .partition_by(symbol) .trend_aggregate(n: count_trends()) .emit(symbol: first.symbol)"},
     {"E190", "imports in a circle",
      "A file imports itself, directly or through others. Move what both need into a third file.", "", ""},
     {"E191", "imports too deep",

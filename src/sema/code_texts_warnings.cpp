@@ -177,7 +177,8 @@ constexpr CodeDescription texts[] = {
      "stream S = Check .partition_by(device) .partition_by(item) .window(1m) .aggregate(n: count()) .emit()",
      "stream S = Check .partition_by(device, item) .window(1m) .aggregate(n: count()) .emit()"},
     {"W193", "join without `.window`",
-     "A join keeps events for a time, and later ones find no partner among those that have gone. Without `.window` that time is one minute.",
+     "A join keeps events for a time, and later ones find no partner among those that have gone. Without `.window`, `before` and `after` that time is\n"
+     "one minute.",
      "stream S = join(A, B) .on(A.id == B.id) .emit(x: A.x)", "stream S = join(A, B) .on(A.id == B.id) .window(1m) .emit(x: A.x)"},
     {"W203", "events that come before an absence is known",
      "That an event stayed away is known when time has passed for the types of that stream, so when a later event of them comes. What the pattern waits\n"
@@ -188,6 +189,19 @@ constexpr CodeDescription texts[] = {
      "A table in a file is held in memory: answers need not be remembered, and nobody waits for them.",
      "stream S = T .enrich(file(\"customers.csv\"), key: id, fields: [name], cache_ttl: 1m) .emit()",
      "stream S = T .enrich(file(\"customers.csv\"), key: id, fields: [name]) .emit()"},
+    {"W220", "`.skip` without effect",
+     "`.skip` says which other unfinished matches a match ends, whether or not a later `.where` lets it pass. Where there are no others it changes\n"
+     "nothing. A repeated step begins anew when its own condition refuses an event, which then is the first of the next match.",
+     "stream S = all Sale as s .within(1h) .where(sum(s.n) > 10) .skip(past_last) .emit(total: sum(s.n))",
+     "stream S = all Sale where not (sum(s.n) > 10) as s .within(1h) .each() .where(sum(s.n) > 10) .emit(total: sum(s.n))"},
+    {"W221", "topic named after the stream",
+     "A note, not a mistake: a `kafka` connector without `topic` sends rows to the topic that has the name of their stream. Renaming the stream\n"
+     "changes the topic.",
+     "connector Log = kafka(brokers: \"localhost:9092\")\nstream Large = Order .to(Log)",
+     "connector Log = kafka(brokers: \"localhost:9092\")\nstream Large = Order .to(Log, topic: \"large-orders\")"},
+    {"W222", "braces in a plain text",
+     "Only a text with `f` before its quotes fills in what stands in braces, and the message of `.alert`. Any other comes out as it is written.",
+     "stream S = Reading .emit(text: \"{machine} is hot\")", "stream S = Reading .emit(text: f\"{machine} is hot\")"},
 };
 
 }  // namespace

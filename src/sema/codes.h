@@ -69,6 +69,8 @@ inline constexpr std::string_view connector_direction = "E171";
 inline constexpr std::string_view pattern_structure = "E172";
 inline constexpr std::string_view connector_unfit_for_lookups = "E180";
 inline constexpr std::string_view part_not_installed = "E181";
+inline constexpr std::string_view element_expression = "E183";
+inline constexpr std::string_view field_of_trends = "E184";
 inline constexpr std::string_view misplaced_prev = "E205";
 inline constexpr std::string_view declared_time = "E215";
 inline constexpr std::string_view credential = "E245";
@@ -116,6 +118,9 @@ inline constexpr std::string_view field_hides_variable = "W170";
 inline constexpr std::string_view nothing_comes_out = "W175";
 inline constexpr std::string_view count_of_condition = "W176";
 inline constexpr std::string_view repeated_partition = "W177";
+inline constexpr std::string_view skip_without_effect = "W220";
+inline constexpr std::string_view topic_of_stream = "W221";
+inline constexpr std::string_view braces_in_text = "W222";
 }  // namespace code
 
 /// One code, told at length. Tests run both programs: the wrong one has the code, the corrected one has it not.

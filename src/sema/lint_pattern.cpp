@@ -112,7 +112,7 @@ class PatternLint {
         .warning(code::pattern_without_within, pattern_.at,
                  bounds_steps ? "the time of a step ends nothing: what this pattern has begun to match is kept for ever"
                               : "this pattern has no time limit: what it has begun to match is kept for ever")
-        .help = "add `.within(10m)`, or `within 10m` to a named pattern";
+        .help = "add `.within(...)`, or `within ...` to a named pattern, with the longest time that a real match may take: slower ones are not found";
   }
 
   /// Whether what has begun may wait, or grow, without an end. Absence without a bound is an error of its own.
@@ -155,7 +155,7 @@ class PatternLint {
                                             fmt::format("n events of `{}` give up to 2^n matches", step.type));
       found.labels.push_back({.at = text_.steps_at[number], .message = "repeats without end"});
       found.help = fmt::format(
-          "bound the repetition (`{}{{1,8}}`), or write `.longest()` instead of `.{}` for one match with all of them",
+          "bound the repetition (`{}{{1,n}}`, with the most events that a real match has), or write `.longest()` instead of `.{}` for one match with all of them",
           step.type, pattern_.selection == MatchSelection::any ? "selection(any)" : "subsets()");
       return;
     }

@@ -68,13 +68,20 @@ class CallLowering {
       Diagnostic& found = analysis_.error(code::unknown_aggregate, call_.callee->at,
                                           fmt::format("unknown aggregate function `{}`", name));
       found.help = function_meant(name);
-      if (found.help.empty()) suggest(found, call_.callee->at, name, aggregates, fmt::format("aggregates: {}", fmt::join(aggregates, ", ")));
+      if (!found.help.empty()) return;
+      const std::string listed = fmt::format("aggregates: {}", fmt::join(aggregates, ", "));
+      suggest_word(found, call_.callee->at, name, aggregates, listed);
+      if (!found.fixes.empty()) return;
+      // A function may stand around an aggregate, but in its place it would change what the item means.
+      suggest_word(found, call_.callee->at, name, candidates, listed);
+      for (Fix& fix : found.fixes) fix.applicability = Applicability::maybe_incorrect;
       return;
     }
     Diagnostic& found =
         analysis_.error(code::unknown_function, call_.callee->at, fmt::format("unknown function `{}`", name));
     found.help = function_meant(name);
-    if (found.help.empty()) suggest(found, call_.callee->at, name, candidates, "declare it with `fn`, or see `varpulis list functions`");
+    if (scope_.is_pattern) candidates.insert(candidates.end(), {"collect", "count_if", "distinct_count"});
+    if (found.help.empty()) suggest_word(found, call_.callee->at, name, candidates, "declare it with `fn`, or see `varpulis list functions`");
   }
 
   Typed misplaced_aggregate(const std::string& name) {
@@ -87,7 +94,8 @@ class CallLowering {
       analysis_
           .error(code::unknown_function, call_.callee->at,
                  fmt::format("`{}` is an aggregate, not a function of one event", name))
-          .help = "aggregates stand in `.aggregate(name: ...)`";
+          .help = scope_.is_pattern ? "over the events of a step there are count, count_if, sum, avg, min, max, distinct_count, first, last and collect"
+                                    : "aggregates stand in `.aggregate(name: ...)`";
     }
     lower_arguments();
     return no_value();
@@ -110,7 +118,7 @@ class CallLowering {
         found.help = function_meant(method.name.text);
         if (found.help.empty()) found.help = operator_meant(method.name.text);
         if (found.help.empty()) {
-          suggest(found, method.name.at, method.name.text, candidates,
+          suggest_word(found, method.name.at, method.name.text, candidates,
                   "a method is a builtin function whose first argument stands before the dot; see `varpulis list functions`");
         }
       }

@@ -329,12 +329,12 @@ class Lowering {
     }
     const std::string of_steps = fmt::format("{}", fmt::join(fields_of_steps(text), " or "));
     if (scope_.absent_field == code::emits_own_name) {
-      suggest(found, at_, text, candidates,
+      suggest_field(found, at_, text, candidates,
               fmt::format("it comes out as the text \"{0}\": write {0} in quotes if that is meant{1}{2}", text,
                           of_steps.empty() ? "" : ", or ", of_steps));
       return;
     }
-    suggest(found, at_, text, candidates,
+    suggest_field(found, at_, text, candidates,
             !of_steps.empty()    ? fmt::format("events of the pattern may have it: write {}{}", of_steps,
                                                scope_.is_condition ? ", or put the condition into the step: `T where ...`" : "")
             : candidates.empty() ? std::string("the event has no fields here")

@@ -47,6 +47,12 @@ struct Captures {
   [[nodiscard]] std::uint32_t slot(std::uint32_t step, std::string_view field);
 };
 
+/// What operators behind `.trend_aggregate` may still say of the pattern.
+struct TrendNames {
+  std::vector<std::string> steps;  // aliases, and types that name a step
+  std::vector<std::string> keys;   // fields of the partition that results have
+};
+
 /// What the names of an expression can mean.
 struct Scope {
   const Shape* shape = nullptr;  // the current event; null: there is none (initialisers of globals)
@@ -60,6 +66,7 @@ struct Scope {
   bool is_condition = false;      // of `.where` and its like
   Captures* captures = nullptr;   // in conditions of steps: where `a.f` of an earlier step is noted
   std::vector<catalog::SequenceValue>* sequence_values = nullptr;  // behind a pattern: where `count(a)` and its like are noted
+  const TrendNames* trends = nullptr;  // behind `.trend_aggregate`; owned by the binding of the stream
   std::vector<catalog::BoundArgument>* previous = nullptr;  // where `prev(x)` is noted; null: it may not stand here
   std::string_view absent_field;  // code of the warning about unknown bare names; empty: none
   // Inside an `aggregate` argument: calls of aggregates are collected here, and bare names mean earlier aliases.

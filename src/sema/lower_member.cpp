@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "sema/lower_expression.h"
+#include "sema/trend_keys.h"
 
 namespace varpulis::sema {
 namespace {
@@ -12,6 +13,7 @@ class MemberLowering {
 
   Typed lower_any(const vpl::Member& node) {
     if (std::optional<Typed> value = lower_sequence_member(analysis_, scope_, node)) return std::move(*value);
+    if (std::optional<Typed> key = lower_trend_key(analysis_, scope_, node)) return std::move(*key);
     const std::string* object = bare_name(*node.object);
     if (object == nullptr || (scope_.locals != nullptr && scope_.locals->find(*object) != nullptr)) return entry(node);
     return qualified(*object, node);
@@ -149,7 +151,7 @@ std::uint32_t Captures::slot(std::uint32_t step, std::string_view field) {
 void warn_unknown_field(Analysis& analysis, const vpl::Name& name, const Shape& shape, std::string_view owner) {
   Diagnostic& found = analysis.warning(code::unknown_alias_field, name.at, fmt::format("{} has no field `{}`", owner, name.text));
   const std::vector<std::string> fields = names_of(shape.fields);
-  suggest(found, name.at, name.text, fields, fmt::format("declared fields: {}", fmt::join(fields, ", ")));
+  suggest_field(found, name.at, name.text, fields, fmt::format("declared fields: {}", fmt::join(fields, ", ")));
 }
 
 Typed lower_member(Analysis& analysis, Scope& scope, const vpl::Member& member, SourceSpan at) {

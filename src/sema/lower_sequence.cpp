@@ -5,7 +5,7 @@
 
 #include "catalog/field_path.h"
 #include "sema/constant_value.h"
-#include "sema/lower_expression.h"
+#include "sema/lower_element.h"
 
 namespace varpulis::sema {
 namespace {
@@ -175,6 +175,31 @@ std::optional<catalog::SequenceValue> call_value(Analysis& analysis, const Scope
       .kind = function->kind, .step = of->step.step, .field = std::move(of->path), .name = fmt::format("{}({}{})", *name, *of->step.name, of->text)};
 }
 
+/// A sequence function of what is computed from each event: `sum(a.n * 2)`, `count_if(a.n > 5)`.
+std::optional<Typed> computed_value(Analysis& analysis, Scope& scope, const vpl::CallExpression& call) {
+  const std::string* name = bare_name(*call.callee);
+  if (name == nullptr || call.arguments.size() != 1 || !call.arguments[0].value || analysis.declarations.functions.contains(*name)) {
+    return std::nullopt;
+  }
+  const bool counts_true = *name == "count_if";
+  const auto function = std::ranges::find(functions, counts_true ? std::string_view("count") : std::string_view(*name), &Function::name);
+  const vpl::Expression& argument = *call.arguments[0].value;
+  if (function == functions.end() || !function->of_fields || bare_name(argument) != nullptr || !is_of_each_event(analysis, scope, *name, argument)) {
+    return std::nullopt;
+  }
+  std::optional<Element> element = lower_element(analysis, scope, *name, argument);
+  if (!element) return no_value();
+  catalog::ExpressionPtr& expression = element->computed->expression;
+  const std::string text = expression->text();
+  if (counts_true) expression = expr::conditional(expression, expr::literal(data::Value::boolean(true)), expr::literal(data::Value::null()));
+  if (*name == "count" && element->kind == StaticKind::boolean) {
+    analysis.warning(code::count_of_condition, call.callee->at, "count() counts the events for which this condition has a value, true or false").help =
+        "`count_if(condition)` counts those for which it is true";
+  }
+  return column(analysis, scope, call.callee->at,
+                {.kind = function->kind, .step = element->step, .field = text, .name = fmt::format("{}({})", *name, text), .computed = std::move(element->computed)});
+}
+
 /// The step of `a[i]`, `first(a)` and `last(a)`.
 std::optional<StepName> element_step(const Scope& scope, const vpl::Expression& expression) {
   if (const auto* index = std::get_if<vpl::Index>(&expression.node)) return step_name(scope, *index->object);
@@ -199,7 +224,7 @@ std::optional<Typed> lower_sequence_call(Analysis& analysis, Scope& scope, const
     if (is_absent(scope, of)) return absent_event(analysis, *bare_name(of), of.at);
   }
   std::optional<catalog::SequenceValue> value = call_value(analysis, scope, call);
-  if (!value) return std::nullopt;
+  if (!value) return computed_value(analysis, scope, call);
   return column(analysis, scope, call.callee->at, std::move(*value));
 }
 

@@ -48,7 +48,7 @@ constexpr Word functions[] = {
     {"nvl", "write `coalesce(x, instead)`"},
     {"power", "write `pow(x, y)`"},
     {"previous", "write `prev(x)`"},
-    {"quantile", "write `percentile(x, 0.95)`"},
+    {"quantile", "write `percentile(x, q)`, with the share q from 0 to 1"},
     {"rand", "write `random()`"},
     {"regexp", "write `regex_match(text, \"pattern\")`"},
     {"rpad", no_counterpart},
@@ -64,25 +64,28 @@ constexpr Word functions[] = {
     {"sum_if", "write `sum(if condition then x else 0)`"},
     {"sumif", "write `sum(if condition then x else 0)`"},
     {"to_timestamp", no_counterpart},
-    {"top", "write `.order_by(x desc) .limit(3)` behind `.window(...)`"},
+    {"top", "write `.order_by(x desc) .limit(n)` behind `.window(...)`, for the first n of each window"},
     {"ucase", "write `upper(x)`"},
     {"var", "write `variance(x)`"},
 };
 
 constexpr std::string_view as_aggregate = "functions over several events stand in `.aggregate(name: ...)`, behind `.window(...)`";
 
+constexpr std::string_view as_throttle = "write `.throttle(..., per: key)`, with the time for which a key stays quiet behind a row";
+constexpr std::string_view as_sliding = "write `.window(..., sliding: ...)`, with what one result covers and the step from one to the next";
+
 constexpr Word operators[] = {
     {"avg", as_aggregate},
-    {"batch", "write `.window(100)`, or `.window(1m)`"},
+    {"batch", "write `.window(...)`, with the number of events or the time that belong together"},
     {"count", as_aggregate},
-    {"debounce", "write `.throttle(10m, per: key)`"},
-    {"dedup", "write `.distinct(key, within: 10m)`"},
-    {"dedupe", "write `.distinct(key, within: 10m)`"},
-    {"every", "write `.throttle(10m, per: key)` for one event in that time, `.window(10m)` for all of them together"},
+    {"debounce", as_throttle},
+    {"dedup", "write `.distinct(key, within: ...)`, with the longest time after which a repetition may come"},
+    {"dedupe", "write `.distinct(key, within: ...)`, with the longest time after which a repetition may come"},
+    {"every", "write `.throttle(..., per: key)` for one event in that time, `.window(...)` for all of them together"},
     {"group", "write `.partition_by(key)`"},
     {"group_by", "write `.partition_by(key)`"},
     {"groupby", "write `.partition_by(key)`"},
-    {"head", "write `.limit(10)`"},
+    {"head", "write `.limit(n)` for the first n rows"},
     {"key_by", "write `.partition_by(key)`"},
     {"keyby", "write `.partition_by(key)`"},
     {"max", as_aggregate},
@@ -90,18 +93,18 @@ constexpr Word operators[] = {
     {"notify", "write `.alert(message: \"...\")`"},
     {"output", "write `.emit()`"},
     {"publish", "write `.to(Connector)`"},
-    {"rate_limit", "write `.throttle(10m, per: key)`"},
+    {"rate_limit", as_throttle},
     {"send", "write `.emit()`, or `.to(Connector)`"},
-    {"sliding", "write `.window(10m, sliding: 1m)`"},
+    {"sliding", as_sliding},
     {"sort", "write `.order_by(x desc)`"},
     {"sort_by", "write `.order_by(x desc)`"},
     {"store", "write `.to(Connector)`"},
     {"sum", as_aggregate},
-    {"take", "write `.limit(10)`"},
+    {"take", "write `.limit(n)` for the first n rows"},
     {"then", "write `A as a -> B as b`"},
     {"followed_by", "write `A as a -> B as b`"},
-    {"top", "write `.order_by(x desc) .limit(3)`"},
-    {"tumbling", "write `.window(10m)`"},
+    {"top", "write `.order_by(x desc) .limit(n)` for the first n rows"},
+    {"tumbling", "write `.window(...)`, with the time that one result covers"},
     {"unique", "write `.distinct(key)`"},
 };
 
@@ -110,17 +113,17 @@ struct ArgumentWord {
 };
 
 constexpr ArgumentWord arguments[] = {
-    {"distinct", "for", "write `within: 10m`"},
+    {"distinct", "for", "write `within:` before the time for which a key is remembered"},
     {"limit", "by", "write `per: key`"},
     {"order_by", "by", "write `.order_by(x desc)`"},
     {"throttle", "by", "write `per: key`"},
     {"throttle", "key", "write `per: key`"},
-    {"window", "advance", "write `.window(30s, sliding: 10s)`"},
-    {"window", "every", "write `.window(30s, sliding: 10s)`"},
-    {"window", "gap", "write `.window(session: 30s)`"},
-    {"window", "hop", "write `.window(30s, sliding: 10s)`"},
-    {"window", "slide", "write `.window(30s, sliding: 10s)`"},
-    {"window", "step", "write `.window(30s, sliding: 10s)`"},
+    {"window", "advance", as_sliding},
+    {"window", "every", as_sliding},
+    {"window", "gap", "write `.window(session: ...)`, with the pause that ends a session"},
+    {"window", "hop", as_sliding},
+    {"window", "slide", as_sliding},
+    {"window", "step", as_sliding},
 };
 
 std::string_view meant(std::span<const Word> words, std::string_view word) {

@@ -260,7 +260,7 @@ std::optional<std::uint64_t> PatternParts::bound_of(const vpl::Call& suffix) {
     return constant_duration(analysis_, *suffix.arguments[0].value, "`within`");
   }
   analysis_.error(code::operator_argument, suffix.at, fmt::format("`.within` of a step takes one duration, found {} arguments", suffix.arguments.size()))
-      .help = "say how long after the step before it the event may come: `.within(5s)`";
+      .help = "say how long after the step before it the event may come: `.within(...)`";
   return std::nullopt;
 }
 

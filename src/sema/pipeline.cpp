@@ -8,6 +8,7 @@
 #include "sema/lower_conjuncts.h"
 #include "sema/other_words.h"
 #include "sema/previous_value.h"
+#include "sema/remedies.h"
 #include "sema/window_rows.h"
 
 namespace varpulis::sema {
@@ -85,7 +86,7 @@ class PipelineBinding {
         if (!left.empty() && !right.empty()) keys = fmt::format("{} == {}", left, right);
       }
     }
-    return fmt::format("write `stream {} = {}({}, {}) .on({}) .window(5m)`", pipeline_.stream, kind, first, second, keys);
+    return fmt::format("write `stream {} = {}({}, {}) .on({}) .window(...)`, with {}", pipeline_.stream, kind, first, second, keys, remedy::join_window);
   }
 
   /// `on`: the keys behind a join that is written as an operator.
@@ -106,7 +107,7 @@ class PipelineBinding {
       Diagnostic& found =
           analysis_.error(code::unknown_operator, call.name.at, fmt::format("unknown stream operation `.{}`", name));
       found.help = std::move(meant);
-      if (found.help.empty()) suggest(found, call.name.at, name, candidates, "`varpulis list operators` shows them all");
+      if (found.help.empty()) suggest_word(found, call.name.at, name, candidates, "`varpulis list operators` shows them all");
     }
     look_at_arguments(analysis_, pipeline_, call.arguments);
     pipeline_.shape = {};

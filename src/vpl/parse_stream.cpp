@@ -47,7 +47,7 @@ void Parser::links(std::vector<Link>& into) {
         const std::string& before = std::get<Step>(into.back()).type.text;
         found_word.help = fmt::format("for {} put brackets around them: `-> ({} {} {})`", meant, before, word, text(token(1)));
       } else {
-        found_word.help = fmt::format("`A -> B` is one after the other; for {} write `pattern P = A {} B within 5m` and read P: `stream S = P`", meant, word);
+        found_word.help = fmt::format("`A -> B` is one after the other; for {} write `pattern P = A {} B within ...`, with the longest time that a match may take, and read P: `stream S = P`", meant, word);
       }
       advance();
       into.emplace_back(step(StepPlace::arrow));  // what follows is about a pattern
@@ -88,7 +88,7 @@ Source Parser::source() {
     }
   } else if (at(Kind::left_paren)) {
     unexpected("the source: an event type or stream").help =
-        "events in any order are a pattern with a name: write `pattern P = A AND B within 5m` and read P: `stream S = P`";
+        "events in any order are a pattern with a name: write `pattern P = A AND B within ...`, with the longest time that a match may take, and read P: `stream S = P`";
   } else {
     EventSource event;
     event.step = step(StepPlace::source, &event.from);

@@ -5,6 +5,7 @@ usage: diagnostics_test.py PROGRAM [--rewrite]
 Each is compared with tests/diagnostics/files/<code>.txt, its line and remedies in what `varpulis check` prints.
 """
 import pathlib
+import re
 import subprocess
 import sys
 import tempfile
@@ -57,6 +58,14 @@ class Diagnostics(unittest.TestCase):
                 if REWRITE:
                     path.write_text(found, encoding="utf-8")
                 self.assertEqual(found, path.read_text(encoding="utf-8"))
+
+    def test_no_remedy_proposes_a_time_or_a_count(self) -> None:
+        """Only whole example programs have numbers that are not the program's own."""
+        for path in sorted(EXPECTED.parent.glob("*.scn")):
+            program, _, expected = path.read_text(encoding="utf-8").partition("--- expect")
+            for remedy in re.findall(r"= help: (?!for example: stream)(.*)", expected):
+                proposed = re.findall(r"(?:\.within\(|within:? |\.window\(|sliding: |session: |out_of_order: |\.throttle\(|timer\()(\d+)", remedy)
+                self.assertEqual([each for each in proposed if each not in program], [], (path.name, remedy))
 
 
 if __name__ == "__main__":

@@ -128,6 +128,20 @@ class KafkaDetails(KafkaTest):
         wait_until(lambda: len(self.rows()) == 1, f"a row: {run.said()}")
         self.assertEqual(run.stop(), 0, run.said())
 
+    def test_rows_without_topic_go_to_that_of_their_stream(self) -> None:
+        large, small = f"Large{next(self.numbers)}", f"Small{next(self.numbers)}"
+        for topic in large, small:
+            self.client.make_topic(topic)
+        run = self.begin(f'connector Out = kafka(brokers: "127.0.0.1:{self.broker.port}")\n'
+                         'stream Orders = Order.from(C, auto_offset_reset: "earliest")\n'
+                         f"stream {large} = Orders .where(id >= 3) .emit(id: id) .to(Out)\n"
+                         f"stream {small} = Orders .where(id < 3) .emit(id: id) .to(Out, exactly_once: true)")
+        self.client.publish(self.topic, (json.dumps({"id": i}) for i in range(5)))
+        self.assertEqual([row["id"] for row in rows_of(self.read(large, 2))], [3, 4])
+        self.assertEqual([row["id"] for row in rows_of(self.read(small, 3))], [0, 1, 2])
+        self.assertEqual(run.stop(), 0, run.said())
+        self.assertIn(f'note[W221]: connector `Out` has no `topic`: rows go to the topic "{large}"', run.said())
+
     def test_a_topic_that_is_deleted_and_made_anew(self) -> None:
         run = self.begin('connector Out = file(path: "out.jsonl")\nstream Seen = Order.from(C) .emit(id: id) .to(Out)', auto_offset_reset='"earliest"', topic_metadata_refresh_interval_ms="300")
         self.client.publish(self.topic, (json.dumps({"id": i}) for i in range(5)))

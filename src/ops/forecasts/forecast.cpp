@@ -97,7 +97,7 @@ class ForecastBinding {
     }
     const PatternPart& sequence = pattern.alternatives.front();
     if (std::ranges::any_of(pattern.steps, is_silence)) {
-      conflict("`.forecast` knows of no time before the first event", "let a stream of its own find the first event (`NOT A within 5m -> B as b`) and begin with that");
+      conflict("`.forecast` knows of no time before the first event", "let a stream of its own find the first event (`NOT A within ... -> B as b`) and begin with that");
       return;
     }
     if (std::ranges::any_of(sequence.gaps, [&](const PatternPart::Gap& gap) { return is_absence(sequence, gap); })) {

@@ -304,7 +304,7 @@ OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
   if (const BoundArgument* timeout = call.find("timeout")) {
     plan.timeout = timeout->constant.as_duration();
     if (plan.timeout == 0) {
-      diagnostics.error("E154", timeout->at, "`timeout` of .enrich has to be above 0").help = "write `timeout: 2s`";
+      diagnostics.error("E154", timeout->at, "`timeout` of .enrich has to be above 0").help = "give it the longest time that an event may wait for its answer";
       return nullptr;
     }
   } else if (const data::Value* usual = plan.lookup->settings.find("timeout");

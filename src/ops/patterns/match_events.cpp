@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "catalog/field_hint.h"
 #include "catalog/field_path.h"
 #include "ops/patterns/match_items.h"
 #include "ops/rows/evaluate.h"
@@ -61,6 +62,9 @@ MatchEvents::MatchEvents(std::shared_ptr<const MatchPlan> plan)
     if (condition.to_previous) evaluations_[item].to_previous = condition.to_previous->row_evaluation();
     if (plan_->programs.front().condition(item).limit) evaluations_[item].limit = condition.limit->limit->row_evaluation();
   }
+  for (const catalog::SequenceValue& value : plan_->description->values) {
+    computed_.push_back(value.computed ? std::make_unique<ElementEvaluation>(value) : nullptr);
+  }
 }
 
 MatchEvents::~MatchEvents() = default;
@@ -84,6 +88,9 @@ void MatchEvents::begin(const data::Rows& rows, catalog::OperatorContext& contex
   if (plan_->description->siblings == catalog::Siblings::together) find_siblings();
   partition_column = plan_->description->partition ? ops::evaluate(*plan_->description->partition, rows, context) : nullptr;
   find_items(*plan_, rows, context, items_.data());
+  for (const std::unique_ptr<ElementEvaluation>& each : computed_) {
+    if (each) each->report_failures(rows, items_.data(), context.effects);
+  }
   if (partition_column) {
     const std::uint64_t steps = plan_->programs.front().step_bits();
     warn_of_missing_partition(*plan_->description->partition, *partition_column, rows, context, [&](std::size_t i) { return (items_[i] & steps) != 0; });
@@ -178,7 +185,7 @@ bool MatchEvents::evaluate(catalog::RowEvaluation& evaluation, const catalog::Bo
     if (cause.is_row()) effects.failed(rows, at);
   }
   effects.warn_once(rows, at, fmt::format("condition `{}`: {}", expression.text(), catalog::name(why.cause)),
-                    fmt::format("condition `{}` has no value: {}", expression.text(), why.text));
+                    fmt::format("condition `{}` has no value: {}", expression.text(), catalog::with_field_hint(why, rows)));
   return false;
 }
 
@@ -278,6 +285,7 @@ std::uint32_t MatchEvents::restore(const data::Map& fields) {
 Value MatchEvents::argument(std::uint32_t value, std::uint32_t row) const {
   const std::string& field = plan_->description->values[value].field;
   if (row == pattern::none) return {};
+  if (computed_[value]) return computed_[value]->of(kept_, row);
   if (field.empty()) return Value::map(kept_.whole(row));
   const std::string_view begin = catalog::FieldPath::field(field);
   Value found = kept_.value(begin, row);

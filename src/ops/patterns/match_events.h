@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "data/kept_rows.h"
+#include "ops/patterns/element_evaluation.h"
 #include "ops/patterns/match_cause.h"
 #include "ops/patterns/match_plan.h"
 #include "pattern/events.h"
@@ -77,6 +78,7 @@ class MatchEvents final : public pattern::Events {
   std::shared_ptr<const MatchPlan> plan_;
   KeptRows kept_;
   std::vector<Evaluations> evaluations_;          // by item
+  std::vector<std::unique_ptr<ElementEvaluation>> computed_;  // by value; null where it is of a field
   std::vector<std::uint32_t> references_;         // by id of kept row
   std::vector<std::shared_ptr<EarlierRows>> earlier_;  // by id of kept row; null: in none yet
   std::vector<std::uint32_t> place_in_earlier_;        // likewise

@@ -98,6 +98,12 @@ bool takes_events(const catalog::SequenceValue& value) {
   return value.field.empty() && value.kind != catalog::SequenceValue::Kind::count;
 }
 
+/// Whether the value is of that field of its step's events, or computed from it.
+bool reads_field(const catalog::SequenceValue& value, std::string_view field) {
+  if (value.computed) return std::ranges::find(value.computed->fields, field) != value.computed->fields.end();
+  return !value.field.empty() && catalog::FieldPath::field(value.field) == field;
+}
+
 void add_condition(catalog::FieldUse& use, const StepCondition& condition) {
   if (condition.local) condition.local->collect_fields(use);
   for (const StepCondition::Equality& equality : condition.equalities) equality.candidate->collect_fields(use);
@@ -263,7 +269,7 @@ std::vector<std::string> MatchPlan::fields_shown(std::size_t step) const {
 bool MatchPlan::keeps(std::string_view field) const {
   if (keeps_whole_events || of_conditions_.everything || of_conditions_.fields.contains(field)) return true;
   for (const catalog::SequenceValue& value : description->values) {
-    if (!value.field.empty() && catalog::FieldPath::field(value.field) == field) return true;
+    if (reads_field(value, field)) return true;
   }
   for (std::size_t step = 0; step < description->steps.size(); ++step) {
     if (shows(step, field)) return true;
@@ -274,7 +280,7 @@ bool MatchPlan::keeps(std::string_view field) const {
 bool MatchPlan::keeps(std::uint32_t item, std::string_view field) const {
   if (keeps_whole_events || (description->selection != catalog::MatchSelection::next && keeps_rows[item] && of_conditions_.fields.contains(field))) return true;
   if (item >= description->steps.size()) return false;
-  const auto reads = [&](const catalog::SequenceValue& value) { return value.step == item && !value.field.empty() && catalog::FieldPath::field(value.field) == field; };
+  const auto reads = [&](const catalog::SequenceValue& value) { return value.step == item && reads_field(value, field); };
   return shows(item, field) || std::ranges::any_of(description->values, reads);
 }
 
@@ -455,7 +461,8 @@ catalog::FieldUse fields_read(const PatternDescription& pattern, catalog::FieldU
   }
   for (const catalog::SequenceValue& value : pattern.values) {
     if (takes_events(value)) use.everything = true;
-    if (!value.field.empty()) use.fields.emplace(catalog::FieldPath::field(value.field));
+    if (value.computed) use.fields.insert(value.computed->fields.begin(), value.computed->fields.end());
+    else if (!value.field.empty()) use.fields.emplace(catalog::FieldPath::field(value.field));
   }
   if (pattern.partition) pattern.partition->collect_fields(use);
   // Forecasts have the fields of the event at hand.

@@ -130,7 +130,7 @@ OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
   }
   if (TrendPlan(call.pattern, false).program.cost != trend::Cost::running && !call.pattern->within && !call.pattern->trends->window) {
     diagnostics.warning("W106", call.pattern->at, "this pattern has no time limit: each event is compared with all that came before, which are kept for ever")
-        .help = "add `.within(10m)`, or `.window(10m)`";
+        .help = "add `.within(...)` with the longest time that a trend may take, or `.window(...)` with the time that one result covers";
   }
   return std::make_shared<TrendSpec>(call.pattern, false, true, true, RootNumbers(call), std::make_shared<const std::string>(call.stream));
 }
@@ -146,7 +146,7 @@ OperatorDescriptor trend_aggregate_operator() {
                  "count_events(a) or count_events() of all steps, sum_trends(a.f), avg_trends(a.f), min_trends(a.f), max_trends(a.f); a bare "
                  "field means that of every step. Each event that completes a trend gives a result over all trends of live events, those "
                  "of the last `.within`; with `.window(d)`, `.window(n)` or `.window(session: d)` there is one result at its end. Result: the functions, `stream`, and the "
-                 "partition's field.",
+                 "fields of the partition's key, which may also be written as those of a step: `a.symbol`.",
       .example = "stream Rises = Start as s -> all Tick.increasing(price) as t .within(1m)"
                  " .trend_aggregate(rises: count_trends()) .emit(rises: rises)",
       .example_input = R"(

@@ -3,19 +3,26 @@
 #include <algorithm>
 #include <cmath>
 
+#include "catalog/key_fields.h"
+
 namespace varpulis::ops {
 
 using data::Value;
 using Kind = catalog::TrendValue::Kind;
 
 TrendResults::TrendResults(std::shared_ptr<const TrendPlan> plan, const std::string& stream)
-    : plan_(std::move(plan)), stream_(Value::text(stream)), columns_(plan_->outputs.size() + 1) {
+    : plan_(std::move(plan)), stream_(Value::text(stream)), columns_(plan_->outputs.size() + plan_->description().trends->keys.size()) {
   std::vector<std::string> names;
   for (const TrendPlan::Output& each : plan_->outputs) names.push_back(each.name);
   if (plan_->shows_stream) names.emplace_back("stream");
-  const std::string& key = plan_->description().partition_field;
-  shows_key_ = !key.empty() && key != "stream" && std::ranges::find(names, key) == names.end();
-  if (shows_key_) names.push_back(key);
+  const catalog::PatternDescription& pattern = plan_->description();
+  std::vector<std::string> parts;
+  if (pattern.partition && pattern.partition_field.empty()) parts = catalog::fields_of_key(*pattern.partition);
+  key_parts_ = parts.size();
+  for (const std::string& key : pattern.trends->keys) {
+    names.push_back(key);
+    part_of_key_.push_back(static_cast<std::size_t>(std::ranges::find(parts, key) - parts.begin()));
+  }
   schema_ = std::make_shared<const data::Schema>(std::move(names));
 }
 
@@ -35,6 +42,14 @@ bool TrendResults::add_count(data::ColumnBuilder& column, std::size_t row, trend
   }
   column.real(row, count.as_double());
   return true;
+}
+
+void TrendResults::add_keys(std::size_t row, const Value& key) {
+  // A list leaves out what is missing, and then does not tell which of the fields its values are of.
+  const bool is_whole = key_parts_ == 0 ? !key.is_missing() : key.kind() == data::Kind::array && key.as_array().size() == key_parts_;
+  for (std::size_t k = 0; is_whole && k < part_of_key_.size(); ++k) {
+    columns_[plan_->outputs.size() + k].value(row, key_parts_ == 0 ? key : key.as_array()[part_of_key_[k]]);
+  }
 }
 
 void TrendResults::add_flags(std::size_t row, std::uint8_t flags) {
@@ -72,7 +87,7 @@ void TrendResults::add(const TrendCause& cause, std::int64_t time, const trend::
         break;
     }
   }
-  if (shows_key_ && !key.is_missing()) columns_.back().value(row, key);
+  add_keys(row, key);
   add_flags(row, static_cast<std::uint8_t>((cause.inferred ? data::Keys::inferred : 0) | (is_rounded ? data::Keys::rounded : 0)));
   keys_->position.push_back(cause.position);
   keys_->time.push_back(time);
@@ -111,7 +126,7 @@ data::Rows TrendResults::take(RootNumbers& roots, const std::shared_ptr<const st
   batch->columns.reserve(schema_->size());
   for (std::size_t o = 0; o < plan_->outputs.size(); ++o) batch->columns.push_back(columns_[o].finish(count));
   if (plan_->shows_stream) batch->columns.push_back(data::repeat(stream_, count));
-  if (shows_key_) batch->columns.push_back(columns_.back().finish(count));
+  for (std::size_t c = plan_->outputs.size(); c < columns_.size(); ++c) batch->columns.push_back(columns_[c].finish(count));
   keys_->first_position = context.epoch.first_position;
   keys_->root.resize(count);
   keys_->list.resize(count);

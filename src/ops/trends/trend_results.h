@@ -19,7 +19,7 @@ struct TrendCause {
   }
 };
 
-/// Results of an epoch on their way to becoming a batch of events: the functions in order, `stream`, and the key of the partition.
+/// Results of an epoch on their way to becoming a batch of events: the functions in order, `stream`, and the keys of the partition.
 class TrendResults {
  public:
   TrendResults(std::shared_ptr<const TrendPlan> plan, const std::string& stream);
@@ -37,16 +37,18 @@ class TrendResults {
  private:
   void begin();
   [[nodiscard]] static bool add_count(data::ColumnBuilder& column, std::size_t row, trend::Count count);
+  void add_keys(std::size_t row, const data::Value& key);
   void add_flags(std::size_t row, std::uint8_t flags);
 
   std::shared_ptr<const TrendPlan> plan_;
   data::Value stream_;
   data::SchemaPtr schema_;
-  bool shows_key_ = false;
+  std::size_t key_parts_ = 0;           // fields in the list that is the key; 0: it is no list
+  std::vector<std::size_t> part_of_key_;  // for each key that is shown, its place in that list
   std::size_t expected_ = 0;            // results, going by earlier epochs
   bool deadlines_ = false;              // some result has one
   std::shared_ptr<data::Keys> keys_;    // of the results so far; null: there are none
-  std::deque<data::ColumnBuilder> columns_;  // by output, then the key
+  std::deque<data::ColumnBuilder> columns_;  // by output, then by key
   std::uint64_t rounded_ = 0;
 };
 

@@ -104,7 +104,7 @@ class WindowBinding {
       plan_.holds = "rows without a pause of " + exact_duration(gap);
     } else if (size == nullptr) {
       diagnostics_.error("E154", call_.at, "`.window` needs a size, or `session:`").help =
-          "write `.window(5m)`, `.window(100)` or `.window(session: 30s)`";
+          "give it the time or the number of events that one result covers, or `session:` and the pause that ends one";
       failed_ = true;
     } else {
       bind_size(*size, slide, align, early);
@@ -198,7 +198,7 @@ class WindowBinding {
 
   void error(const BoundArgument& argument, std::string message) {
     diagnostics_.error("E154", argument.at, std::move(message)).help =
-        "write `.window(5m)`, `.window(10s, sliding: 4s)`, `.window(100)`, `.window(100, sliding: 10)` or `.window(session: 30s)`";
+        "give it the time (a number with s, m, h or d) or the number of events that one result covers, perhaps with `sliding:` and the step to the next; or `session:` and the pause that ends one";
     failed_ = true;
   }
 
