@@ -1,11 +1,13 @@
 #include "apps/varpulis/event_shapes.h"
 
 #include "base/name.h"
+#include "data/amount.h"
 
 namespace varpulis::app {
 
 EventShapes::Shape EventShapes::shape_of(const data::Value& value) {
-  switch (value.kind()) {
+  // Declared as texts, amounts would lose their numbers.
+  switch (data::for_comparison(value).kind()) {
     case data::Kind::missing:
     case data::Kind::null: return Shape::null;
     case data::Kind::boolean: return Shape::boolean;

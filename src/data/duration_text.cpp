@@ -22,6 +22,16 @@ void append_decimal(std::string& out, std::uint64_t ns, const Unit& unit) {
   out += unit.name;
 }
 
+/// `1m` of `1m30s`, `1s` of `1.5s`; any other word as it is.
+std::string cut_to_largest_unit(std::string_view word) {
+  const std::size_t digits = word.find_first_not_of("0123456789");
+  const std::size_t unit = word.find_first_not_of("0123456789.");
+  if (digits == 0 || unit == std::string_view::npos ||
+      word.find_first_not_of("0123456789.dhmsun") != std::string_view::npos)
+    return std::string(word);
+  return std::string(word.substr(0, digits)).append(word.substr(unit, word.find_first_of("0123456789", unit) - unit));
+}
+
 }  // namespace
 
 std::string whole_duration(std::uint64_t ns) {
@@ -39,6 +49,22 @@ std::string whole_duration(std::uint64_t ns) {
     ns %= unit.ns;
   }
   if (ns != 0 || text.empty()) append_decimal(text, ns, second);
+  return text;
+}
+
+std::string described_duration(std::uint64_t ns) { return ns == 0 ? "0ns" : whole_duration(ns); }
+
+std::string with_durations_cut(std::string_view description) {
+  std::string text;
+  bool is_quoted = false;
+  while (!description.empty()) {
+    std::size_t size = std::min(description.find_first_of(" \"\\(),;"), description.size());
+    if (size == 0) size = description.front() == '\\' ? 2 : 1;
+    const std::string_view word = description.substr(0, size);
+    is_quoted = is_quoted != (word == "\"");
+    text += is_quoted ? std::string(word) : cut_to_largest_unit(word);
+    description.remove_prefix(word.size());
+  }
   return text;
 }
 

@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "catalog/notice.h"
+#include "data/duration_text.h"
 #include "data/compare.h"
 #include "plan/division.h"
 
@@ -86,7 +87,7 @@ std::string hash_of_release_0_1(const Plan& plan) {
   std::string text;
   for (const Stage& stage : plan.stages) {
     text += fmt::format("{}={}", stage.name, inputs_text(stage));
-    for (const catalog::BoundOperator& each : stage.operators) text += fmt::format(".{}", each.spec->describe());
+    for (const catalog::BoundOperator& each : stage.operators) text += "." + data::with_durations_cut(each.spec->describe());
     text += fmt::format(";{};{}\n", stage.outputs_final, fmt::join(stage.routes, ","));
   }
   for (const catalog::Globals::Entry& entry : plan.globals.entries) text += fmt::format("{}\n", entry.name);

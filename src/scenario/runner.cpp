@@ -200,7 +200,12 @@ class ScenarioRun {
     if (const Section* section = file_.find("expect")) VARPULIS_CHECK(compare_lines(*section, run.lines()));
     if (const Section* section = file_.find("counters")) {
       std::string counters;
-      for (const std::string& line : engine::loss_report(run.statistics())) counters += line + "\n";
+      // Scenarios from before this counter came stay right.
+      const std::string_view timed_out = catalog::describe(catalog::Counter::timed_out);
+      const bool asks_for_timed_out = section->text.find(timed_out) != std::string::npos;
+      for (const std::string& line : engine::loss_report(run.statistics())) {
+        if (asks_for_timed_out || !line.ends_with(timed_out)) counters += line + "\n";
+      }
       compare_text(*section, counters);
     }
     return {};

@@ -65,6 +65,9 @@ class Amounts(Program):
             self.assertEqual(values, [2.468, 1])
             self.assertNotIn("--decimal", said)
 
+    def test_infer_declares_amounts_as_numbers(self) -> None:
+        self.assertIn("amount: float", self.run_program("infer", self.path("Bill.csv", "id,amount\n1,$5.50\n2,$6.50\n")).stdout)
+
     def test_the_verdict_is_stored(self) -> None:
         first = "id,amount\n" + '1,"5,50 €"\n' * 3
         self.assertEqual(self.read(first, "--checkpoint-dir", "state")[0], [11] * 3)

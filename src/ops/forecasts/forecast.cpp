@@ -4,6 +4,7 @@
 
 #include "catalog/operator.h"
 #include "catalog/pattern_forms.h"
+#include "data/duration_text.h"
 #include "data/text.h"
 #include "forecast/forecaster.h"
 #include "ops/forecasts/forecast_shape.h"
@@ -127,7 +128,7 @@ class ForecastBinding {
       if (settings_.text.back() != '(') settings_.text += ", ";
       settings_.text += each.name + ": ";
       const data::Value& value = each.constant;
-      if (value.kind() == data::Kind::duration) settings_.text += data::format_duration(value.as_duration());
+      if (value.kind() == data::Kind::duration) settings_.text += data::described_duration(value.as_duration());
       else if (value.kind() == data::Kind::text) data::append_json_text(settings_.text, value.as_text());
       else if (value.kind() == data::Kind::boolean) settings_.text += value.as_boolean() ? "true" : "false";
       else settings_.text += fmt::format("{}", value.as_double());

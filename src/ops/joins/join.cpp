@@ -2,7 +2,7 @@
 // sources at hand; the state is in join_operator.h.
 #include "ops/joins/join_operator.h"
 
-#include "data/text.h"
+#include "data/duration_text.h"
 #include "ops/rows/saturated_time.h"
 
 namespace varpulis::ops {
@@ -10,7 +10,7 @@ namespace {
 
 using namespace catalog;
 
-std::string duration(std::uint64_t ns) { return data::format_duration(ns); }
+std::string duration(std::uint64_t ns) { return data::described_duration(ns); }
 
 std::string options_text(const JoinOptions& options) {
   std::string text;

@@ -5,7 +5,7 @@
 #include "data/deadline_queue.h"
 #include "data/kept_rows.h"
 #include "data/key_table.h"
-#include "data/text.h"
+#include "data/duration_text.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/rows/saturated_time.h"
 #include "ops/rows/time_merge.h"
@@ -339,7 +339,7 @@ class EpisodeSpec final : public OperatorSpec {
   EpisodeSpec(std::uint64_t gap, bool in_order, RootNumbers roots, std::shared_ptr<const std::string> type)
       : gap_(gap), in_order_(in_order), roots_(roots), type_(std::move(type)) {}
   [[nodiscard]] std::unique_ptr<Operator> make() const override { return std::make_unique<EpisodeOperator>(gap_, in_order_, roots_, type_); }
-  [[nodiscard]] std::string describe() const override { return fmt::format("episode(gap: {})", data::format_duration(gap_)); }
+  [[nodiscard]] std::string describe() const override { return fmt::format("episode(gap: {})", data::described_duration(gap_)); }
   void collect_fields(FieldUse& use) const override {
     use.fields.emplace(match_partition);
     use.fields.emplace(match_first_time);
@@ -358,7 +358,7 @@ class EpisodeSpec final : public OperatorSpec {
   [[nodiscard]] bool holds_rows() const override { return true; }
   [[nodiscard]] Lineage lineage() const override { return {.begins = true}; }
   [[nodiscard]] EventTime earliest_deadline(EventTime time) const override { return {later_by(time.ns, gap_)}; }
-  [[nodiscard]] std::string state_bound() const override { return "the last match of each partition with one in the last " + data::format_duration(gap_); }
+  [[nodiscard]] std::string state_bound() const override { return "the last match of each partition with one in the last " + data::described_duration(gap_); }
 
  private:
   std::uint64_t gap_;

@@ -1,7 +1,7 @@
 // `->`: matches the pattern of a stream. The analysis makes it the first operator of every pattern stream, from the steps and the settings
 // in the pipeline; the state is in match_operator.h.
 #include "catalog/pattern_forms.h"
-#include "data/text.h"
+#include "data/duration_text.h"
 #include "ops/forecasts/forecast_operator.h"
 #include "ops/patterns/chain_operator.h"
 #include "ops/patterns/one_run_operator.h"
@@ -114,16 +114,16 @@ class MatchSpec final : public OperatorSpec {
   [[nodiscard]] std::string state_bound() const override {
     const std::string partition = pattern_->partition ? fmt::format(" of each {}", pattern_->partition->text()) : std::string();
     if (pattern_->selection != MatchSelection::next) {
-      return pattern_->within ? fmt::format("events of steps{} of the last {}", partition, data::format_duration(*pattern_->within))
+      return pattern_->within ? fmt::format("events of steps{} of the last {}", partition, data::described_duration(*pattern_->within))
                               : fmt::format("all events of steps{}, for ever", partition);
     }
     if (keeps_silence_only()) {
       std::uint64_t longest = 0;
       for (const PatternStep& step : pattern_->steps) longest = std::max(longest, is_silence(step) ? step.within.value_or(0) : 0);
-      return fmt::format("when events that must not come before the first one came, for the last {}", data::format_duration(longest));
+      return fmt::format("when events that must not come before the first one came, for the last {}", data::described_duration(longest));
     }
     const std::string chain = plan()->is_chain ? ", in a chain" : "";
-    return pattern_->within ? fmt::format("unfinished matches{} of the last {}{}", partition, data::format_duration(*pattern_->within), chain)
+    return pattern_->within ? fmt::format("unfinished matches{} of the last {}{}", partition, data::described_duration(*pattern_->within), chain)
                             : fmt::format("unfinished matches{} for ever{}", partition, chain);
   }
   [[nodiscard]] ExpressionPtr grows_with() const override { return pattern_->within || keeps_silence_only() ? nullptr : pattern_->partition; }

@@ -5,7 +5,7 @@
 #include "catalog/operator.h"
 #include "catalog/pattern_forms.h"
 #include "catalog/skip_to_step.h"
-#include "data/text.h"
+#include "data/duration_text.h"
 
 namespace varpulis::ops {
 
@@ -31,13 +31,13 @@ std::string step_text(const PatternStep& step, Tells tells) {
   }
   if (tells == Tells::everything && !step.condition.text.empty()) text += fmt::format(" where {}", step.condition.text);
   if (!step.alias.empty()) text += fmt::format(" as {}", step.alias);
-  if (tells == Tells::everything && step.within) text += fmt::format(" within {}", data::format_duration(*step.within));
+  if (tells == Tells::everything && step.within) text += fmt::format(" within {}", data::described_duration(*step.within));
   return text;
 }
 
 std::string silence_text(const PatternStep& step, Tells tells) {
   const std::string condition = step.condition.text.empty() || tells == Tells::structure ? std::string() : " where " + step.condition.text;
-  return fmt::format("NOT {}{} within {}", step.type, condition, data::format_duration(step.within.value_or(0)));
+  return fmt::format("NOT {}{} within {}", step.type, condition, data::described_duration(step.within.value_or(0)));
 }
 
 std::string negation_text(const PatternNegation& negation, Tells tells) {
@@ -87,7 +87,7 @@ std::string part_text(const PatternDescription& pattern, const PatternPart& part
 
 std::string settings_text(const PatternDescription& pattern, Tells tells) {
   std::string text;
-  if (tells == Tells::everything && pattern.within) text += fmt::format(" .within({})", data::format_duration(*pattern.within));
+  if (tells == Tells::everything && pattern.within) text += fmt::format(" .within({})", data::described_duration(*pattern.within));
   for (const std::uint32_t negation : pattern.cancels) text += fmt::format(" .not({})", negation_text(pattern.negations[negation], tells).substr(4));
   if (pattern.partition) text += fmt::format(" .partition_by({})", pattern.partition->text());
   constexpr std::array modes{"", " .each()", " .longest()", " .subsets()"};

@@ -31,7 +31,8 @@ std::string describe_argument(const BoundArgument& argument) {
   } else if (argument.constant.kind() == data::Kind::text) {
     text = fmt::format("\"{}\"", catalog::without_secrets(nullptr, {}, argument.constant.as_text()));
   } else if (!argument.constant.is_missing()) {
-    text = data::stored_setting(argument.constant);
+    const bool is_duration = argument.constant.kind() == data::Kind::duration;
+    text = is_duration ? data::described_duration(argument.constant.as_duration()) : data::display(argument.constant);
   } else {
     text = argument.bare_name;
   }

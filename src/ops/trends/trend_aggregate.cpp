@@ -1,6 +1,6 @@
 // .trend_aggregate(n: count_trends(), ...): aggregates over all trends of a pattern. The analysis puts it in the place of `->`; which functions
 // over which steps is in the pattern's description.
-#include "data/text.h"
+#include "data/duration_text.h"
 #include "ops/patterns/pattern_text.h"
 #include "ops/rows/saturated_time.h"
 #include "ops/trends/trend_operator.h"
@@ -24,10 +24,10 @@ std::string value_text(const PatternDescription& pattern, const TrendValue& valu
 std::string window_text(const TrendWindow& window) {
   switch (window.kind) {
     case TrendWindow::Kind::count: return fmt::format("{}", window.size);
-    case TrendWindow::Kind::session: return "session: " + data::format_duration(window.size);
+    case TrendWindow::Kind::session: return "session: " + data::described_duration(window.size);
     case TrendWindow::Kind::time: break;
   }
-  return data::format_duration(window.size);
+  return data::described_duration(window.size);
 }
 
 class TrendSpec final : public OperatorSpec {
@@ -78,10 +78,10 @@ class TrendSpec final : public OperatorSpec {
     const std::string what = is_running && !pattern_->within ? "a total for each step" : "totals of events";
     const auto bound = [&] {
       using Kind = TrendWindow::Kind;
-      if (plan->has_window(Kind::time)) return " of " + data::format_duration(plan->window()->size);
+      if (plan->has_window(Kind::time)) return " of " + data::described_duration(plan->window()->size);
       if (plan->has_window(Kind::count)) return fmt::format(" of {} events", plan->window()->size);
-      if (plan->has_window(Kind::session)) return " of events without a pause of " + data::format_duration(plan->window()->size);
-      if (pattern_->within) return " of the last " + data::format_duration(*pattern_->within);
+      if (plan->has_window(Kind::session)) return " of events without a pause of " + data::described_duration(plan->window()->size);
+      if (pattern_->within) return " of the last " + data::described_duration(*pattern_->within);
       return std::string(is_running ? "" : ", for ever");
     };
     return fmt::format("{}{}{}; {}", what, bound(), partition, cost(*plan));

@@ -1,0 +1,26 @@
+#include "data/duration_text.h"
+
+#include <gtest/gtest.h>
+
+#include "data/text.h"
+
+namespace varpulis::data {
+namespace {
+
+TEST(DurationText, a_description_is_cut_to_what_stored_state_has) {
+  for (const std::uint64_t ns : {0ULL, 7ULL, 1'500ULL, 1'500'000ULL, 1'500'000'000ULL, 60'000'000'000ULL,
+                                 90'500'000'000ULL, 3'600'250'000'000ULL, 129'600'000'000'000ULL}) {
+    const auto around = [](const std::string& text) {
+      return "match(A within " + text + " .within(" + text + "), " + text + ")";
+    };
+    EXPECT_EQ(with_durations_cut(around(described_duration(ns))), around(format_duration(ns)));
+  }
+}
+
+TEST(DurationText, what_programs_write_themselves_is_not_cut) {
+  const std::string text = R"(where(d > 90s and x < 1.5 and a1m30s == "in \" 1m30s" and e > 1500ms, 0s))";
+  EXPECT_EQ(with_durations_cut(text), text);
+}
+
+}  // namespace
+}  // namespace varpulis::data
