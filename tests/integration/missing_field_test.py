@@ -18,7 +18,11 @@ class MissingField(Program):
     def test_every_warning_names_it(self) -> None:
         for operators in (".where(Temperatur > 90) .emit(m: machine)", "as r .where(r.Temperatur > 90) .emit(m: machine)", ".emit(t: Temperatur + 1)",
                           ".emit(t: Temperatur)", ".where(temperatur > 90) .emit()", "where Temperatur > 90 -> R .within(1m) .emit(n: 1)",
-                          "-> R .partition_by(Temperatur) .within(1m) .emit(n: 1)"):
+                          "-> R .partition_by(Temperatur) .within(1m) .emit(n: 1)", ".window(1m) .aggregate(t: avg(Temperatur)) .emit()",
+                          ".window(2) .aggregate(t: max(Temperatur * 2)) .emit()", ".aggregate(t: last(Temperatur)) .emit()",
+                          ".watermark(out_of_order: 1s) .window(1m) .aggregate(t: sum(Temperatur)) .emit()",
+                          ".partition_by(Temperatur) .window(2) .aggregate(n: count()) .emit()", ".window(2) .order_by(Temperatur) .emit(n: 1)",
+                          ".distinct(Temperatur) .emit(n: 1)", "-> all R as r .within(1m) .emit(t: avg(r.Temperatur))"):
             for said in self.warnings(operators):
                 self.assertIn(WITH_UNIT, said, operators)
 

@@ -1,13 +1,13 @@
 #include "ops/rows/key_evaluation.h"
 
-#include "ops/rows/evaluate.h"
+#include "ops/rows/misnamed_field.h"
 
 namespace varpulis::ops {
 
 std::vector<data::ColumnPtr> evaluate_keys(std::span<const catalog::ExpressionPtr> keys, const data::Rows& rows,
                                            catalog::OperatorContext& context) {
   std::vector<data::ColumnPtr> columns;
-  for (const catalog::ExpressionPtr& key : keys) columns.push_back(evaluate(*key, rows, context));
+  for (const catalog::ExpressionPtr& key : keys) columns.push_back(evaluate_optional(*key, rows, context));
   return columns;
 }
 

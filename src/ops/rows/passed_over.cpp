@@ -5,6 +5,7 @@
 #include "catalog/field_path.h"
 #include "catalog/notice.h"
 #include "data/quantity.h"
+#include "ops/rows/misnamed_field.h"
 
 namespace varpulis::ops {
 namespace {
@@ -77,7 +78,10 @@ void report_of_steps(std::string_view path, std::span<const std::uint64_t> items
                      const data::Rows& rows, catalog::Effects& effects) {
   const std::string_view field = catalog::FieldPath::field(path);
   const data::Column* const column = rows.batch->find(field);
-  if (column == nullptr) return;
+  if (column == nullptr) {
+    if (std::ranges::any_of(items, [steps](std::uint64_t item) { return (item & steps) != 0; })) warn_if_misnamed(field, rows, effects);
+    return;
+  }
   const bool has_one_kind = column->kind != data::ColumnKind::text && column->kind != data::ColumnKind::dynamic;
   std::uint64_t texts = 0;
   std::array<bool, 2> is_seen{};  // a number, a duration

@@ -3,6 +3,7 @@
 // ops/aggregated_window.h.
 #include "ops/rows/evaluate.h"
 #include "ops/rows/key_evaluation.h"
+#include "ops/rows/misnamed_field.h"
 #include "ops/rows/passed_over.h"
 #include "ops/windows/aggregate_plan.h"
 
@@ -23,7 +24,7 @@ class Aggregate final : public Operator {
     std::vector<std::vector<data::ColumnPtr>> arguments(plan_->calls.size());
     for (std::size_t k = 0; k < plan_->calls.size(); ++k) {
       for (const ExpressionPtr& argument : plan_->calls[k].arguments) {
-        arguments[k].push_back(argument ? evaluate(*argument, rows, context) : nullptr);
+        arguments[k].push_back(argument ? evaluate_optional(*argument, rows, context) : nullptr);
       }
     }
     report_texts_of(arguments, rows, context);

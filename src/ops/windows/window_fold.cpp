@@ -4,6 +4,7 @@
 
 #include "data/text.h"
 #include "ops/rows/evaluate.h"
+#include "ops/rows/misnamed_field.h"
 #include "ops/rows/passed_over.h"
 #include "ops/windows/accumulated_window.h"
 
@@ -68,7 +69,7 @@ std::vector<data::ColumnPtr> WindowFold::evaluate_arguments(const data::Rows& ro
   std::vector<data::ColumnPtr> columns;
   columns.reserve(arguments_.size());
   for (const Argument& argument : arguments_) {
-    columns.push_back(evaluate(*argument.expression, rows, context));
+    columns.push_back(evaluate_optional(*argument.expression, rows, context));
     if (argument.wants_numbers) report_texts(argument.text, *columns.back(), rows, context.effects);
   }
   return columns;
