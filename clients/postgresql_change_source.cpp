@@ -71,7 +71,8 @@ std::unique_ptr<ChangeSource> ChangeSource::open(const std::vector<Settings>& su
     cause = "`slot_name` has small letters, digits and `_`, found `" + slot + "`";
     return nullptr;
   }
-  std::unique_ptr<ChangeSource> source(new ChangeSource(connection_by(settings, host), PostgresSlot(slot, settings.get("publication", name), std::move(tables)), std::move(wanted)));
+  std::unique_ptr<ChangeSource> source(new ChangeSource(connection_by(settings, host), PostgresConnection(address_of(settings), host.egress),
+                                                        PostgresSlot(slot, settings.get("publication", name), std::move(tables)), std::move(wanted)));
   const auto known = std::ranges::find(places, part, &Place::part);
   if (known == places.end()) return source;
   const std::string_view place = known->place;
@@ -97,7 +98,8 @@ Outcome ChangeSource::connect(const Taker& taker) {
   connection_.set_deadline(Clock::now() + connect_patience);
   if (connection_.connect({}) != PostgresConnection::End::fine) return not_now(with_remedy(connection_.cause(), {}));
   reader_ = {};
-  is_in_transaction_ = false;
+  wholes_.clear();
+  is_in_transaction_ = is_catalog_fresh_ = false;
   bool is_new = false;
   LogPlace begin = 0;
   Outcome outcome = slot_.prepare(connection_, knows_place_, is_new, begin);
@@ -144,15 +146,20 @@ Outcome ChangeSource::poll(std::int64_t wait_ms, const Taker& taker) {
       return end_of_stream();
     }
     if (size > 0) {
-      if (receive({bytes, static_cast<std::size_t>(size)}) && !report()) break;
+      if ((receive({bytes, static_cast<std::size_t>(size)}) && !report()) || failure_.result != varpulis_fine) break;
       continue;
     }
+    is_catalog_fresh_ = false;
     // What has arrived is taken along; for more nobody waits who has something.
     const auto left = messages_.empty() ? std::chrono::ceil<std::chrono::milliseconds>(end - Clock::now()).count() : 0;
     pollfd socket{.fd = PQsocket(connection_.get()), .events = POLLIN, .revents = 0};
     if (::poll(&socket, 1, static_cast<int>(std::max<std::int64_t>(left, 0))) <= 0 || PQconsumeInput(connection_.get()) == 0) break;
   }
   hand_over(taker);
+  if (failure_.result != varpulis_fine) {
+    connection_.close();  // the next one begins with the change that was not taken
+    return std::exchange(failure_, {});
+  }
   const bool is_due = safe_ > reported_ || Clock::now() - reported_at_ >= report_interval;
   if (PQstatus(connection_.get()) != CONNECTION_BAD && (!is_due || report())) return {};
   connection_.lose();
@@ -198,11 +205,13 @@ void ChangeSource::read(std::string_view change) {
         const LogPlace place = reader_.transaction().place;
         ++changes_seen_;
         if (place < place_ || (place == place_ && changes_seen_ <= changes_taken_)) continue;
+        if (slot_.has_parts() && !find_wholes(each)) return;
         place_ = place;
         changes_taken_ = changes_seen_;
         add(each);
       }
       break;
+    case ChangeReader::Kind::table: wholes_.erase(Bytes(change.substr(1)).integer<std::uint32_t>()); break;
     case ChangeReader::Kind::end: end_transaction(); break;
     case ChangeReader::Kind::other: break;
   }
@@ -220,18 +229,60 @@ void ChangeSource::end_transaction() {
   else ended_.push_back({.message = last, .end = end});
 }
 
+/// False: the catalog cannot be read now, and failure_ says why.
+bool ChangeSource::find_wholes(const Change& change) {
+  if (wholes_.contains(change.table_id)) return true;
+  if (!is_catalog_fresh_) {
+    side_.set_deadline(Clock::now() + connect_patience);
+    failure_ = side_.connect({}) == PostgresConnection::End::fine ? catalog_.read(side_, slot_.publication()) : not_now(side_.cause());
+    side_.close();
+    if (failure_.result != varpulis_fine) return false;
+    is_catalog_fresh_ = true;
+  }
+  Wholes& wholes = wholes_[change.table_id];
+  const PostgresTables::Table* const table = catalog_.find(change.table_id);
+  if (table != nullptr) {
+    for (const PostgresTables::Table* const whole : catalog_.above(*table)) wholes.names.push_back(whole->name);
+  }
+  wholes.is_stray = wholes.names.empty() && (table == nullptr || !table->is_listed) && std::ranges::count(wanted_, change.table, &Wanted::table) == 0;
+  return true;
+}
+
 void ChangeSource::add(const Change& change) {
+  add(change, change.table);
+  const auto wholes = wholes_.find(change.table_id);
+  if (wholes == wholes_.end()) return;
+  if (wholes->second.is_stray) ++strays_[change.table];
+  for (const std::string& name : wholes->second.names) add(change, name);
+}
+
+/// As a change of `table`, which is its own or one that this is a part of.
+void ChangeSource::add(const Change& change, const std::string& table) {
   for (const Wanted& wanted : wanted_) {
-    if (wanted.table != change.table) continue;
-    Json fields = {{"_table", change.table}, {"_op", change.operation}};
+    if (wanted.table != table) continue;
+    Json fields = {{"_table", table}, {"_op", change.operation}};
+    if (table != change.table) fields["_partition"] = change.table;
     if (!change.old.is_null()) fields["_old"] = change.old;
     for (const auto& [name, value] : change.fields.items()) fields[name] = value;
-    const std::string type = wanted.event.empty() ? change.table + "." + change.operation : wanted.event;
-    messages_.push_back({.payload = event_text(type, fields), .topic = change.table, .time = reader_.transaction().time});
+    const std::string type = wanted.event.empty() ? table + "." + change.operation : wanted.event;
+    messages_.push_back({.payload = event_text(type, fields), .topic = table, .time = reader_.transaction().time});
+  }
+}
+
+void ChangeSource::tell_strays(const Taker& taker) {
+  if (strays_.empty()) return;
+  // A new table may be in the log a moment before other connections see it: the next change asks again.
+  std::erase_if(wholes_, [](const auto& each) { return each.second.is_stray; });
+  for (const auto& [table, count] : std::exchange(strays_, {})) {
+    strays_in_all_ += count;
+    taker.tell(std::to_string(count) + (count == 1 ? " change of " + table + " is" : " changes of " + table + " are") + " passed over, " + std::to_string(strays_in_all_) +
+               " since the start: the table was dropped or detached, and may have been a part of one that is read. For later ones: ALTER PUBLICATION " + slot_.publication() +
+               " SET (publish_via_partition_root = true)");
   }
 }
 
 void ChangeSource::hand_over(const Taker& taker) {
+  tell_strays(taker);
   if (messages_.empty()) return;
   std::vector<varpulis_message> all;
   all.reserve(messages_.size());

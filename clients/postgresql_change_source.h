@@ -28,6 +28,11 @@ class ChangeSource {
     std::string event;  // the type of the events; empty: the table and what happened, as in `orders.INSERT`
     std::string table;
   };
+  /// The tables that one is a part of.
+  struct Wholes {
+    std::vector<std::string> names;
+    bool is_stray = false;  // it was dropped or detached since: the catalog no longer says
+  };
   struct Message {
     std::string payload, topic;
     std::int64_t time = 0;
@@ -38,22 +43,34 @@ class ChangeSource {
     LogPlace end = 0;
   };
 
-  ChangeSource(PostgresConnection connection, PostgresSlot slot, std::vector<Wanted> wanted) : connection_(std::move(connection)), slot_(std::move(slot)), wanted_(std::move(wanted)) {}
+  ChangeSource(PostgresConnection connection, PostgresConnection side, PostgresSlot slot, std::vector<Wanted> wanted)
+      : connection_(std::move(connection)), side_(std::move(side)), slot_(std::move(slot)), wanted_(std::move(wanted)) {}
   [[nodiscard]] Outcome connect(const Taker& taker);
   [[nodiscard]] Outcome check_place(const Taker& taker);
   [[nodiscard]] Outcome end_of_stream();
   [[nodiscard]] bool receive(std::string_view message);
   void read(std::string_view change);
+  [[nodiscard]] bool find_wholes(const Change& change);
   void add(const Change& change);
+  void add(const Change& change, const std::string& table);
+  void tell_strays(const Taker& taker);
   void end_transaction();
   [[nodiscard]] bool is_all_safe() const { return confirmed_ == taken_ + messages_.size(); }
   void hand_over(const Taker& taker);
   [[nodiscard]] bool report();
 
   PostgresConnection connection_;
+  PostgresConnection side_;  // for the catalog, while the other one carries changes
   PostgresSlot slot_;
   std::vector<Wanted> wanted_;
   ChangeReader reader_;
+  /// Only where a table that is read has parts.
+  PostgresTables catalog_;
+  bool is_catalog_fresh_ = false;  // it was read after the message at hand had come
+  std::map<std::uint32_t, Wholes> wholes_;       // by table
+  std::map<std::string, std::uint64_t> strays_;  // changes that were passed over and not told yet, by table
+  std::uint64_t strays_in_all_ = 0;
+  Outcome failure_;  // of the catalog, in this poll()
   std::vector<Change> changes_;  // of one message
   std::vector<Message> messages_;
   LogPlace place_ = 0;

@@ -49,12 +49,13 @@ ChangeReader::Kind ChangeReader::read(std::string_view message, std::vector<Chan
       bytes.take(1 + sizeof(LogPlace));  // flags, and the place that is known from its begin
       transaction_.end = bytes.integer<LogPlace>();
       return Kind::end;
-    case 'R': read_table(bytes); return Kind::other;
+    case 'R': read_table(bytes); return Kind::table;
     case 'I':
     case 'U':
     case 'D': {
-      const Table& table = tables_[bytes.integer<std::uint32_t>()];
-      Change change{.table = table.name, .operation = kind == 'I' ? "INSERT" : kind == 'U' ? "UPDATE" : "DELETE"};
+      const auto id = bytes.integer<std::uint32_t>();
+      const Table& table = tables_[id];
+      Change change{.table_id = id, .table = table.name, .operation = kind == 'I' ? "INSERT" : kind == 'U' ? "UPDATE" : "DELETE"};
       while (!bytes.is_empty()) {
         const char which = bytes.integer<char>();
         Json row = read_row(bytes, table, which == 'K', change.old);
@@ -68,7 +69,8 @@ ChangeReader::Kind ChangeReader::read(std::string_view message, std::vector<Chan
       const auto count = bytes.integer<std::uint32_t>();
       bytes.take(1);  // options
       for (std::uint32_t i = 0; i < count && !bytes.is_empty(); ++i) {
-        changes.push_back({.table = tables_[bytes.integer<std::uint32_t>()].name, .operation = "TRUNCATE", .fields = Json::object()});
+        const auto id = bytes.integer<std::uint32_t>();
+        changes.push_back({.table_id = id, .table = tables_[id].name, .operation = "TRUNCATE", .fields = Json::object()});
       }
       return Kind::changes;
     }

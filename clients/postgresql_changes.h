@@ -45,6 +45,7 @@ class Bytes {
 };
 
 struct Change {
+  std::uint32_t table_id = 0;
   std::string table;      // with its schema, unless that is `public`
   std::string operation;  // INSERT, UPDATE, DELETE or TRUNCATE
   Json fields;            // of the row as it is now; as it was, for DELETE
@@ -59,7 +60,7 @@ class ChangeReader {
     std::int64_t time = 0;   // when it ended, ns since 1970
     LogPlace end = 0;        // behind it; 0: there is more of it to come
   };
-  enum class Kind : std::uint8_t { begin, changes, end, other };
+  enum class Kind : std::uint8_t { begin, table, changes, end, other };  // table: one is described, for the first time or because it was altered
   /// `changes` gets those of the message.
   [[nodiscard]] Kind read(std::string_view message, std::vector<Change>& changes);
   [[nodiscard]] const Transaction& transaction() const { return transaction_; }

@@ -12,7 +12,6 @@ std::string doubled(std::string_view text, char quote) {
   for (const char c : text) quoted.append(c == quote ? 2 : 1, c);
   return quoted + quote;
 }
-std::string literal(std::string_view text) { return doubled(text, '\''); }
 std::string identifier(std::string_view text) { return doubled(text, '"'); }
 
 /// `orders` and `sales.orders` as SQL.
@@ -27,13 +26,21 @@ std::string list_of(const std::vector<std::string>& tables) {
   return list;
 }
 
-/// Tables by name, and whether the server can tell which row was updated or deleted.
-constexpr const char* table_question =
-    "SELECT CASE n.nspname WHEN 'public' THEN c.relname ELSE n.nspname || '.' || c.relname END, "
-    "c.relreplident IN ('f', 'i') OR (c.relreplident = 'd' AND EXISTS (SELECT FROM pg_index i WHERE i.indrelid = c.oid AND i.indisprimary)) "
-    "FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE c.relkind IN ('r', 'p')";
+/// In a publication the server would refuse updates and deletions to every client. Partitions do not inherit REPLICA IDENTITY.
+std::string lack_of_identity(const PostgresTables& catalog, const PostgresTables::Table& table) {
+  std::vector<const PostgresTables::Table*> all = catalog.below(table);
+  std::erase_if(all, [](const PostgresTables::Table* each) { return each->is_partitioned; });
+  all.insert(all.begin(), &table);
+  std::erase_if(all, [](const PostgresTables::Table* each) { return each->has_identity; });
+  if (all.empty()) return {};
+  std::string statements;
+  for (const PostgresTables::Table* const each : all) statements += (statements.empty() ? "ALTER TABLE " : "; ALTER TABLE ") + table_identifier(each->name) + " REPLICA IDENTITY FULL";
+  return "the table " + all.front()->name + " has no primary key: as soon as its changes are published, nobody could update or delete its rows. First: " + statements;
+}
 
 }  // namespace
+
+std::string sql_literal(std::string_view text) { return doubled(text, '\''); }
 
 Outcome ask_server(PostgresConnection& connection, const std::string& statement, Texts& rows) {
   rows.clear();
@@ -54,15 +61,15 @@ Outcome ask_server(PostgresConnection& connection, const std::string& statement,
   return {};
 }
 
-Outcome PostgresSlot::prepare(PostgresConnection& connection, bool knows_place, bool& is_new, LogPlace& begin) const {
+Outcome PostgresSlot::prepare(PostgresConnection& connection, bool knows_place, bool& is_new, LogPlace& begin) {
   Texts rows;
   if (Outcome outcome = ask_server(connection, "SHOW wal_level", rows); outcome.result != varpulis_fine) return outcome;
   if (rows.empty() || rows[0][0] != "logical") return not_now("the server does not keep changes for others: set `wal_level = logical` in its postgresql.conf, and start it again");
   // First, because the slot looks back at the publication as it was at the time of each change.
   if (Outcome outcome = prepare_publication(connection); outcome.result != varpulis_fine) return outcome;
 
-  if (Outcome outcome = ask_server(connection, "SELECT row_to_json(s) FROM pg_replication_slots s WHERE slot_name = " + literal(slot_), rows); outcome.result != varpulis_fine) return outcome;
-  const std::string again = "SELECT pg_create_logical_replication_slot(" + literal(slot_) + ", 'pgoutput')", drop = "SELECT pg_drop_replication_slot(" + literal(slot_) + ")";
+  if (Outcome outcome = ask_server(connection, "SELECT row_to_json(s) FROM pg_replication_slots s WHERE slot_name = " + sql_literal(slot_), rows); outcome.result != varpulis_fine) return outcome;
+  const std::string again = "SELECT pg_create_logical_replication_slot(" + sql_literal(slot_) + ", 'pgoutput')", drop = "SELECT pg_drop_replication_slot(" + sql_literal(slot_) + ")";
   if (!rows.empty()) {
     const Json slot = Json::parse(rows[0][0], nullptr, false);
     if (slot.value("plugin", Json()) != "pgoutput") return never("the replication slot " + slot_ + " is not one for `pgoutput`: name another one by `slot_name`");
@@ -77,34 +84,48 @@ Outcome PostgresSlot::prepare(PostgresConnection& connection, bool knows_place, 
   return {};
 }
 
-Outcome PostgresSlot::prepare_publication(PostgresConnection& connection) const {
+Outcome PostgresSlot::prepare_publication(PostgresConnection& connection) {
   Texts rows;
-  if (Outcome outcome = ask_server(connection, "SELECT pubname FROM pg_publication WHERE pubname = " + literal(publication_), rows); outcome.result != varpulis_fine) return outcome;
+  if (Outcome outcome = ask_server(connection, "SELECT pubname FROM pg_publication WHERE pubname = " + sql_literal(publication_), rows); outcome.result != varpulis_fine) return outcome;
   const bool is_there = !rows.empty();
-  const std::string published = "SELECT CASE schemaname WHEN 'public' THEN tablename ELSE schemaname || '.' || tablename END FROM pg_publication_tables WHERE pubname = " + literal(publication_);
-  if (Outcome outcome = ask_server(connection, is_there ? published : table_question, rows); outcome.result != varpulis_fine) return outcome;
-  for (const std::string& table : tables_) {
-    const auto found = std::ranges::find_if(rows, [&](const std::vector<std::string>& row) { return row[0] == table; });
-    const std::string name = table_identifier(table);
-    if (is_there && found == rows.end()) {
-      return not_now("the publication " + publication_ + " has no table " + table + ": ALTER PUBLICATION " + identifier(publication_) + " ADD TABLE " + name);
-    }
-    if (found == rows.end()) return not_now("the database has no table " + table);
-    // In a publication the server would refuse these changes to everybody.
-    if (!is_there && (*found)[1] != "t") {
-      return not_now("the table " + table + " has no primary key: as soon as its changes are published, nobody could update or delete its rows. First: ALTER TABLE " + name + " REPLICA IDENTITY FULL");
-    }
+  PostgresTables catalog;
+  if (Outcome outcome = catalog.read(connection, publication_); outcome.result != varpulis_fine) return outcome;
+  bool has_partitions = false, reads_a_part = false;
+  has_parts_ = false;
+  for (const std::string& name : tables_) {
+    const PostgresTables::Table* const table = catalog.find(name);
+    if (table == nullptr) return not_now("the database has no table " + name);
+    if (const std::string lack = is_there ? lack_of_publication(catalog, *table) : lack_of_identity(catalog, *table); !lack.empty()) return not_now(lack);
+    has_partitions = has_partitions || table->is_partitioned;
+    has_parts_ = has_parts_ || table->is_partitioned || !catalog.below(*table).empty();
+    for (const PostgresTables::Table* const whole : catalog.above(*table)) reads_a_part = reads_a_part || std::ranges::count(tables_, whole->name) > 0;
   }
   if (is_there) return {};
-  const std::string creation = "CREATE PUBLICATION " + identifier(publication_) + " FOR TABLE " + list_of(tables_);
+  // Under the name of the whole table the changes of a partition can still be placed when it is dropped. They no longer say of which partition they
+  // are, though, which a program needs that reads one beside the whole.
+  const std::string creation = "CREATE PUBLICATION " + identifier(publication_) + " FOR TABLE " + list_of(tables_) + (has_partitions && !reads_a_part ? " WITH (publish_via_partition_root = true)" : "");
   Outcome outcome = ask_server(connection, creation, rows);
   if (outcome.result != varpulis_fine) outcome.text += "; somebody who may do it has to: " + creation;
   return outcome;
 }
 
+std::string PostgresSlot::lack_of_publication(const PostgresTables& catalog, const PostgresTables::Table& table) const {
+  if (table.is_listed) return {};
+  bool is_covered = table.is_named;
+  for (const PostgresTables::Table* const whole : catalog.above(table)) {
+    if (whole->is_partitioned && whole->is_listed) {
+      return "the publication " + publication_ + " has the changes of " + table.name + " under the name of " + whole->name + " (publish_via_partition_root): read that table, or name another `publication`";
+    }
+    is_covered = is_covered || whole->is_named;
+  }
+  // Its changes come under the names of its partitions, also of those that are made later.
+  if (table.is_partitioned && is_covered) return {};
+  return "the publication " + publication_ + " has no table " + table.name + ": ALTER PUBLICATION " + identifier(publication_) + " ADD TABLE " + table_identifier(table.name);
+}
+
 Outcome PostgresSlot::start(PostgresConnection& connection, LogPlace from) const {
   Texts rows;
-  Outcome outcome = ask_server(connection, "START_REPLICATION SLOT " + identifier(slot_) + " LOGICAL " + log_place_text(from) + " (proto_version '1', publication_names " + literal(identifier(publication_)) + ")", rows);
+  Outcome outcome = ask_server(connection, "START_REPLICATION SLOT " + identifier(slot_) + " LOGICAL " + log_place_text(from) + " (proto_version '1', publication_names " + sql_literal(identifier(publication_)) + ")", rows);
   if (outcome.text.find("is active for") != std::string::npos) outcome.text += ": each program needs a `slot_name` of its own";
   return outcome;
 }

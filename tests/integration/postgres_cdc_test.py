@@ -134,6 +134,69 @@ class Changes(SourceConformance, Program):
         self.database.run(f"CREATE PUBLICATION {self.name} FOR TABLE orders;")
         self.said_by('stream S = T.from(C, table: "keyless") .emit(id: id)', f'ALTER PUBLICATION "{self.name}" ADD TABLE "keyless"')
 
+    def partition_orders(self) -> None:
+        """Ids below 2 are in a partition of a partition."""
+        self.database.run(f"""DROP TABLE orders; CREATE TABLE orders ({ORDERS}) PARTITION BY RANGE (id);
+                              CREATE TABLE low PARTITION OF orders FOR VALUES FROM (0) TO (4) PARTITION BY RANGE (id);
+                              CREATE TABLE lowest PARTITION OF low FOR VALUES FROM (0) TO (2);
+                              CREATE TABLE lower PARTITION OF low FOR VALUES FROM (2) TO (4);""")
+
+    def read_partitions(self) -> str:
+        """Five rows: the last in a partition that is made on the way, the two before it in one that is dropped before they are read."""
+        run = self.begin(self.rules())
+        self.wait_until_reading(run)
+        self.publish_numbers(0, 2)
+        self.wait_for(run, 1)
+        self.assertEqual(run.stop(), 0, run.said())
+        self.publish_numbers(2, 4)
+        self.database.run("DROP TABLE lower;")
+        run = self.begin(self.rules())
+        wait_until(lambda: run.said().count("connected to") == 2, run.said())
+        self.database.run("CREATE TABLE high PARTITION OF orders DEFAULT;")
+        self.publish_numbers(4, 5)
+        self.wait_for(run, 4)
+        self.assertEqual(run.stop(), 0, run.said())
+        return run.said()
+
+    def test_a_partitioned_table(self) -> None:
+        self.partition_orders()
+        self.check_all(5, self.read_partitions())
+
+    def test_a_publication_that_names_the_partitions(self) -> None:
+        """As CREATE PUBLICATION makes it without options, and earlier releases did."""
+        self.partition_orders()
+        self.database.run(f"CREATE PUBLICATION {self.name} FOR TABLE orders;")
+        said = self.read_partitions()
+        self.assertEqual(self.ids(), [0, 1, 4])
+        self.assertRegex(said, "of lower (is|are) passed over, 2 since the start: the table was dropped or detached")
+
+    def test_a_partition_beside_its_table(self) -> None:
+        self.partition_orders()
+        run = self.begin(self.rules() + '\nstream Part = Early.from(C, table: "lowest") .emit(id: id) .to(Out)')
+        self.wait_until_reading(run)
+        self.publish_numbers(0, 4)
+        self.wait_for(run, 3)
+        self.assertEqual(run.stop(), 0, run.said())
+        self.check_all(4, run.said())
+        self.assertEqual([row["id"] for row in self.rows() if row["event_type"] == "Part"], [0, 1])
+
+    def test_a_partition_that_is_published_as_its_table(self) -> None:
+        self.partition_orders()
+        self.database.run(f"CREATE PUBLICATION {self.name} FOR TABLE orders WITH (publish_via_partition_root = true);")
+        self.said_by('stream S = T.from(C, table: "lowest") .emit(id: id)', "has the changes of lowest under the name of orders")
+
+    def test_a_table_that_inherits(self) -> None:
+        self.database.run("CREATE TABLE heir () INHERITS (orders);")
+        self.addCleanup(self.database.run, "DROP TABLE heir;")
+        self.said_by(self.rules(), 'First: ALTER TABLE "heir" REPLICA IDENTITY FULL')
+        self.database.run("ALTER TABLE heir REPLICA IDENTITY FULL;")
+        run = self.begin(self.rules().replace("name: name", "table: _table, part: coalesce(_partition, \"\")"))
+        self.wait_until_reading(run)
+        self.database.run("INSERT INTO heir VALUES (0, 'a'); INSERT INTO orders VALUES (1, 'b');")
+        self.wait_for(run, 1)
+        self.assertEqual(run.stop(), 0, run.said())
+        self.assertEqual([(row["table"], row["part"]) for row in self.rows()], [("orders", "heir"), ("orders", "")])
+
     def test_a_server_that_keeps_no_changes(self) -> None:
         server = PostgreSql()
         self.addCleanup(server.close)
