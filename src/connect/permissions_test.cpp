@@ -42,7 +42,7 @@ const std::set<std::string_view> of_parts = {"database.url", "kafka.brokers", "n
 const std::set<std::string_view> harmless = {
     "*",  // of kafka: options of its library, which the part refuses to programs that may not reach everything
     "access_key", "api_key", "auto_offset_reset", "begin", "bucket", "channel", "client_id", "columns", "compression", "compression_type", "consumer", "consumer_name", "cursor",
-    "dbname", "decimal", "durable", "encoding", "encryption", "exchange", "format", "from", "group", "group_id", "headers", "index", "key", "key_prefix", "list", "method", "partition_key", "password", "prefix",
+    "dbname", "decimal", "durable", "encoding", "encryption", "exchange", "format", "framing", "from", "group", "group_id", "headers", "index", "key", "key_prefix", "list", "method", "partition_key", "password", "prefix",
     "profile", "publication", "query", "queue", "queue_group", "region", "rotate", "sasl_mechanism", "secret_key", "security_protocol", "session_token", "slot_name", "sslmode", "stream", "stream_key", "subject",
     "subscribe", "subscription", "table", "time_field", "time_format", "time_zone", "to", "token", "topic", "transactional_id", "transport", "user", "username"};
 

@@ -27,6 +27,7 @@ catalog::ConnectorDescriptor syslog_connector() {
                      setting("bind", ParameterKind::text, "For `.from`: an address of this machine; 127.0.0.1 without it."),
                      setting("port", ParameterKind::integer, "Port; 514 without it, 6514 with `transport: \"tls\"`."),
                      setting("transport", ParameterKind::text, "udp (without it), tcp or tls."),
+                     sink_only("framing", ParameterKind::text, "How the server finds the end of a message: by its length in front (without it for tls), or as a line (without it for tcp). `.from` takes both."),
                      names_file(setting("ca_file", ParameterKind::text, "Certificates to trust; the system's without it. For `.from`: who sends needs one of these authorities.")),
                      names_file(setting("certificate_file", ParameterKind::text, "For `.from` by TLS: our certificate.")),
                      names_file(setting("key_file", ParameterKind::text, "Its key, if that is not in the same file."))},

@@ -22,10 +22,16 @@ namespace {
 using catalog::SinkAnswer;
 
 constexpr std::size_t at_once_max = 1'000;  // messages that are handed to the system together
+constexpr std::size_t datagram_bytes_max = 65'507;  // of UDP over IPv4
+/// Syslog has no answers, but a server that cannot read what comes closes the connection at once. So the first messages of a connection count as
+/// delivered when it has lasted so long, and as refused when that has failed so often in a row.
+constexpr std::chrono::seconds probation{1};
+constexpr int probations_max = 3;
 
 struct SyslogSettings {
   net::Address server;
   bool is_udp = true;
+  bool has_lengths = false;  // in front of messages
   std::string name;  // of this machine
 };
 
@@ -37,6 +43,10 @@ Result<SyslogSettings> syslog_settings(const catalog::ConnectorSettings& setting
   const std::string_view transport = text_of(settings, "transport");
   if (!transport.empty() && transport != "udp" && transport != "tcp" && transport != "tls") return wrong(fmt::format("`transport` is \"udp\", \"tcp\" or \"tls\", found \"{}\"", transport));
   result.is_udp = transport.empty() || transport == "udp";
+  const std::string_view framing = text_of(settings, "framing");
+  if (!framing.empty() && framing != "length" && framing != "line") return wrong(fmt::format("`framing` is \"length\" or \"line\", found \"{}\"", framing));
+  if (!framing.empty() && result.is_udp) return wrong("`framing` is for `transport: \"tcp\"` and \"tls\": a datagram is one message");
+  result.has_lengths = framing.empty() ? transport == "tls" : framing == "length";  // RFC 5425, 4.3
   result.server = {.host = std::string(text_of(settings, "host")), .port = static_cast<std::uint16_t>(transport == "tls" ? 6514 : 514), .tls = {}};
   if (const data::Value* const port = settings.find("port"); port != nullptr) {
     if (port->kind() != data::Kind::integer || port->as_integer() < 1 || port->as_integer() > 65'535) return wrong("`port` is a number from 1 to 65535");
@@ -81,6 +91,7 @@ class SyslogSender : net::Connection::Events {
   explicit SyslogSender(const SyslogSettings& settings) : settings_(settings) {
     network().post([this] {
       pause_.emplace(network());
+      probation_.emplace(network());
       connect();
     });
   }
@@ -88,6 +99,7 @@ class SyslogSender : net::Connection::Events {
     const auto gone = std::make_shared<std::promise<void>>();
     network().post([this, gone] {
       pause_.reset();
+      probation_.reset();
       connection_.reset();
       datagrams_.reset();
       gone->set_value();
@@ -131,6 +143,10 @@ class SyslogSender : net::Connection::Events {
     for (;;) {
       std::string message;
       if (queue_.look(0, 1, [&](const std::string& record) { message = record; }) == 0) return;
+      if (message.size() > datagram_bytes_max) {
+        queue_.settle(1, fmt::format("a message of {} bytes does not fit into a datagram: use `transport: \"tcp\"`", message.size()));
+        continue;
+      }
       if (const std::string cause = datagrams_->send(message); !cause.empty()) return fail(cause);
       queue_.settle(1);
       backoff_ = net::Backoff(retry_first, retry_last);
@@ -139,17 +155,37 @@ class SyslogSender : net::Connection::Events {
 
   void opened() override {
     is_ready_ = true;
+    is_proven_ = false;
     backoff_.succeeded();
     queue_.set_state({});
   }
   std::size_t received(std::string_view bytes) override { return bytes.size(); }
   void fill(std::string& out) override {
+    if (under_way_ > 0 && !is_proven_) return;
     if (under_way_ > 0) queue_.settle(std::exchange(under_way_, 0));  // the system has them
-    under_way_ = queue_.look(0, at_once_max, [&](const std::string& record) { out += record + '\n'; });
+    under_way_ = queue_.look(0, at_once_max, [&](const std::string& record) {
+      // The length includes the line feed, which servers take off: one that reads lines still keeps the messages apart.
+      if (settings_.has_lengths) out += fmt::format("{} ", record.size() + 1);
+      out += record;
+      out += '\n';
+    });
+    if (under_way_ == 0 || is_proven_) return;
+    probation_->start(probation, [this] {
+      is_proven_ = true;
+      failed_probations_ = 0;
+      connection_->wake();
+    });
   }
   void closed(const std::string& cause) override {
     connection_.reset();
-    fail(cause);
+    probation_->stop();
+    if (is_proven_ || under_way_ == 0) return fail(cause);
+    const std::string suspicion = fmt::format("{}, right after the first messages: it may want `framing: \"{}\"`, or shorter messages", cause, settings_.has_lengths ? "line" : "length");
+    if (++failed_probations_ < probations_max) return fail(suspicion);
+    failed_probations_ = 0;
+    queue_.settle(under_way_, suspicion);
+    backoff_ = net::Backoff(retry_first, retry_last);
+    fail(suspicion);
   }
 
   const SyslogSettings settings_;
@@ -157,9 +193,11 @@ class SyslogSender : net::Connection::Events {
 
   // Of the network thread.
   bool is_ready_ = false;
+  bool is_proven_ = false;     // the connection has outlasted its first messages
+  int failed_probations_ = 0;  // in a row
   std::size_t under_way_ = 0;  // of the messages in front
   net::Backoff backoff_{retry_first, retry_last};
-  std::optional<net::Timer> pause_;
+  std::optional<net::Timer> pause_, probation_;
   std::unique_ptr<net::Connection> connection_;
   std::unique_ptr<net::Datagrams> datagrams_;
 };

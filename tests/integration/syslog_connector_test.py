@@ -1,4 +1,4 @@
-"""Messages of syslog, taken by UDP, TCP and TLS.   usage: syslog_connector_test.py PROGRAM"""
+"""Messages of syslog, taken by UDP, TCP and TLS, and sent to syslog-ng.   usage: syslog_connector_test.py PROGRAM"""
 import pathlib
 import re
 import socket
@@ -7,6 +7,7 @@ import subprocess
 
 from connectors import Run, wait_until
 from program import Program, Row, main
+from syslog_server import SyslogNg
 import json
 
 MESSAGES = ("<34>Mar  2 09:00:01 box su[17]: denied for root", "<165>1 2026-03-02T09:00:02Z box evnt - ID47 - \ufeffhello", "no time, no number")
@@ -65,6 +66,56 @@ class Syslog(Program):
             sender.sendto(b"<134>Mar  2 09:00:01 gate CEF:0|Acme|Gate|1.0|100|denied|7|src=10.0.0.1 spt=7", ("127.0.0.1", port))
         (row,) = self.rows(run, 1)
         self.assertEqual((row["product"], row["name"], row["severity"], row["source"]), ("Gate", "denied", 7, "10.0.0.1"))
+
+
+class Sent(Program):
+    def server(self, driver: str, transport: str) -> SyslogNg:
+        if not SyslogNg.program:
+            self.skipTest("syslog-ng is not installed")
+        server = SyslogNg(driver, transport)
+        self.addCleanup(server.close)
+        return server
+
+    def send(self, parameters: str, *texts: str) -> list[Row]:
+        """Gives the dead letters."""
+        self.path("rules.vpl", f'connector Log = syslog(host: "127.0.0.1", {parameters})\nstream Hot = Reading .emit(text: text, severity: "error") .to(Log)\n')
+        self.path("events.jsonl", "".join(json.dumps({"type": "Reading", "text": text}) + "\n" for text in texts))
+        refused = pathlib.Path(self.path("refused.jsonl", ""))
+        self.run_program("run", "-q", "rules.vpl", "events.jsonl", "--dead-letter", "refused.jsonl")
+        return [json.loads(line) for line in refused.read_text().splitlines()]
+
+    def check_stored(self, driver: str, transport: str, more: str = "") -> None:
+        server = self.server(driver, transport)
+        trust = f', ca_file: "{server.certificate}"' if transport == "tls" else ""
+        texts = [f"{i} is at 9{i} °C" for i in range(5)]
+        self.assertEqual(self.send(f'port: {server.port}, transport: "{transport}"{trust}{more}', *texts), [])
+        wait_until(lambda: len(server.messages()) >= 5, "5 messages")
+        self.assertEqual(server.messages(), [f"err Hot {text}" for text in texts])
+
+    def test_lengths_by_tls(self) -> None:
+        self.check_stored("syslog", "tls")
+
+    def test_lines_by_tcp(self) -> None:
+        self.check_stored("network", "tcp")
+
+    def test_lengths_by_tcp(self) -> None:
+        self.check_stored("syslog", "tcp", ', framing: "length"')
+
+    def test_lines_by_tls(self) -> None:
+        self.check_stored("network", "tls", ', framing: "line"')
+
+    def test_lines_where_lengths_are_wanted(self) -> None:
+        server = self.server("syslog", "tcp")
+        (refused,) = self.send(f'port: {server.port}, transport: "tcp"', "hot")
+        self.assertIn('it may want `framing: "length"`', refused["cause"])
+
+    def test_a_message_that_no_datagram_holds(self) -> None:
+        with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as server:
+            server.bind(("127.0.0.1", 0))
+            server.settimeout(30)
+            (refused,) = self.send(f"port: {server.getsockname()[1]}", "x" * 70_000, "hot")
+            self.assertIn("does not fit into a datagram", refused["cause"])
+            self.assertTrue(server.recv(1000).endswith(b"hot"))
 
 
 if __name__ == "__main__":
