@@ -19,6 +19,7 @@ using JetStream = std::unique_ptr<jsCtx, NatsDestroy<&jsCtx_Destroy>>;
 constexpr std::int64_t ns_per_second = 1'000'000'000;
 constexpr std::chrono::seconds request_life{5}, patience{3};
 constexpr std::int64_t portion_first = 64, portion_max = 2000, portion_bytes = 16 << 20;
+constexpr int inactive_threshold_excess = 10'153;  // an error of servers since 2.10, for which the library has no name yet
 
 class StreamSource {
  public:
@@ -76,6 +77,11 @@ class StreamSource {
     std::uint64_t last_of_consumer = 0;
     std::int64_t wanted = 0;  // messages that were asked for and have not come
     std::int64_t portion = portion_first;
+    // What the server allows in one request: `max_batch` and `max_expires` of the consumer, which has the server's `max_request_batch` without them.
+    std::int64_t portion_allowed = portion_max;
+    std::chrono::nanoseconds life = request_life;
+    bool is_pushed = false;    // it sends by itself, and cannot be asked
+    std::string trouble = {};  // that was told
     Clock::time_point asked = {}, may_ask = {};
 
     [[nodiscard]] std::string part() const { return stream + " " + filter; }
@@ -112,6 +118,10 @@ class StreamSource {
     jsStreamInfo_Destroy(info);
     if (consumer.durable.empty()) find_place(consumer, first, last, taker);
     if (const natsStatus status = make_consumer(consumer, error); status != NATS_OK) return refused(consumer, status, error);
+    if (consumer.is_pushed) {
+      static_cast<void>(lost(NATS_OK));
+      return not_now(connection_.place() + ": the consumer " + consumer.name + " is push based: name one without a deliver subject in `durable`, or one that the program may make");
+    }
     natsInbox* inbox = nullptr;
     natsSubscription* made = nullptr;
     natsStatus status = natsInbox_Create(&inbox);
@@ -153,27 +163,46 @@ class StreamSource {
     } else {
       consumer.name = consumer.durable;
       // One that somebody has made stays as it is.
-      if (js_GetConsumerInfo(&info, streams_.get(), consumer.stream.c_str(), consumer.durable.c_str(), nullptr, &error) == NATS_OK) {
-        jsConsumerInfo_Destroy(info);
-        return NATS_OK;
-      }
+      if (look_up(consumer)) return NATS_OK;
       config.Durable = consumer.durable.c_str();
       config.DeliverPolicy = consumer.begins_at_end ? js_DeliverNew : js_DeliverAll;
       config.AckPolicy = js_AckExplicit;
       config.MaxAckPending = 10 * portion_max;
     }
-    const natsStatus status = js_AddConsumer(&info, streams_.get(), consumer.stream.c_str(), &config, nullptr, &error);
-    if (status != NATS_OK) return status;
-    consumer.name = info->Name;
-    jsConsumerInfo_Destroy(info);
+    const auto add = [&] { return js_AddConsumer(&info, streams_.get(), consumer.stream.c_str(), &config, nullptr, &error); };
+    natsStatus status = add();
+    if (status != NATS_OK && (error == JSConsumerMaxPendingAckExcessErr || static_cast<int>(error) == inactive_threshold_excess)) {
+      // Server, account or stream allow less. Without a wish of ours the server takes a value within its limits.
+      config.MaxAckPending = config.InactiveThreshold = 0;
+      status = add();
+    }
+    if (status == NATS_OK) adopt(consumer, info);
     return status;
+  }
+
+  /// False: the server does not know it, or does not answer.
+  bool look_up(Consumer& consumer) {
+    jsConsumerInfo* info = nullptr;
+    if (js_GetConsumerInfo(&info, streams_.get(), consumer.stream.c_str(), consumer.name.c_str(), nullptr, nullptr) != NATS_OK) return false;
+    adopt(consumer, info);
+    return true;
+  }
+  static void adopt(Consumer& consumer, jsConsumerInfo* info) {
+    const std::unique_ptr<jsConsumerInfo, NatsDestroy<&jsConsumerInfo_Destroy>> owner(info);
+    const jsConsumerConfig& config = *info->Config;
+    consumer.name = info->Name;
+    consumer.is_pushed = config.DeliverSubject != nullptr && config.DeliverSubject[0] != '\0';
+    consumer.portion_allowed = config.MaxRequestBatch > 0 ? std::min(config.MaxRequestBatch, portion_max) : portion_max;
+    consumer.portion = std::min(consumer.portion, consumer.portion_allowed);
+    consumer.life = request_life;
+    if (config.MaxRequestExpires > 0) consumer.life = std::min(consumer.life, std::chrono::nanoseconds(config.MaxRequestExpires));
   }
 
   /// Asks early enough that the server never waits for us.
   natsStatus ask(Consumer& consumer) {
     const Clock::time_point now = Clock::now();
     if (consumer.wanted > consumer.portion / 2 || now < consumer.may_ask) return NATS_OK;
-    const std::string request = "{\"batch\": " + std::to_string(consumer.portion) + ", \"expires\": " + std::to_string(request_life.count() * ns_per_second) + "}";
+    const std::string request = "{\"batch\": " + std::to_string(consumer.portion) + ", \"expires\": " + std::to_string(consumer.life.count()) + "}";
     const std::string subject = "$JS.API.CONSUMER.MSG.NEXT." + consumer.stream + "." + consumer.name;
     consumer.wanted += consumer.portion;
     consumer.asked = now;
@@ -193,7 +222,7 @@ class StreamSource {
       NatsMessage message(next);
       const std::optional<JetStreamMark> mark = mark_of(next);
       if (!mark) {
-        take_status(consumer, next);
+        take_status(consumer, next, taker);
         continue;
       }
       consumer.wanted = std::max<std::int64_t>(consumer.wanted - 1, 0);
@@ -216,7 +245,7 @@ class StreamSource {
       batch.add(std::move(message), mark->time, std::move(members));
     }
     if (!batch.empty()) {
-      consumer.portion = std::clamp<std::int64_t>(portion_bytes / static_cast<std::int64_t>(largest), 1, portion_max);
+      consumer.portion = std::clamp<std::int64_t>(portion_bytes / static_cast<std::int64_t>(largest), 1, consumer.portion_allowed);
       taker.take(batch.messages(), consumer.durable.empty() ? consumer.part() : "", consumer.durable.empty() ? std::to_string(consumer.last) : "");
     }
     if (outcome.result != varpulis_fine) {
@@ -231,13 +260,22 @@ class StreamSource {
   }
 
   /// The end of a request: nothing came in its time, or the server refuses it.
-  static void take_status(Consumer& consumer, natsMsg* message) {
+  void take_status(Consumer& consumer, natsMsg* message, const Taker& taker) {
     constexpr std::chrono::milliseconds pause{100};
-    const char *status = nullptr, *pending = nullptr;
+    const char *status = nullptr, *pending = nullptr, *description = nullptr;
     if (natsMsgHeader_Get(message, "Status", &status) != NATS_OK) return;
     const std::int64_t missing = natsMsgHeader_Get(message, "Nats-Pending-Messages", &pending) == NATS_OK ? std::strtoll(pending, nullptr, 10) : consumer.wanted;
     consumer.wanted = std::max<std::int64_t>(consumer.wanted - missing, 0);
-    if (std::string_view(status) != "408") consumer.may_ask = Clock::now() + pause;
+    if (std::string_view(status) == "408") {
+      consumer.trouble.clear();
+      return;
+    }
+    consumer.may_ask = Clock::now() + pause;
+    const std::string words = natsMsgHeader_Get(message, "Description", &description) == NATS_OK ? description : "";
+    // The limits of a consumer can be changed while it is read.
+    if (words.starts_with("Exceeded MaxRequest")) static_cast<void>(look_up(consumer));
+    const std::string trouble = connection_.place() + " ends a request for messages of the stream " + consumer.stream + " with " + status + " " + words + "; the program asks again";
+    if (std::exchange(consumer.trouble, trouble) != trouble) taker.tell(trouble);
   }
 
   /// The server sends again what takes long to be confirmed.
@@ -264,6 +302,7 @@ class StreamSource {
   Outcome refused(const Consumer& consumer, natsStatus status, jsErrCode error) {
     Outcome outcome = lost(status);
     if (error == JSStreamNotFoundErr) outcome.text = connection_.place() + ": there is no stream " + consumer.stream + ": check the name, or create it";
+    if (error == JSConsumerWQRequiresExplicitAckErr || error == JSConsumerPullRequiresAckErr) outcome.text = connection_.place() + ": the stream " + consumer.stream + " wants each message acknowledged, as work queues do: name a consumer by `durable`";
     if (error == JSNotEnabledErr || error == JSNotEnabledForAccountErr || status == NATS_NO_RESPONDERS) outcome.text = connection_.place() + ": JetStream is not switched on there: leave out `stream`, or start the server with it";
     return outcome;
   }

@@ -54,6 +54,15 @@ class Stream(OnNats, SourceConformance, Program):
         with self.server.client() as client:
             client.ask_all([("orders", payload) for payload in payloads])
 
+    def test_a_server_with_limits(self) -> None:
+        self.server.close()
+        self.server = Nats(limits="max_request_batch: 50, max_ack_pending: 200")
+        self.server.add_stream("ORDERS", "orders")
+        self.publish_numbers(0, 500)
+        run = self.begin(self.rules())
+        self.wait_for(run, 499)
+        self.assertEqual(run.stop(), 0, run.said())
+        self.check_all(500, run.said())
 
     def test_an_encrypted_connection(self) -> None:
         """The client library encrypts only where the server insists on it."""
@@ -78,6 +87,28 @@ class DurableConsumer(Stream):
     subscription = 'topic: "orders", stream: "ORDERS", durable: "rules"'
     promise = "at least once"
     repeats = True
+
+    def test_limits_of_the_consumer_that_change(self) -> None:
+        self.server.set_consumer("ORDERS", "rules", max_batch=20, max_expires=200_000_000)
+        self.publish_numbers(0, 100)
+        run = self.begin(self.rules())
+        self.wait_for(run, 99)
+        self.server.set_consumer("ORDERS", "rules", max_batch=5, max_expires=200_000_000)
+        self.publish_numbers(100, 200)
+        self.wait_for(run, 199)
+        self.assertEqual(run.stop(), 0, run.said())
+        self.check_all(200, run.said())
+        self.assertIn("with 409 Exceeded MaxRequestBatch of 5; the program asks again", run.said())
+
+    def test_a_consumer_that_cannot_be_asked(self) -> None:
+        self.server.set_consumer("ORDERS", "rules", deliver_subject="pushed")
+        run = self.begin(self.rules())
+        wait_until(lambda: "the consumer rules is push based" in run.said(), "a refusal")
+
+    def test_a_work_queue_needs_one(self) -> None:
+        self.server.add_stream("JOBS", "jobs", retention="workqueue")
+        run = self.begin('stream Seen = Job.from(C, stream: "JOBS") .emit(id: id)')
+        wait_until(lambda: "name a consumer by `durable`" in run.said(), "a refusal")
 
 
 class StreamOfRows(OnNats, SinkConformance, Program):

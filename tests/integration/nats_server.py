@@ -85,18 +85,18 @@ def can_sync_always(program: str) -> bool:
 
 
 class Nats(Server):
-    """`settings` are lines of its configuration. `options` are those of its clients. Streams have on the disk what was acknowledged, where the server can do that."""
+    """`settings` are lines of its configuration. `limits` are those of JetStream, `options` those of its clients. Streams have on the disk what was acknowledged, where the server can do that."""
     ready = "Server is ready"
     program = shutil.which("nats-server", path=os.environ["PATH"] + ":/usr/sbin")
 
-    def __init__(self, *settings: str, has_streams: bool = True, **options: Any) -> None:
-        self.settings, self.has_streams, self.options = settings, has_streams, options
+    def __init__(self, *settings: str, has_streams: bool = True, limits: str = "", **options: Any) -> None:
+        self.settings, self.has_streams, self.limits, self.options = settings, has_streams, limits, options
         super().__init__()
 
     def prepare(self) -> None:
         lines = [f'listen: "127.0.0.1:{self.port}"', *self.settings]
         if self.has_streams:
-            lines.append(f'jetstream: {{store_dir: "{self.data}"{", sync_interval: always" if can_sync_always(str(self.program)) else ""}}}')
+            lines.append(f'jetstream: {{limits: {{{self.limits}}}, store_dir: "{self.data}"{", sync_interval: always" if can_sync_always(str(self.program)) else ""}}}')
         pathlib.Path(self.home.name, "settings").write_text("\n".join(lines) + "\n")
 
     def command(self) -> list[str]:
@@ -110,6 +110,12 @@ class Nats(Server):
                   "max_bytes": -1, "max_age": 0}
         with self.client() as client:
             client.ask(f"$JS.API.STREAM.CREATE.{name}", stream | settings)
+
+    def set_consumer(self, stream: str, name: str, **settings: Any) -> None:
+        """Makes a durable one, or changes it."""
+        consumer = {"durable_name": name, "ack_policy": "explicit", "deliver_policy": "all"} | settings
+        with self.client() as client:
+            client.ask(f"$JS.API.CONSUMER.DURABLE.CREATE.{stream}.{name}", {"stream_name": stream, "config": consumer})
 
     def state(self, stream: str) -> dict[str, Any]:
         with self.client() as client:
