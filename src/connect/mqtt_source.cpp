@@ -14,13 +14,17 @@ std::string_view filter_of(const catalog::ConnectorSettings& subscription) {
   return topic.empty() ? "#" : topic;
 }
 
+/// The one place of this source: it says that an earlier run had a session at the broker.
+constexpr std::string_view session_part = "session";
+
 /// Hands over what the broker sends, and confirms it when it is safe.
 class MqttSource final : public catalog::Source, mqtt::ClientEvents {
  public:
   MqttSource(mqtt::ClientOptions options, std::vector<mqtt::Subscription> subscriptions)
-      : address_(fmt::format("{}:{}", options.host, options.port)), client_(network(), std::move(options), std::move(subscriptions), *this) {}
+      : address_(fmt::format("{}:{}", options.host, options.port)), keeps_session_(options.keeps_session), client_(network(), std::move(options), std::move(subscriptions), *this) {}
 
-  Result<void> start(const std::vector<catalog::SourcePlace>& /*places*/, catalog::SourcePort& port) override {
+  Result<void> start(const std::vector<catalog::SourcePlace>& places, catalog::SourcePort& port) override {
+    had_session_ = std::ranges::count(places, session_part, &catalog::SourcePlace::part) > 0;
     port_ = &port;
     client_.start();
     return {};
@@ -29,8 +33,14 @@ class MqttSource final : public catalog::Source, mqtt::ClientEvents {
   void confirm(std::uint64_t number) override { client_.acknowledge(number); }
 
  private:
-  void connected(bool /*session_present*/) override {
+  void connected(bool session_present) override {
     port_->set_connected(true);
+    if (had_session_ && !session_present) {
+      port_->tell(keeps_session_ ? fmt::format("{} no longer has the session of this program: what was published since the last connection is lost; let the broker keep sessions "
+                                               "(`persistence true` and a short `autosave_interval` of mosquitto)", address_)
+                                 : std::string("what was published since the last connection is lost: only with --state-dir the broker keeps it"));
+    }
+    if (!std::exchange(had_session_, true) && keeps_session_ && !port_->take({}, {.part = std::string(session_part), .text = "1"})) client_.pause();
     port_->tell(fmt::format("connected to {}", address_));
   }
   void disconnected(const std::string& cause, std::chrono::milliseconds retry_in) override {
@@ -50,6 +60,8 @@ class MqttSource final : public catalog::Source, mqtt::ClientEvents {
   void warned(const std::string& what) override { port_->tell(what); }
 
   std::string address_;
+  bool keeps_session_;
+  bool had_session_ = false;
   catalog::SourcePort* port_ = nullptr;
   std::vector<catalog::SourceMessage> messages_;
   std::string told_;

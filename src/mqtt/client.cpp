@@ -5,6 +5,7 @@
 #include <mutex>
 
 #include "base/assert.h"
+#include "mqtt/loss_watch.h"
 #include "mqtt/session.h"
 #include "net/backoff.h"
 #include "net/connection.h"
@@ -30,6 +31,7 @@ class Client::Work final : public net::Connection::Events,
         connect_limit_(options.connect_limit),
         outgoing_max_bytes_(options.outgoing_max_bytes),
         backoff_(options.retry_min, options.retry_max),
+        losses_(loop, address_.text(), events),
         session_(std::move(options), std::move(subscriptions), *this) {}
 
   // Any thread.
@@ -73,6 +75,7 @@ class Client::Work final : public net::Connection::Events,
     is_leaving_ = true;
     timer_.reset();
     ticker_.reset();
+    losses_.end();
     if (!connection_) return done();
     session_.leave();
     attend();
@@ -95,6 +98,7 @@ class Client::Work final : public net::Connection::Events,
     for (Publication& publication : taken_) session_.publish(std::move(publication));
     taken_.clear();
     session_.acknowledge(acknowledged_);
+    losses_.acknowledged(acknowledged_);
     session_.set_paused(is_paused_);
     if (!connection_ || is_leaving_) return;
     connection_->set_reading(session_.takes_input());
@@ -121,6 +125,7 @@ class Client::Work final : public net::Connection::Events,
     ticker_->stop();
     is_connected_ = false;
     session_.end();
+    losses_.end();
     const std::chrono::milliseconds wait = backoff_.next();
     say(fmt::format("waiting {} s: {}", (wait.count() + 500) / 1000, cause));
     events_.disconnected(cause, wait);
@@ -176,11 +181,14 @@ class Client::Work final : public net::Connection::Events,
     keep_alive();
     is_connected_ = true;
     say(fmt::format("connected to {}", address_.text()));
+    if (!is_leaving_) losses_.connected(session_present);
     events_.connected(session_present);
   }
   void disconnected(const std::string&, std::chrono::milliseconds) override {}
   void received(std::span<const Message> messages) override {
-    if (!is_leaving_) events_.received(messages);
+    if (is_leaving_) return;
+    losses_.received(messages);
+    events_.received(messages);
   }
   void published(std::uint64_t number) override {
     free_outgoing();
@@ -212,6 +220,7 @@ class Client::Work final : public net::Connection::Events,
 
   // Of the network thread.
   net::Backoff backoff_;
+  LossWatch losses_;
   Session session_;
   std::vector<Publication> taken_;
   std::unique_ptr<net::Connection> connection_;

@@ -51,6 +51,7 @@ struct Message {
   std::uint8_t qos = 0;
   bool retained = false;  // the broker had kept it for newcomers
   bool repeated = false;  // it may have come before
+  std::uint16_t id = 0;   // of its packet, with QoS 1 and 2
 };
 
 /// Called on the network thread; must not block, and must not destroy the Client.

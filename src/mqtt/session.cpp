@@ -268,7 +268,7 @@ Result<void> Session::take_publish(const Frame& frame) {
   if (packet->qos == 2 && is_known(*packet)) return {};
   ++received_;
   if (packet->qos > 0) unacknowledged_.push_back({received_, packet->id, packet->qos});
-  messages_.push_back({packet->topic, packet->payload, packet->qos, packet->retain, packet->repeated});
+  messages_.push_back({packet->topic, packet->payload, packet->qos, packet->retain, packet->repeated, packet->id});
   return {};
 }
 

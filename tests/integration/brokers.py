@@ -19,8 +19,7 @@ class Mosquitto(Server):
         super().__init__()
 
     def prepare(self) -> None:
-        lines = [f"listener {self.port} 127.0.0.1", "persistence true", f"persistence_location {self.data}/", "log_type all",
-                 "queue_qos0_messages true", *self.settings]
+        lines = [f"listener {self.port} 127.0.0.1", "persistence true", f"persistence_location {self.data}/", "log_type all", *self.settings]
         pathlib.Path(self.home.name, "settings").write_text("\n".join(lines) + "\n")
 
     def command(self) -> list[str]:

@@ -13,6 +13,7 @@ import sys
 import time
 
 from brokers import Mosquitto
+from connectors import Conformance, Run, wait_until
 from program import Program, Row, main
 
 KEEPS_ALL = ("allow_anonymous true", "autosave_on_changes true", "autosave_interval 1", "max_queued_messages 0")
@@ -129,6 +130,66 @@ class MqttConnector(Program):
         if not file.exists():
             return []
         return [json.loads(line) for line in file.read_text(encoding="utf-8").splitlines() if line.endswith("}")]
+
+
+class AsItComes(Conformance, Program):
+    """Mosquitto with the settings of its package: it queues 1,000 messages for a client, and saves them every 30 minutes."""
+    rules = 'connector Out = file(path: "out.jsonl")\nstream Seen = Order.from(C, topic: "orders") .emit(id: id) .to(Out)'
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.server: Mosquitto = Mosquitto()
+        self.addCleanup(self.server.close)
+
+    def declaration(self, **changes: str) -> str:
+        parameters = {"host": '"127.0.0.1"', "port": str(self.server.port)} | changes
+        return f"connector C = mqtt({', '.join(f'{name}: {value}' for name, value in parameters.items())})"
+
+    def connected(self, times: int, **changes: str) -> Run:
+        run = self.begin(self.rules, **changes)
+        wait_until(lambda: run.said().count("connected to") == times, "a connection")
+        return run
+
+    def publish(self, begin: int, end: int) -> None:
+        subprocess.run(["mosquitto_pub", "-p", str(self.server.port), "-q", "1", "-t", "orders", "-l"], text=True, check=True, timeout=60,
+                       input="".join(json.dumps({"id": i}) + "\n" for i in range(begin, end)))
+
+    def test_a_queue_that_ran_over_while_the_program_was_away(self) -> None:
+        self.assertEqual(self.connected(1).stop(), 0)
+        self.publish(0, 1500)
+        run = self.connected(2)
+        wait_until(lambda: "had kept 1000 messages" in run.said(), "a warning")
+        self.publish(1500, 1501)
+        wait_until(lambda: len(self.rows()) == 1001, "all that is left")
+        self.assertEqual(run.stop(), 0, run.said())
+        self.assertIn("has dropped 500 messages for this client, as its numbering shows, 500 since the start", run.said())
+        self.assertNotIn("no longer has the session", run.said())
+
+    def burst(self, **changes: str) -> str:
+        """1,500 messages while the program does not get to them, and one afterwards."""
+        run = self.connected(1, **changes)
+        run.process.send_signal(signal.SIGSTOP)
+        self.publish(0, 1500)
+        run.process.send_signal(signal.SIGCONT)
+        wait_until(lambda: len(self.rows()) >= 1000, "what was queued")
+        self.publish(1500, 1501)
+        wait_until(lambda: self.rows()[-1]["id"] == 1500, "the last one")
+        self.assertEqual(run.stop(), 0, run.said())
+        return run.said()
+
+    def test_a_queue_that_runs_over_in_a_burst(self) -> None:
+        said = self.burst()
+        self.assertIn(f"has dropped {1501 - len(self.rows())} messages", said)
+
+    def test_version_5_has_room_for_a_burst(self) -> None:
+        self.assertNotIn("has dropped", self.burst(version="5"))
+        self.assertEqual([row["id"] for row in self.rows()], list(range(1501)))
+
+    def test_a_broker_that_has_lost_the_session(self) -> None:
+        self.assertEqual(self.connected(1).stop(), 0)
+        self.server.crash()
+        self.server.start()
+        self.assertIn("no longer has the session of this program", self.connected(2).said())
 
 
 if __name__ == "__main__":

@@ -14,7 +14,7 @@ class Plain(unittest.TestCase):
     def setUpClass(cls) -> None:
         if not Mosquitto.program:
             raise unittest.SkipTest("mosquitto is not installed")
-        cls.broker = Mosquitto()
+        cls.broker = Mosquitto("allow_anonymous true", "queue_qos0_messages true")  # for the reader, which comes later
         cls.addClassCleanup(cls.broker.close)
 
     def client(self, **options: object) -> Client:
