@@ -82,7 +82,7 @@ class ListSource {
     if (number <= confirmed_) return;
     to_confirm_ = number - confirmed_;
     connection_.set_limit(patience);
-    static_cast<void>(trim());
+    static_cast<void>(trim());  // where it fails, the next poll() connects anew, tries again and says why
   }
 
  private:
@@ -96,22 +96,29 @@ class ListSource {
     if (is_error(*length)) return refused(*length);
     const auto has = static_cast<std::uint64_t>(length->integer);
     // The answer to a confirmation was lost, and it was done.
-    if (to_confirm_ > 0 && has == taken_ - confirmed_ - to_confirm_) confirmed_ += std::exchange(to_confirm_, 0);
+    if (const std::uint64_t count = std::exchange(in_doubt_, 0); count > 0 && has == taken_ - confirmed_ - count) {
+      confirmed_ += count;
+      to_confirm_ -= count;
+    }
     if (has < taken_ - confirmed_) {
       taker.tell(connection_.place() + " was put back to an older state: messages may come twice");
       confirmed_ = taken_;
       to_confirm_ = 0;
     }
     to_take_up_ = has - (taken_ - confirmed_);
-    return to_confirm_ == 0 || trim() ? Outcome() : lost();
+    return to_confirm_ == 0 ? Outcome() : trim();
   }
 
-  bool trim() {
-    if (!connection_.is_open()) return false;
+  Outcome trim() {
+    if (!connection_.is_open()) return lost();
     const RedisReply reply = connection_.ask({"LTRIM", own_list_, std::to_string(to_confirm_), "-1"});
-    if (reply == nullptr) return false;
+    if (reply == nullptr) {
+      in_doubt_ = to_confirm_;
+      return lost();
+    }
+    if (is_error(*reply)) return refused(*reply);
     confirmed_ += std::exchange(to_confirm_, 0);
-    return true;
+    return {};
   }
 
   [[nodiscard]] Outcome lost() const { return not_now(connection_.place() + ": " + connection_.cause()); }
@@ -127,6 +134,7 @@ class ListSource {
   bool was_connected_ = false;
   std::uint64_t taken_ = 0, confirmed_ = 0;
   std::uint64_t to_confirm_ = 0;  // more of them, as soon as Redis has heard of it
+  std::uint64_t in_doubt_ = 0;    // of these the first ones, to whose confirmation no answer came
   std::uint64_t to_take_up_ = 0;  // messages in the own list that were not handed over by this process
 };
 

@@ -1,6 +1,7 @@
 // Streams. Without a group the program knows how far it has read; with one, Redis does.
 #include <algorithm>
 #include <charconv>
+#include <cstdlib>
 #include <deque>
 #include <unordered_set>
 #include <utility>
@@ -14,6 +15,8 @@ namespace varpulis::clients {
 namespace {
 
 constexpr std::chrono::seconds patience{5};
+constexpr std::string_view claim_after_ms = "300000";
+constexpr std::chrono::milliseconds claim_interval_max{30'000};
 
 std::string own_consumer(const Host& host) {
   return "varpulis-" + host.connector + "-" + own_name(host);
@@ -50,6 +53,7 @@ class StreamSource {
       if (Outcome outcome = begin(taker); outcome.result != varpulis_fine) return outcome;
       if (!std::exchange(was_connected_, true)) taker.tell("connected to " + connection_.place());
     }
+    if (Outcome outcome = claim(taker); outcome.result != varpulis_fine) return outcome;
     const std::string wait = std::to_string(std::max<std::int64_t>(wait_ms, 1));
     std::vector<std::string_view> words{"XREAD"};
     if (has_group()) words = {"XREADGROUP", "GROUP", group_, consumer_};
@@ -63,7 +67,7 @@ class StreamSource {
     for (std::size_t i = 0; reply->type == REDIS_REPLY_ARRAY && i < reply->elements; ++i) {
       const redisReply& named = *reply->element[i];
       const auto stream = std::ranges::find(streams_, text_of(*named.element[0]), &Stream::key);
-      if (stream != streams_.end()) take(*stream, *named.element[1], taker);
+      if (stream != streams_.end()) take(*stream, *named.element[1], false, taker);
     }
     return {};
   }
@@ -71,7 +75,7 @@ class StreamSource {
   void confirm(std::uint64_t number) {
     for (; !unconfirmed_.empty() && unconfirmed_.front().number <= number; unconfirmed_.pop_front()) safe_.push_back(std::move(unconfirmed_.front()));
     connection_.set_limit(patience);
-    acknowledge();
+    static_cast<void>(acknowledge());  // where it fails, the next poll() connects anew, tries again and says why
   }
 
  private:
@@ -81,6 +85,8 @@ class StreamSource {
     bool is_taking_up = false;  // entries that this consumer got and did not confirm
     std::string taken_up = {};  // of these the last one
     std::unordered_set<std::string> known = {};  // those that wait for their confirmation in this process
+    std::string claimed = "0-0";                 // where the search for entries that other members have left goes on
+    RedisConnection::Clock::time_point next_claim = {};
 
     [[nodiscard]] std::string_view next() const { return is_taking_up ? std::string_view(taken_up) : std::string_view(last); }
   };
@@ -91,7 +97,8 @@ class StreamSource {
   };
 
   StreamSource(const Settings& settings, const Host& host)
-      : connection_(settings, host.egress), group_(settings.get("group")), consumer_(settings.get("consumer", own_consumer(host))), entries_max_(settings.get("batch_size", "100")) {}
+      : connection_(settings, host.egress), group_(settings.get("group")), consumer_(settings.get("consumer", own_consumer(host))), entries_max_(settings.get("batch_size", "100")),
+        claim_after_(std::strtoll(settings.get("claim_after", claim_after_ms).c_str(), nullptr, 10)) {}
 
   [[nodiscard]] bool has_group() const { return !group_.empty(); }
 
@@ -110,7 +117,7 @@ class StreamSource {
       }
       return {};
     }
-    if (!acknowledge()) return lost();
+    if (Outcome outcome = acknowledge(); outcome.result != varpulis_fine) return outcome;
     for (Stream& stream : streams_) {
       const RedisReply made = connection_.ask({"XGROUP", "CREATE", stream.key, group_, stream.begins_at_end ? "$" : "0", "MKSTREAM"});
       if (made == nullptr) return lost();
@@ -118,15 +125,49 @@ class StreamSource {
       stream.last = ">";
       stream.taken_up = "0-0";
       stream.is_taking_up = true;
-      stream.known.clear();
-      for (const Entry& each : unconfirmed_) {
-        if (*each.key == stream.key) stream.known.insert(each.id);
-      }
+      note_known(stream);
     }
     return {};
   }
+  void note_known(Stream& stream) const {
+    stream.known.clear();
+    for (const Entry& each : unconfirmed_) {
+      if (*each.key == stream.key) stream.known.insert(each.id);
+    }
+  }
 
-  void take(Stream& stream, const redisReply& entries, const Taker& taker) {
+  /// Redis keeps what a member got and did not confirm for that member, also if it never comes back: another one has to ask for it.
+  Outcome claim(const Taker& taker) {
+    if (!has_group() || claim_after_.count() <= 0) return {};
+    const auto now = RedisConnection::Clock::now();
+    for (Stream& stream : streams_) {
+      if (stream.is_taking_up || now < stream.next_claim) continue;
+      connection_.set_limit(patience);
+      const RedisReply reply = connection_.ask({"XAUTOCLAIM", stream.key, group_, consumer_, std::to_string(claim_after_.count()), stream.claimed, "COUNT", entries_max_});
+      if (reply == nullptr) return lost();
+      const bool is_refused = reply->type != REDIS_REPLY_ARRAY || reply->elements < 2;
+      stream.claimed = is_refused ? "0-0" : text_of(*reply->element[0]);
+      if (stream.claimed == "0-0") stream.next_claim = now + std::min(claim_after_, claim_interval_max);
+      if (is_refused) {
+        // New entries can be read all the same.
+        if (std::exchange(has_told_of_claims_, true)) continue;
+        taker.tell("entries that other members have left in " + stream.key + " stay there, which takes XAUTOCLAIM of Redis 6.2 (or say `claim_after: 0s`): " + std::string(text_of(*reply)));
+        continue;
+      }
+      if (reply->elements > 2) tell_deleted(stream, reply->element[2]->elements, taker);  // since Redis 7
+      if (reply->element[1]->elements == 0) continue;
+      note_known(stream);
+      const std::uint64_t before = taken_;
+      take(stream, *reply->element[1], true, taker);
+      if (taken_ > before) taker.tell("took over " + std::to_string(taken_ - before) + " entries of " + stream.key + " that a member of the group " + group_ + " got and did not confirm");
+    }
+    return {};
+  }
+  static void tell_deleted(const Stream& stream, std::size_t count, const Taker& taker) {
+    if (count > 0) taker.tell(std::to_string(count) + " entries of " + stream.key + " were deleted before they were taken");
+  }
+
+  void take(Stream& stream, const redisReply& entries, bool are_claimed, const Taker& taker) {
     std::vector<std::string> texts, members;
     std::vector<varpulis_message> messages;
     texts.reserve(entries.elements);
@@ -134,10 +175,14 @@ class StreamSource {
     std::size_t deleted = 0;
     for (std::size_t i = 0; i < entries.elements; ++i) {
       const redisReply& entry = *entries.element[i];
+      if (entry.type != REDIS_REPLY_ARRAY) {  // as Redis 6.2 answers a claim of one that was deleted
+        ++deleted;
+        continue;
+      }
       const std::string id(text_of(*entry.element[0]));
       if (stream.is_taking_up) stream.taken_up = id;
       else if (!has_group()) stream.last = id;
-      if (stream.is_taking_up && stream.known.contains(id)) continue;
+      if ((stream.is_taking_up || are_claimed) && stream.known.contains(id)) continue;
       if (has_group()) unconfirmed_.push_back({.number = taken_ + messages.size(), .key = &stream.key, .id = id});
       // Somebody deleted it before it was confirmed.
       if (entry.element[1]->type != REDIS_REPLY_ARRAY) {
@@ -151,24 +196,27 @@ class StreamSource {
     }
     if (stream.is_taking_up && entries.elements == 0) stream.is_taking_up = false;
     taken_ += messages.size();
-    if (deleted > 0) taker.tell(std::to_string(deleted) + " entries of " + stream.key + " were deleted before they were taken");
+    tell_deleted(stream, deleted, taker);
     if (!messages.empty()) taker.take(messages, has_group() ? "" : stream.key, has_group() ? "" : stream.last);
   }
 
-  /// False: the connection broke, and it is done with the next one.
-  bool acknowledge() {
-    if (safe_.empty()) return true;
-    if (!connection_.is_open()) return false;
+  /// Where it fails the connection is closed, and it is done with the next one.
+  Outcome acknowledge() {
+    if (safe_.empty()) return {};
+    if (!connection_.is_open()) return lost();
     for (const Stream& stream : streams_) {
       std::vector<std::string_view> words{"XACK", stream.key, group_};
       const std::size_t before = words.size();
       for (const Entry& each : safe_) {
         if (each.key == &stream.key) words.push_back(each.id);
       }
-      if (words.size() > before && connection_.ask(words) == nullptr) return false;
+      if (words.size() == before) continue;
+      const RedisReply reply = connection_.ask(words);
+      if (reply == nullptr) return lost();
+      if (is_error(*reply)) return refused(*reply);
     }
     safe_.clear();
-    return true;
+    return {};
   }
 
   [[nodiscard]] Outcome lost() const { return not_now(connection_.place() + ": " + connection_.cause()); }
@@ -180,8 +228,9 @@ class StreamSource {
 
   RedisConnection connection_;
   const std::string group_, consumer_, entries_max_;
+  std::chrono::milliseconds claim_after_;  // 0: never
   std::vector<Stream> streams_;
-  bool was_connected_ = false;
+  bool was_connected_ = false, has_told_of_claims_ = false;
   std::uint64_t taken_ = 0;
   std::deque<Entry> unconfirmed_;
   std::vector<Entry> safe_;  // that Redis does not know about yet

@@ -43,6 +43,7 @@ catalog::ConnectorDescriptor redis_stream_connector() {
                      source_only("begin", ParameterKind::text, "Where `.from` begins at the first start: start (without it) or end of the stream."),
                      source_only("group", ParameterKind::text, "Consumer group, which shares the entries; without it the program gets all of them."),
                      source_only("consumer", ParameterKind::text, "Name in the group; made from the connector's name and the program's state without it."),
+                     source_only("claim_after", ParameterKind::duration, "Entries that another member of the group has not confirmed for so long are taken over; 5 minutes without it, never with `0s`."),
                      source_only("batch_size", ParameterKind::integer, "Entries read at once; 100 without it."),
                      sink_only("max_len", ParameterKind::integer, "Redis removes the oldest entries beyond about so many; unlimited without it."),
                      sink_only("format", ParameterKind::text, format_summary),

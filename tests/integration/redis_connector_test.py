@@ -6,7 +6,7 @@ import argparse
 import contextlib
 import json
 import sys
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 
 from connectors import Conformance, SinkConformance, SourceConformance, wait_until
 from program import Program, Row, main
@@ -27,6 +27,19 @@ class OnRedis(Conformance):
         parameters = {"url": f'"redis://127.0.0.1:{self.server.port}"'} | changes
         return f"connector C = {self.connector}({', '.join(f'{name}: {value}' for name, value in parameters.items())})"
 
+    def check_refused_confirmation(self, test: SourceConformance, command: str, unconfirmed: Callable[[], int]) -> None:
+        """The program says it, and makes up for it when it may."""
+        self.server.client.ask("ACL", "SETUSER", "rules", f"-{command}")
+        test.publish_numbers(0, 3)
+        run = self.begin(test.rules(), username='"rules"', password='"right-secret"')
+        wait_until(lambda: "NOPERM" in run.said(), "a refusal")
+        self.server.client.ask("ACL", "SETUSER", "rules", f"+{command}")
+        test.publish_numbers(3, 5)
+        test.wait_for(run, 4)
+        wait_until(lambda: unconfirmed() == 0, "all is confirmed")
+        self.assertEqual(run.stop(), 0, run.said())
+        self.assertEqual(test.ids(), list(range(5)))
+
 
 class Stream(OnRedis, SourceConformance, Program):
     subscription = 'stream_key: "orders"'
@@ -39,6 +52,32 @@ class StreamGroup(Stream):
     subscription = 'stream_key: "orders", group: "rules"'
     promise = "at least once"
     repeats = True
+
+    def pending(self) -> int:
+        return int(self.server.client.ask("XPENDING", "orders", "rules")[0])
+
+    def test_entries_of_a_member_that_does_not_come_back(self) -> None:
+        self.publish_numbers(0, 300)
+        self.server.client.ask("XGROUP", "CREATE", "orders", "rules", "0")
+        ((_, entries),) = self.server.client.ask("XREADGROUP", "GROUP", "rules", "gone", "COUNT", "250", "STREAMS", "orders", ">")
+        self.server.client.ask("XDEL", "orders", entries[0][0])
+        run = self.begin(self.rules().replace("group:", "claim_after: 200ms, group:"))
+        wait_until(lambda: len(self.ids()) >= 299 and self.pending() == 0, "all entries")
+        self.assertEqual(run.stop(), 0, run.said())
+        self.assertEqual(sorted(self.ids()), list(range(1, 300)))
+        self.assertIn("1 entries of orders were deleted before they were taken", run.said())
+        self.assertIn("that a member of the group rules got and did not confirm", run.said())
+
+    def test_a_user_who_may_not_claim(self) -> None:
+        self.server.client.ask("ACL", "SETUSER", "rules", "-xautoclaim")
+        run = self.begin(self.rules(), username='"rules"', password='"right-secret"')
+        wait_until(lambda: "entries that other members have left in orders stay there" in run.said(), "a warning")
+        self.publish_numbers(0, 3)
+        self.wait_for(run, 2)
+        self.assertEqual(run.stop(), 0, run.said())
+
+    def test_a_confirmation_that_is_refused(self) -> None:
+        self.check_refused_confirmation(self, "xack", self.pending)
 
 
 class StreamOfRows(OnRedis, SinkConformance, Program):
@@ -63,6 +102,9 @@ class List(OnRedis, SourceConformance, Program):
 
     def publish(self, payloads: Iterable[str]) -> None:
         self.server.client.ask("RPUSH", "orders", *payloads)
+
+    def test_a_confirmation_that_is_refused(self) -> None:
+        self.check_refused_confirmation(self, "ltrim", lambda: len(self.server.client.ask("KEYS", "*orders*")))
 
     def test_a_program_without_a_state_gives_back_what_it_has_not_read(self) -> None:
         self.publish_numbers(0, 3)
