@@ -10,6 +10,7 @@ namespace {
 
 constexpr std::size_t messages_max = 8'192;  // in one poll()
 constexpr std::chrono::seconds missing_interval(2), note_interval(1);
+constexpr std::chrono::seconds renewal_interval_max(30);  // brokers keep places for a minute at least
 
 /// Parameters in which `.from` of one connector may differ.
 constexpr std::array<std::string_view, 5> of_subscription = {"accept_loss", "auto_offset_reset", "event_type", "partition", "topic"};
@@ -37,6 +38,7 @@ std::unique_ptr<Source> Source::open(const std::vector<Settings>& subscriptions,
   }
   std::unique_ptr<Source> source(new Source);
   source->group_ = first.get("group_id", "varpulis-" + host.connector);
+  source->has_state_ = !host.identity.empty();
   source->client_ = Client::open(first, host, Client::Use::source,
                                  {{"group.id", source->group_}, {"enable.auto.commit", "false"}, {"enable.auto.offset.store", "false"}, {"auto.offset.reset", "error"},
                                   {"enable.partition.eof", "true"}}, cause);
@@ -97,7 +99,10 @@ bool Source::add(const Settings& subscription, std::string& cause) {
 }
 
 Source::~Source() {
-  if (messages_ != nullptr && commit()) note_commits(nullptr, answer_ms);
+  if (messages_ == nullptr) return;
+  note_commits(nullptr, answer_ms);
+  commit();
+  note_commits(nullptr, answer_ms);
 }
 
 Outcome Source::poll(std::int64_t wait_ms, const Taker& taker) {
@@ -113,9 +118,9 @@ Outcome Source::poll(std::int64_t wait_ms, const Taker& taker) {
       std::int64_t begin = 0, end = 0;
       if (rd_kafka_get_watermark_offsets(client_->get(), partition.topic->name.c_str(), partition.id, &begin, &end) == RD_KAFKA_RESP_ERR_NO_ERROR) tell_behind(partition, end, taker);
     }
-    static_cast<void>(commit());
+    note_commits(&taker, 0);
+    commit();
   }
-  note_commits(&taker, 0);
   // The call for many waits until it has as many as were asked for.
   batch_[0] = rd_kafka_consume_queue(messages_.get(), static_cast<int>(wait_ms));
   if (batch_[0] == nullptr) return {};
@@ -175,6 +180,7 @@ Outcome Source::begin(std::vector<Partition>& found, const Taker& taker) {
   for (Partition& each : found) {
     if (Outcome outcome = assign(each); outcome.result != varpulis_fine) return outcome;
     each.topic->is_known = true;
+    each.confirmed = each.next;  // a program without a state goes on from there, even if nothing comes before it
     partitions_.emplace(std::pair(each.topic, each.id), std::move(each));
   }
   return {};
@@ -205,6 +211,7 @@ Outcome Source::find_begin(std::vector<Partition>& found, const Taker& taker) {
   }
   const Owned<rd_kafka_topic_partition_list_t> by_end = listed([](const Partition&) { return true; });
   if (by_end->cnt > 0) {
+    std::int64_t at_end = 0;
     // The protocol has the same numbers for the ends in place of a time.
     for (int i = 0; i < by_end->cnt; ++i) {
       const Topic& topic = *partition_at(by_end->elems[i])->topic;
@@ -213,7 +220,14 @@ Outcome Source::find_begin(std::vector<Partition>& found, const Taker& taker) {
     if (const rd_kafka_resp_err_t error = rd_kafka_offsets_for_times(client_->get(), by_end.get(), 2 * answer_ms); error != RD_KAFKA_RESP_ERR_NO_ERROR) return not_now(client_->why(error));
     for (int i = 0; i < by_end->cnt; ++i) {
       if (by_end->elems[i].err != RD_KAFKA_RESP_ERR_NO_ERROR || by_end->elems[i].offset < 0) return not_now(client_->why(by_end->elems[i].err));
-      partition_at(by_end->elems[i])->next = by_end->elems[i].offset;
+      Partition& partition = *partition_at(by_end->elems[i]);
+      partition.next = by_end->elems[i].offset;
+      if (partition.topic->begins_at_end && !partition.topic->is_known && partition.next > 0) ++at_end;
+    }
+    // A place that has expired looks like none.
+    if (at_end > 0 && !has_state_) {
+      taker.tell("the group " + group_ + " has no place in " + count_of(at_end, "partition") + " with earlier messages, which are passed over: it is new, or no program has read for "
+                 "`offsets.retention.minutes` of the broker. `auto_offset_reset: \"earliest\"` with a new `group_id` takes them");
     }
   }
   // A later run goes on from there, even if nothing comes before it.
@@ -313,7 +327,7 @@ Outcome Source::go_on_behind_loss(Partition& partition, const Taker& taker) {
   taker.tell(is_new ? where + " was made anew, and is read from its beginning" : what + "; it goes on with what is left");
   const Owned<rd_kafka_error_t> released(rd_kafka_incremental_unassign(client_->get(), ends.get()));
   if (released != nullptr) return not_now(client_->why(*released));
-  partition.next = begin;
+  partition.next = partition.confirmed = begin;
   return assign(partition);
 }
 
@@ -323,6 +337,8 @@ void Source::tell_behind(const Partition& partition, std::int64_t end, const Tak
 
 /// Nothing is fetched now, so the client does not know how much there is.
 void Source::look(const Taker& taker) {
+  note_commits(&taker, 0);
+  commit();
   const Owned<rd_kafka_topic_partition_list_t> ends(rd_kafka_topic_partition_list_new(static_cast<int>(partitions_.size())));
   for (const auto& [key, partition] : partitions_) rd_kafka_topic_partition_list_add(ends.get(), partition.topic->name.c_str(), partition.id)->offset = RD_KAFKA_OFFSET_END;
   if (ends->cnt == 0 || rd_kafka_offsets_for_times(client_->get(), ends.get(), answer_ms) != RD_KAFKA_RESP_ERR_NO_ERROR) return;
@@ -336,26 +352,40 @@ void Source::confirm(std::uint64_t number) {
   for (; !taken_.empty() && taken_.front().last <= number; taken_.pop_front()) taken_.front().partition->confirmed = taken_.front().next;
 }
 
-/// For people who look there how far it is, and for a program that keeps no state. False: there was nothing to be told.
-bool Source::commit() {
+/// For people who look there how far it is, and for a program that keeps no state. One request at a time, so that the answers come in their order.
+void Source::commit() {
+  if (is_committing_) return;
+  // The program is no member of the group, so the broker forgets each place `offsets.retention.minutes` after its last commit.
+  const Time now = std::chrono::steady_clock::now();
+  const bool renews = now >= next_renewal_;
+  if (renews) next_renewal_ = now + std::min<std::chrono::milliseconds>(look_interval_, renewal_interval_max);
   const Owned<rd_kafka_topic_partition_list_t> list(rd_kafka_topic_partition_list_new(static_cast<int>(partitions_.size())));
-  for (auto& [key, partition] : partitions_) {
-    if (partition.confirmed == partition.committed) continue;
-    rd_kafka_topic_partition_list_add(list.get(), partition.topic->name.c_str(), partition.id)->offset = partition.committed = partition.confirmed;
+  for (const auto& [key, partition] : partitions_) {
+    if ((partition.confirmed == partition.committed && !renews) || !partition.topic->trouble.empty()) continue;
+    rd_kafka_topic_partition_list_add(list.get(), partition.topic->name.c_str(), partition.id)->offset = partition.confirmed;
   }
-  return list->cnt > 0 && rd_kafka_commit_queue(client_->get(), list.get(), commits_.get(), nullptr, nullptr) == RD_KAFKA_RESP_ERR_NO_ERROR;
+  is_committing_ = list->cnt > 0 && rd_kafka_commit_queue(client_->get(), list.get(), commits_.get(), nullptr, nullptr) == RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 
+/// What the broker has not taken goes out again with the next commit().
 void Source::note_commits(const Taker* taker, int wait_ms) {
+  if (!is_committing_) return;
   const Owned<rd_kafka_event_t> answer(rd_kafka_queue_poll(commits_.get(), wait_ms));
-  if (answer == nullptr || taker == nullptr) return;
-  const rd_kafka_resp_err_t error = rd_kafka_event_error(answer.get());
-  if (error == RD_KAFKA_RESP_ERR_NO_ERROR || error == RD_KAFKA_RESP_ERR__NO_OFFSET) {
-    commit_trouble_.clear();
-    return;
+  if (answer == nullptr) return;
+  is_committing_ = false;
+  const rd_kafka_resp_err_t of_all = rd_kafka_event_error(answer.get());
+  rd_kafka_resp_err_t error = of_all;
+  const rd_kafka_topic_partition_list_t* const list = rd_kafka_event_topic_partition_list(answer.get());
+  for (auto& [key, partition] : partitions_) {
+    const rd_kafka_topic_partition_t* const told = list == nullptr ? nullptr : rd_kafka_topic_partition_list_find(list, partition.topic->name.c_str(), partition.id);
+    if (told == nullptr) continue;
+    if (told->err != RD_KAFKA_RESP_ERR_NO_ERROR) error = told->err;
+    partition.committed = of_all == RD_KAFKA_RESP_ERR_NO_ERROR && told->err == RD_KAFKA_RESP_ERR_NO_ERROR ? told->offset : RD_KAFKA_OFFSET_INVALID;
   }
-  const std::string trouble = "the group " + group_ + " is not told how far the program has read: " + rd_kafka_err2str(error);
-  if (std::exchange(commit_trouble_, trouble) != trouble) taker->tell(trouble);
+  if (error == RD_KAFKA_RESP_ERR_NO_ERROR) return commit_trouble_.clear();
+  const std::string trouble = "the group " + group_ + " is not told how far the program has read: " + rd_kafka_err2str(error) +
+                              (error == RD_KAFKA_RESP_ERR_UNKNOWN_MEMBER_ID ? "; other consumers are in this group: give the program a `group_id` of its own" : "");
+  if (taker != nullptr && std::exchange(commit_trouble_, trouble) != trouble) taker->tell(trouble);
 }
 
 }  // namespace varpulis::clients::kafka

@@ -37,7 +37,7 @@ class Source {
     std::int32_t id;
     std::string name;               // as a part of the source: "orders/3"
     std::int64_t next;              // offset
-    std::int64_t confirmed, committed;  // the same: what is safe, and what the group has been told
+    std::int64_t confirmed, committed;  // the same: what is safe, and what the group has taken
     std::int64_t end = 0;           // was reached: the marks that end transactions have offsets too, and are no messages
   };
   using Partitions = std::map<std::pair<const Topic*, std::int32_t>, Partition>;
@@ -60,7 +60,7 @@ class Source {
   [[nodiscard]] Outcome go_on_behind_loss(Partition& partition, const Taker& taker);
   [[nodiscard]] Partition* partition_of(const rd_kafka_message_t& message);
   void tell_behind(const Partition& partition, std::int64_t end, const Taker& taker) const;
-  bool commit();
+  void commit();
   void note_commits(const Taker* taker, int wait_ms);
 
   std::string group_;
@@ -71,7 +71,9 @@ class Source {
   Partitions partitions_;
   bool has_to_look_ = true;
   std::chrono::milliseconds look_interval_{30'000};
-  Time next_look_, next_note_;
+  Time next_look_, next_note_, next_renewal_;
+  bool has_state_ = false;      // of its own, with the places
+  bool is_committing_ = false;  // an answer is to come
   std::string commit_trouble_;  // that was told
 
   std::deque<Taken> taken_;  // and not confirmed

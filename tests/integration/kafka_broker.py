@@ -89,6 +89,21 @@ class KafkaClient:
         asked = ConsumerGroupTopicPartitions(group, [TopicPartition(topic, partition) for partition in range(partitions)])
         return [place.offset for place in self.admin.list_consumer_group_offsets([asked])[group].result(60).topic_partitions]
 
+    def forget(self, group: str) -> None:
+        """Its places are gone, as when they expire."""
+        self.admin.delete_consumer_groups([group])[group].result(60)
+
+    def join(self, group: str, topic: str) -> Any:
+        """A consumer that is a member of the group until it is closed, and commits nothing."""
+        from confluent_kafka import Consumer
+        member = Consumer(self.address | {"group.id": group, "enable.auto.commit": False})
+        member.subscribe([topic])
+        end = time.monotonic() + 60
+        while not member.assignment():
+            assert time.monotonic() < end, "the group does not take the consumer"
+            member.poll(0.05)
+        return member
+
     def publish(self, topic: str, payloads: Iterable[str | None], **options: Any) -> None:
         """Returns when the broker has them."""
         failures: list[object] = []

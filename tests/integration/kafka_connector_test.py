@@ -140,6 +140,34 @@ class KafkaDetails(KafkaTest):
         self.assertEqual(run.stop(), 0, run.said())
         self.assertEqual([row["id"] for row in self.rows()], list(range(8)))
 
+    def begin_without_state(self, **changes: str) -> Run:
+        """In a group that is called as the topic."""
+        return self.begin('connector Out = file(path: "out.jsonl")\nstream Seen = Order.from(C) .emit(id: id) .to(Out)', "--durability", "none", group_id=f'"{self.topic}"', **changes)
+
+    def wait_for_place(self, offset: int) -> None:
+        wait_until(lambda: self.client.offsets(self.topic, self.topic, 1) == [offset], f"the group at {offset}")
+
+    def test_the_place_in_a_quiet_topic_is_kept(self) -> None:
+        self.client.publish(self.topic, ['{"id": 0}', '{"id": 1}'])
+        run = self.begin_without_state(topic_metadata_refresh_interval_ms="300")
+        self.wait_for_place(2)
+        self.client.forget(self.topic)
+        self.wait_for_place(2)
+        self.assertEqual(run.stop(), 0, run.said())
+        self.assertIn("has no place in 1 partition with earlier messages, which are passed over", run.said())
+        self.client.publish(self.topic, ['{"id": 2}'])
+        self.begin_without_state()
+        wait_until(lambda: [row["id"] for row in self.rows()] == [2], "what came in between")
+
+    def test_a_commit_that_is_refused_is_repeated(self) -> None:
+        self.client.publish(self.topic, ['{"id": 0}', '{"id": 1}'])
+        member = self.client.join(self.topic, self.topic)
+        run = self.begin_without_state(auto_offset_reset='"earliest"')
+        wait_until(lambda: len(self.rows()) == 2 and "is not told how far the program has read" in run.said(), "a refusal")
+        member.close()
+        self.wait_for_place(2)
+        self.assertIn("other consumers are in this group", run.said())
+
     def lag(self, run: Run) -> dict[str, int]:
         """As Prometheus would read it."""
         found = re.search(r"http://[^ ]*/metrics", run.said())
