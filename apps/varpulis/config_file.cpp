@@ -14,7 +14,7 @@ struct Field {
   std::string_view name;
   Kind kind;
 };
-constexpr std::array<Field, 35> schema = {{
+constexpr auto schema = std::to_array<Field>({
     {"query_file", Kind::text},
     {"server.port", Kind::integer},
     {"server.bind", Kind::text},
@@ -45,7 +45,7 @@ constexpr std::array<Field, 35> schema = {{
     {"tls.cert_file", Kind::text},
     {"tls.key_file", Kind::text},
     {"auth.api_key", Kind::text},
-}};
+});
 
 Error wrong(std::string message) { return Error(ErrorCode::invalid_data, std::move(message)); }
 
@@ -58,7 +58,7 @@ bool is_section(std::string_view name) {
 Result<void> check_entry(const ConfigEntry& entry) {
   const auto& [name, value] = entry;
   const auto* const field = std::ranges::find(schema, std::string_view(name), &Field::name);
-  if (field == schema.end() || field->name.empty()) {
+  if (field == schema.end()) {
     std::vector<std::string> names;
     for (const Field& each : schema) names.emplace_back(each.name);
     const auto near = nearest_name(name, names);

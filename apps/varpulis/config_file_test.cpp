@@ -45,6 +45,7 @@ TEST(ConfigFile, stands_in_for_options) {
 TEST(ConfigFile, refuses_what_it_does_not_know) {
   EXPECT_EQ(error_of("processing:\n  wrokers: 4\n", ConfigFormat::yaml),
             "unknown field 'processing.wrokers', did you mean 'processing.workers'?");
+  EXPECT_EQ(error_of("x: 1\n", ConfigFormat::yaml), "unknown field 'x'");
   EXPECT_EQ(error_of("[processing]\nworkers = \"many\"\n", ConfigFormat::toml),
             "processing.workers needs a whole number of 0 or more, found 'many'");
   EXPECT_EQ(error_of("logging:\n  timestamps: perhaps\n", ConfigFormat::yaml),

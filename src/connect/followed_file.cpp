@@ -28,8 +28,13 @@ FollowedFile::~FollowedFile() { close(); }
 void FollowedFile::close() {
   if (file_ >= 0) ::close(file_);
   file_ = -1;
+  rewind();
+}
+
+void FollowedFile::rewind() {
   buffer_.clear();
-  taken_ = 0;
+  offset_ = taken_ = front_size_ = 0;
+  skips_line_ = false;
 }
 
 bool FollowedFile::open(const std::string& path) {
@@ -44,7 +49,6 @@ bool FollowedFile::open(const std::string& path) {
   file_ = file;
   device_ = status.st_dev;
   inode_ = status.st_ino;
-  offset_ = 0;
   return true;
 }
 
@@ -77,10 +81,33 @@ void FollowedFile::go_on_from(std::string_view place) {
     if (!open(path) || ::fstat(file_, &status) != 0 || static_cast<std::uint64_t>(status.st_size) < std::max(offset, size)) continue;
     if (hash_of_front(size) != hash) continue;
     offset_ = offset;
+    skips_line_ = is_in_long_line();
     return;
   }
   close();
   note_ = fmt::format("{} is another file than before: it is read from its beginning", path_);
+}
+
+bool FollowedFile::is_in_long_line() const {
+  if (offset_ < line_bytes_max) return false;
+  std::string before(line_bytes_max, '\0');
+  const ssize_t got = ::pread(file_, before.data(), before.size(), static_cast<off_t>(offset_ - before.size()));
+  return got == static_cast<ssize_t>(before.size()) && before.find('\n') == std::string::npos;
+}
+
+bool FollowedFile::was_emptied() const {
+  struct stat status {};
+  if (::fstat(file_, &status) == 0 && static_cast<std::uint64_t>(status.st_size) < offset_ + buffer_.size()) return true;
+  // It may have grown beyond its old length since.
+  return front_size_ > 0 && hash_of_front(front_size_).value_or(front_hash_) != front_hash_;
+}
+
+void FollowedFile::note_front() {
+  const std::uint64_t size = std::min<std::uint64_t>(offset_ + buffer_.size(), front_bytes_max);
+  const std::optional<std::uint64_t> hash = size > front_size_ ? hash_of_front(size) : std::nullopt;
+  if (!hash) return;
+  front_size_ = size;
+  front_hash_ = *hash;
 }
 
 void FollowedFile::begin(bool at_end) {
@@ -103,17 +130,18 @@ Result<FollowedFile::Found> FollowedFile::read(std::vector<std::string_view>& li
   buffer_.erase(0, std::exchange(taken_, 0));
   // Asked first: what was written until then is read before the next file is taken.
   const bool is_replaced = this->is_replaced();
-  struct stat status {};
-  if (::fstat(file_, &status) == 0 && static_cast<std::uint64_t>(status.st_size) < offset_) {
+  if (was_emptied()) {
     note_ = fmt::format("{} was emptied: it is read from its beginning", path_);
-    buffer_.clear();
-    offset_ = 0;
+    last_line_ = skips_line_ ? std::string() : buffer_;  // its end will not come any more
+    rewind();
+    if (!last_line_.empty()) lines.push_back(last_line_);
   }
   const std::size_t begin = buffer_.size();
   buffer_.resize(begin + piece_bytes);
   const ssize_t got = ::pread(file_, buffer_.data() + begin, piece_bytes, static_cast<off_t>(offset_ + begin));
   buffer_.resize(begin + static_cast<std::size_t>(std::max<ssize_t>(got, 0)));
   if (got < 0 && errno != EINTR) return Error(ErrorCode::io, fmt::format("cannot read {}: {}", path_, std::strerror(errno)));
+  note_front();
   std::string_view rest = buffer_;
   for (;;) {
     const std::size_t end = rest.find('\n');
@@ -124,9 +152,10 @@ Result<FollowedFile::Found> FollowedFile::read(std::vector<std::string_view>& li
     rest.remove_prefix(end + 1);
   }
   taken_ = buffer_.size() - rest.size();
-  if (rest.size() > line_bytes_max) {
+  if (skips_line_ || rest.size() > line_bytes_max) {
     if (!std::exchange(skips_line_, true)) lines.push_back(rest.substr(0, line_bytes_max));
     taken_ = buffer_.size();
+    rest = {};
   }
   offset_ += taken_;
   if (got == 0 && is_replaced) {

@@ -34,6 +34,12 @@ class FollowedFile {
  private:
   [[nodiscard]] bool open(const std::string& path);
   void close();
+  /// Forgets all that belongs to the content so far.
+  void rewind();
+  /// Whether the place is behind the beginning of a line that is too long, which was handed over.
+  [[nodiscard]] bool is_in_long_line() const;
+  [[nodiscard]] bool was_emptied() const;
+  void note_front();
   [[nodiscard]] bool is_replaced();
   /// Of the first `size` bytes; nothing: there are not so many.
   [[nodiscard]] std::optional<std::uint64_t> hash_of_front(std::uint64_t size) const;
@@ -46,6 +52,8 @@ class FollowedFile {
   std::string buffer_;        // from there on
   std::size_t taken_ = 0;     // of the buffer
   bool skips_line_ = false;   // the rest of one that is too long
+  std::uint64_t front_size_ = 0, front_hash_ = 0;  // of the first bytes, as they were read
+  std::string last_line_;     // of a content that is gone
   std::string note_;
 };
 

@@ -7,6 +7,7 @@ import signal
 import subprocess
 import time
 
+from connectors import wait_until
 from program import Program, main
 
 RULES = """connector Log = file(path: "events.jsonl")
@@ -77,6 +78,52 @@ class FileSource(Program):
         said = self.stop(process)
         self.assertIn("there is no file events.jsonl yet", said)
         self.assertIn("events.jsonl was emptied", said)
+
+    def begin_in_a_long_line(self) -> "subprocess.Popen[str]":
+        """The program has found the unfinished last line too long."""
+        self.append(1)
+        with self.input.open("a", encoding="utf-8") as file:
+            file.write("x" * 2_500_000)
+        process = self.begin("--state-dir", "state")
+        wait_until(lambda: self.bad_records() == 1, "a bad record")
+        return process
+
+    def bad_records(self) -> int:
+        path = pathlib.Path(self.path("state/dead-letters.jsonl"))
+        return path.read_bytes().count(b"\n") if path.exists() else 0
+
+    def check_next_lines(self, process: "subprocess.Popen[str]") -> None:
+        self.append(2)
+        self.wait_for_all(process)
+        self.stop(process)
+        self.assertEqual(self.bad_records(), 1)
+
+    def test_a_long_line_ends_with_its_file(self) -> None:
+        process = self.begin_in_a_long_line()
+        os.rename(self.input, f"{self.input}.1")
+        self.check_next_lines(process)
+
+    def test_a_long_line_ends_when_its_file_is_emptied(self) -> None:
+        process = self.begin_in_a_long_line()
+        self.input.write_text("", encoding="utf-8")
+        self.check_next_lines(process)
+
+    def test_a_long_line_is_one_record_over_a_restart(self) -> None:
+        self.stop(self.begin_in_a_long_line())
+        with self.input.open("a", encoding="utf-8") as file:
+            file.write('{"id": -1}\n')
+        self.check_next_lines(self.begin("--state-dir", "state"))
+
+    def test_a_file_that_is_emptied_and_longer_at_the_next_look(self) -> None:
+        self.append(3)
+        process = self.begin()
+        self.wait_for_all(process)
+        process.send_signal(signal.SIGSTOP)
+        self.input.write_text("", encoding="utf-8")
+        self.append(5)
+        process.send_signal(signal.SIGCONT)
+        self.wait_for_all(process)
+        self.assertIn("events.jsonl was emptied", self.stop(process))
 
     def test_goes_on_where_it_was_killed(self) -> None:
         for seed, durability in ((3, "sync"), (3, "none"), (4, "none")):
