@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <span>
 #include <thread>
 
 #include "codec/byte_source.h"
@@ -9,7 +10,7 @@
 #include "connect/loaded_lookup.h"
 #include "connect/loaded_source.h"
 #include "connect/own_client.h"
-#include "connect/s3_store.h"
+#include "connect/s3_download.h"
 #include "connect/taken_objects.h"
 
 namespace varpulis::connect {
@@ -21,8 +22,8 @@ constexpr std::size_t records_at_once = 2'000, bytes_at_once = std::size_t{1} <<
 /// The lines of an object, decompressed where it is compressed.
 class ObjectLines {
  public:
-  [[nodiscard]] static Result<ObjectLines> open(std::string content) {
-    VARPULIS_TRY(std::unique_ptr<codec::ByteSource> source, codec::decompressed(codec::memory_source(std::move(content))));
+  [[nodiscard]] static Result<ObjectLines> open(std::unique_ptr<codec::ByteSource> bytes) {
+    VARPULIS_TRY(std::unique_ptr<codec::ByteSource> source, codec::decompressed(std::move(bytes)));
     return ObjectLines(std::move(source));
   }
   /// False: there are no more.
@@ -66,92 +67,109 @@ class Prefix {
 
   /// Hands over the next records. False: it did not work.
   bool poll(S3Store& store, const varpulis_taker& taker, std::string& cause) {
-    S3Store::Failure failure;
-    if (!lines_) {
+    if (download_ == nullptr) {
+      S3Store::Failure failure;
       if (objects_.empty() && !look(store, failure)) return cause = failure.cause, false;
       if (objects_.empty()) return true;
-      std::string content;
-      if (!store.read(objects_.front().key, content, failure)) {
-        if (!failure.is_missing) return cause = failure.cause, false;
-        objects_.erase(objects_.begin());  // it was removed since
-        return true;
-      }
-      if (!open(std::move(content), taker)) return true;
+      download_ = std::make_unique<S3Download>(store, *piece_, objects_.front());
     }
-    hand_over(taker);
-    return true;
+    // Fetched ahead, a piece that fails is only asked for again. Under a reader it ends that, and the object is read anew up to the place.
+    if (download_->runs_low()) return download_->fetch() || take_failure(taker, cause);
+    const Result<void> read = hand_over(taker);
+    if (read) return true;
+    if (!download_->failure()) return pass_over(read.error().message(), taker), true;
+    const bool is_settled = take_failure(taker, cause);
+    close();
+    return is_settled;
   }
   /// Nothing is to be done before.
-  [[nodiscard]] std::chrono::steady_clock::time_point next_look() const { return lines_ || !objects_.empty() ? std::chrono::steady_clock::time_point() : next_look_; }
+  [[nodiscard]] std::chrono::steady_clock::time_point next_look() const { return !objects_.empty() ? std::chrono::steady_clock::time_point() : next_look_; }
 
  private:
   bool look(S3Store& store, S3Store::Failure& failure) {
     if (std::chrono::steady_clock::now() < next_look_) return true;
-    if (!store.list(prefix_, {}, SIZE_MAX, objects_, failure)) return false;
+    // Of half a list nothing is taken: it is neither sorted nor without the objects that were read.
+    if (!store.list(prefix_, {}, SIZE_MAX, objects_, failure)) return objects_.clear(), false;
     std::erase_if(objects_, [this](const S3Store::Object& each) { return each.key.ends_with('/') || taken_.has(each.key, each.changed); });
     std::ranges::sort(objects_, {}, [](const S3Store::Object& each) { return std::pair(std::string_view(each.changed), std::string_view(each.key)); });
     next_look_ = std::chrono::steady_clock::now() + std::chrono::milliseconds(interval_);
     return true;
   }
-  /// False: it cannot be read, which is told.
-  bool open(std::string content, const varpulis_taker& taker) {
-    const S3Store::Object& object = objects_.front();
-    Result<ObjectLines> lines = ObjectLines::open(std::move(content));
-    if (!lines) return pass_over(lines.error().message(), taker), false;
-    lines_ = std::move(*lines);
-    header_.clear();
-    records_ = 0;
-    const std::uint64_t known = taken_.records_of(object.key, object.changed);
-    if (known == 0) taken_.begin(object.key, object.changed);
-    std::string_view line;
-    if (has_headers_) {
-      if (const Result<bool> is_there = lines_->next(line); is_there && *is_there) header_ = line;
-    }
-    for (; records_ < known; ++records_) {
-      const Result<bool> is_there = lines_->next(line);
-      if (!is_there || !*is_there) break;
+  /// False: it is to be tried again.
+  bool take_failure(const varpulis_taker& taker, std::string& cause) {
+    using Kind = S3Store::Failure::Kind;
+    const S3Store::Failure failure = *download_->failure();
+    switch (failure.kind) {
+      case Kind::other: cause = fmt::format("the object {}: {}", objects_.front().key, failure.cause); return false;
+      case Kind::archived: pass_over("it is archived. To have it read, restore it and copy it onto itself", taker); break;
+      case Kind::missing: pass_over("it was removed before it was read to its end", taker); break;
+      case Kind::replaced:
+        // The new one may have the same time, so this one does not count as taken.
+        tell_passed_over("it was replaced, and the new one is read from its beginning", taker);
+        taken_.set_records(0);
+        next();
+        give_place(taker);
+        break;
     }
     return true;
   }
 
-  void hand_over(const varpulis_taker& taker) {
+  /// The next lines of the object. After an error those before it are handed over.
+  Result<void> hand_over(const varpulis_taker& taker) {
+    const S3Store::Object object = objects_.front();
+    if (!lines_) {
+      VARPULIS_TRY(lines_, ObjectLines::open(download_->reader()));
+      header_.reset();
+      records_ = 0;
+      known_ = taken_.records_of(object.key, object.changed);
+      if (known_ == 0) taken_.begin(object.key, object.changed);
+    }
     texts_.clear();
-    std::size_t bytes = 0;
-    bool is_over = false;
-    std::string trouble;
-    while (!is_over && texts_.size() < records_at_once && bytes < bytes_at_once) {
+    Result<bool> is_there = true;
+    for (std::size_t bytes = 0; texts_.size() < records_at_once && bytes < bytes_at_once;) {
       std::string_view line;
-      const Result<bool> is_there = lines_->next(line);
-      is_over = !is_there || !*is_there;
-      if (!is_there) trouble = is_there.error().message();
-      if (is_over) break;
-      ++records_;
-      if (line.empty()) continue;
-      texts_.push_back(header_.empty() ? std::string(line) : fmt::format("{}\n{}", header_, line));
-      bytes += texts_.back().size();
+      is_there = lines_->next(line);
+      if (!is_there || !*is_there) break;
+      bytes += line.size() + 1;
+      if (has_headers_ && !header_) header_ = line;
+      else if (++records_ > known_ && !line.empty()) texts_.push_back(header_ && !header_->empty() ? fmt::format("{}\n{}", *header_, line) : std::string(line));
     }
-    const std::string key = objects_.front().key;
-    if (!is_over) {
-      taken_.set_records(records_);
-    } else if (!trouble.empty()) {
-      pass_over(trouble, taker);
-    } else {
-      finish();
-    }
+    const bool is_over = is_there && !*is_there;
+    if (!is_over && records_ <= known_) return is_there ? Result<void>() : is_there.error();
+    taken_.set_records(records_);
+    if (is_over) finish();
     messages_.clear();
-    for (const std::string& text : texts_) messages_.push_back({.payload = part_text(text), .topic = part_text(key), .time = varpulis_no_time, .members = {}});
+    for (const std::string& text : texts_) messages_.push_back({.payload = part_text(text), .topic = part_text(object.key), .time = varpulis_no_time, .members = {}});
+    give_place(taker, messages_);
+    return is_there ? Result<void>() : is_there.error();
+  }
+  void give_place(const varpulis_taker& taker, std::span<const varpulis_message> messages = {}) const {
     const std::string place = taken_.text();
-    taker.take(taker.to, messages_.data(), messages_.size(), {.part = part_text(prefix_), .place = part_text(place)});
+    taker.take(taker.to, messages.data(), messages.size(), {.part = part_text(prefix_), .place = part_text(place)});
+  }
+  void close() {
+    lines_.reset();
+    download_.reset();
+  }
+  void next() {
+    close();
+    objects_.erase(objects_.begin());
   }
   void finish() {
     taken_.add(objects_.front().key, objects_.front().changed);
-    objects_.erase(objects_.begin());
-    lines_.reset();
+    next();
+  }
+  void tell_passed_over(std::string_view cause, const varpulis_taker& taker) {
+    const S3Store::Object& object = objects_.front();
+    const std::uint64_t lines = taken_.records_of(object.key, object.changed);
+    const std::string what = lines == 0 ? fmt::format("the object {} is passed over", object.key) : fmt::format("the rest of the object {} is passed over, behind {} lines", object.key, lines);
+    const std::string text = fmt::format("{} ({} since the start): {}", what, ++passed_over_, cause);
+    taker.tell(taker.to, part_text(text));
   }
   void pass_over(std::string_view cause, const varpulis_taker& taker) {
-    const std::string text = fmt::format("the rest of the object {} is passed over, behind {} lines: {}", objects_.front().key, records_, cause);
-    taker.tell(taker.to, part_text(text));
+    tell_passed_over(cause, taker);
     finish();
+    give_place(taker);
   }
 
   std::string prefix_;
@@ -160,11 +178,14 @@ class Prefix {
   TakenObjects taken_;
   std::vector<S3Store::Object> objects_;  // that are new; the first one is being read
   std::chrono::steady_clock::time_point next_look_;
+  std::unique_ptr<PieceSize> piece_ = std::make_unique<PieceSize>();
+  std::uint64_t passed_over_ = 0;  // objects
 
   // Of the object that is being read.
-  std::optional<ObjectLines> lines_;
-  std::string header_;
-  std::uint64_t records_ = 0;  // lines behind the header
+  std::unique_ptr<S3Download> download_;
+  std::optional<ObjectLines> lines_;  // of the download
+  std::optional<std::string> header_;
+  std::uint64_t records_ = 0, known_ = 0;  // lines behind the header; of them those that were taken before
   std::vector<std::string> texts_;
   std::vector<varpulis_message> messages_;
 };

@@ -1,5 +1,7 @@
 #include "connect/s3_store.h"
 
+#include <charconv>
+
 #include "connect/loaded_lookup.h"
 #include "net/egress.h"
 
@@ -17,20 +19,23 @@ Result<std::unique_ptr<S3Store>> S3Store::open(const catalog::ConnectorSettings&
   return store;
 }
 
-bool S3Store::ask(AwsRequest request, std::string& content, Failure& failure) {
-  Result<HttpExchange::Answer> answer = service_->ask(std::move(request));
+bool S3Store::ask(AwsRequest request, HttpExchange::Answer& answer, Failure& failure) {
+  Result<HttpExchange::Answer> reply = service_->ask(std::move(request));
   failure = {};
-  if (!answer) {
-    failure.cause = answer.error().message();
+  if (!reply) {
+    failure.cause = reply.error().message();
     return false;
   }
-  if (!answer->is_fine()) {
-    constexpr int not_found = 404;
-    failure = {.cause = service_->complaint(*answer), .is_missing = answer->status == not_found && answer->body.find("NoSuchKey") != std::string::npos};
-    return false;
-  }
-  content = std::move(answer->body);
-  return true;
+  answer = std::move(*reply);
+  if (answer.is_fine()) return true;
+  constexpr int precondition_failed = 412, range_not_satisfiable = 416;
+  std::size_t at = 0;
+  const std::string code = next_element(answer.body, "Code", at).value_or("");
+  failure.cause = service_->complaint(answer);
+  if (code == "NoSuchKey") failure.kind = Failure::Kind::missing;
+  if (code == "InvalidObjectState") failure.kind = Failure::Kind::archived;
+  if (answer.status == precondition_failed || answer.status == range_not_satisfiable) failure.kind = Failure::Kind::replaced;
+  return false;
 }
 
 bool S3Store::list(std::string_view prefix, std::string_view after, std::size_t objects_max, std::vector<Object>& objects, Failure& failure) {
@@ -40,14 +45,21 @@ bool S3Store::list(std::string_view prefix, std::string_view after, std::size_t 
     AwsRequest request{.path = bucket_path_.empty() ? "/" : bucket_path_, .query = {{"list-type", "2"}, {"prefix", std::string(prefix)}}, .headers = {}, .body = {}};
     if (!next.empty()) request.query.emplace_back("continuation-token", next);
     else if (!after.empty()) request.query.emplace_back("start-after", after);
-    std::string page;
-    if (!ask(std::move(request), page, failure)) return false;
+    HttpExchange::Answer answer;
+    if (!ask(std::move(request), answer, failure)) return false;
+    const std::string& page = answer.body;
     std::size_t at = 0;
     while (const std::optional<std::string> entry = next_element(page, "Contents", at)) {
       Object object;
-      for (const auto& [tag, field] : {std::pair("Key", &object.key), std::pair("LastModified", &object.changed), std::pair("ETag", &object.tag)}) {
+      std::string size;
+      for (const auto& [tag, field] : {std::pair("Key", &object.key), std::pair("LastModified", &object.changed), std::pair("ETag", &object.tag), std::pair("Size", &size)}) {
         std::size_t begin = 0;
         if (std::optional<std::string> text = next_element(*entry, tag, begin)) *field = std::move(*text);
+      }
+      if (std::from_chars(size.data(), size.data() + size.size(), object.size).ec != std::errc()) {
+        failure.cause = fmt::format("{} lists {} without its size: check `url`", place(), object.key);
+        objects.clear();
+        return false;
       }
       objects.push_back(std::move(object));
     }
@@ -57,12 +69,20 @@ bool S3Store::list(std::string_view prefix, std::string_view after, std::size_t 
   return true;
 }
 
-bool S3Store::read(const std::string& key, std::string& content, Failure& failure) {
-  return ask({.path = fmt::format("{}/{}", bucket_path_, key), .query = {}, .headers = {}, .body = {}}, content, failure);
+bool S3Store::read(const Object& object, std::uint64_t begin, std::uint64_t size, std::string& content, Failure& failure) {
+  AwsRequest request{.path = fmt::format("{}/{}", bucket_path_, object.key), .query = {}, .headers = {{"range", fmt::format("bytes={}-{}", begin, begin + size - 1)}}, .body = {}};
+  if (!object.tag.empty()) request.headers.emplace_back("if-match", object.tag);
+  HttpExchange::Answer answer;
+  if (!ask(std::move(request), answer, failure)) return false;
+  constexpr int partial_content = 206;
+  content = std::move(answer.body);
+  if (answer.status != partial_content) content.erase(0, begin);
+  if (content.empty()) failure = {.cause = fmt::format("{} has less of it than it had listed", place()), .kind = Failure::Kind::replaced};
+  return !content.empty();
 }
 
 bool S3Store::write(const std::string& key, std::string content, std::string_view media_type, Failure& failure) {
-  std::string ignored;
+  HttpExchange::Answer ignored;
   return ask({.method = "PUT", .path = fmt::format("{}/{}", bucket_path_, key), .query = {}, .headers = {{"content-type", std::string(media_type)}}, .body = std::move(content)}, ignored, failure);
 }
 

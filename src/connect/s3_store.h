@@ -1,5 +1,6 @@
 #pragma once
 // Objects of a store that speaks S3: list, read, write.
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <vector>
@@ -14,24 +15,27 @@ class S3Store {
     std::string key;
     std::string changed;  // `2026-03-02T09:00:00.000Z`: times compare as texts do
     std::string tag;      // another one when its content is
+    std::uint64_t size = 0;
   };
   /// What went wrong. Whether the same may work later is for the caller: the store is reached by then, or was changed.
   struct Failure {
+    enum class Kind : std::uint8_t { other, missing, replaced, archived };  // but for the first, of one object
     std::string cause;
-    bool is_missing = false;  // there is no such object
+    Kind kind = Kind::other;
   };
 
   [[nodiscard]] static Result<std::unique_ptr<S3Store>> open(const catalog::ConnectorSettings& settings, std::shared_ptr<const net::Egress> egress);
 
   /// All objects whose key begins so, behind the key `after`; `objects_max` at most. False: it did not work.
   [[nodiscard]] bool list(std::string_view prefix, std::string_view after, std::size_t objects_max, std::vector<Object>& objects, Failure& failure);
-  [[nodiscard]] bool read(const std::string& key, std::string& content, Failure& failure);
+  /// `size` bytes from `begin` on, at least one, of the object as it was listed. A store that knows no ranges gives all from there.
+  [[nodiscard]] bool read(const Object& object, std::uint64_t begin, std::uint64_t size, std::string& content, Failure& failure);
   [[nodiscard]] bool write(const std::string& key, std::string content, std::string_view media_type, Failure& failure);
   [[nodiscard]] const std::string& place() const { return service_->place(); }
 
  private:
   S3Store() = default;
-  [[nodiscard]] bool ask(AwsRequest request, std::string& content, Failure& failure);
+  [[nodiscard]] bool ask(AwsRequest request, HttpExchange::Answer& answer, Failure& failure);
 
   std::unique_ptr<AwsService> service_;
   std::string bucket_path_;  // empty where the bucket is in the name of the host

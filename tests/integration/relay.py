@@ -1,4 +1,4 @@
-"""A way to a server that can be cut and opened again, for servers that forget everything when they end.   usage: relay.py PORT SERVER-PORT"""
+"""A way to a server that can be cut and opened again, for servers that forget everything when they end.   usage: relay.py PORT SERVER-PORT BYTES"""
 import asyncio
 import contextlib
 import sys
@@ -7,32 +7,35 @@ from server import Server
 
 
 class Relay(Server):
-    """Stands before the port of another server on this machine."""
+    """Stands before the port of another server on this machine. With `bytes_max` a connection stalls when the server has sent so many."""
     ready = "ready"
     account = staticmethod(dict)  # that of the test, which may read its own folder
 
-    def __init__(self, behind: int) -> None:
-        self.behind = behind
+    def __init__(self, behind: int, bytes_max: int = sys.maxsize) -> None:
+        self.behind, self.bytes_max = behind, bytes_max
         super().__init__()
 
     def prepare(self) -> None: ...
 
     def command(self) -> list[str]:
-        return [sys.executable, __file__, str(self.port), str(self.behind)]
+        return [sys.executable, __file__, str(self.port), str(self.behind), str(self.bytes_max)]
 
 
-async def carry(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+async def carry(reader: asyncio.StreamReader, writer: asyncio.StreamWriter, bytes_left: int = sys.maxsize) -> None:
     with contextlib.suppress(ConnectionError):
         while data := await reader.read(65536):
+            bytes_left -= len(data)
+            if bytes_left < 0:
+                return
             writer.write(data)
             await writer.drain()
     writer.close()
 
 
-async def serve(port: int, behind: int) -> None:
+async def serve(port: int, behind: int, bytes_max: int) -> None:
     async def connect(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         server_reader, server_writer = await asyncio.open_connection("127.0.0.1", behind)
-        await asyncio.gather(carry(reader, server_writer), carry(server_reader, writer))
+        await asyncio.gather(carry(reader, server_writer), carry(server_reader, writer, bytes_max))
 
     server = await asyncio.start_server(connect, "127.0.0.1", port)
     print("ready", flush=True)
@@ -40,4 +43,4 @@ async def serve(port: int, behind: int) -> None:
 
 
 if __name__ == "__main__":
-    asyncio.run(serve(int(sys.argv[1]), int(sys.argv[2])))
+    asyncio.run(serve(*(int(word) for word in sys.argv[1:])))

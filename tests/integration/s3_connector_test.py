@@ -3,12 +3,14 @@ import csv
 import gzip
 import io
 import json
+import random
 import unittest
 from collections.abc import Iterable
 
 import amazon
 from connectors import SinkConformance, SourceConformance, wait_until
 from program import Program, Row, main
+from relay import Relay
 
 
 def setUpModule() -> None:
@@ -66,6 +68,42 @@ class Source(Bucket, SourceConformance, Program):
         self.wait_for(run, 1)
         self.assertEqual(run.stop(), 0, run.said())
         self.assertEqual([(row["id"], row["name"]) for row in self.rows()], [(0, "order, 0"), (1, "x")])
+
+    def test_an_archived_object_is_passed_over_once(self) -> None:
+        self.s3.put_object(Bucket=self.bucket, Key="in/0-cold.jsonl", Body=b'{"id": -1}\n', StorageClass="GLACIER")
+        self.s3.put_object(Bucket=self.bucket, Key="in/0-empty.jsonl", Body=b"")
+        for last in (0, 1):
+            self.publish_numbers(last, last + 1)
+            run = self.begin(self.rules())
+            self.wait_for(run, last)
+            self.assertEqual(run.stop(), 0, run.said())
+        self.check_all(2, run.said())
+        self.assertEqual(run.said().count("is passed over"), 1, run.said())
+        self.assertIn("the object in/0-cold.jsonl is passed over (1 since the start): it is archived", run.said())
+
+    def test_objects_that_no_one_answer_brings_in_time(self) -> None:
+        """The network carries 700 KB of an answer."""
+        slow = Relay(self.amazon.moto.port, 700_000)
+        self.addCleanup(slow.close)
+        chance = random.Random(1)
+        lines = [json.dumps({"id": i, "padding": chance.randbytes(2000).hex()}) + "\n" for i in range(400)]
+        self.s3.put_object(Bucket=self.bucket, Key="in/1.jsonl.gz", Body=gzip.compress("".join(lines).encode(), 1))
+        run = self.begin(self.rules(), url=f'"http://127.0.0.1:{slow.port}"', timeout="500ms")
+        self.wait_for(run, 399)
+        self.assertEqual(run.stop(), 0, run.said())
+        self.check_all(400, run.said())
+
+    def test_an_object_of_many_pieces(self) -> None:
+        """Stopped on the way. One line is longer than what is fetched ahead."""
+        lines = [json.dumps({"id": i, "padding": "x" * 1000}) for i in range(12_000)]
+        self.publish([*lines[:100], "x" * 5_000_000, *lines[100:]])
+        run = self.begin(self.rules())
+        self.wait_for(run, 0)
+        self.assertEqual(run.stop(), 0, run.said())
+        run = self.begin(self.rules())
+        self.wait_for(run, 11_999)
+        self.assertEqual(run.stop(), 0, run.said())
+        self.check_all(12_000, run.said())
 
     def test_a_bucket_that_is_not_there(self) -> None:
         run = self.begin(self.rules(), bucket='"nowhere"')
