@@ -1,6 +1,7 @@
 #include "connect/kinesis_source.h"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <thread>
 
@@ -31,7 +32,8 @@ std::string member(std::string_view name, std::string_view text) {
 }
 
 struct Shard {
-  std::string id, parent;
+  std::string id;
+  std::array<std::string, 2> parents;  // a second one where two were joined
   std::string place;     // a sequence number, `since` and seconds since 1970, or `over`; empty: from its beginning
   std::string iterator;  // empty: to be asked for
   Clock::time_point next_read;
@@ -47,7 +49,7 @@ class Shards {
         topic_(text_of(settings, "stream")) {}
 
   void go_on_from(std::string_view shard, std::string_view place) {
-    shards_.push_back({.id = std::string(shard), .parent = {}, .place = std::string(place), .iterator = {}, .next_read = {}});
+    shards_.push_back({.id = std::string(shard), .parents = {}, .place = std::string(place), .iterator = {}, .next_read = {}});
     is_new_ = false;
   }
 
@@ -74,17 +76,19 @@ class Shards {
       data::Map answer;
       if (!stream_->ask("ListShards", members, answer, failure)) return cause = failure.cause, false;
       for (const data::Map* const each : objects_in(answer, "Shards")) {
-        found.push_back({.id = std::string(text_in(*each, "ShardId")), .parent = std::string(text_in(*each, "ParentShardId")), .place = {}, .iterator = {}, .next_read = {}});
+        found.push_back({.id = std::string(text_in(*each, "ShardId")), .parents = {std::string(text_in(*each, "ParentShardId")), std::string(text_in(*each, "AdjacentParentShardId"))},
+                         .place = {}, .iterator = {}, .next_read = {}});
         const data::Value* const range = each->find("SequenceNumberRange");
         if (range != nullptr && range->kind() == data::Kind::map && !text_in(range->as_map(), "EndingSequenceNumber").empty()) closed.push_back(found.back().id);
       }
       const std::string_view token = text_in(answer, "NextToken");
       members = token.empty() ? std::string() : member("NextToken", token);
     } while (!members.empty());
+    pass_over_expired(found, taker);
     for (Shard& shard : found) {
       const auto known = std::ranges::find(shards_, shard.id, &Shard::id);
       if (known != shards_.end()) {
-        known->parent = shard.parent;
+        known->parents = shard.parents;
         continue;
       }
       if (is_new_ && begins_at_end_) {
@@ -97,7 +101,7 @@ class Shards {
       shards_.push_back(std::move(shard));
     }
     if (std::exchange(is_new_, false) || !has_told_) {
-      const std::string text = fmt::format("connected to {}, {} {}", stream_->place(), shards_.size(), shards_.size() == 1 ? "shard" : "shards");
+      const std::string text = fmt::format("connected to {}, {} {}", stream_->place(), found.size(), found.size() == 1 ? "shard" : "shards");
       taker.tell(taker.to, part_text(text));
       has_told_ = true;
     }
@@ -105,22 +109,37 @@ class Shards {
     return true;
   }
 
+  /// A shard that was divided or joined leaves the list when the stream has kept its records for long enough.
+  void pass_over_expired(const std::vector<Shard>& listed, const varpulis_taker& taker) {
+    for (Shard& shard : shards_) {
+      if (shard.place == all_taken || std::ranges::find(listed, shard.id, &Shard::id) != listed.end()) continue;
+      const bool has_read = !shard.place.empty() && !shard.place.starts_with(since_mark);
+      const std::string text = fmt::format("the shard {} has expired before it was read to its end ({} since the start): what it had{} is lost; raise the retention period of the stream",
+                                           shard.id, ++expired_, has_read ? " behind the record " + shard.place : std::string());
+      taker.tell(taker.to, part_text(text));
+      shard.place = all_taken;
+      hand_over(shard, {}, taker);
+    }
+  }
+
   /// What a shard was made of comes first.
   [[nodiscard]] bool may_read(const Shard& shard) const {
     if (shard.place == all_taken) return false;
-    const auto parent = std::ranges::find(shards_, shard.parent, &Shard::id);
-    return parent == shards_.end() || parent->place == all_taken || !shard.place.empty();
+    return !shard.place.empty() || std::ranges::all_of(shard.parents, [this](const std::string& id) {
+      const auto parent = std::ranges::find(shards_, id, &Shard::id);
+      return parent == shards_.end() || parent->place == all_taken;
+    });
   }
 
   /// False: it did not work.
   bool read(Shard& shard, const varpulis_taker& taker, std::string& cause) {
     KinesisStream::Failure failure;
-    if (shard.iterator.empty() && !ask_iterator(shard, failure)) return cause = failure.cause, false;
+    if (shard.iterator.empty() && !ask_iterator(shard, failure)) return fail(failure, cause);
     data::Map answer;
     if (!stream_->ask("GetRecords", fmt::format("{}, \"Limit\": {}", member("ShardIterator", shard.iterator), records_max_), answer, failure)) {
       shard.iterator.clear();
       if (failure.kind == "ExpiredIteratorException") return true;
-      if (failure.kind != "ProvisionedThroughputExceededException") return cause = failure.cause, false;
+      if (failure.kind != "ProvisionedThroughputExceededException") return fail(failure, cause);
       shard.next_read = Clock::now() + std::chrono::seconds(1);  // others read it, too
       return true;
     }
@@ -135,6 +154,12 @@ class Shards {
     }
     if (!records.empty() || is_over) hand_over(shard, records, taker);
     return true;
+  }
+
+  bool fail(const KinesisStream::Failure& failure, std::string& cause) {
+    if (failure.kind == "ResourceNotFoundException") next_list_ = {};  // the list tells whether that is the shard or the stream
+    cause = failure.cause;
+    return false;
   }
 
   bool ask_iterator(Shard& shard, KinesisStream::Failure& failure) {
@@ -176,6 +201,7 @@ class Shards {
   std::string topic_;
   std::vector<Shard> shards_;
   bool is_new_ = true, has_told_ = false;
+  std::uint64_t expired_ = 0;  // shards, with records that may not have been read
   Clock::time_point next_list_;
 };
 

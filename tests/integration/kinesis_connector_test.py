@@ -61,6 +61,22 @@ class Source(Stream, SourceConformance, Program):
         self.assertEqual(run.stop(), 0, run.said())
         self.check_all(200, run.said())
 
+    def test_a_shard_that_has_expired(self) -> None:
+        """Shards of moto never expire: a stream of the same name without that shard takes the place of the first."""
+        self.make(2)
+        self.kinesis.put_record(StreamName=self.stream, Data=b'{"id": 0}', PartitionKey="k", ExplicitHashKey=str(2**128 - 2))
+        for last in range(3):
+            if last == 1:
+                self.kinesis.delete_stream(StreamName=self.stream)
+                self.kinesis.create_stream(StreamName=self.stream, ShardCount=1)
+            self.publish_numbers(max(last, 1), last + 1)
+            run = self.begin(self.rules())
+            self.wait_for(run, last)
+            self.assertEqual(run.stop(), 0, run.said())
+        self.check_all(3, run.said())
+        self.assertEqual(run.said().count("has expired"), 1, run.said())
+        self.assertIn("the shard shardId-000000000001 has expired before it was read to its end (1 since the start)", run.said())
+
 
 class Sink(Stream, SinkConformance, Program):
     destination = 'partition_key: "name"'
