@@ -1,6 +1,7 @@
 #include "connect/email_sink.h"
 
 #include <atomic>
+#include <deque>
 #include <future>
 
 #include "connect/email_settings.h"
@@ -16,18 +17,25 @@ namespace {
 using catalog::SinkAnswer;
 
 constexpr std::size_t notes_max = 500;  // in a mail
+/// For so long a recipient is tried again whom the server has put off while it took the others. Greylisting usually ends after five minutes.
+constexpr std::chrono::minutes deferral_max{15};
 
 /// Sends what is in the queue, a mail at a time.
 class Mailer {
  public:
   explicit Mailer(EmailSettings settings) : settings_(std::move(settings)) {
-    network().post([this] { pause_.emplace(network()); });
+    network().post([this] {
+      pause_.emplace(network());
+      repeat_pause_.emplace(network());
+    });
   }
   ~Mailer() {
     const auto gone = std::make_shared<std::promise<void>>();
     network().post([this, gone] {
       delivery_.reset();
       pause_.reset();
+      repetition_.reset();
+      repeat_pause_.reset();
       gone->set_value();
     });
     gone->get_future().wait();
@@ -39,7 +47,7 @@ class Mailer {
   /// There are new notes. `at_once`: no others are waited for.
   void call(bool at_once) {
     network().post([this, at_once] {
-      if (delivery_ || waits_for_ == Wait::next_attempt || queue_.look(0, 1, [](const std::string&) {}) == 0) return;
+      if (delivery_ || waits_for_ == Wait::next_attempt || queue_.look(sent_notes_, 1, [](const std::string&) {}) == 0) return;
       if (at_once) return send();
       if (waits_for_ == Wait::more) return;
       waits_for_ = Wait::more;
@@ -49,21 +57,29 @@ class Mailer {
 
  private:
   enum class Wait : std::uint8_t { nothing, more, next_attempt };
+  /// A mail that the server has answered. Its notes stay in the queue while it, or one before it, is owed to a recipient.
+  struct Sent {
+    std::size_t notes = 0;
+    net::Mail owed;       // with these recipients alone
+    std::string refusal;  // who will never get it
+    std::chrono::steady_clock::time_point given_up;
+  };
 
   void send() {
     waits_for_ = Wait::nothing;
     pause_->stop();
     std::vector<Note> notes;
     std::string all;
-    under_way_ = queue_.look(0, notes_max, [&](const std::string& record) {
+    under_way_ = queue_.look(sent_notes_, notes_max, [&](const std::string& record) {
       notes.push_back(read_note(record));
       data::append_bytes(all, record);
     });
-    data::append_bytes(all, queue_.done());
+    data::append_bytes(all, queue_.done() + sent_notes_);
     net::Mail mail{.sender = settings_.from.address, .recipients = {}, .content = {}};
     for (const MailAddress& to : settings_.to) mail.recipients.push_back(to.address);
     const EventTime now{std::chrono::nanoseconds(std::chrono::system_clock::now().time_since_epoch()).count()};
     mail.content = mail_text({.from = settings_.from, .to = settings_.to, .subject = settings_.subject, .id = data::fingerprint(all), .date = now}, notes);
+    content_ = mail.content;
     queue_.try_now();
     delivery_ = std::make_unique<net::MailDelivery>(network(), settings_.server, std::move(mail), [this](const net::MailOutcome& outcome) { take(outcome); });
   }
@@ -79,19 +95,61 @@ class Mailer {
       return;
     }
     backoff_ = net::Backoff(retry_first, retry_last);
-    queue_.settle(std::exchange(under_way_, 0), outcome.cause);
+    const bool is_repeating = !sent_.empty();
+    sent_notes_ += under_way_;
+    sent_.push_back({.notes = std::exchange(under_way_, 0),
+                     .owed = {.sender = settings_.from.address, .recipients = outcome.deferred, .content = std::move(content_)},
+                     .refusal = outcome.cause,
+                     .given_up = std::chrono::steady_clock::now() + deferral_max});
+    if (!is_repeating) go_on(outcome.deferral, true);
     call(false);
+  }
+
+  /// Settles the mails in front that are owed to no recipient, and sends the next one again. Later mails go out meanwhile: one full mailbox does not
+  /// keep alerts from the others.
+  void go_on(const std::string& deferral, bool was_put_off) {
+    for (; !sent_.empty() && sent_.front().owed.recipients.empty(); sent_.pop_front()) {
+      queue_.settle(sent_.front().notes, sent_.front().refusal);
+      sent_notes_ -= sent_.front().notes;
+      repeat_backoff_ = net::Backoff(retry_first, retry_last);
+      was_put_off = false;
+    }
+    if (sent_.empty()) return;
+    const std::chrono::milliseconds wait = was_put_off ? repeat_backoff_.next() : std::chrono::milliseconds(0);
+    if (was_put_off) queue_.failed(fmt::format("{}; next attempt in {:.1f} s", deferral, std::chrono::duration<double>(wait).count()));
+    repeat_pause_->start(wait, [this] {
+      repetition_ = std::make_unique<net::MailDelivery>(network(), settings_.server, sent_.front().owed, [this](const net::MailOutcome& outcome) { take_repeated(outcome); });
+    });
+  }
+  void take_repeated(const net::MailOutcome& outcome) {
+    repetition_.reset();
+    Sent& sent = sent_.front();
+    const auto refuse = [&](const std::string& cause) { sent.refusal += (sent.refusal.empty() || cause.empty() ? "" : "; ") + cause; };
+    const bool has_failed = outcome.kind == net::MailOutcome::Kind::try_again;
+    const std::string& deferral = has_failed ? outcome.cause : outcome.deferral;
+    if (!has_failed) {
+      sent.owed.recipients = outcome.deferred;
+      refuse(outcome.cause);
+    }
+    if (!sent.owed.recipients.empty() && std::chrono::steady_clock::now() >= sent.given_up) {
+      refuse(fmt::format("{} did not get it in {} minutes: {}", fmt::join(sent.owed.recipients, ", "), deferral_max.count(), deferral));
+      sent.owed.recipients.clear();
+    }
+    go_on(deferral, true);
   }
 
   const EmailSettings settings_;
   RecordQueue queue_;
 
   // Of the network thread.
-  std::size_t under_way_ = 0;  // of the notes in front
+  std::deque<Sent> sent_;
+  std::size_t sent_notes_ = 0;  // in these: the notes in front
+  std::size_t under_way_ = 0;   // of the notes behind them
+  std::string content_;         // of their mail
   Wait waits_for_ = Wait::nothing;
-  net::Backoff backoff_{retry_first, retry_last};
-  std::optional<net::Timer> pause_;
-  std::unique_ptr<net::MailDelivery> delivery_;
+  net::Backoff backoff_{retry_first, retry_last}, repeat_backoff_{retry_first, retry_last};
+  std::optional<net::Timer> pause_, repeat_pause_;
+  std::unique_ptr<net::MailDelivery> delivery_, repetition_;
 };
 
 class EmailSink final : public catalog::Sink {

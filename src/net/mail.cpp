@@ -76,7 +76,10 @@ std::size_t MailDelivery::received(std::string_view bytes) {
 void MailDelivery::say(Step step, const std::string& line) {
   step_ = step;
   out_ += line + "\r\n";
-  limit_.start(server_.timeout, [this] { closed(fmt::format("{} has not answered for {} s", server_.address.text(), server_.timeout.count() / 1000)); });
+  // RFC 5321, 4.5.3.2.6: the server has the mail by then, and delivers it although the client has given up and sends it again.
+  static constexpr std::chrono::milliseconds content_timeout = std::chrono::minutes(10);
+  const std::chrono::milliseconds timeout = step == Step::content ? std::max(server_.timeout, content_timeout) : server_.timeout;
+  limit_.start(timeout, [this, timeout] { closed(fmt::format("{} has not answered for {} s", server_.address.text(), timeout.count() / 1000)); });
   connection_->wake();
 }
 
@@ -107,7 +110,7 @@ void MailDelivery::take(const Reply& reply) {
       return say(Step::content, mail_.content + ".");
     case Step::content:
       if (!reply.is_fine()) return finish(reply, "the mail");
-      return finish({.kind = MailOutcome::Kind::sent, .cause = left_out_});
+      return finish({.kind = MailOutcome::Kind::sent, .cause = left_out_, .deferred = deferred_, .deferral = deferral_});
   }
   // Somebody may correct that at the server.
   finish({.kind = MailOutcome::Kind::try_again, .cause = fmt::format("{} does not let `{}` in: {}: check `username` and `password`", server_.address.text(), server_.user, told(reply))});
@@ -147,12 +150,14 @@ void MailDelivery::take_recipient(const Reply& reply) {
   if (reply.is_fine()) {
     ++accepted_;
   } else {
-    can_follow_ = can_follow_ || !reply.is_final();
-    left_out_ += fmt::format("{}{} does not take mail to {}: {}", left_out_.empty() ? "" : "; ", server_.address.text(), recipient, told(reply));
+    if (!reply.is_final()) deferred_.push_back(recipient);
+    std::string& causes = reply.is_final() ? left_out_ : deferral_;
+    causes += fmt::format("{}{} does not take mail to {}: {}", causes.empty() ? "" : "; ", server_.address.text(), recipient, told(reply));
   }
   if (asked_ < mail_.recipients.size()) return say_recipient();
   if (accepted_ > 0) return say(Step::data, "DATA");
-  finish({.kind = can_follow_ ? MailOutcome::Kind::try_again : MailOutcome::Kind::refused, .cause = left_out_});
+  if (deferred_.empty()) return finish({.kind = MailOutcome::Kind::refused, .cause = left_out_});
+  finish({.kind = MailOutcome::Kind::try_again, .cause = deferral_});
 }
 
 std::string MailDelivery::told(const Reply& reply) const {

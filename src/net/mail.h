@@ -16,7 +16,7 @@ struct MailServer {
   Address address;               // with `tls`: it speaks TLS from the first byte
   std::optional<Tls> start_tls;  // it has to change to TLS before it is told anything
   std::string user, password;    // no user: nobody signs in
-  std::chrono::milliseconds timeout{30'000};  // for each answer
+  std::chrono::milliseconds timeout{30'000};  // for each answer but the one to the whole mail
 };
 
 struct Mail {
@@ -28,7 +28,9 @@ struct Mail {
 struct MailOutcome {
   enum class Kind : std::uint8_t { sent, try_again, refused };
   Kind kind = Kind::sent;
-  std::string cause;  // a sentence; where it was sent: who did not get it
+  std::string cause;  // a sentence; where it was sent: who will never get it
+  std::vector<std::string> deferred = {};  // where it was sent: recipients that the server may take later
+  std::string deferral = {};               // what it said of them
 };
 
 /// Hands one mail over. Made, used and destroyed on the network thread.
@@ -68,7 +70,8 @@ class MailDelivery final : Connection::Events {
   std::string out_;
   std::size_t asked_ = 0, accepted_ = 0;  // recipients
   std::string left_out_;                  // who does not get it, and why
-  bool can_follow_ = false;               // some of them may be accepted later
+  std::vector<std::string> deferred_;     // who may be accepted later
+  std::string deferral_;                  // and why not now
   Timer limit_;
   std::unique_ptr<Connection> connection_;
 };

@@ -203,6 +203,30 @@ class Mails(Notify):
             self.run_rules(self.mail() + f"{HOT} .alert(to: Mail) .emit()")
             server.next()
 
+    def test_a_slow_answer_to_the_mail_is_waited_for(self) -> None:
+        self.readings(95)
+        with self.mail_server("--slow", "1.5") as server:
+            said = self.run_rules(self.mail(", timeout: 1s") + f"{HOT} .alert(to: Mail) .emit()")
+            server.next()
+            self.assertTrue(server.mails.empty(), said)
+        self.assertNotIn("did not reach", said)
+
+    def test_a_recipient_who_is_put_off_gets_it_later_and_holds_up_no_other(self) -> None:
+        """The server takes mail to him only when the other one has had two."""
+        rules = self.mail(", gather: 0s").replace("bob@", "grey@") + 'connector In = file(path: "in.jsonl")\nstream Hot = Reading.from(In) .alert(to: Mail, message: "{value}") .emit()'
+        with self.mail_server("--grey", "2") as server:
+            self.path("in.jsonl", '{"value": 1}\n')
+            process = self.begin(rules)
+            mails = [server.next()]
+            with open(self.path("in.jsonl"), "a") as file:
+                file.write('{"value": 2}\n')
+            mails += [server.next() for _ in range(3)]
+            _, said = self.end(process)
+            self.assertTrue(server.mails.empty(), said)
+        self.assertEqual([(mail["to"], mail["text"][0]) for mail in mails], [([f"{name}@example.com"], value) for name in ("ann", "grey") for value in "12"])
+        self.assertEqual([mail["id"] for mail in mails[:2]], [mail["id"] for mail in mails[2:]])
+        self.assertNotIn("did not reach", said)
+
     def test_who_does_not_get_it_is_told(self) -> None:
         self.readings(95)
         with self.mail_server() as server:
