@@ -16,7 +16,7 @@ namespace varpulis::connect {
 namespace {
 
 constexpr std::int64_t timeout_ms = 30'000;
-constexpr std::size_t request_bytes_max = std::size_t{10} << 20U;
+constexpr std::size_t request_bytes_max = std::size_t{10} << 20U, unanswered_bytes_min = std::size_t{64} << 10U;
 constexpr std::string_view usual_url = "http://localhost:9200";
 
 /// The server alone: in requests of other types a topic is part of the path.
@@ -76,7 +76,8 @@ class Documents {
   varpulis_result ask(const varpulis_record* records, std::size_t count, std::uint64_t first, std::string& cause) {
     std::string body;
     std::size_t rows = 0;
-    for (; rows < count && body.size() < request_bytes_max; ++rows) {
+    for (; rows < count; ++rows) {
+      const std::size_t before = body.size();
       const std::string_view row = text_of(records[rows].payload);
       body += R"({"create": {"_index": )";
       data::append_json_text(body, index_of(text_of(records[rows].topic), row));
@@ -84,9 +85,17 @@ class Documents {
       body += '\n';
       body += row;
       body += '\n';
+      if (rows == 0 || body.size() <= request_bytes_) continue;
+      body.resize(before);
+      break;
     }
     Result<HttpExchange::Answer> answer = exchange_.ask(fmt::format("{}Content-Length: {}\r\n\r\n{}", head_, body.size(), body));
-    if (!answer) return cause = answer.error().message(), varpulis_not_now;
+    if (!answer) {
+      // Some servers hang up on a request that is too large before their answer can be read, and a slow network does not carry it in time.
+      if (body.size() > unanswered_bytes_min) request_bytes_ = body.size() / 2;
+      return cause = answer.error().message(), varpulis_not_now;
+    }
+    if (constexpr int too_large = 413; answer->status == too_large) return take_too_large(first, rows, body.size());
     if (!answer->is_fine()) {
       cause = fmt::format("{} answered {} {}: {}", server_, answer->status, answer->reason, codec::excerpt(std::string_view(answer->body).substr(0, answer->body.find('\n'))));
       constexpr int unauthorized = 401, forbidden = 403;
@@ -96,10 +105,22 @@ class Documents {
     const Result<data::Map> content = read_answer(answer->body);
     const data::Value* const items = content ? content->find("items") : nullptr;
     if (items == nullptr || items->kind() != data::Kind::array || items->as_array().size() != rows) return cause = fmt::format("{} does not answer like Elasticsearch: check `url`", server_), varpulis_not_now;
+    request_bytes_ = std::min(request_bytes_ + request_bytes_ / 4, allowed_bytes_);
     answered_.clear();
     answered_from_ = first;
     for (const data::Value& item : items->as_array()) answered_.push_back(outcome_of(member(&item, "create")));
     if (!answered_.front().is_done && !answered_.front().is_refused) return cause = answered_.front().cause, varpulis_not_now;
+    return varpulis_fine;
+  }
+
+  /// The server, or a proxy before it, has a limit that it does not name. Requests are halved until they fit, or are one document.
+  varpulis_result take_too_large(std::uint64_t first, std::size_t rows, std::size_t bytes) {
+    if (rows > 1) {
+      request_bytes_ = allowed_bytes_ = std::min(allowed_bytes_, bytes / 2);
+      return varpulis_fine;
+    }
+    answered_from_ = first;
+    answered_ = {{.is_done = false, .is_refused = true, .cause = fmt::format("{} takes no request of {} bytes (413): raise `http.max_content_length` there, or the limit of a proxy before it", server_, bytes)}};
     return varpulis_fine;
   }
 
@@ -121,6 +142,8 @@ class Documents {
   HttpExchange exchange_;
   std::vector<Outcome> answered_;  // rows of the last request
   std::uint64_t answered_from_ = 0;
+  std::size_t allowed_bytes_ = request_bytes_max;  // as far as refusals have shown
+  std::size_t request_bytes_ = request_bytes_max;  // less for a while after a request without an answer
 };
 
 const varpulis_sink_client elasticsearch_client = {

@@ -1,6 +1,7 @@
 """Stands for Elasticsearch and OpenSearch: their bulk API, as far as it takes documents that are new.   usage: bulk_server.py PORT
 
 `GET /` gives all documents in the order in which they came. Documents with a field `refused` are none, and every 40th request is told to wait.
+A request of more than 1 MB is too large, as behind nginx with its defaults.
 """
 import json
 import sys
@@ -44,6 +45,8 @@ class Handler(BaseHTTPRequestHandler):
 
     def do_POST(self) -> None:
         body = self.rfile.read(int(self.headers["Content-Length"]))
+        if len(body) > 1 << 20:
+            return self.reply(413, "")
         if self.path != "/_bulk" or self.headers["Content-Type"] != "application/x-ndjson" or not body.endswith(b"\n"):
             return self.reply(400, {"error": {"reason": "no bulk request"}})
         if self.headers.get("Authorization", "").startswith("Basic") and not self.headers["Authorization"].endswith("dGVzdGVyOnNlY3JldA=="):

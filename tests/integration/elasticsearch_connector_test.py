@@ -42,6 +42,16 @@ class Elasticsearch(SinkConformance, Program):
         self.assertEqual([json.loads(each["raw"])["id"] for each in refused], [3, 4, 8])
         self.assertIn("failed to parse field [refused]", refused[0]["cause"])
 
+    def test_requests_that_are_too_large(self) -> None:
+        """One row is so by itself."""
+        self.path("in.jsonl", "".join(json.dumps({"id": i, "text": "x" * (250_000 if i == 17 else 20_000)}) + "\n" for i in range(40)))
+        run = self.begin('connector In = file(path: "in.jsonl")\nstream Alert = Order.from(In) .emit(id: id, texts: [text, text, text, text, text]) .to(C, index: "alerts")')
+        self.wait_for_rows(run, 39)
+        self.assertEqual(run.stop(), 0, run.said())
+        self.assertEqual([row["id"] for row in self.received()], [i for i in range(40) if i != 17])
+        (refused,) = self.rows("state/dead-letters.jsonl")
+        self.assertIn("raise `http.max_content_length`", refused["cause"])
+
     def test_whom_it_lets_in(self) -> None:
         self.append(0, 1)
         run = self.begin(self.sink_rules(), username='"tester"', password='"wrong-secret"')
