@@ -9,7 +9,7 @@ namespace varpulis::clients {
 namespace {
 
 std::string unknown_parameter(const std::string& name, const std::string& value) {
-  return "`" + name + "=" + value + "` in `url` is not known; there are ssl-mode=REQUIRED, ssl-mode=VERIFY_IDENTITY, ssl-ca=FILE and socket=FILE";
+  return "`" + name + "=" + value + "` in `url` is not known; there are ssl-mode=DISABLED, ssl-mode=REQUIRED, ssl-mode=VERIFY_IDENTITY, ssl-ca=FILE and socket=FILE";
 }
 
 }  // namespace
@@ -31,13 +31,15 @@ std::string MysqlConnection::connect(std::int64_t timeout_ms) {
     const unsigned protocol = MYSQL_PROTOCOL_TCP;  // for `localhost` the library would take a socket file, whatever the port
     mysql_options(connection, MYSQL_OPT_PROTOCOL, &protocol);
   }
-  std::string socket;
+  std::string socket, authorities;
   for (const auto& [name, value] : address_.parameters) {
     if (egress_.is_limited() && name != "ssl-mode") return refused("`" + name + "` in `url` names a file, which cannot be used here");
     if (name == "socket") socket = value;
-    else if (name == "ssl-ca") mysql_options(connection, MYSQL_OPT_SSL_CA, value.c_str());
+    else if (name == "ssl-ca") authorities = value;
     else if (name != "ssl-mode" || !set_ssl_mode(value)) return refused(unknown_parameter(name, value));
   }
+  // Naming them switches TLS on.
+  if (!authorities.empty() && !is_clear_) mysql_options(connection, MYSQL_OPT_SSL_CA, authorities.c_str());
   const auto text = [](const std::string& value) { return value.empty() ? nullptr : value.c_str(); };
   std::vector<std::string> hosts{address_.host};
   if (egress_.is_limited()) {
@@ -76,11 +78,12 @@ std::unique_ptr<MYSQL, MysqlConnection::Close> MysqlConnection::opened() {
 }
 
 bool MysqlConnection::set_ssl_mode(const std::string& mode) {
-  if (mode == "DISABLED") return true;  // as without it
-  const my_bool verifies = mode == "VERIFY_IDENTITY" ? 1 : 0, enforces = 1;
-  verifies_name_ = verifies != 0;
+  is_clear_ = mode == "DISABLED";
+  verifies_name_ = mode == "VERIFY_IDENTITY";
   needs_tls_ = verifies_name_ || mode == "REQUIRED";
-  if (!needs_tls_) return false;
+  if (!needs_tls_ && !is_clear_) return false;
+  // Both are always set: since 3.4 the library verifies by default, and insists on TLS as long as it does.
+  const my_bool verifies = verifies_name_ ? 1 : 0, enforces = needs_tls_ ? 1 : 0;
   mysql_options(get(), MYSQL_OPT_SSL_ENFORCE, &enforces);
   mysql_options(get(), MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &verifies);
   return true;

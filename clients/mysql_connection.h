@@ -40,7 +40,7 @@ class MysqlConnection {
 
   Address address_;
   Egress egress_;
-  bool needs_tls_ = false, verifies_name_ = false;
+  bool is_clear_ = false, needs_tls_ = false, verifies_name_ = false;
   std::string peer_;
   std::unique_ptr<MYSQL, Close> connection_;
 };

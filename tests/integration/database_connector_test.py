@@ -190,6 +190,15 @@ class MariaSource(Source, Program):
         self.encrypted = {"url": json.dumps(databases.maria().address() + "?ssl-mode=REQUIRED")}
         return databases.maria()
 
+    def test_the_mode_says_whether_it_is_encrypted(self) -> None:
+        """As the server sees it. LD_LIBRARY_PATH chooses another version of the library, whose defaults differ."""
+        query = "SELECT VARIABLE_VALUE <> '' AS secure FROM information_schema.SESSION_STATUS WHERE VARIABLE_NAME = 'Ssl_cipher' AND $1 = 1"
+        for parameters, secure in (("ssl-mode=REQUIRED", 1), ("ssl-mode=DISABLED", 0), (f"ssl-ca={databases.maria().server.certificate}&ssl-mode=DISABLED", 0)):
+            with self.subTest(parameters):
+                declaration = self.declaration(url=json.dumps(f"{self.database.address()}?{parameters}"), query=json.dumps(query))
+                rows, said = self.simulate(f"{declaration}\nstream S = T .enrich(C, key: id, fields: [secure], timeout: 30s) .emit(secure: secure)", [{"id": 1}])
+                self.assertEqual([row.get("secure") for row in rows], [secure], said)
+
 
 class MariaSink(Sink, Program):
     def open(self) -> Database:
