@@ -88,7 +88,13 @@ std::string MysqlSession::connect() {
   if (connection_.is_open()) return {};
   if (std::string cause = connection_.connect(patience_ms); !cause.empty()) return cause;
   // Without the mode, values that a column cannot hold are cut to fit.
-  if (connection_.run("SET SESSION sql_mode = CONCAT_WS(',', NULLIF(@@sql_mode, ''), 'STRICT_ALL_TABLES')") && connection_.run("SET SESSION innodb_lock_wait_timeout = 5")) return {};
+  if (connection_.run("SET SESSION sql_mode = CONCAT_WS(',', NULLIF(@@sql_mode, ''), 'STRICT_ALL_TABLES')") && connection_.run("SET SESSION innodb_lock_wait_timeout = 5")) {
+    Rows limit;
+    const Ran ran = ask(Statement("SELECT @@max_allowed_packet"), &limit);
+    packet_bytes_max_ = limit.cells.empty() || !limit.cells[0][0].is_number() ? UINT64_MAX : limit.cells[0][0].get<std::uint64_t>();
+    if (!ran.is_fine()) connection_.close();
+    return ran.cause;
+  }
   std::string cause = mysql_error(connection_.get());
   connection_.close();
   return cause;
@@ -127,6 +133,13 @@ Ran MysqlSession::change(const Statement& statement) {
       place.buffer = texts[i].data();
       place.buffer_length = texts[i].size();
     }
+  }
+  // The server would close the connection, at every attempt. Refused here, rows are stored one by one.
+  constexpr std::size_t head_bytes = 64, value_head_bytes = 12;  // at most: type, length or number, and a bit for null
+  std::size_t bytes = head_bytes;
+  for (const std::string& each : texts) bytes += value_head_bytes + each.size();
+  if (bytes > packet_bytes_max_) {
+    return {.how = Ran::How::refused, .cause = "it has about " + std::to_string(bytes) + " bytes, and the server takes " + std::to_string(packet_bytes_max_) + ": raise its `max_allowed_packet`"};
   }
   std::unique_ptr<MYSQL_STMT, CloseStatement> prepared(mysql_stmt_init(connection_.get()));
   if (prepared == nullptr) return {.how = Ran::How::failed, .cause = "out of memory"};

@@ -22,6 +22,7 @@ class MysqlSession final : public DatabaseSession {
   [[nodiscard]] Ran failed(unsigned number, std::string_view state, std::string cause);
 
   MysqlConnection connection_;
+  std::uint64_t packet_bytes_max_ = 0;  // of the server
 };
 
 }  // namespace varpulis::clients

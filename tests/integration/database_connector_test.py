@@ -204,6 +204,17 @@ class MariaSink(Sink, Program):
     def open(self) -> Database:
         return databases.maria()
 
+    def test_more_than_the_server_takes_at_once(self) -> None:
+        """It takes 16 MB unless it is told otherwise. One row is too large by itself."""
+        self.database.run("SET GLOBAL max_allowed_packet = 65536;")
+        self.addCleanup(self.database.run, "SET GLOBAL max_allowed_packet = DEFAULT;")
+        self.database.table("made", "id BIGINT, name LONGTEXT")
+        events = [{"id": i, "name": "x" * (70_000 if i == 7 else 5000)} for i in range(40)]
+        said = self.put('stream S = T .emit(id: id, name: name) .to(C, table: "made")', events, "--dead-letter", "bad.jsonl")
+        self.assertEqual([row["id"] for row in self.database.rows("made", ["id"], "id")], [i for i in range(40) if i != 7], said)
+        (refused,) = self.rows("bad.jsonl")
+        self.assertIn("raise its `max_allowed_packet`", refused["cause"])
+
 
 class FileSource(Source, Program):
     server_kills = 0
