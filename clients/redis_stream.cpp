@@ -17,6 +17,8 @@ namespace {
 constexpr std::chrono::seconds patience{5};
 constexpr std::string_view claim_after_ms = "300000";
 constexpr std::chrono::milliseconds claim_interval_max{30'000};
+constexpr std::chrono::seconds pause_min{1};  // between two reads, after which the place is checked
+constexpr std::string_view forgetful = "it was deleted, or Redis was killed and has lost what came last; `appendonly yes` there prevents that";
 
 std::string own_consumer(const Host& host) {
   return "varpulis-" + host.connector + "-" + own_name(host);
@@ -28,6 +30,32 @@ std::int64_t time_of(std::string_view id) {
   std::int64_t ms = 0;
   std::from_chars(id.data(), id.data() + id.size(), ms);
   return ms < first_ms || ms > INT64_MAX / ns_per_ms ? varpulis_no_time : ms * ns_per_ms;
+}
+
+/// Ids in their order.
+std::pair<std::uint64_t, std::uint64_t> numbers_of(std::string_view id) {
+  std::pair<std::uint64_t, std::uint64_t> numbers;
+  const char* const end = id.data() + id.size();
+  const char* const dash = std::from_chars(id.data(), id.data() + id.size(), numbers.first).ptr;
+  if (dash != end) std::from_chars(dash + 1, end, numbers.second);
+  return numbers;
+}
+
+/// In an answer that lists names and values in turn. Null: it has none.
+const redisReply* member_of(const redisReply& reply, std::string_view name) {
+  for (std::size_t i = 0; reply.type == REDIS_REPLY_ARRAY && i + 1 < reply.elements; i += 2) {
+    if (text_of(*reply.element[i]) == name) return reply.element[i + 1];
+  }
+  return nullptr;
+}
+
+/// The last entry that a member got, by the answer to XINFO GROUPS; 0-0 where that does not say.
+std::string_view place_of_group(const redisReply& groups, std::string_view group) {
+  for (std::size_t i = 0; groups.type == REDIS_REPLY_ARRAY && i < groups.elements; ++i) {
+    const redisReply *const name = member_of(*groups.element[i], "name"), *const place = member_of(*groups.element[i], "last-delivered-id");
+    if (name != nullptr && place != nullptr && text_of(*name) == group) return text_of(*place);
+  }
+  return "0-0";
 }
 
 class StreamSource {
@@ -52,6 +80,12 @@ class StreamSource {
       if (!connection_.open()) return lost();
       if (Outcome outcome = begin(taker); outcome.result != varpulis_fine) return outcome;
       if (!std::exchange(was_connected_, true)) taker.tell("connected to " + connection_.place());
+    }
+    // Writers trim a stream while the program is away, and while it has no room.
+    if (const auto now = RedisConnection::Clock::now(); now - std::exchange(polled_, now) >= pause_min) {
+      for (Stream& stream : streams_) {
+        if (!check_place(stream, taker)) return lost();
+      }
     }
     if (Outcome outcome = claim(taker); outcome.result != varpulis_fine) return outcome;
     const std::string wait = std::to_string(std::max<std::int64_t>(wait_ms, 1));
@@ -104,6 +138,7 @@ class StreamSource {
 
   /// On each new connection.
   Outcome begin(const Taker& taker) {
+    polled_ = {};
     if (!has_group()) {
       for (Stream& stream : streams_) {
         if (stream.last.empty() && stream.begins_at_end) {
@@ -122,12 +157,41 @@ class StreamSource {
       const RedisReply made = connection_.ask({"XGROUP", "CREATE", stream.key, group_, stream.begins_at_end ? "$" : "0", "MKSTREAM"});
       if (made == nullptr) return lost();
       if (is_error(*made) && !text_of(*made).starts_with("BUSYGROUP")) return refused(*made);
+      if (!is_error(*made) && was_connected_) taker.tell("the group " + group_ + " of " + stream.key + " was gone, and is made anew: " + std::string(forgetful));
       stream.last = ">";
       stream.taken_up = "0-0";
       stream.is_taking_up = true;
       note_known(stream);
     }
     return {};
+  }
+  /// XREAD goes on behind any id without a word, whatever became of the stream. False: the connection broke.
+  bool check_place(Stream& stream, const Taker& taker) {
+    std::string last = stream.last;
+    if (has_group()) {
+      const RedisReply groups = connection_.ask({"XINFO", "GROUPS", stream.key});
+      if (groups == nullptr) return false;
+      last = place_of_group(*groups, group_);
+    }
+    if (last == "0-0") return true;
+    const RedisReply info = connection_.ask({"XINFO", "STREAM", stream.key});
+    if (info == nullptr) return false;
+    const redisReply* const newest = member_of(*info, "last-generated-id");
+    if (newest == nullptr && text_of(*info).find("no such key") == std::string_view::npos) return true;  // this user may not ask
+    if (newest == nullptr || numbers_of(text_of(*newest)) < numbers_of(last)) {
+      const std::string end(newest == nullptr ? "0-0" : text_of(*newest));
+      taker.tell("the stream " + stream.key + " ends at " + end + ", and was read up to " + last + ": " + std::string(forgetful));
+      // Ids that are counted by hand come again. Times do not, and the place still holds if the entries come back.
+      if (!has_group() && time_of(last) == varpulis_no_time) stream.last = end;
+      return true;
+    }
+    const redisReply* const oldest = member_of(*info, "first-entry");
+    const bool is_empty = oldest == nullptr || oldest->type != REDIS_REPLY_ARRAY;
+    const std::string first(text_of(is_empty ? *newest : *oldest->element[0]));
+    if (numbers_of(first) > numbers_of(last)) {
+      taker.tell("the stream " + stream.key + " was trimmed beyond " + last + ", up to which it was read: entries from there to " + first + ", if it had any, are lost");
+    }
+    return true;
   }
   void note_known(Stream& stream) const {
     stream.known.clear();
@@ -231,6 +295,7 @@ class StreamSource {
   std::chrono::milliseconds claim_after_;  // 0: never
   std::vector<Stream> streams_;
   bool was_connected_ = false, has_told_of_claims_ = false;
+  RedisConnection::Clock::time_point polled_;
   std::uint64_t taken_ = 0;
   std::deque<Entry> unconfirmed_;
   std::vector<Entry> safe_;  // that Redis does not know about yet

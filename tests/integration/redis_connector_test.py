@@ -5,10 +5,12 @@ usage: redis_connector_test.py PROGRAM [--kills N] [--seed N]
 import argparse
 import contextlib
 import json
+import signal
 import sys
+import time
 from collections.abc import Callable, Iterable
 
-from connectors import Conformance, SinkConformance, SourceConformance, wait_until
+from connectors import Conformance, Run, SinkConformance, SourceConformance, wait_until
 from program import Program, Row, main
 from redis_server import Client, Redis
 
@@ -120,6 +122,72 @@ class ListOfRows(OnRedis, SinkConformance, Program):
 
     def received(self) -> list[Row]:
         return [json.loads(row) for row in self.server.client.ask("LRANGE", "alerts", "0", "-1")]
+
+
+class AsItComes(OnRedis, Program):
+    """Redis with the settings of its package: killed, it is as it was when it last saved."""
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.server = Redis(is_durable=False)
+        self.addCleanup(self.server.close)
+
+    def add(self, *numbers: int) -> None:
+        self.server.client.ask_all([("XADD", "orders", f"{i}-1", "id", str(i)) for i in numbers])
+
+    def read(self, subscription: str, count: int) -> Run:
+        run = self.begin(f'connector Out = file(path: "out.jsonl")\nstream Seen = Order.from(C, stream_key: "orders"{subscription}) .emit(id: id) .to(Out)')
+        wait_until(lambda: len(self.rows()) == count, f"{count} rows")
+        return run
+
+    def kill(self) -> None:
+        self.server.process.kill()
+        self.server.process.wait()
+        self.server.start()
+
+    def test_a_stream_that_is_put_back(self) -> None:
+        self.add(1)
+        self.server.client.ask("SAVE")
+        self.add(2, 3)
+        run = self.read("", 3)
+        self.kill()
+        wait_until(lambda: "the stream orders ends at 1-1, and was read up to 3-1" in run.said(), "a warning")
+        self.add(2)
+        wait_until(lambda: [row["id"] for row in self.rows()] == [1, 2, 3, 2], "the next entry")
+
+    def test_a_group_that_is_gone(self) -> None:
+        self.add(1)
+        run = self.read(', group: "rules"', 1)
+        self.kill()
+        wait_until(lambda: "the group rules of orders was gone" in run.said(), "a warning")
+
+    def test_a_stream_that_is_trimmed_while_the_program_is_away(self) -> None:
+        self.add(1)
+        self.assertEqual(self.read("", 1).stop(), 0)
+        self.add(2, 3)
+        self.server.client.ask("XTRIM", "orders", "MAXLEN", "1")
+        run = self.read("", 2)
+        self.assertEqual(run.stop(), 0)
+        self.assertIn("was trimmed beyond 1-1, up to which it was read: entries from there to 3-1", run.said())
+
+    def test_a_stream_that_is_trimmed_while_its_group_gets_nowhere(self) -> None:
+        self.add(1)
+        run = self.read(', group: "rules"', 1)
+        run.process.send_signal(signal.SIGSTOP)
+        time.sleep(1.1)  # shorter pauses are not looked into
+        self.add(2, 3)
+        self.server.client.ask("XTRIM", "orders", "MAXLEN", "0")
+        run.process.send_signal(signal.SIGCONT)
+        wait_until(lambda: "the stream orders was trimmed beyond" in run.said(), "a warning")
+
+    def test_rows_that_it_has_lost(self) -> None:
+        self.path("in.jsonl", '{"id": 1}\n')
+        run = self.begin('connector In = file(path: "in.jsonl")\nstream Alert = Order.from(In) .emit(id: id) .to(C, stream_key: "alerts")')
+        wait_until(lambda: self.server.client.ask("XLEN", "alerts") == 1, "a row")
+        self.kill()
+        with open(self.path("in.jsonl"), "a") as file:
+            file.write('{"id": 2}\n')
+        wait_until(lambda: "it was put back to an older state" in run.said() and self.server.client.ask("XLEN", "alerts") == 1, "a warning, and the next row")
 
 
 class Channels(OnRedis, Program):

@@ -43,20 +43,20 @@ class Client:
 
 
 class Redis(Server):
-    """Everything that it has acknowledged is on its disk. `settings` are further options of its command line."""
+    """Everything that it has acknowledged is on its disk; without `is_durable` it saves now and then, as its package has it. `settings` are further options of its command line."""
     ready = "eady to accept connections"
     client: Client  # one that the tests share
+    durable = ("--save", "", "--appendonly", "yes", "--appendfsync", "always")
 
-    def __init__(self, *settings: str) -> None:
-        self.settings = settings
+    def __init__(self, *settings: str, is_durable: bool = True) -> None:
+        self.settings, self.is_durable = settings, is_durable
         super().__init__()
 
     def prepare(self) -> None:
         pass
 
     def command(self) -> list[str]:
-        return [str(shutil.which("redis-server")), "--port", str(self.port), "--bind", "127.0.0.1", "--dir", self.data, "--save", "", "--appendonly", "yes",
-                "--appendfsync", "always", *self.settings]
+        return [str(shutil.which("redis-server")), "--port", str(self.port), "--bind", "127.0.0.1", "--dir", self.data, *(self.durable if self.is_durable else ()), *self.settings]
 
     def start(self) -> None:
         super().start()
