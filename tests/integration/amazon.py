@@ -1,6 +1,8 @@
 """Amazon's services on this machine: a moto server, and a client of them that is not ours."""
+import json
 import pathlib
 import sys
+import urllib.request
 from typing import Any
 
 MOTO = pathlib.Path(__file__).parents[2] / "build/moto"  # where ./dev test has put it
@@ -40,6 +42,17 @@ class Amazon:
         """Past the relay."""
         return boto3.client(service, endpoint_url=f"http://127.0.0.1:{self.moto.port}", region_name="us-east-1",
                             aws_access_key_id=KEYS["access_key"], aws_secret_access_key=KEYS["secret_key"])
+
+    def check_signatures(self) -> dict[str, str]:
+        """Moto lets in every request until it is told otherwise. Gives keys that may do everything, as parameters of a connector."""
+        users = self.client("iam")
+        users.create_user(UserName="rules")
+        policy = {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": "*", "Resource": "*"}]}
+        users.put_user_policy(UserName="rules", PolicyName="all", PolicyDocument=json.dumps(policy))
+        key = users.create_access_key(UserName="rules")["AccessKey"]
+        request = urllib.request.Request(f"http://127.0.0.1:{self.moto.port}/moto-api/reset-auth", b"0", {"Content-Type": "text/plain"})
+        urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=30).close()
+        return {"access_key": json.dumps(key["AccessKeyId"]), "secret_key": json.dumps(key["SecretAccessKey"])}
 
     def close(self) -> None:
         self.server.close()

@@ -36,7 +36,7 @@ class Postgres(PostgreSql):
         rules.write_text("host all bob 127.0.0.1/32 scram-sha-256\n" + rules.read_text())
 
     def command(self) -> list[str]:
-        settings = ("ssl=on", f"ssl_cert_file={self.certificate}", f"ssl_key_file={self.key}", "wal_level=logical", "max_replication_slots=60", "max_wal_senders=10", "autovacuum=off")
+        settings = ("ssl=on", f"ssl_cert_file={self.certificate}", f"ssl_key_file={self.key}", "wal_level=logical")
         return [*super().command(), *(part for setting in (*settings, *self.settings) for part in ("-c", setting))]
 
 

@@ -16,6 +16,7 @@ from brokers import Mosquitto
 from connectors import Conformance, Run, wait_until
 from program import Program, Row, main
 
+# What the guide asks of a broker that is to lose nothing.
 KEEPS_ALL = ("allow_anonymous true", "autosave_on_changes true", "autosave_interval 1", "max_queued_messages 0")
 
 
@@ -26,8 +27,8 @@ class MqttConnector(Program):
 
     def setUp(self) -> None:
         super().setUp()
-        self.broker = Mosquitto(*KEEPS_ALL)
-        self.addCleanup(self.broker.stop)
+        self.broker = Mosquitto()
+        self.addCleanup(lambda: self.broker.close())  # the last one
 
     def begin(self, rules: str, *options: str) -> "subprocess.Popen[str]":
         self.path("rules.vpl", f'connector Bus = mqtt(host: "127.0.0.1", port: {self.broker.port})\n{rules}')
@@ -78,6 +79,8 @@ class MqttConnector(Program):
         self.assertIn('"value": 1', process.stdout.readline())
 
     def test_nothing_is_lost_whoever_is_killed(self) -> None:
+        self.broker.close()
+        self.broker = Mosquitto(*KEEPS_ALL)
         chance = random.Random(self.seed)
         rules = ('connector Out = file(path: "out.jsonl")\n'
                  'stream Seen = Order.from(Bus, topic: "orders") .emit(id: id) .to(Out)\n'

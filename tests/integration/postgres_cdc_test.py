@@ -34,6 +34,7 @@ class Changes(SourceConformance, Program):
             self.skipTest("varpulis_postgresql.so is not built")
         self.database = databases.postgres()
         self.server = self.database.server
+        self.database.run("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE NOT active;")  # a server has ten
         self.database.table("orders", ORDERS)
         self.name = f"test_{next(self.numbers)}"
 

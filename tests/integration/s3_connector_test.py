@@ -8,7 +8,7 @@ import unittest
 from collections.abc import Iterable
 
 import amazon
-from connectors import SinkConformance, SourceConformance, wait_until
+from connectors import Conformance, SinkConformance, SourceConformance, wait_until
 from program import Program, Row, main
 from relay import Relay
 
@@ -109,6 +109,20 @@ class Source(Bucket, SourceConformance, Program):
         run = self.begin(self.rules(), bucket='"nowhere"')
         wait_until(lambda: "make the bucket first" in run.said(), run.said())
         run.kill()
+
+
+class Signatures(Bucket, Conformance, Program):
+    def test_a_store_that_checks_them(self) -> None:
+        self.make()
+        self.s3.put_object(Bucket=self.bucket, Key="in-1.jsonl", Body=b'{"id": 1}\n')
+        keys = self.amazon.check_signatures()
+        rules = 'connector Out = file(path: "out.jsonl")\nstream Seen = Order.from(C, prefix: "in") .emit(id: id) .to(Out)'
+        run = self.begin(rules, **keys | {"secret_key": '"wrong-secret"'})
+        wait_until(lambda: "check `access_key` and `secret_key`" in run.said(), "a refusal")
+        run.kill()
+        run = self.begin(rules, **keys)
+        wait_until(lambda: len(self.rows()) == 1, "a row")
+        self.assertEqual(run.stop(), 0, run.said())
 
 
 class Sink(Bucket, SinkConformance, Program):
