@@ -69,7 +69,7 @@ class Prefix {
   bool poll(S3Store& store, const varpulis_taker& taker, std::string& cause) {
     if (download_ == nullptr) {
       S3Store::Failure failure;
-      if (objects_.empty() && !look(store, failure)) return cause = failure.cause, false;
+      if (objects_.empty() && !look(store, taker, failure)) return cause = failure.cause, false;
       if (objects_.empty()) return true;
       download_ = std::make_unique<S3Download>(store, *piece_, objects_.front());
     }
@@ -86,14 +86,28 @@ class Prefix {
   [[nodiscard]] std::chrono::steady_clock::time_point next_look() const { return !objects_.empty() ? std::chrono::steady_clock::time_point() : next_look_; }
 
  private:
-  bool look(S3Store& store, S3Store::Failure& failure) {
+  bool look(S3Store& store, const varpulis_taker& taker, S3Store::Failure& failure) {
     if (std::chrono::steady_clock::now() < next_look_) return true;
     // Of half a list nothing is taken: it is neither sorted nor without the objects that were read.
     if (!store.list(prefix_, {}, SIZE_MAX, objects_, failure)) return objects_.clear(), false;
     std::erase_if(objects_, [this](const S3Store::Object& each) { return each.key.ends_with('/') || taken_.has(each.key, each.changed); });
     std::ranges::sort(objects_, {}, [](const S3Store::Object& each) { return std::pair(std::string_view(each.changed), std::string_view(each.key)); });
+    take_up(taker);
     next_look_ = std::chrono::steady_clock::now() + std::chrono::milliseconds(interval_);
     return true;
+  }
+  /// The object in which an earlier run has ended comes first: the place holds the lines of one alone.
+  void take_up(const varpulis_taker& taker) {
+    if (taken_.open_records() == 0) return;
+    const auto open = std::ranges::find_if(objects_, [this](const S3Store::Object& each) { return taken_.records_of(each.key, each.changed) > 0; });
+    if (open != objects_.end()) {
+      std::rotate(objects_.begin(), open, open + 1);
+      return;
+    }
+    const std::string text = fmt::format("the rest of the object in which the last run has ended is passed over, behind {} lines ({} since the start): it was removed or replaced", taken_.open_records(), ++passed_over_);
+    taker.tell(taker.to, part_text(text));
+    taken_.set_records(0);
+    give_place(taker);
   }
   /// False: it is to be tried again.
   bool take_failure(const varpulis_taker& taker, std::string& cause) {

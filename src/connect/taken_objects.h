@@ -19,6 +19,8 @@ class TakenObjects {
   void begin(std::string_view key, std::string_view changed);
   void set_records(std::uint64_t records) { records_ = records; }
   [[nodiscard]] std::uint64_t records_of(std::string_view key, std::string_view changed) const;
+  /// Of the one that was begun last and is not taken yet; 0: there is none.
+  [[nodiscard]] std::uint64_t open_records() const { return records_; }
 
   [[nodiscard]] std::string text() const;
   /// False: another release wrote it.

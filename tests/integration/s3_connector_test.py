@@ -8,7 +8,7 @@ import unittest
 from collections.abc import Iterable
 
 import amazon
-from connectors import Conformance, SinkConformance, SourceConformance, wait_until
+from connectors import Conformance, Run, SinkConformance, SourceConformance, wait_until
 from program import Program, Row, main
 from relay import Relay
 
@@ -104,6 +104,36 @@ class Source(Bucket, SourceConformance, Program):
         self.wait_for(run, 11_999)
         self.assertEqual(run.stop(), 0, run.said())
         self.check_all(12_000, run.said())
+
+    def stall_in_an_object(self) -> Run:
+        """The network carries the first 4 MB of 8, and then stalls."""
+        self.slow = Relay(self.amazon.moto.port, 4_000_000)
+        self.addCleanup(self.slow.close)
+        self.publish(json.dumps({"id": i, "padding": "x" * 1000}) for i in range(8000))
+        run = self.begin(self.rules(), url=f'"http://127.0.0.1:{self.slow.port}"', timeout="5m")
+        self.wait_for(run, 0)
+        return run
+
+    def check_rest_passed_over(self, run: Run, why: str) -> None:
+        self.wait_for(run, 9000)
+        self.assertEqual(run.stop(), 0, run.said())
+        lines = len(self.ids()) - 1
+        self.assertEqual(self.ids(), [*range(lines), 9000])
+        self.assertIn(f"is passed over, behind {lines} lines (1 since the start): {why}", run.said())
+
+    def test_an_object_that_is_replaced_while_it_is_read(self) -> None:
+        run = self.stall_in_an_object()
+        self.objects -= 1
+        self.publish_numbers(9000, 9001)
+        self.slow.stop()
+        self.slow.start()
+        self.check_rest_passed_over(run, "it was replaced")
+
+    def test_an_object_that_is_removed_between_two_runs(self) -> None:
+        self.stall_in_an_object().kill()
+        self.s3.delete_object(Bucket=self.bucket, Key="in/000001.jsonl")
+        self.publish_numbers(9000, 9001)
+        self.check_rest_passed_over(self.begin(self.rules()), "it was removed or replaced")
 
     def test_a_bucket_that_is_not_there(self) -> None:
         run = self.begin(self.rules(), bucket='"nowhere"')
