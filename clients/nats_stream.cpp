@@ -82,6 +82,9 @@ class StreamSource {
     std::chrono::nanoseconds life = request_life;
     bool is_pushed = false;    // it sends by itself, and cannot be asked
     std::string trouble = {};  // that was told
+    bool takes_all = false;    // of the stream: its sequence has gaps only where messages were removed
+    std::uint64_t first = 0;   // sequence in the stream, when it was last asked
+    Clock::time_point may_look = {};
     Clock::time_point asked = {}, may_ask = {};
 
     [[nodiscard]] std::string part() const { return stream + " " + filter; }
@@ -115,6 +118,9 @@ class StreamSource {
     jsStreamInfo* info = nullptr;
     if (const natsStatus status = js_GetStreamInfo(&info, streams_.get(), consumer.stream.c_str(), nullptr, &error); status != NATS_OK) return refused(consumer, status, error);
     const std::uint64_t first = info->State.FirstSeq, last = info->State.LastSeq;
+    const jsStreamConfig& config = *info->Config;
+    consumer.takes_all = consumer.filter == ">" || (config.SubjectsLen == 1 && consumer.filter == config.Subjects[0]);
+    consumer.first = first;
     jsStreamInfo_Destroy(info);
     if (consumer.durable.empty()) find_place(consumer, first, last, taker);
     if (const natsStatus status = make_consumer(consumer, error); status != NATS_OK) return refused(consumer, status, error);
@@ -144,8 +150,21 @@ class StreamSource {
       taker.tell("the stream " + consumer.stream + " ends at " + std::to_string(last) + ", and was read up to " + std::to_string(consumer.last) + ": it was made anew, and is read from its begin");
       consumer.last = 0;
     } else if (consumer.last > 0 && first > consumer.last + 1) {
-      taker.tell("the limits of the stream " + consumer.stream + " removed what came between " + std::to_string(consumer.last) + " and " + std::to_string(first) + " before it was read");
+      tell_removed(consumer, first, taker);
     }
+  }
+  static void tell_removed(const Consumer& consumer, std::uint64_t next, const Taker& taker) {
+    taker.tell("the limits of the stream " + consumer.stream + " removed what came between " + std::to_string(consumer.last) + " and " + std::to_string(next) + " before it was read");
+  }
+  /// Limits also overtake a program that runs and is behind. Other gaps are messages that were deleted or superseded, and there may be many of these.
+  void look_into_gap(Consumer& consumer, std::uint64_t next, const Taker& taker) {
+    if (!consumer.takes_all || next <= consumer.first || Clock::now() < consumer.may_look) return;
+    consumer.may_look = Clock::now() + std::chrono::seconds(1);
+    jsStreamInfo* info = nullptr;
+    if (js_GetStreamInfo(&info, streams_.get(), consumer.stream.c_str(), nullptr, nullptr) != NATS_OK) return;
+    consumer.first = info->State.FirstSeq;
+    jsStreamInfo_Destroy(info);
+    if (consumer.first > consumer.last + 1) tell_removed(consumer, next, taker);
   }
 
   natsStatus make_consumer(Consumer& consumer, jsErrCode& error) {
@@ -228,8 +247,9 @@ class StreamSource {
       consumer.wanted = std::max<std::int64_t>(consumer.wanted - 1, 0);
       if (consumer.durable.empty()) {
         if (mark->consumer_sequence != ++consumer.last_of_consumer) outcome = not_now("messages of the stream " + consumer.stream + " are missing on the way");
-        else consumer.last = mark->sequence;
         if (outcome.result != varpulis_fine) break;
+        if (consumer.last > 0 && mark->sequence > consumer.last + 1) look_into_gap(consumer, mark->sequence, taker);
+        consumer.last = mark->sequence;
       } else if (mark->deliveries > 1 && is_on_the_way(consumer, mark->sequence)) {
         continue;
       }

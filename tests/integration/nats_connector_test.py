@@ -5,6 +5,7 @@ usage: nats_connector_test.py PROGRAM [--kills N] [--seed N]
 import argparse
 import json
 import os
+import signal
 import ssl
 import subprocess
 import sys
@@ -81,6 +82,21 @@ class Stream(OnNats, SourceConformance, Program):
         self.wait_for(run, 2)
         self.assertEqual(run.stop(), 0, run.said())
         self.check_all(3, run.said())
+
+
+class ShortStream(OnNats, Program):
+    def test_limits_that_overtake_a_running_program(self) -> None:
+        self.server.add_stream("SHORT", "short", max_msgs=10)
+        run = self.begin('connector Out = file(path: "out.jsonl")\nstream Seen = Order.from(C, topic: "short", stream: "SHORT") .emit(id: id) .to(Out)')
+        with self.server.client() as client:
+            client.ask("short", {"id": 0})
+            wait_until(lambda: len(self.rows()) == 1, "a row")
+            run.process.send_signal(signal.SIGSTOP)
+            client.ask_all([("short", json.dumps({"id": i})) for i in range(1, 3000)])  # more than it has asked for
+            run.process.send_signal(signal.SIGCONT)
+        wait_until(lambda: self.rows()[-1]["id"] == 2999, "the last row")
+        self.assertEqual(run.stop(), 0, run.said())
+        self.assertIn("the limits of the stream SHORT removed what came between", run.said())
 
 
 class DurableConsumer(Stream):
