@@ -190,10 +190,30 @@ class MariaSource(Source, Program):
         self.encrypted = {"url": json.dumps(databases.maria().address() + "?ssl-mode=REQUIRED")}
         return databases.maria()
 
+    def test_the_mode_says_whether_it_is_encrypted(self) -> None:
+        """As the server sees it. LD_LIBRARY_PATH chooses another version of the library, whose defaults differ."""
+        query = "SELECT VARIABLE_VALUE <> '' AS secure FROM information_schema.SESSION_STATUS WHERE VARIABLE_NAME = 'Ssl_cipher' AND $1 = 1"
+        for parameters, secure in (("ssl-mode=REQUIRED", 1), ("ssl-mode=DISABLED", 0), (f"ssl-ca={databases.maria().server.certificate}&ssl-mode=DISABLED", 0)):
+            with self.subTest(parameters):
+                declaration = self.declaration(url=json.dumps(f"{self.database.address()}?{parameters}"), query=json.dumps(query))
+                rows, said = self.simulate(f"{declaration}\nstream S = T .enrich(C, key: id, fields: [secure], timeout: 30s) .emit(secure: secure)", [{"id": 1}])
+                self.assertEqual([row.get("secure") for row in rows], [secure], said)
+
 
 class MariaSink(Sink, Program):
     def open(self) -> Database:
         return databases.maria()
+
+    def test_more_than_the_server_takes_at_once(self) -> None:
+        """It takes 16 MB unless it is told otherwise. One row is too large by itself."""
+        self.database.run("SET GLOBAL max_allowed_packet = 65536;")
+        self.addCleanup(self.database.run, "SET GLOBAL max_allowed_packet = DEFAULT;")
+        self.database.table("made", "id BIGINT, name LONGTEXT")
+        events = [{"id": i, "name": "x" * (70_000 if i == 7 else 5000)} for i in range(40)]
+        said = self.put('stream S = T .emit(id: id, name: name) .to(C, table: "made")', events, "--dead-letter", "bad.jsonl")
+        self.assertEqual([row["id"] for row in self.database.rows("made", ["id"], "id")], [i for i in range(40) if i != 7], said)
+        (refused,) = self.rows("bad.jsonl")
+        self.assertIn("raise its `max_allowed_packet`", refused["cause"])
 
 
 class FileSource(Source, Program):

@@ -5,10 +5,12 @@ usage: redis_connector_test.py PROGRAM [--kills N] [--seed N]
 import argparse
 import contextlib
 import json
+import signal
 import sys
-from collections.abc import Iterable
+import time
+from collections.abc import Callable, Iterable
 
-from connectors import Conformance, SinkConformance, SourceConformance, wait_until
+from connectors import Conformance, Run, SinkConformance, SourceConformance, wait_until
 from program import Program, Row, main
 from redis_server import Client, Redis
 
@@ -27,6 +29,19 @@ class OnRedis(Conformance):
         parameters = {"url": f'"redis://127.0.0.1:{self.server.port}"'} | changes
         return f"connector C = {self.connector}({', '.join(f'{name}: {value}' for name, value in parameters.items())})"
 
+    def check_refused_confirmation(self, test: SourceConformance, command: str, unconfirmed: Callable[[], int]) -> None:
+        """The program says it, and makes up for it when it may."""
+        self.server.client.ask("ACL", "SETUSER", "rules", f"-{command}")
+        test.publish_numbers(0, 3)
+        run = self.begin(test.rules(), username='"rules"', password='"right-secret"')
+        wait_until(lambda: "NOPERM" in run.said(), "a refusal")
+        self.server.client.ask("ACL", "SETUSER", "rules", f"+{command}")
+        test.publish_numbers(3, 5)
+        test.wait_for(run, 4)
+        wait_until(lambda: unconfirmed() == 0, "all is confirmed")
+        self.assertEqual(run.stop(), 0, run.said())
+        self.assertEqual(test.ids(), list(range(5)))
+
 
 class Stream(OnRedis, SourceConformance, Program):
     subscription = 'stream_key: "orders"'
@@ -39,6 +54,32 @@ class StreamGroup(Stream):
     subscription = 'stream_key: "orders", group: "rules"'
     promise = "at least once"
     repeats = True
+
+    def pending(self) -> int:
+        return int(self.server.client.ask("XPENDING", "orders", "rules")[0])
+
+    def test_entries_of_a_member_that_does_not_come_back(self) -> None:
+        self.publish_numbers(0, 300)
+        self.server.client.ask("XGROUP", "CREATE", "orders", "rules", "0")
+        ((_, entries),) = self.server.client.ask("XREADGROUP", "GROUP", "rules", "gone", "COUNT", "250", "STREAMS", "orders", ">")
+        self.server.client.ask("XDEL", "orders", entries[0][0])
+        run = self.begin(self.rules().replace("group:", "claim_after: 200ms, group:"))
+        wait_until(lambda: len(self.ids()) >= 299 and self.pending() == 0, "all entries")
+        self.assertEqual(run.stop(), 0, run.said())
+        self.assertEqual(sorted(self.ids()), list(range(1, 300)))
+        self.assertIn("1 entries of orders were deleted before they were taken", run.said())
+        self.assertIn("that a member of the group rules got and did not confirm", run.said())
+
+    def test_a_user_who_may_not_claim(self) -> None:
+        self.server.client.ask("ACL", "SETUSER", "rules", "-xautoclaim")
+        run = self.begin(self.rules(), username='"rules"', password='"right-secret"')
+        wait_until(lambda: "entries that other members have left in orders stay there" in run.said(), "a warning")
+        self.publish_numbers(0, 3)
+        self.wait_for(run, 2)
+        self.assertEqual(run.stop(), 0, run.said())
+
+    def test_a_confirmation_that_is_refused(self) -> None:
+        self.check_refused_confirmation(self, "xack", self.pending)
 
 
 class StreamOfRows(OnRedis, SinkConformance, Program):
@@ -64,6 +105,9 @@ class List(OnRedis, SourceConformance, Program):
     def publish(self, payloads: Iterable[str]) -> None:
         self.server.client.ask("RPUSH", "orders", *payloads)
 
+    def test_a_confirmation_that_is_refused(self) -> None:
+        self.check_refused_confirmation(self, "ltrim", lambda: len(self.server.client.ask("KEYS", "*orders*")))
+
     def test_a_program_without_a_state_gives_back_what_it_has_not_read(self) -> None:
         self.publish_numbers(0, 3)
         run = self.begin(self.rules(), "--durability", "none")
@@ -78,6 +122,72 @@ class ListOfRows(OnRedis, SinkConformance, Program):
 
     def received(self) -> list[Row]:
         return [json.loads(row) for row in self.server.client.ask("LRANGE", "alerts", "0", "-1")]
+
+
+class AsItComes(OnRedis, Program):
+    """Redis with the settings of its package: killed, it is as it was when it last saved."""
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.server = Redis(is_durable=False)
+        self.addCleanup(self.server.close)
+
+    def add(self, *numbers: int) -> None:
+        self.server.client.ask_all([("XADD", "orders", f"{i}-1", "id", str(i)) for i in numbers])
+
+    def read(self, subscription: str, count: int) -> Run:
+        run = self.begin(f'connector Out = file(path: "out.jsonl")\nstream Seen = Order.from(C, stream_key: "orders"{subscription}) .emit(id: id) .to(Out)')
+        wait_until(lambda: len(self.rows()) == count, f"{count} rows")
+        return run
+
+    def kill(self) -> None:
+        self.server.process.kill()
+        self.server.process.wait()
+        self.server.start()
+
+    def test_a_stream_that_is_put_back(self) -> None:
+        self.add(1)
+        self.server.client.ask("SAVE")
+        self.add(2, 3)
+        run = self.read("", 3)
+        self.kill()
+        wait_until(lambda: "the stream orders ends at 1-1, and was read up to 3-1" in run.said(), "a warning")
+        self.add(2)
+        wait_until(lambda: [row["id"] for row in self.rows()] == [1, 2, 3, 2], "the next entry")
+
+    def test_a_group_that_is_gone(self) -> None:
+        self.add(1)
+        run = self.read(', group: "rules"', 1)
+        self.kill()
+        wait_until(lambda: "the group rules of orders was gone" in run.said(), "a warning")
+
+    def test_a_stream_that_is_trimmed_while_the_program_is_away(self) -> None:
+        self.add(1)
+        self.assertEqual(self.read("", 1).stop(), 0)
+        self.add(2, 3)
+        self.server.client.ask("XTRIM", "orders", "MAXLEN", "1")
+        run = self.read("", 2)
+        self.assertEqual(run.stop(), 0)
+        self.assertIn("was trimmed beyond 1-1, up to which it was read: entries from there to 3-1", run.said())
+
+    def test_a_stream_that_is_trimmed_while_its_group_gets_nowhere(self) -> None:
+        self.add(1)
+        run = self.read(', group: "rules"', 1)
+        run.process.send_signal(signal.SIGSTOP)
+        time.sleep(1.1)  # shorter pauses are not looked into
+        self.add(2, 3)
+        self.server.client.ask("XTRIM", "orders", "MAXLEN", "0")
+        run.process.send_signal(signal.SIGCONT)
+        wait_until(lambda: "the stream orders was trimmed beyond" in run.said(), "a warning")
+
+    def test_rows_that_it_has_lost(self) -> None:
+        self.path("in.jsonl", '{"id": 1}\n')
+        run = self.begin('connector In = file(path: "in.jsonl")\nstream Alert = Order.from(In) .emit(id: id) .to(C, stream_key: "alerts")')
+        wait_until(lambda: self.server.client.ask("XLEN", "alerts") == 1, "a row")
+        self.kill()
+        with open(self.path("in.jsonl"), "a") as file:
+            file.write('{"id": 2}\n')
+        wait_until(lambda: "it was put back to an older state" in run.said() and self.server.client.ask("XLEN", "alerts") == 1, "a warning, and the next row")
 
 
 class Channels(OnRedis, Program):

@@ -3,12 +3,14 @@ import csv
 import gzip
 import io
 import json
+import random
 import unittest
 from collections.abc import Iterable
 
 import amazon
-from connectors import SinkConformance, SourceConformance, wait_until
+from connectors import Conformance, Run, SinkConformance, SourceConformance, wait_until
 from program import Program, Row, main
+from relay import Relay
 
 
 def setUpModule() -> None:
@@ -67,10 +69,90 @@ class Source(Bucket, SourceConformance, Program):
         self.assertEqual(run.stop(), 0, run.said())
         self.assertEqual([(row["id"], row["name"]) for row in self.rows()], [(0, "order, 0"), (1, "x")])
 
+    def test_an_archived_object_is_passed_over_once(self) -> None:
+        self.s3.put_object(Bucket=self.bucket, Key="in/0-cold.jsonl", Body=b'{"id": -1}\n', StorageClass="GLACIER")
+        self.s3.put_object(Bucket=self.bucket, Key="in/0-empty.jsonl", Body=b"")
+        for last in (0, 1):
+            self.publish_numbers(last, last + 1)
+            run = self.begin(self.rules())
+            self.wait_for(run, last)
+            self.assertEqual(run.stop(), 0, run.said())
+        self.check_all(2, run.said())
+        self.assertEqual(run.said().count("is passed over"), 1, run.said())
+        self.assertIn("the object in/0-cold.jsonl is passed over (1 since the start): it is archived", run.said())
+
+    def test_objects_that_no_one_answer_brings_in_time(self) -> None:
+        """The network carries 700 KB of an answer."""
+        slow = Relay(self.amazon.moto.port, 700_000)
+        self.addCleanup(slow.close)
+        chance = random.Random(1)
+        lines = [json.dumps({"id": i, "padding": chance.randbytes(2000).hex()}) + "\n" for i in range(400)]
+        self.s3.put_object(Bucket=self.bucket, Key="in/1.jsonl.gz", Body=gzip.compress("".join(lines).encode(), 1))
+        run = self.begin(self.rules(), url=f'"http://127.0.0.1:{slow.port}"', timeout="500ms")
+        self.wait_for(run, 399)
+        self.assertEqual(run.stop(), 0, run.said())
+        self.check_all(400, run.said())
+
+    def test_an_object_of_many_pieces(self) -> None:
+        """Stopped on the way. One line is longer than what is fetched ahead."""
+        lines = [json.dumps({"id": i, "padding": "x" * 1000}) for i in range(12_000)]
+        self.publish([*lines[:100], "x" * 5_000_000, *lines[100:]])
+        run = self.begin(self.rules())
+        self.wait_for(run, 0)
+        self.assertEqual(run.stop(), 0, run.said())
+        run = self.begin(self.rules())
+        self.wait_for(run, 11_999)
+        self.assertEqual(run.stop(), 0, run.said())
+        self.check_all(12_000, run.said())
+
+    def stall_in_an_object(self) -> Run:
+        """The network carries the first 4 MB of 8, and then stalls."""
+        self.slow = Relay(self.amazon.moto.port, 4_000_000)
+        self.addCleanup(self.slow.close)
+        self.publish(json.dumps({"id": i, "padding": "x" * 1000}) for i in range(8000))
+        run = self.begin(self.rules(), url=f'"http://127.0.0.1:{self.slow.port}"', timeout="5m")
+        self.wait_for(run, 0)
+        return run
+
+    def check_rest_passed_over(self, run: Run, why: str) -> None:
+        self.wait_for(run, 9000)
+        self.assertEqual(run.stop(), 0, run.said())
+        lines = len(self.ids()) - 1
+        self.assertEqual(self.ids(), [*range(lines), 9000])
+        self.assertIn(f"is passed over, behind {lines} lines (1 since the start): {why}", run.said())
+
+    def test_an_object_that_is_replaced_while_it_is_read(self) -> None:
+        run = self.stall_in_an_object()
+        self.objects -= 1
+        self.publish_numbers(9000, 9001)
+        self.slow.stop()
+        self.slow.start()
+        self.check_rest_passed_over(run, "it was replaced")
+
+    def test_an_object_that_is_removed_between_two_runs(self) -> None:
+        self.stall_in_an_object().kill()
+        self.s3.delete_object(Bucket=self.bucket, Key="in/000001.jsonl")
+        self.publish_numbers(9000, 9001)
+        self.check_rest_passed_over(self.begin(self.rules()), "it was removed or replaced")
+
     def test_a_bucket_that_is_not_there(self) -> None:
         run = self.begin(self.rules(), bucket='"nowhere"')
         wait_until(lambda: "make the bucket first" in run.said(), run.said())
         run.kill()
+
+
+class Signatures(Bucket, Conformance, Program):
+    def test_a_store_that_checks_them(self) -> None:
+        self.make()
+        self.s3.put_object(Bucket=self.bucket, Key="in-1.jsonl", Body=b'{"id": 1}\n')
+        keys = self.amazon.check_signatures()
+        rules = 'connector Out = file(path: "out.jsonl")\nstream Seen = Order.from(C, prefix: "in") .emit(id: id) .to(Out)'
+        run = self.begin(rules, **keys | {"secret_key": '"wrong-secret"'})
+        wait_until(lambda: "check `access_key` and `secret_key`" in run.said(), "a refusal")
+        run.kill()
+        run = self.begin(rules, **keys)
+        wait_until(lambda: len(self.rows()) == 1, "a row")
+        self.assertEqual(run.stop(), 0, run.said())
 
 
 class Sink(Bucket, SinkConformance, Program):
