@@ -56,20 +56,23 @@ FoundTimes find_time_fields(const EventSample& sample, const DecodeOptions& opti
 FoundTimes find_times_in_lines(const EventSample& sample, const DecodeOptions& options, Faults& faults) {
   const std::optional<LogTimeForm> form = judge_log_times(sample.lines(), options.time_format.get());
   if (!form) return {};
-  using Kind = LogTimeForm::Kind;
   for (const std::string& line : sample.lines()) {
     const std::optional<LineTime> time = first_time_in(line, options.time_format.get());
     if (!time || time->form.place != form->place || time->form.kind != form->kind) continue;
     const std::string_view text = time_in_line(line, *form, options.time_format.get());
     // Plain times in front, and those that the user has described, need no word.
-    if (text == time_in_front_of(line) || form->kind == Kind::told || form->kind == Kind::unknown) break;
+    if (text == time_in_front_of(line) || form->kind == LogTimeForm::Kind::told ||
+        form->kind == LogTimeForm::Kind::unknown)
+      break;
     faults.tell(
         "time-in-line",
         fmt::format("{}: the time of a line is taken from where `{}` stands{}. --time-format says another form, "
                     "--time-field none "
                     "looks for no time but a plain one in front",
                     faults.source(), excerpt(text),
-                    form->kind == Kind::time_of_day ? "; it has no date, so days are counted from 1970-01-01" : ""),
+                    form->kind == LogTimeForm::Kind::time_of_day
+                        ? "; it has no date, so days are counted from 1970-01-01"
+                        : ""),
         Severity::note);
     break;
   }
