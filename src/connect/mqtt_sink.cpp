@@ -110,13 +110,13 @@ class MqttSink final : public catalog::Sink {
       } else {
         refusals_.push_back({.record = std::string(record.text), .cause = why_not_});
       }
-      ++taken_;
+      numbers_.push_back(last_);
       rest.remove_prefix(end + 1);
     }
     return SinkAnswer{.taken = records.count};
   }
   Result<std::uint64_t> make_durable() override {
-    if (publisher_->done() >= last_) durable_ = taken_;
+    for (const std::uint64_t done = publisher_->done(); !numbers_.empty() && numbers_.front() <= done; numbers_.pop_front()) ++durable_;
     return durable_;
   }
   [[nodiscard]] bool delivers_later() const override { return true; }
@@ -144,7 +144,8 @@ class MqttSink final : public catalog::Sink {
   std::uint8_t qos_;
   bool retain_;
   std::uint64_t last_ = 0;  // number of the last publication
-  std::uint64_t taken_ = 0, durable_ = 0;
+  std::deque<std::uint64_t> numbers_;  // what last_ was after each row that the broker does not have yet
+  std::uint64_t durable_ = 0;
   bool has_topic_ = false;
   std::string topic_, why_not_;  // of the last row
   std::vector<catalog::Refusal> refusals_;
