@@ -45,6 +45,7 @@ class FileSource final : public catalog::Source {
 
   Result<void> start(const std::vector<catalog::SourcePlace>& places, catalog::SourcePort& port) override {
     for (std::size_t i = 0; i < files_.size(); ++i) {
+      VARPULIS_CHECK(files_[i]->check());
       const auto place = std::ranges::find(places, files_[i]->path(), &catalog::SourcePlace::part);
       if (place != places.end()) {
         files_[i]->go_on_from(place->text);

@@ -88,6 +88,13 @@ void FollowedFile::begin(bool at_end) {
   if (open(path_) && at_end && ::fstat(file_, &status) == 0) offset_ = static_cast<std::uint64_t>(status.st_size);
 }
 
+Result<void> FollowedFile::check() const {
+  const OpenFile file(open_file(path_, O_RDONLY | O_NONBLOCK, follows_links_));
+  char byte = 0;
+  if (file.get() < 0 ? errno == ENOENT || errno == ENOTDIR : ::pread(file.get(), &byte, 1, 0) >= 0) return {};
+  return Error(ErrorCode::io, fmt::format("cannot read {}: {}", path_, why_not_open(errno, follows_links_)));
+}
+
 bool FollowedFile::is_replaced() {
   struct stat status {};
   if (::stat(path_.c_str(), &status) != 0) return false;  // it may come back

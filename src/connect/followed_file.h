@@ -21,6 +21,8 @@ class FollowedFile {
   void go_on_from(std::string_view place);
   /// Opens the file, if there is one. At its end: with what is written from now on.
   void begin(bool at_end);
+  /// Errors: something is there that cannot be read. A file that is not there yet is none.
+  [[nodiscard]] Result<void> check() const;
 
   enum class Found : std::uint8_t { lines, nothing, no_file };
   /// More whole lines, without their ends, valid until the next call; at most some hundred KB of them.
