@@ -5,6 +5,12 @@
 
 namespace varpulis::app {
 
+bool ProgramRun::has_change() {
+  is_change_asked_ = (hung_up_ != nullptr && hung_up_->exchange(false)) || is_change_asked_;
+  has_file_changed_ = has_file_changed_ || (watch_ && watch_->has_changed());
+  return is_change_asked_ || has_file_changed_;
+}
+
 /// `is_asked`: by a person. Else a file that is not there for a moment is no change.
 void ProgramRun::take_over_changes(bool is_asked) {
   const Result<ProgramText> next = program_of(invocation_);

@@ -192,7 +192,10 @@ Result<LoopResult> ProgramRun::loop() {
     status_.emplace(*deployment_, intake_, *connectors_, *last_result_);
     if (is_live(invocation_)) options.status = [this] { return status_->text(); };
   }
+  // The changed program may be the one that mends the address of a sink.
+  connectors_->stop_waiting_when([this] { return has_change(); });
   Result<LoopResult> result = run_loop(*deployment_, *reader_, options, session_);
+  connectors_->stop_waiting_when(nullptr);
   if (!result && intake_ != nullptr) result = state_->with_remedy(result.error(), *intake_);
   if (recording_ && result && result->finished) {
     if (const Result<void> noted = intake_->note_end(); !noted) tell(noted.error().message());
@@ -209,8 +212,9 @@ void ProgramRun::between_steps() {
     session_.error.write(statistics_table(deployment_->engine().statistics()) + (live.empty() ? live : "\n" + live));
     session_.error.flush();
   }
-  const bool is_asked = hung_up_ != nullptr && hung_up_->exchange(false);
-  if (is_asked || (watch_ && watch_->has_changed())) take_over_changes(is_asked);
+  if (!has_change()) return;
+  take_over_changes(is_change_asked_);
+  is_change_asked_ = has_file_changed_ = false;
 }
 
 int ProgramRun::finish(const Result<LoopResult>& result, double seconds) {

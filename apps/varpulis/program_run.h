@@ -63,6 +63,8 @@ class ProgramRun {
   [[nodiscard]] Result<void> begin_version(const ProgramFiles& version);
 
   // program_reload.cpp
+  /// Whether a changed program waits to take over. Once true it stays so until between_steps() has tried that.
+  [[nodiscard]] bool has_change();
   void take_over_changes(bool is_asked);
   [[nodiscard]] Result<void> take_over(const ProgramText& next);
 
@@ -96,6 +98,7 @@ class ProgramRun {
   std::optional<live::Deployment> deployment_;
   std::optional<LiveStatus> status_;
   std::optional<ProgramWatch> watch_;
+  bool is_change_asked_ = false, has_file_changed_ = false;
   InputFindings findings_told_;
 };
 

@@ -70,6 +70,8 @@ Result<bool> ProgramRun::take_journal(const EarlierVersion& earlier) {
   VARPULIS_TRY(const std::unique_ptr<live::Intake> intake, open_connectors(invocation_, *plan, dead_letters, std::move(options), clock_, session_));
   const std::unique_ptr<CrashWatch> crashes = state_->watch(*intake);
   VARPULIS_TRY(live::SinkPorts connectors, live::SinkPorts::open(*plan, session_.catalog, host_, sink_clock_));
+  // The change may have mended the address of a sink: what does not arrive soon goes into the checkpoint, and the changed program sees to it.
+  connectors.stop_waiting_when([] { return true; });
   ResultSink sink(shown(connectors), *plan, session_);
   RunOutlets outlets(sink, &connectors, dead_letters, session_);
   engine::EngineOptions engine_options = engine_options_of(invocation_);
@@ -91,7 +93,7 @@ Result<bool> ProgramRun::take_journal(const EarlierVersion& earlier) {
   if (!result) return state_->with_remedy(result.error(), *intake);
   sink.flush();
   VARPULIS_CHECK(connectors.pass_on(true));
-  VARPULIS_CHECK(connectors.deliver());
+  VARPULIS_CHECK(connectors.deliver_what_arrives(false));
   VARPULIS_TRY(const bool is_saved, deployment.close());
   connectors.give_up(is_saved);
   connectors.hand_over_refused(dead_letters);
@@ -128,8 +130,7 @@ Result<void> ProgramRun::begin_version(const ProgramFiles& version) {
     // The newest checkpoint does not know where the files end that this version alone writes to.
     VARPULIS_CHECK(outlets_->secure(engine.next_position()));
     live::Checkpoint checkpoint{.inputs = reader_->places(), .engine = engine.save()};
-    VARPULIS_TRY(checkpoint.outputs, outlets_->places());
-    for (live::OutputPlace& unsent : outlets_->unsent()) checkpoint.outputs.push_back(std::move(unsent));
+    VARPULIS_CHECK(live::add_outputs(checkpoint.outputs, *outlets_, true));
     VARPULIS_CHECK(state_->checkpoints()->save(checkpoint));
   }
   return state_->keep_version(version);

@@ -43,7 +43,11 @@ void RunOutlets::repeat(const std::vector<live::OutputPlace>& places) {
 
 std::vector<live::OutputPlace> RunOutlets::unsent() {
   if (connectors_ == nullptr) return {};
-  return connectors_->unsent();
+  std::vector<live::OutputPlace> rows = connectors_->unsent();
+  // What was refused meanwhile is not among them.
+  connectors_->hand_over_refused(dead_letters_);
+  keep_bad_records(true);
+  return rows;
 }
 
 void RunOutlets::take_up(const std::vector<live::OutputPlace>& unsent) {

@@ -52,7 +52,7 @@ Host::Owner& Host::owner_named(std::string_view name) {
 std::string Host::folder_of(std::string_view id) const { return options_.folder.empty() ? std::string() : fmt::format("{}/programs/{}", options_.folder, id); }
 
 Result<std::shared_ptr<Program>> Host::start(const std::string& owner, std::string id, std::string name, std::uint32_t number,
-                                             std::shared_ptr<const plan::Plan> plan) {
+                                             std::shared_ptr<const plan::Plan> plan, bool opens_first) {
   const std::string folder = folder_of(id);
   if (!folder.empty()) {
     std::error_code error;
@@ -74,7 +74,8 @@ Result<std::shared_ptr<Program>> Host::start(const std::string& owner, std::stri
                                   .syncs = syncs_.get(),
                                   .checkpoint_interval = options_.checkpoint_interval,
                                   .permissions = options_.permissions,
-                                  .release = options_.release};
+                                  .release = options_.release,
+                                  .opens_first = opens_first};
   VARPULIS_TRY(std::unique_ptr<Program> started, Program::start({.id = id, .name = std::move(name), .number = number, .folder = folder, .group = waits ? &whose.waiting : &whose.working, .saving_group = &whose.waiting, .owner = &whose.results}, std::move(plan), surroundings));
   std::shared_ptr<Program> program = std::move(started);
   const std::lock_guard lock(mutex_);
@@ -108,9 +109,12 @@ void Host::end(std::string_view id) {
   program->end();
 }
 
-void Host::forgive(std::string_view id) {
+std::optional<live::StopNote> Host::forgive(std::string_view id) {
   end(id);
-  if (!options_.folder.empty()) live::remove_stop_note(folder_of(id));
+  if (options_.folder.empty()) return std::nullopt;
+  std::optional<live::StopNote> note = live::read_stop_note(folder_of(id));
+  live::remove_stop_note(folder_of(id));
+  return note;
 }
 
 Result<void> Host::prepare(std::string_view id, const std::function<void()>& work) const { return hosting::prepare(folder_of(id), options_.release, work); }

@@ -30,9 +30,10 @@ class Host {
   Host(const Host&) = delete;
   Host& operator=(const Host&) = delete;
 
-  /// The program goes on from what it has kept, if anything. `owner`: whose programs share their portion of the processor.
+  /// The program goes on from what it has kept, if anything. `owner`: whose programs share their portion of the processor. `opens_first` as
+  /// in Surroundings.
   [[nodiscard]] Result<std::shared_ptr<Program>> start(const std::string& owner, std::string id, std::string name, std::uint32_t number,
-                                                       std::shared_ptr<const plan::Plan> plan);
+                                                       std::shared_ptr<const plan::Plan> plan, bool opens_first = false);
   /// Null: it does not run here.
   [[nodiscard]] std::shared_ptr<Program> find(std::string_view id) const;
   [[nodiscard]] std::vector<std::shared_ptr<Program>> programs() const;
@@ -42,8 +43,10 @@ class Host {
   void end(std::string_view id);
   /// Ends it, and removes all that it has kept, whether it runs or not. `number` is that in the journal.
   [[nodiscard]] Result<void> remove(std::string_view id, std::uint32_t number);
-  /// Ends it, and start() tries it again although the process had crashed with it: it is another version now.
-  void forgive(std::string_view id);
+  /// Ends it, and start() tries it again although the process had crashed with it: it is another version now. Gives what was noted of the crash.
+  [[nodiscard]] std::optional<live::StopNote> forgive(std::string_view id);
+  /// Takes that back: the other version could not start.
+  [[nodiscard]] Result<void> blame(std::string_view id, const live::StopNote& note) const { return live::write_stop_note(folder_of(id), note); }
   /// Does `work`, such as compiling the program of that id, before start(). Errors as those of hosting::prepare().
   [[nodiscard]] Result<void> prepare(std::string_view id, const std::function<void()>& work) const;
   /// The file of the dead letters of a program, whether it runs or not; empty: nothing is kept.

@@ -73,10 +73,20 @@ class Program::Ways final : public live::Outlets {
     keep_bad_records(true);
     return true;
   }
+  [[nodiscard]] Result<bool> secure_at_once(std::uint64_t /*position*/) override {
+    VARPULIS_TRY([[maybe_unused]] const bool have_arrived, ports_.settle());
+    keep_bad_records(true);
+    return true;
+  }
   [[nodiscard]] Result<std::vector<live::OutputPlace>> places() override { return ports_.places(); }
   [[nodiscard]] Result<void> go_back(const std::vector<live::OutputPlace>& places) override { return ports_.go_back(places); }
   void repeat(const std::vector<live::OutputPlace>& places) override { ports_.repeat(places); }
-  [[nodiscard]] std::vector<live::OutputPlace> unsent() override { return ports_.unsent(); }
+  [[nodiscard]] std::vector<live::OutputPlace> unsent() override {
+    std::vector<live::OutputPlace> rows = ports_.unsent();
+    // What was refused meanwhile is not among them.
+    keep_bad_records(true);
+    return rows;
+  }
   void take_up(const std::vector<live::OutputPlace>& unsent) override { ports_.take_up(unsent); }
 
   void keep_bad_records(bool to_disk) {
@@ -139,12 +149,13 @@ Result<void> Program::open() {
     checkpoints_ = std::make_unique<live::CheckpointFolder>(who_.folder, checkpoints_name);
   }
   const Result<void> may_go_on = look_back();
-  VARPULIS_CHECK(open_intake());
+  VARPULIS_TRY(std::unique_ptr<live::Intake> intake, open_intake(*plan_));
+  use(std::move(intake));
   VARPULIS_TRY(ports_, live::SinkPorts::open(*plan_, surroundings_.catalog, sink_host(), surroundings_.clock, live::Patience::of_driver));
   saver_ = std::make_unique<Saver>(surroundings_.savers, *who_.saving_group, [this] { surroundings_.executor.wake(*this); });
   sink_ = std::make_unique<Sink>(*this);
   ways_ = std::make_unique<Ways>(*this);
-  deployment_.emplace(make_engine(),
+  deployment_.emplace(make_engine(plan_),
                       live::Surroundings{.clock = &surroundings_.clock, .outlets = ways_.get(), .checkpoints = checkpoints_.get()},
                       live::Deployment::Options{.epoch_size = engine::EpochSize::for_streams(plan_->stages.size()).at_most(engine::epoch_events_max(*plan_)),
                                                 .answers_at_once = true,
@@ -190,14 +201,14 @@ catalog::SinkHost Program::sink_host() {
   return {.show = say, .tell = say, .identity = identity(), .permissions = surroundings_.permissions};
 }
 
-std::unique_ptr<engine::Engine> Program::make_engine() {
+std::unique_ptr<engine::Engine> Program::make_engine(std::shared_ptr<const plan::Plan> plan) {
   engine::EngineOptions options;
   options.seed = who_.number;
   options.function_limits.fuel = surroundings_.limits.fuel;
-  return std::make_unique<engine::Engine>(plan_, options, *sink_);
+  return std::make_unique<engine::Engine>(std::move(plan), options, *sink_);
 }
 
-Result<void> Program::open_intake() {
+Result<std::unique_ptr<live::Intake>> Program::open_intake(const plan::Plan& plan) {
   live::Intake::Options options{.input = {},
                                 .journal = surroundings_.journal,
                                 .program = who_.number,
@@ -210,12 +221,16 @@ Result<void> Program::open_intake() {
                                 .takes_guests = true,
                                 .kept_bytes_max = unsafe_bytes_max,
                                 .wake = [this] { surroundings_.executor.wake(*this); }};
-  live::use_declarations(options.input, *plan_);
+  live::use_declarations(options.input, plan);
   options.input.idle_wait_ms = 0;
   options.input.bad_records = dead_letters_.get();
-  VARPULIS_TRY(intake_, live::Intake::open(*plan_, surroundings_.catalog, surroundings_.clock, std::move(options)));
+  return live::Intake::open(plan, surroundings_.catalog, surroundings_.clock, std::move(options));
+}
+
+void Program::use(std::unique_ptr<live::Intake> intake) {
+  crash_note_.reset();
+  intake_ = std::move(intake);
   if (!who_.folder.empty()) crash_note_.emplace(who_.folder, surroundings_.release, intake_->taking(), idle_crash_);
-  return {};
 }
 
 void Program::take(const std::vector<std::string_view>& events, std::function<void(Result<Answer>)> done) {
@@ -277,18 +292,25 @@ Program::Next Program::run() {
   if (state_ == State::stopped) return {};
   const Result<Next> next = step();
   if (next) return *next;
-  stop(next.error());
-  if (surroundings_.stopped) surroundings_.stopped(who_.id, next.error());
+  fail(next.error());
   return {};
 }
 
+void Program::fail(const Error& cause) {
+  stop(cause);
+  if (surroundings_.stopped) surroundings_.stopped(who_.id, cause);
+}
+
+Result<void> Program::resume() {
+  VARPULIS_TRY(is_resumed_, deployment_->resume(*intake_));
+  for (const std::string& checkpoint : deployment_->resumed().damaged) tell(fmt::format("the checkpoint {} is damaged and was passed over", checkpoint));
+  is_held_up_ = !is_resumed_;
+  return is_resumed_ && surroundings_.opens_first ? intake_->start() : Result<void>();
+}
+
 Result<Program::Next> Program::step() {
-  if (!is_resumed_) {
-    VARPULIS_TRY(is_resumed_, deployment_->resume(*intake_));
-    for (const std::string& checkpoint : deployment_->resumed().damaged) tell(fmt::format("the checkpoint {} is damaged and was passed over", checkpoint));
-    is_held_up_ = !is_resumed_;
-    if (!is_resumed_) return Next(Task::at_once);
-  }
+  if (!is_resumed_) VARPULIS_CHECK(resume());
+  if (!is_resumed_) return Next(Task::at_once);
   // No epoch begins before there is room for what comes of it.
   if (ports_->retries_at()) {
     VARPULIS_CHECK(ports_->pass_on(true));
@@ -310,7 +332,8 @@ Result<Program::Next> Program::step() {
   VARPULIS_CHECK(check_limits());
   if (intake_->has_started() && state_.exchange(State::running) == State::starting) tell_start({});
   if (deployment_->engine().next_position() != before) return Next(Task::at_once);
-  return deployment_->wakes_at();
+  const Next wake = deployment_->wakes_at(), look = ports_->looks_at();
+  return wake && (!look || *wake < *look) ? wake : look;
 }
 
 /// Until when it takes nothing; none: it goes on. Time stands still for it, so that nothing seems to be missing that only waits.
@@ -373,60 +396,6 @@ void Program::give_results(std::uint64_t bad_records) {
   for (Request& request : answered) request.done(std::move(request.answer));
 }
 
-Result<std::vector<plan::StreamChange>> Program::reload(std::shared_ptr<const plan::Plan> plan) {
-  if (!is_resumed_ || state_ == State::stopped) return Error(ErrorCode::unavailable, fmt::format("{} does not run", who_.name));
-  deployment_->drain();
-  VARPULIS_CHECK(ports_->pass_on(true));
-  VARPULIS_TRY(live::SinkPorts ports, live::SinkPorts::open(*plan, surroundings_.catalog, sink_host(), surroundings_.clock, live::Patience::of_driver));
-  VARPULIS_TRY(std::vector<plan::StreamChange> changes, deployment_->reload(plan));
-  *ports_ = std::move(ports);
-  const bool asks_the_same = live::Intake::asks_the_same(*plan_, *plan);
-  if (asks_the_same) intake_->use(*plan);
-  use(std::move(plan));
-  if (!asks_the_same) VARPULIS_CHECK(replace_intake());
-  // What the journal has behind the last checkpoint was for the version before.
-  VARPULIS_CHECK(deployment_->save(*intake_));
-  return changes;
-}
-
-/// The connectors of `.from` are others now. Nothing that came is lost, and nothing read twice.
-Result<void> Program::replace_intake() {
-  std::deque<Request> requests;
-  {
-    const std::lock_guard lock(mutex_);
-    requests = std::exchange(requests_, {});
-    is_replaced_ = true;
-  }
-  VARPULIS_TRY(const bool are_kept, intake_->hand_over());
-  const std::vector<codec::InputPlace> places = intake_->places();
-  crash_note_.reset();
-  intake_.reset();
-  VARPULIS_CHECK(open_intake());
-  codec::Resumption resumption;
-  VARPULIS_TRY([[maybe_unused]] const bool is_resumed, intake_->resume(places, resumption));
-  {
-    const std::lock_guard lock(mutex_);
-    is_replaced_ = false;
-  }
-  // What is in the journal is read next, by an intake that does not know who asked.
-  for (Request& request : requests) {
-    if (are_kept) request.done(std::move(request.answer));
-    else request.done(Error(ErrorCode::unavailable, fmt::format("{} was changed at this moment: try again", who_.name)));
-  }
-  return {};
-}
-
-Result<std::string> Program::snapshot() {
-  if (!is_resumed_) return Error(ErrorCode::unavailable, fmt::format("{} has not taken up its work yet", who_.name));
-  return deployment_->engine().save();
-}
-
-Result<void> Program::restore(std::string_view snapshot) {
-  if (!is_resumed_ || state_ == State::stopped) return Error(ErrorCode::unavailable, fmt::format("{} does not run", who_.name));
-  VARPULIS_CHECK(deployment_->restore(make_engine(), snapshot));
-  return deployment_->save(*intake_);
-}
-
 void Program::close(std::function<void(Result<void>)> done) {
   between_steps([this, done = std::move(done)] {
     if (state_ == State::stopped) return done({});
@@ -473,7 +442,7 @@ void Program::stop(const Error& cause) {
   crash_note_.reset();
   intake_.reset();
   for (Request& request : requests) request.done(cause);
-  tell_start(cause);
+  tell_start(Error(ErrorCode::unavailable, cause.message()));
 }
 
 std::string Program::failure() const {

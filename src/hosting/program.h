@@ -52,6 +52,7 @@ struct Surroundings {
   std::int64_t checkpoint_interval = 60 * ns_per_s;
   catalog::PermissionsPtr permissions = nullptr;
   std::string release = "none";  // of this program; after another one programs are tried again that had crashed
+  bool opens_first = false;      // its sources start before it takes what the journal has: a version that cannot run then changes nothing
 };
 
 /// Where a program keeps dead letters, below its folder.
@@ -103,7 +104,9 @@ class Program final : Executor::Task {
   /// Calls `work` between two steps, on the thread of the program; once that has ended, here.
   void between_steps(std::function<void()> work);
   /// For `work` of between_steps(): another version of the program takes its place, with all of the state that still has a meaning, and a checkpoint.
-  [[nodiscard]] Result<std::vector<plan::StreamChange>> reload(std::shared_ptr<const plan::Plan> plan);
+  /// `keep` stores the new version: it is called when its connectors are open, before it gets an event. Errors: those of start() and when_started()
+  /// for that version, and those of `keep`; the version before goes on then, unless its state cannot be saved.
+  [[nodiscard]] Result<std::vector<plan::StreamChange>> reload(std::shared_ptr<const plan::Plan> plan, const std::function<Result<void>()>& keep = nullptr);
   /// Likewise, as are the next ones. The state as bytes, for restore(), here or elsewhere.
   [[nodiscard]] Result<std::string> snapshot();
   /// The state becomes that one. Streams that it does not know begin anew.
@@ -142,18 +145,27 @@ class Program final : Executor::Task {
 
   Program(Identity who, std::shared_ptr<const plan::Plan> plan, const Surroundings& surroundings);
   [[nodiscard]] Result<void> open();
-  [[nodiscard]] Result<void> open_intake();
+  [[nodiscard]] Result<std::unique_ptr<live::Intake>> open_intake(const plan::Plan& plan);
+  void use(std::unique_ptr<live::Intake> intake);
+  [[nodiscard]] Result<void> resume();
   [[nodiscard]] Result<void> look_back();
-  [[nodiscard]] Result<void> replace_intake();
+  // program_changes.cpp
+  [[nodiscard]] Result<void> prepare_change();
+  [[nodiscard]] Result<void> save_now();
+  [[nodiscard]] Result<void> replace_intake(std::unique_ptr<live::Intake> next, const std::function<Result<void>()>& keep);
+  [[nodiscard]] Result<void> start_in_place(live::Intake& next);
+
   [[nodiscard]] std::string identity() const;
   [[nodiscard]] catalog::SinkHost sink_host();
-  [[nodiscard]] std::unique_ptr<engine::Engine> make_engine();
+  [[nodiscard]] std::unique_ptr<engine::Engine> make_engine(std::shared_ptr<const plan::Plan> plan);
   Next run() override;
   void do_asked();
   [[nodiscard]] Result<Next> step();
   void give_results(std::uint64_t bad_records);
   [[nodiscard]] Result<void> save_last();
   void stop(const Error& cause);
+  /// Stops it, and says so to Surroundings::stopped.
+  void fail(const Error& cause);
   void tell_start(const Result<void>& result);
   void use(std::shared_ptr<const plan::Plan> plan);
   void give(Results results);

@@ -289,10 +289,7 @@ std::vector<codec::InputPlace> Deployment::taken_places(const codec::EventReader
 
 Result<void> Deployment::add_outputs(Checkpoint& checkpoint, bool with_places) {
   if (surroundings_.outlets == nullptr) return {};
-  if (with_places) { VARPULIS_TRY(checkpoint.outputs, surroundings_.outlets->places()); }
-  const std::vector<OutputPlace> unsent = surroundings_.outlets->unsent();
-  lacks_outputs_ = !unsent.empty();
-  checkpoint.outputs.insert(checkpoint.outputs.end(), unsent.begin(), unsent.end());
+  VARPULIS_TRY(lacks_outputs_, live::add_outputs(checkpoint.outputs, *surroundings_.outlets, with_places));
   return {};
 }
 
@@ -317,14 +314,14 @@ Result<void> Deployment::take_saved(codec::EventReader& reader, const Result<voi
   return {};
 }
 
-Result<bool> Deployment::save_if_due(codec::EventReader& reader, bool waits) {
+Result<bool> Deployment::save_if_due(codec::EventReader& reader) {
   if (surroundings_.checkpoints == nullptr) return true;
   if (saving_) {
-    const std::optional<Result<void>> result = waits ? saving_->wait() : saving_->result();
+    const std::optional<Result<void>> result = saving_->result();
     if (!result) return true;
     VARPULIS_CHECK(take_saved(reader, *result));
   }
-  if (surroundings_.clock->now() < next_checkpoint_ && !reader.needs_checkpoint()) return true;
+  if (!is_settling_ && surroundings_.clock->now() < next_checkpoint_ && !reader.needs_checkpoint()) return true;
   if (engine().next_position() != saved_at_ || lacks_outputs_) {
     drain();
     if (surroundings_.outlets != nullptr) {
@@ -334,34 +331,50 @@ Result<bool> Deployment::save_if_due(codec::EventReader& reader, bool waits) {
       VARPULIS_TRY(const bool is_read, surroundings_.outlets->secure(engine().next_position()));
       if (!is_read) return false;
     }
-    const auto checkpoint = std::make_shared<Checkpoint>(Checkpoint{.inputs = has_begun_ ? taken_places(reader) : found_->inputs, .engine = {}});
-    VARPULIS_CHECK(add_outputs(*checkpoint, true));
-    const Saved what{.position = engine().next_position(), .begun = surroundings_.clock->now(), .inputs = checkpoint->inputs};
-    const auto save = [&]() -> Result<void> {
-      checkpoint->engine = engine().save();
-      return surroundings_.checkpoints->save(*checkpoint);
-    };
-    Result<ForkedWork> copy = options_.saves_aside && !waits && engine().threads() == 1 ? ForkedWork::begin(save) : Error(ErrorCode::unavailable, "not wanted");
-    if (copy) {
-      saving_.emplace(Saving{.copy = std::move(*copy), .written = {}, .what = what});
-    } else if (options_.writer && !waits) {
-      checkpoint->engine = engine().save();
-      std::future<Result<void>> written = options_.writer([store = surroundings_.checkpoints, checkpoint] { return store->save(*checkpoint); });
-      saving_.emplace(Saving{.copy = {}, .written = std::move(written), .what = what});
-    } else {
-      VARPULIS_CHECK(save());
-      VARPULIS_CHECK(note_saved(reader, what));
-    }
+    VARPULIS_CHECK(write_checkpoint(reader, false));
   }
   next_checkpoint_ = surroundings_.clock->now() + options_.checkpoint_interval;
   return true;
 }
 
-Result<void> Deployment::save(codec::EventReader& reader) {
-  if (surroundings_.checkpoints == nullptr) return {};
-  next_checkpoint_ = surroundings_.clock->now();
-  VARPULIS_TRY([[maybe_unused]] const bool is_saved, save_if_due(reader, true));
+Result<void> Deployment::write_checkpoint(codec::EventReader& reader, bool waits) {
+  const auto checkpoint = std::make_shared<Checkpoint>(Checkpoint{.inputs = has_begun_ ? taken_places(reader) : found_->inputs, .engine = {}});
+  VARPULIS_CHECK(add_outputs(*checkpoint, true));
+  const Saved what{.position = engine().next_position(), .begun = surroundings_.clock->now(), .inputs = checkpoint->inputs};
+  const auto save = [&]() -> Result<void> {
+    checkpoint->engine = engine().save();
+    return surroundings_.checkpoints->save(*checkpoint);
+  };
+  Result<ForkedWork> copy = options_.saves_aside && !waits && engine().threads() == 1 ? ForkedWork::begin(save) : Error(ErrorCode::unavailable, "not wanted");
+  if (copy) {
+    saving_.emplace(Saving{.copy = std::move(*copy), .written = {}, .what = what});
+  } else if (options_.writer && !waits) {
+    checkpoint->engine = engine().save();
+    std::future<Result<void>> written = options_.writer([store = surroundings_.checkpoints, checkpoint] { return store->save(*checkpoint); });
+    saving_.emplace(Saving{.copy = {}, .written = std::move(written), .what = what});
+  } else {
+    VARPULIS_CHECK(save());
+    VARPULIS_CHECK(note_saved(reader, what));
+  }
   return {};
+}
+
+Result<bool> Deployment::save(codec::EventReader& reader) {
+  if (surroundings_.checkpoints == nullptr) return true;
+  if (saving_) VARPULIS_CHECK(take_saved(reader, saving_->wait()));
+  drain();
+  if (surroundings_.outlets != nullptr) {
+    VARPULIS_TRY(const bool is_secured, surroundings_.outlets->secure_at_once(engine().next_position()));
+    if (!is_secured) return false;
+    // Another version of the program may write to other places.
+    VARPULIS_TRY(const std::vector<OutputPlace> places, surroundings_.outlets->places());
+    outputs_can_go_back_ = !places.empty();
+    is_open_ = is_open_ || outputs_can_go_back_;
+  }
+  VARPULIS_CHECK(write_checkpoint(reader, true));
+  is_settling_ = false;
+  next_checkpoint_ = surroundings_.clock->now() + options_.checkpoint_interval;
+  return true;
 }
 
 Result<void> Deployment::note_saved(codec::EventReader& reader, const Saved& saved) {

@@ -77,8 +77,8 @@ class Deployment {
   [[nodiscard]] Result<Step> step(codec::EventReader& reader);
   /// When the next step has something to do although nothing comes, as Clock::now(); none: never.
   [[nodiscard]] std::optional<std::int64_t> wakes_at() const;
-  /// Saves a checkpoint now, and waits until it is there.
-  [[nodiscard]] Result<void> save(codec::EventReader& reader);
+  /// Saves a checkpoint now, and waits until it is there. False: not yet, for the outlets cannot do without waiting; nothing was saved.
+  [[nodiscard]] Result<bool> save(codec::EventReader& reader);
   /// No epoch has more positions, whatever Options::epoch_size says.
   void set_positions_max(std::size_t positions) { positions_max_ = positions; }
   /// After the last step. `ends_input`: nothing will ever follow, so what is open is closed; else it stays open in the checkpoint.
@@ -132,7 +132,9 @@ class Deployment {
   [[nodiscard]] std::vector<codec::InputPlace> taken_places(const codec::EventReader& reader) const;
   [[nodiscard]] Result<void> resume_outputs(const codec::EventReader& reader);
   [[nodiscard]] Result<void> begin_outputs(codec::EventReader& reader);
-  [[nodiscard]] Result<bool> save_if_due(codec::EventReader& reader, bool waits = false);
+  [[nodiscard]] Result<bool> save_if_due(codec::EventReader& reader);
+  /// Of all that was fed, whose outputs are secured. `waits`: until it is there.
+  [[nodiscard]] Result<void> write_checkpoint(codec::EventReader& reader, bool waits);
   /// What a checkpoint has.
   struct Saved {
     std::uint64_t position = 0;

@@ -93,6 +93,24 @@ TEST(Deployment, goes_on_when_the_input_has_grown_and_leaves_what_the_end_had_cl
   EXPECT_EQ(world.outputs.file, "All {n: 4}\nAll {n: 5}\n");
 }
 
+TEST(Deployment, says_so_where_it_cannot_save_yet) {
+  World world;
+  const std::unique_ptr<codec::EventReader> reader = codec::open_reader({.path = {}, .text = events(4), .format = codec::Format::evt}).value();
+  const std::unique_ptr<Deployment> deployment = world.deploy(plan_of(program));
+  ASSERT_TRUE(*deployment->resume(*reader));
+  ASSERT_TRUE(deployment->step(*reader).ok());
+  const std::size_t before = world.checkpoints.all.size();
+  world.outputs.is_on_its_way = true;
+  EXPECT_FALSE(*deployment->save(*reader));
+  EXPECT_EQ(world.checkpoints.all.size(), before);
+  world.outputs.is_on_its_way = false;
+  // The second time the state may be that of another version.
+  for (std::size_t saved = 1; saved <= 2; ++saved) {
+    EXPECT_TRUE(*deployment->save(*reader));
+    EXPECT_EQ(world.checkpoints.all.size(), before + saved);
+  }
+}
+
 TEST(Deployment, keeps_what_came_of_events_that_do_not_come_again) {
   const std::shared_ptr<const plan::Plan> plan = plan_of("stream S = T .emit(v: v)");
   World world;

@@ -44,11 +44,10 @@ class Intake::Port final : public catalog::SourcePort {
     MessageBatch batch{.origin = origin_, .last = 0, .bytes = {}};
     batch.encode(intake_.origins_[origin_]->connector, 0, place, messages);
     const std::lock_guard lock(intake_.mutex_);
-    const std::uint64_t last = batch.last = taken_ += messages.size();
+    Statistics::Connector& statistics = intake_.origins_[origin_]->statistics;
+    const std::uint64_t last = batch.last = statistics.messages += messages.size();
     batch.following = following;
     batch.set_arrival(intake_.arrivals_.at(intake_.clock_.date(), intake_.clock_.now()));
-    Statistics::Connector& statistics = intake_.origins_[origin_]->statistics;
-    statistics.messages += messages.size();
     statistics.last_message = MessageBatchView::of(batch.kind, batch.bytes).arrival;
     intake_.waiting_bytes_ += batch.bytes.size();
     intake_.waiting_.push_back(std::move(batch));
@@ -83,8 +82,9 @@ class Intake::Port final : public catalog::SourcePort {
  private:
   Intake& intake_;
   std::size_t origin_;
-  std::uint64_t taken_ = 0;
 };
+
+catalog::SourcePort& Intake::port_of(Origin& origin) { return *origin.port; }
 
 Intake::Type::Type(std::string type, MessageReadingPtr how, const Options& options, codec::DecodeOptions decode_options)
     : name(std::move(type)),
@@ -102,15 +102,7 @@ Intake::Intake(Clock& clock, Options options) : clock_(clock), options_(std::mov
 
 Intake::~Intake() {
   // What is in the journal is safe, although nobody has read it: the next run does.
-  if (!kept_.empty() && keeps() && options_.journal->sync()) {
-    std::vector<std::uint64_t> safe(origins_.size());
-    for (const Kept& kept : kept_) {
-      if (!kept.tick) safe[kept.batch.origin] = kept.batch.last;
-    }
-    for (std::size_t i = 0; i < origins_.size(); ++i) {
-      if (safe[i] > 0 && origins_[i]->source) origins_[i]->source->confirm(safe[i]);
-    }
-  }
+  if (!kept_.empty() && keeps() && options_.journal->sync()) confirm_kept();
   if (options_.syncs != nullptr) options_.syncs->forget(*this);
   // Sources go first: their threads use the rest.
   for (const std::unique_ptr<Origin>& origin : origins_) origin->source.reset();
@@ -227,28 +219,6 @@ Result<void> Intake::begin() {
   return {};
 }
 
-Result<void> Intake::start_sources() {
-  has_started_ = true;
-  {
-    const std::lock_guard lock(mutex_);
-    arrivals_.go_on_from(last_arrival_, clock_.now());
-  }
-  if (strangers_ > 0) {
-    const std::lock_guard lock(mutex_);
-    news_.push_back(fmt::format("{} messages in the journal are of connectors that the program does not have any more, and were passed over", strangers_));
-  }
-  for (const std::unique_ptr<Origin>& origin : origins_) {
-    if (!origin->source) continue;
-    std::vector<catalog::SourcePlace> places;
-    for (const auto& [source, place] : source_places_) {
-      if (source.first == origin->connector) places.push_back({.part = source.second, .text = place});
-    }
-    Result<void> started = origin->source->start(places, *origin->port);
-    if (!started) return std::move(started).error().during(fmt::format("opening the connector {}", origin->connector));
-  }
-  return {};
-}
-
 Result<bool> Intake::read(data::EpochBuilder& builder, std::size_t positions_max) {
   taking_.first = 0;
   VARPULIS_CHECK(begin());
@@ -273,11 +243,11 @@ Result<bool> Intake::read(data::EpochBuilder& builder, std::size_t positions_max
       if (is_there) continue;
       journalled_.reset();
     }
-    VARPULIS_TRY(const bool is_opened, open_kept(builder));
+    VARPULIS_TRY(const bool is_opened, open_kept(&builder));
     if (is_opened) continue;
     if (builder.positions() > before) break;
     if (options_.is_replay) return false;
-    if (!has_started_) VARPULIS_CHECK(start_sources());
+    if (!has_started_) VARPULIS_CHECK(begin_new_messages());
     VARPULIS_TRY(const Waiting waiting, wait());
     if (waiting == Waiting::has_ended) return false;
     if (waiting == Waiting::nothing) break;

@@ -103,8 +103,11 @@ class Intake final : public codec::EventReader, journal::SyncThread::Waiter {
   [[nodiscard]] bool has_started() const { return has_started_; }
   /// Whether two programs ask their sources for the same. If not, another Intake takes over: it resumes at the places() of this one.
   [[nodiscard]] static bool asks_the_same(const plan::Plan& one, const plan::Plan& other);
-  /// Puts all that came into the journal, for the Intake that takes over. False: there is no journal, or no room in it.
+  /// Closes the sources, so that their addresses are free, and keeps all that came in the journal or in places(), for the Intake that takes over.
+  /// False: the journal has no room. This one can go on after start().
   [[nodiscard]] Result<bool> hand_over();
+  /// Starts the sources now, unless they run, behind all that was taken; what they give is read after that. On error none of them runs.
+  [[nodiscard]] Result<void> start();
   /// What the sources have told since the last call.
   [[nodiscard]] std::vector<std::string> news();
 
@@ -144,6 +147,7 @@ class Intake final : public codec::EventReader, journal::SyncThread::Waiter {
   /// All `.from` of one connector.
   struct Origin {
     std::uint64_t opened = 0;  // messages
+    std::uint64_t before = 0;  // of them, those of sources that were closed: each source counts from 1
     std::string connector;
     const catalog::SourceSupport* support = nullptr;
     std::vector<catalog::ConnectorSettings> subscriptions;
@@ -153,6 +157,8 @@ class Intake final : public codec::EventReader, journal::SyncThread::Waiter {
     std::unique_ptr<catalog::Source> source;
     bool has_paused = false;  // its last messages left no room
     Statistics::Connector statistics;
+
+    void confirm(std::uint64_t number) const;
   };
   /// Reads the messages that stand for one type of events where they name none, as far as they are written alike.
   struct Type {
@@ -189,7 +195,14 @@ class Intake final : public codec::EventReader, journal::SyncThread::Waiter {
   [[nodiscard]] bool all_can_be_read_again() const;
   [[nodiscard]] Error lacking(std::string what);
   [[nodiscard]] Result<void> begin();
-  [[nodiscard]] Result<void> start_sources();
+  using SourcePlaces = std::map<std::pair<std::string, std::string>, std::string>;  // by connector and part
+  [[nodiscard]] Result<SourcePlaces> places_behind_journal();
+  [[nodiscard]] Result<void> start_source(Origin& origin, const SourcePlaces& all);
+  [[nodiscard]] Result<void> begin_new_messages();
+  [[nodiscard]] catalog::SourcePort& port_of(Origin& origin);
+  void close_sources();
+  [[nodiscard]] Result<bool> keep_all();
+  void confirm_kept();
   [[nodiscard]] Result<bool> replay(data::EpochBuilder& builder);
   enum class Waiting : std::uint8_t { something, nothing, has_ended };
   [[nodiscard]] Result<Waiting> wait();
@@ -198,7 +211,7 @@ class Intake final : public codec::EventReader, journal::SyncThread::Waiter {
   [[nodiscard]] Result<bool> enter(Kept& kept, std::uint8_t kind, std::string_view bytes);
   [[nodiscard]] Result<void> sync();
   [[nodiscard]] bool is_safe(const Kept& kept) const { return kept.number == 0 || kept.place < options_.journal->durable(); }
-  [[nodiscard]] Result<bool> open_kept(data::EpochBuilder& builder);
+  [[nodiscard]] Result<bool> open_kept(data::EpochBuilder* builder);
   void synced() override;
   /// Something may be there to be read.
   void came() {
@@ -233,7 +246,7 @@ class Intake final : public codec::EventReader, journal::SyncThread::Waiter {
   std::unordered_map<std::string, std::vector<std::size_t>> types_of_topic_;
 
   // Of the thread that reads.
-  bool has_begun_ = false, has_started_ = false;
+  bool has_begun_ = false, has_started_ = false, sources_run_ = false;
   std::optional<journal::Journal::Reader> journalled_;  // what an earlier run has taken and not counted in a checkpoint
   std::uint64_t number_ = 0;                            // in the journal, of the last entry that was opened
   std::optional<std::uint64_t> lines_left_;             // of that entry, where an earlier run ended
@@ -242,7 +255,7 @@ class Intake final : public codec::EventReader, journal::SyncThread::Waiter {
   std::deque<Kept> kept_;
   std::size_t kept_bytes_ = 0;
   std::int64_t last_arrival_ = INT64_MIN;
-  std::map<std::pair<std::string, std::string>, std::string> source_places_;  // by connector and part
+  SourcePlaces source_places_;
   std::optional<std::vector<codec::InputPlace>> before_first_;  // message that the journal does not have
   bool has_seen_end_ = false;
   /// How far origin_of() has looked through a batch.

@@ -93,8 +93,8 @@ void Intake::synced() {
   came();
 }
 
-/// Opens what has come to the disk. False: nothing has.
-Result<bool> Intake::open_kept(data::EpochBuilder& builder) {
+/// Opens what has come to the disk. False: nothing has. `builder` is needed for ticks, which only wait where there is a journal.
+Result<bool> Intake::open_kept(data::EpochBuilder* builder) {
   if (kept_.empty()) return false;
   if (!is_safe(kept_.front())) {
     VARPULIS_CHECK(options_.journal->check());
@@ -107,7 +107,7 @@ Result<bool> Intake::open_kept(data::EpochBuilder& builder) {
       number_ = kept.number;
       note_taking({.entry = number_, .left = 0}, true);
       VARPULIS_CHECK(record_tick(*kept.tick));
-      builder.tick(*kept.tick);
+      builder->tick(*kept.tick);
       kept_.pop_front();
       return true;
     }
@@ -124,19 +124,7 @@ Result<bool> Intake::open_kept(data::EpochBuilder& builder) {
     }
     safe[kept.batch.origin] = origins_[kept.batch.origin]->opened = kept.batch.last;
   }
-  for (std::size_t i = 0; i < origins_.size(); ++i) {
-    if (safe[i] > 0 && origins_[i]->source) origins_[i]->source->confirm(safe[i]);
-  }
-  return true;
-}
-
-Result<bool> Intake::hand_over() {
-  const std::size_t kept_bytes_max = std::exchange(options_.kept_bytes_max, SIZE_MAX);
-  const Result<void> taken = take_waiting();
-  options_.kept_bytes_max = kept_bytes_max;
-  VARPULIS_CHECK(taken);
-  if (!keeps() || !batches_.empty()) return false;
-  VARPULIS_CHECK(options_.journal->sync());
+  for (std::size_t i = 0; i < origins_.size(); ++i) origins_[i]->confirm(safe[i]);
   return true;
 }
 

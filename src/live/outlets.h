@@ -29,17 +29,26 @@ class Outlets {
   /// A checkpoint is about to count what events before `position` set off: all of it has to be out, and on the disk where it goes to files. False
   /// as for pass_on().
   [[nodiscard]] virtual Result<bool> secure(std::uint64_t position) = 0;
+  /// The same without waiting for another side: what has not arrived is among unsent(). False: not yet.
+  [[nodiscard]] virtual Result<bool> secure_at_once(std::uint64_t position) {
+    VARPULIS_TRY(const bool settled, is_settled());
+    return settled ? secure(position) : Result<bool>(false);
+  }
 
   /// Where outputs end that can be taken back; after secure(), or before anything was written.
   [[nodiscard]] virtual Result<std::vector<OutputPlace>> places() { return std::vector<OutputPlace>(); }
   /// Takes back what an earlier run wrote behind these places.
   [[nodiscard]] virtual Result<void> go_back(const std::vector<OutputPlace>& /*places*/) { return {}; }
-  /// What has not arrived yet and for which a checkpoint does not wait: it is kept there. After secure().
+  /// What has not arrived yet and for which a checkpoint does not wait: it is kept there. After secure(). A place among it is that from
+  /// which these rows go on, and counts instead of the one that places() gives.
   [[nodiscard]] virtual std::vector<OutputPlace> unsent() { return {}; }
   /// What an earlier run kept so is sent now. Places are among it, and left alone.
   virtual void take_up(const std::vector<OutputPlace>& /*unsent*/) {}
   /// What comes now was written before these places by an earlier run: it is not written again where it still is.
   virtual void repeat(const std::vector<OutputPlace>& /*places*/) {}
 };
+
+/// Appends what a checkpoint keeps of the outlets. True: some rows have not arrived, and are among it.
+[[nodiscard]] Result<bool> add_outputs(std::vector<OutputPlace>& to, Outlets& outlets, bool with_places);
 
 }  // namespace varpulis::live

@@ -1,5 +1,8 @@
 #include "live/port.h"
 
+#include <algorithm>
+#include <iterator>
+
 namespace varpulis::live {
 
 SinkStatistics::Circuit circuit_of(const catalog::SinkHealth& health) {
@@ -14,6 +17,22 @@ void RefusedRows::add(catalog::Refusal refusal) {
 
 void RefusedRows::add(std::vector<catalog::Refusal> refusals) {
   for (catalog::Refusal& refusal : refusals) add(std::move(refusal));
+}
+
+void RefusedRows::add(std::string_view lines, std::string_view cause) {
+  while (!lines.empty()) {
+    const std::string_view line = lines.substr(0, lines.find('\n'));
+    lines.remove_prefix(std::min(lines.size(), line.size() + 1));
+    add({.record = std::string(line), .cause = std::string(cause)});
+  }
+}
+
+void RefusedRows::add(RefusedRows others) {
+  if (count_ == 0) cause_ = std::move(others.cause_);
+  if (kept_ == 0) path_ = std::move(others.path_);
+  count_ += others.count_;
+  kept_ += others.kept_;
+  std::ranges::move(others.waiting_, std::back_inserter(waiting_));
 }
 
 void RefusedRows::hand_over(std::string_view connector, std::string_view target, codec::DeadLetterFile* file) {

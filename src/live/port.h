@@ -1,6 +1,7 @@
 #pragma once
 // A way out of a program, as SinkPorts uses it.
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -35,6 +36,9 @@ class RefusedRows {
  public:
   void add(catalog::Refusal refusal);
   void add(std::vector<catalog::Refusal> refusals);
+  /// A record a line.
+  void add(std::string_view lines, std::string_view cause);
+  void add(RefusedRows others);
   /// Writes those since the last call to the file, which its owner flushes. Null: they are only counted.
   void hand_over(std::string_view connector, std::string_view target, codec::DeadLetterFile* file);
   [[nodiscard]] std::uint64_t count() const { return count_; }
@@ -79,7 +83,13 @@ class Port {
 
   /// Rows for which a checkpoint does not wait, for take_up().
   [[nodiscard]] virtual std::string unsent() { return {}; }
+  /// The sink's place in front of the rows of the last unsent(), so that they keep their numbers; empty: it has none.
+  [[nodiscard]] virtual std::string place_of_unsent() const { return {}; }
   virtual void take_up(std::string_view /*unsent*/) {}
+  /// While `is_urgent` says so the port does not wait for its sink: it holds the rows, and unsent() has them. Null: it always waits.
+  virtual void stop_waiting_when(std::function<bool()> /*is_urgent*/) {}
+  /// The port goes: what it knows of rows that never arrive.
+  [[nodiscard]] virtual RefusedRows take_refused() = 0;
   /// The program has ended. `is_kept`: the newest checkpoint has what is unsent.
   virtual void give_up(bool /*is_kept*/) {}
 

@@ -20,6 +20,8 @@ std::size_t end_of_lines(std::string_view text, std::size_t count) {
 
 /// By which a checkpoint tells rows that have not arrived from places.
 constexpr std::string_view unsent_mark = "unsent ";
+/// Of a sink that the program waits for: its connector, a line feed and the target follow.
+constexpr std::string_view unsent_rows_mark = "unsent rows of ";
 
 }  // namespace
 
@@ -52,10 +54,12 @@ Result<void> SinkPort::flush() {
   return written;
 }
 
-Result<void> SinkPort::make_durable() {
+Result<void> SinkPort::make_durable() { return wait_until_durable(true); }
+
+Result<void> SinkPort::wait_until_durable(bool may_stop) {
   for (;;) {
     VARPULIS_TRY(const bool is_done, settle());
-    if (is_done) return {};
+    if (is_done || (may_stop && is_urgent())) return {};
     if (const Result<void> waited = wait("it has not stored all rows yet"); !waited) failure_ = waited.error();
     VARPULIS_CHECK(check());
   }
@@ -63,19 +67,53 @@ Result<void> SinkPort::make_durable() {
 
 Result<bool> SinkPort::settle() {
   VARPULIS_CHECK(flush());
-  if (records_ > 0) return false;
   sink_->hurry();
   const Result<std::uint64_t> durable = sink_->make_durable();
   note_refusals();
   if (!durable) failure_ = durable.error();
   VARPULIS_CHECK(check());
-  durable_ = *durable;
-  if (durable_ < taken_) return false;
+  note_durable(*durable);
+  if (records_ > 0 || durable_ < taken_) return false;
   end_wait();
   return true;
 }
 
-Result<void> SinkPort::deliver() { return sink_->delivers_later() ? make_durable() : Result<void>(); }
+Result<void> SinkPort::deliver() { return sink_->delivers_later() || records_ > 0 ? wait_until_durable(false) : Result<void>(); }
+
+/// Asks how far the sink has come. One that does not deliver later has what it took.
+void SinkPort::take_answers() {
+  if (!sink_->delivers_later() || failure_) note_durable(sink_->delivers_later() ? durable_ : taken_);
+  else if (const Result<std::uint64_t> durable = sink_->make_durable(); durable) note_durable(*durable);
+  else failure_ = durable.error();
+  if (!failure_) note_refusals();
+}
+
+void SinkPort::note_durable(std::uint64_t durable) {
+  durable_ = durable;
+  while (!on_the_way_.empty() && on_the_way_.front().end <= durable_) on_the_way_.pop_front();
+}
+
+std::string SinkPort::unsent() {
+  take_answers();
+  place_of_unsent_.clear();
+  // The sink goes on meanwhile: its place counts once nothing has arrived between two looks.
+  for (std::uint64_t before = UINT64_MAX; !on_the_way_.empty() && std::exchange(before, durable_) != durable_; take_answers()) {
+    const Result<std::string> place = sink_->place();
+    place_of_unsent_ = place ? *place : std::string();
+  }
+  if (on_the_way_.empty() && records_ > 0 && sink_->delivers_later()) {
+    const Result<std::string> place = sink_->place();
+    place_of_unsent_ = place ? *place : std::string();
+  }
+  std::string rows;
+  for (const OnTheWay& each : on_the_way_) rows.append(each.lines, end_of_lines(each.lines, durable_ - std::min(durable_, each.first)));
+  return rows + lines_;
+}
+
+void SinkPort::take_up(std::string_view unsent) {
+  lines_ += unsent;
+  records_ += static_cast<std::size_t>(std::ranges::count(unsent, '\n'));
+}
 
 void SinkPort::note_refusals() {
   std::vector<catalog::Refusal> refusals = sink_->take_refusals();
@@ -91,13 +129,18 @@ void SinkPort::end_wait() {
 
 Result<void> SinkPort::write() {
   if (records_ == 0) return {};  // what it waits for may be that they arrive
-  if (retry_at_ && clock_.now() < *retry_at_) return {};
+  const auto holds_rows = [this] { return patience_ == Patience::of_driver || is_urgent(); };
+  if (retry_at_ && clock_.now() < *retry_at_ && holds_rows()) return {};
   retry_at_.reset();
   std::string_view rest = lines_;
   while (records_ > 0) {
     VARPULIS_TRY(const catalog::SinkAnswer answer, sink_->write({.lines = rest, .count = records_}));
     using Outcome = catalog::SinkAnswer::Outcome;
     std::size_t behind = answer.outcome == Outcome::done ? records_ : answer.taken;
+    if (behind > 0 && sink_->delivers_later()) {
+      take_answers();
+      on_the_way_.push_back({.lines = std::string(behind == records_ ? rest : rest.substr(0, end_of_lines(rest, behind))), .first = taken_, .end = taken_ + behind});
+    }
     taken_ += behind;
     if (answer.outcome == Outcome::refused) {
       const std::string_view record = rest.substr(end_of_lines(rest, behind));
@@ -109,7 +152,7 @@ Result<void> SinkPort::write() {
     if (records_ > 0) rest.remove_prefix(end_of_lines(rest, behind));
     if (answer.outcome != Outcome::try_again) continue;
     ++retries_;
-    if (patience_ == Patience::of_driver) {
+    if (holds_rows()) {
       tell_wait(answer.cause);
       lines_.erase(0, lines_.size() - rest.size());
       retry_at_ = clock_.now() + delay_;
@@ -154,12 +197,7 @@ void SinkPort::hand_over_refused(std::string_view target, codec::DeadLetterFile*
 }
 
 SinkStatistics SinkPort::statistics() {
-  // Others have what they took.
-  const bool is_on_its_way = sink_->delivers_later() && !failure_;
-  if (!is_on_its_way) durable_ = taken_;
-  else if (const Result<std::uint64_t> durable = sink_->make_durable(); durable) durable_ = *durable;
-  else failure_ = durable.error();
-  if (!failure_) note_refusals();
+  take_answers();
   const catalog::SinkHealth health = sink_->health();
   return {.connector = connector_,
           .sent = durable_ - std::min(durable_, refused_later_),
@@ -173,7 +211,7 @@ SinkStatistics SinkPort::statistics() {
 }
 
 Result<SinkPorts> SinkPorts::open(const plan::Plan& plan, const catalog::Catalog& catalog, const catalog::SinkHost& host, Clock& clock, Patience patience) {
-  SinkPorts ports;
+  SinkPorts ports(clock, host.tell);
   for (const sema::BoundSink& sink : plan.sinks) {
     const catalog::ConnectorDescriptor* const type = catalog.connector(sink.type);
     if (type == nullptr || type->sinks == nullptr) {
@@ -189,32 +227,10 @@ Result<SinkPorts> SinkPorts::open(const plan::Plan& plan, const catalog::Catalog
     std::unique_ptr<Port> port;
     if (is_awaited(sink, *type)) port = std::make_unique<SinkPort>(sink.connector, std::move(opened), type->sinks->batch_bytes, clock, host, patience);
     else port = std::make_unique<AlertPort>(sink.connector, std::move(opened), clock, host);
-    ports.ports_.push_back({.target = target, .settings = settings_of(sink), .mark = target_mark(sink, *type), .port = std::move(port)});
+    ports.ports_.push_back({.connector = sink.connector, .target = target, .settings = settings_of(sink), .mark = target_mark(sink, *type), .is_awaited = is_awaited(sink, *type), .port = std::move(port)});
     ports.by_sink_.push_back(ports.ports_.back().port.get());
   }
   return ports;
-}
-
-SinkPorts& SinkPorts::operator=(SinkPorts&& next) noexcept {
-  for (Named& port : next.ports_) {
-    const auto before = std::ranges::find_if(ports_, [&](const Named& each) { return each.port && each.target == port.target && each.settings == port.settings; });
-    if (before == ports_.end()) continue;
-    std::ranges::replace(next.by_sink_, port.port.get(), before->port.get());
-    port.port = std::move(before->port);
-  }
-  for (Named& old : ports_) {
-    if (!old.port || old.port->statistics().waiting == 0) continue;
-    Port* const successor = next.find(old.target);
-    if (const std::string unsent = old.port->unsent(); successor != nullptr && !unsent.empty()) {
-      successor->take_up(unsent);
-      continue;
-    }
-    if (successor != nullptr) old.target.clear();
-    next.ports_.push_back(std::move(old));
-  }
-  ports_ = std::move(next.ports_);
-  by_sink_ = std::move(next.by_sink_);
-  return *this;
 }
 
 Port* SinkPorts::find(std::string_view target) {
@@ -223,23 +239,52 @@ Port* SinkPorts::find(std::string_view target) {
 }
 
 Result<void> SinkPorts::pass_on(bool at_once) {
-  for (const Named& each : ports_) VARPULIS_CHECK(at_once ? each.port->flush() : each.port->check());
+  look_after_former();
+  for (const Named& each : ports_) {
+    if (!each.former) VARPULIS_CHECK(at_once ? each.port->flush() : each.port->check());
+  }
   return {};
 }
 
 Result<void> SinkPorts::make_durable() {
-  for (const Named& each : ports_) VARPULIS_CHECK(each.port->make_durable());
+  for (const Named& each : ports_) {
+    if (!each.former) VARPULIS_CHECK(each.port->make_durable());
+  }
   return {};
 }
 
 Result<void> SinkPorts::deliver() {
-  for (const Named& each : ports_) VARPULIS_CHECK(each.port->deliver());
+  for (const Named& each : ports_) {
+    if (!each.former) VARPULIS_CHECK(each.port->deliver());
+  }
+  for (look_after_former(); looks_at() && clock_->wait_until(*looks_at());) look_after_former();
   return {};
 }
 
+Result<void> SinkPorts::deliver_what_arrives(bool is_hurried) {
+  std::int64_t since = clock_->now();
+  std::uint64_t waiting_before = 0;
+  for (;;) {
+    VARPULIS_CHECK(settle());
+    std::uint64_t waiting = 0;
+    bool is_awaited = false;
+    for (const Named& each : ports_) {
+      each.port->sink().hurry();
+      const SinkStatistics now = each.port->statistics();
+      const std::int64_t patience = now.state.empty() ? (is_hurried ? patience_with_failing : patience_with_silent) : (is_hurried ? 0 : patience_with_failing);
+      waiting += now.waiting;
+      is_awaited = is_awaited || (now.waiting > 0 && clock_->now() - since < patience);
+    }
+    if (std::exchange(waiting_before, waiting) != waiting && !is_hurried) since = clock_->now();
+    if (!is_awaited || !clock_->wait_until(clock_->now() + delay_first)) return {};
+  }
+}
+
 Result<bool> SinkPorts::settle() {
+  look_after_former();
   bool are_settled = true;
   for (const Named& each : ports_) {
+    if (each.former) continue;
     VARPULIS_TRY(const bool is_settled, each.port->settle());
     are_settled = are_settled && is_settled;
   }
@@ -249,9 +294,15 @@ Result<bool> SinkPorts::settle() {
 std::optional<std::int64_t> SinkPorts::retries_at() const {
   std::optional<std::int64_t> first;
   for (const Named& each : ports_) {
-    if (const auto at = each.port->retries_at(); at && (!first || *at < *first)) first = at;
+    if (const auto at = each.port->retries_at(); at && !each.former && (!first || *at < *first)) first = at;
   }
   return first;
+}
+
+void SinkPorts::stop_waiting_when(std::function<bool()> is_urgent) {
+  is_urgent_ = std::move(is_urgent);
+  const std::function<bool()> always = [] { return true; };
+  for (const Named& each : ports_) each.port->stop_waiting_when(each.former ? always : is_urgent_);
 }
 
 Result<std::vector<OutputPlace>> SinkPorts::places() {
@@ -294,7 +345,10 @@ std::vector<OutputPlace> SinkPorts::unsent() {
   std::vector<OutputPlace> unsent;
   for (const Named& each : ports_) {
     std::string rows = each.port->unsent();
-    if (!rows.empty()) unsent.push_back({.sink = std::string(unsent_mark) + each.target, .text = std::move(rows)});
+    if (rows.empty()) continue;
+    if (std::string place = each.port->place_of_unsent(); !place.empty()) unsent.push_back({.sink = each.target, .text = std::move(place)});
+    const std::string name = each.is_awaited ? fmt::format("{}{}\n{}", unsent_rows_mark, each.connector, each.target) : std::string(unsent_mark) + each.target;
+    unsent.push_back({.sink = name, .text = std::move(rows)});
   }
   return unsent;
 }
@@ -302,31 +356,37 @@ std::vector<OutputPlace> SinkPorts::unsent() {
 void SinkPorts::take_up(const std::vector<OutputPlace>& unsent) {
   for (const OutputPlace& rows : unsent) {
     if (!rows.sink.starts_with(unsent_mark)) continue;
-    if (Port* const port = find(std::string_view(rows.sink).substr(unsent_mark.size()))) {
-      port->take_up(rows.text);
-      continue;
-    }
-    std::string_view rest = rows.text;
-    while (!rest.empty()) {
-      const std::size_t end = end_of_lines(rest, 1);
-      orphans_.add({.record = std::string(rest.substr(0, end - 1)), .cause = "it waited for a connector that the program does not have any more"});
-      rest.remove_prefix(end);
-    }
+    constexpr std::string_view cause = "it waited for a connector that the program does not have any more";
+    const bool is_awaited = rows.sink.starts_with(unsent_rows_mark);
+    const std::size_t target = is_awaited ? rows.sink.find('\n') + 1 : unsent_mark.size();
+    if (Port* const port = find(std::string_view(rows.sink).substr(target))) port->take_up(rows.text);
+    else if (is_awaited) leave_unsent(rows.sink.substr(unsent_rows_mark.size(), target - 1 - unsent_rows_mark.size()), {}, rows.text, cause);
+    else orphans_.add(rows.text, cause);
   }
 }
 
 void SinkPorts::give_up(bool is_kept) {
-  for (const Named& each : ports_) each.port->give_up(is_kept && !each.target.empty());
+  for (const Named& each : ports_) {
+    each.port->give_up(is_kept && !each.target.empty());
+    if (each.former && !is_kept) leave_unsent(each.connector, each.mark, each.port->unsent(), "the program ended before it arrived");
+  }
 }
 
 void SinkPorts::hand_over_refused(codec::DeadLetterFile* file) {
   for (const Named& each : ports_) each.port->hand_over_refused(each.mark, file);
+  for (Left& each : left_) each.rows.hand_over(each.connector, each.mark, file);
   orphans_.hand_over("alerts", {}, file);
 }
 
 std::vector<SinkStatistics> SinkPorts::statistics() {
   std::vector<SinkStatistics> all;
   for (const Named& each : ports_) all.push_back(each.port->statistics());
+  for (const Left& each : left_) {
+    auto same = std::ranges::find(all, each.connector, &SinkStatistics::connector);
+    if (same == all.end()) same = all.insert(same, {.connector = each.connector, .state = {}});
+    same->refused += each.rows.count();
+    same->kept += each.rows.kept();
+  }
   return all;
 }
 
@@ -334,6 +394,9 @@ std::vector<std::string> SinkPorts::losses() const {
   std::vector<std::string> lines;
   for (const Named& each : ports_) {
     for (std::string& line : each.port->losses()) lines.push_back(std::move(line));
+  }
+  for (const Left& each : left_) {
+    lines.push_back(fmt::format("{} {} not reach {} as it was before the program changed: {}", each.rows.count(), each.rows.count() == 1 ? "row did" : "rows did", each.connector, each.rows.why()));
   }
   if (orphans_.count() > 0) lines.push_back(fmt::format("{} {} not sent: {}", orphans_.count(), orphans_.count() == 1 ? "alert was" : "alerts were", orphans_.why()));
   return lines;

@@ -1,10 +1,12 @@
 #pragma once
 // The way of a program's rows to the connectors that `.to` and `.alert` name.
+#include <deque>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "base/time.h"
 #include "catalog/catalog.h"
 #include "live/clock.h"
 #include "live/outlets.h"
@@ -34,12 +36,27 @@ class SinkPort final : public Port {
   [[nodiscard]] Result<void> deliver() override;
   void skip() override { skips_ = true; }
   [[nodiscard]] catalog::Sink& sink() override { return *sink_; }
+  [[nodiscard]] std::string unsent() override;
+  [[nodiscard]] std::string place_of_unsent() const override { return place_of_unsent_; }
+  void take_up(std::string_view unsent) override;
+  void stop_waiting_when(std::function<bool()> is_urgent) override { is_urgent_ = std::move(is_urgent); }
+  [[nodiscard]] RefusedRows take_refused() override { return std::exchange(refused_, {}); }
   void hand_over_refused(std::string_view target, codec::DeadLetterFile* file) override;
   [[nodiscard]] std::vector<std::string> losses() const override;
   [[nodiscard]] SinkStatistics statistics() override;
 
  private:
+  /// Records that the sink took at once, and has not all delivered.
+  struct OnTheWay {
+    std::string lines;
+    std::uint64_t first = 0, end = 0;  // as taken_ counts them
+  };
+
   [[nodiscard]] Result<void> write();
+  [[nodiscard]] Result<void> wait_until_durable(bool may_stop);
+  [[nodiscard]] bool is_urgent() const { return is_urgent_ && is_urgent_(); }
+  void take_answers();
+  void note_durable(std::uint64_t durable);
   [[nodiscard]] Result<void> wait(std::string_view cause);
   void tell_wait(std::string_view cause);
   void note_refusals();
@@ -59,6 +76,9 @@ class SinkPort final : public Port {
   std::size_t records_ = 0;  // in them
   std::uint64_t taken_ = 0;  // by the sink
   std::uint64_t durable_ = 0, retries_ = 0;
+  std::deque<OnTheWay> on_the_way_;  // bounded by what the sink takes before it says try_again
+  std::string place_of_unsent_;
+  std::function<bool()> is_urgent_;
   RefusedRows refused_;
   std::uint64_t refused_later_ = 0;  // of them, after they were taken
   std::optional<Error> failure_;
@@ -68,11 +88,16 @@ class SinkPort final : public Port {
 /// The ports of all sinks of a program. Sinks with one target share a port.
 class SinkPorts {
  public:
+  /// Rows for a sink that the program does not have any more become dead letters once none has arrived for so long: where the sink says what is
+  /// wrong, and where it is silent.
+  static constexpr std::int64_t patience_with_failing = 5 * ns_per_s, patience_with_silent = 30 * ns_per_s;
+
   /// Opens the sinks through the descriptors of their connector types. `clock` outlives the ports.
   [[nodiscard]] static Result<SinkPorts> open(const plan::Plan& plan, const catalog::Catalog& catalog, const catalog::SinkHost& host, Clock& clock,
                                               Patience patience = Patience::of_ports);
   SinkPorts(SinkPorts&&) = default;
-  /// Another version of the program takes over. Ports whose connector has not changed stay, and so do those from which rows have not arrived yet.
+  /// Another version of the program takes over. Ports whose connector has not changed stay. So do those from which rows have not arrived yet, as
+  /// former ports, for which the program does not wait.
   SinkPorts& operator=(SinkPorts&& next) noexcept;
   ~SinkPorts() = default;
 
@@ -82,9 +107,15 @@ class SinkPorts {
   [[nodiscard]] Result<void> pass_on(bool at_once);
   [[nodiscard]] Result<void> make_durable();
   [[nodiscard]] Result<void> deliver();
+  /// The same, but it gives up on a sink at which nothing arrives for as long as former ports are given. `is_hurried`: it waits for no sink that
+  /// says what is wrong, and for the others patience_with_failing in all.
+  [[nodiscard]] Result<void> deliver_what_arrives(bool is_hurried);
   /// As in Port, of all of them.
   [[nodiscard]] Result<bool> settle();
   [[nodiscard]] std::optional<std::int64_t> retries_at() const;
+  void stop_waiting_when(std::function<bool()> is_urgent);
+  /// When pass_on() has something to do although no row comes, as Clock::now(); none: never.
+  [[nodiscard]] std::optional<std::int64_t> looks_at() const;
   /// As in Outlets. Places of sinks that the program does not have any more are left alone.
   [[nodiscard]] Result<std::vector<OutputPlace>> places();
   [[nodiscard]] Result<void> go_back(const std::vector<OutputPlace>& places);
@@ -100,18 +131,41 @@ class SinkPorts {
   [[nodiscard]] std::vector<SinkStatistics> statistics();
 
  private:
+  /// Of a port that the program does not have any more: how many rows waited, and since when none of them has arrived.
+  struct Former {
+    std::uint64_t waiting = 0;
+    std::int64_t since = 0;
+  };
   struct Named {
+    std::string connector;
     std::string target;    // sink_target.h; empty: it has none
     std::string settings;  // all that its connector was opened with
     std::string mark;      // of the target, for dead letters
+    bool is_awaited = true;
     std::unique_ptr<Port> port;
+    std::optional<Former> former = {};
   };
-  SinkPorts() = default;
+  /// Rows that never arrive, of ports that are gone.
+  struct Left {
+    std::string connector, mark;
+    RefusedRows rows;
+  };
+  SinkPorts(Clock& clock, std::function<void(std::string_view)> tell) : clock_(&clock), tell_(std::move(tell)) {}
+  // former_ports.cpp
+  void look_after_former();
+  [[nodiscard]] bool is_over(Named& former);
+  void leave(const std::string& connector, const std::string& mark, RefusedRows rows);
+  void leave_unsent(const std::string& connector, const std::string& mark, std::string_view rows, std::string_view cause);
+
   [[nodiscard]] Port* find(std::string_view target);
   /// Of a file that was moved with its whole folder: it is called alike, and has what it had.
   [[nodiscard]] Port* find_moved(const OutputPlace& place, const std::vector<OutputPlace>& places);
 
+  Clock* clock_;
+  std::function<void(std::string_view)> tell_;
+  std::function<bool()> is_urgent_;
   std::vector<Named> ports_;
+  std::vector<Left> left_;
   std::vector<Port*> by_sink_;
   RefusedRows orphans_;  // that an earlier version of the program left unsent, and for whose connector this one has no use
 };

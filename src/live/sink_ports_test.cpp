@@ -42,6 +42,44 @@ class Scripted final : public catalog::Sink {
   std::uint64_t taken_ = 0, durable_ = 0;
 };
 
+/// Takes up to five records, and has delivered as many as the test says.
+class Later final : public catalog::Sink {
+ public:
+  void encode(const data::Rows&, std::size_t begin, std::size_t count, std::string& lines) override {
+    for (std::size_t i = begin; i < begin + count; ++i) lines += fmt::format("{}\n", i);
+  }
+  Result<SinkAnswer> write(const catalog::SinkRecords& records) override {
+    const std::size_t taken = std::min<std::size_t>(records.count, 5 - taken_);
+    taken_ += taken;
+    return SinkAnswer{.outcome = taken == records.count ? Outcome::done : Outcome::try_again, .taken = taken, .cause = "full"};
+  }
+  Result<std::uint64_t> make_durable() override { return delivered; }
+  [[nodiscard]] bool delivers_later() const override { return true; }
+  Result<std::string> place() override { return fmt::format("behind {}", delivered); }
+
+  std::uint64_t delivered = 0;
+
+ private:
+  std::size_t taken_ = 0;
+};
+
+TEST(SinkPort, gives_a_checkpoint_the_rows_that_have_not_arrived) {
+  TestClock clock;
+  auto owned = std::make_unique<Later>();
+  Later& sink = *owned;
+  SinkPort port("Bus", std::move(owned), 0, clock);
+  port.stop_waiting_when([] { return true; });
+  port.add({}, 0, 3);
+  port.add({}, 3, 4);
+  ASSERT_TRUE(port.make_durable().ok());
+  EXPECT_EQ(clock.now(), 0);
+  for (const std::uint64_t delivered : {0U, 2U, 3U, 4U, 5U}) {
+    sink.delivered = delivered;
+    EXPECT_EQ(port.unsent(), std::string("0\n1\n2\n3\n4\n5\n6\n").substr(2 * delivered));
+    EXPECT_EQ(port.place_of_unsent(), fmt::format("behind {}", delivered));
+  }
+}
+
 TEST(SinkPort, keeps_the_order_and_waits_longer_each_time) {
   TestClock clock;
   std::string got;

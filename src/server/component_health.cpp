@@ -93,11 +93,11 @@ HealthReport ComponentHealth::renew(Services& services) {
     if (program->is_stopped) continue;  // nobody expects it to run
     Trouble trouble{.type = "pipeline", .name = program->name, .pipeline = program->name, .tenant_id = program->tenant, .detail = {}};
     if (!is_here) {
-      trouble.detail = "it does not run: the server has said why when it started";
+      trouble.detail = fmt::format("it does not run: {}", program->reason.empty() ? "the server has said why when it started" : program->reason);
       add(report.pipelines, std::move(trouble));
       continue;
     }
-    const std::string failure = running[own]->failure();
+    const std::string failure = Programs::failure_of(*program, running[own].get());
     const Judgement judgement = judge({.name = program->name, .state = running[own]->state(), .failure = failure, .numbers = known[own].numbers.get(), .unanswered = known[own].unanswered, .stalls = known[own].stalls},
                                       services.clock.date());
     trouble.condition = condition_of(judgement.health);

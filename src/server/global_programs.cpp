@@ -1,5 +1,7 @@
 #include "server/global_programs.h"
 
+#include <set>
+
 #include "data/fingerprint.h"
 
 namespace varpulis::server {
@@ -30,15 +32,54 @@ Result<GlobalPrograms::ProgramPtr> GlobalPrograms::add(const std::string& name, 
     VARPULIS_CHECK(directory_.apply(command));
   }
   const tenancy::Made made = tenancy::make_program({.tenant = std::string(tenancy::administration), .name = name, .source = source}, clock_.date(), chance_);
-  VARPULIS_CHECK(directory_.apply(made.command));
+  {
+    const std::lock_guard lock(mutex_);
+    VARPULIS_CHECK(try_for_tenants(made.id, name, source));
+    VARPULIS_CHECK(directory_.apply(made.command));
+  }
   spread();
   return directory_.program(made.id);
 }
 
 Result<GlobalPrograms::ProgramPtr> GlobalPrograms::change(const std::string& id, std::optional<std::string> name, std::optional<std::string> source) {
-  VARPULIS_CHECK(directory_.apply(tenancy::ChangeProgram{.id = id, .changed_at = clock_.date(), .name = std::move(name), .source = std::move(source)}));
+  {
+    const std::lock_guard lock(mutex_);
+    if (const ProgramPtr before = find(id); before && source) VARPULIS_CHECK(try_for_tenants(id, name.value_or(before->name), *source));
+    VARPULIS_CHECK(directory_.apply(tenancy::ChangeProgram{.id = id, .changed_at = clock_.date(), .name = std::move(name), .source = std::move(source)}));
+  }
   spread();
   return directory_.program(id);
+}
+
+/// Until one of them runs it: only a real start shows whether it can, and a port that one copy listens on is in use for all others. If the original
+/// is not stored after that, spread() takes the copy back.
+Result<void> GlobalPrograms::try_for_tenants(const std::string& original, const std::string& name, const std::string& source) {
+  has_copies_ = true;
+  std::optional<Error> first;
+  for (const std::shared_ptr<const tenancy::Tenant>& tenant : directory_.tenants()) {
+    if (!tenant->is_open(clock_.date())) continue;
+    const std::string id = copy_id(original, tenant->id);
+    const ProgramPtr copy = directory_.program(id);
+    const Programs::Deployed done = copy ? programs_.reload_copy(*copy, source, Programs::Copying::trial)
+                                         : programs_.deploy_copy({.id = id, .tenant = tenant->id, .name = name, .source = source}, Programs::Copying::trial);
+    if (done.program) return {};
+    if (!first) first = done.error ? *done.error : Error(ErrorCode::invalid_data, done.mistakes ? done.mistakes->message : "its copy was removed meanwhile");
+  }
+  return first ? Result<void>(*first) : programs_.check_connectors(std::string(tenancy::administration), name, source);
+}
+
+std::string GlobalPrograms::trouble_of(const tenancy::Program& original) const {
+  for (const std::shared_ptr<const tenancy::Tenant>& tenant : directory_.tenants()) {
+    if (!tenant->is_open(clock_.date())) continue;
+    const std::string id = copy_id(original.id, tenant->id);
+    const ProgramPtr copy = directory_.program(id);
+    std::string cause = copy ? Programs::failure_of(*copy, host_.find(id).get()) : std::string();
+    const std::lock_guard lock(given_up_mutex_);
+    const auto given_up = given_up_.find({id, original.changed_at});
+    if (given_up != given_up_.end() && (!copy || copy->source != original.source)) cause = given_up->second;
+    if (!cause.empty()) return fmt::format("it does not run for the tenant {}: {}", tenant->id, cause);
+  }
+  return {};
 }
 
 Result<void> GlobalPrograms::remove(const std::string& id) {
@@ -72,7 +113,8 @@ void GlobalPrograms::bring_up_to_date(const tenancy::Program& original, const st
   const ProgramPtr copy = directory_.program(id);
   if (copy && copy->source == original.source && copy->name == original.name) return;
   const auto give_up = [&](const std::string& cause) {
-    given_up_.emplace(id, original.changed_at);
+    const std::lock_guard lock(given_up_mutex_);
+    given_up_.emplace(std::pair(id, original.changed_at), cause);
     programs_.tell(fmt::format("the program {} of the administration does not run for the tenant {}: {}", original.name, tenant, cause));
   };
   if (copy && copy->source == original.source) {
@@ -85,7 +127,8 @@ void GlobalPrograms::bring_up_to_date(const tenancy::Program& original, const st
   if (copy && !can_take_over) {
     if (const Result<void> removed = programs_.remove(*copy); !removed) return give_up(removed.error().message());
   }
-  const Programs::Deployed done = can_take_over ? programs_.reload_now(*copy, original.source) : programs_.deploy_copy({.id = id, .tenant = tenant, .name = original.name, .source = original.source});
+  const Programs::Deployed done = can_take_over ? programs_.reload_copy(*copy, original.source, Programs::Copying::for_good)
+                                                : programs_.deploy_copy({.id = id, .tenant = tenant, .name = original.name, .source = original.source}, Programs::Copying::for_good);
   if (done.mistakes) give_up(done.mistakes->message);
   else if (done.error) give_up(done.error->message());
 }

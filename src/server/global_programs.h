@@ -1,8 +1,8 @@
 #pragma once
 // Programs that the administration runs for all tenants: each tenant has a copy with a state of its own, which it can feed and watch, but not change.
+#include <map>
 #include <memory>
 #include <mutex>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -21,17 +21,22 @@ class GlobalPrograms {
   [[nodiscard]] std::vector<ProgramPtr> all() const { return directory_.programs(tenancy::administration); }
   /// Null: there is none of this id.
   [[nodiscard]] ProgramPtr find(std::string_view id) const;
-  /// The text was compiled before (Programs::mistakes_in()). Tenants have it when these return.
+  /// The text was compiled before (Programs::mistakes_in()). Tenants have it when these return. A version is stored once it runs for a tenant;
+  /// errors: it runs for none, for the reason of the first one, and nothing has changed.
   [[nodiscard]] Result<ProgramPtr> add(const std::string& name, const std::string& source);
   [[nodiscard]] Result<ProgramPtr> change(const std::string& id, std::optional<std::string> name, std::optional<std::string> source);
   [[nodiscard]] Result<void> remove(const std::string& id);
   /// Gives every open tenant what it lacks, and takes away what has no original any more. Now and then: there are new tenants.
   void spread();
 
+  /// Why the version that is stored does not run for a tenant; empty: it runs for all.
+  [[nodiscard]] std::string trouble_of(const tenancy::Program& original) const;
+
   /// Of which program a copy is one.
   [[nodiscard]] static std::string_view original_of(std::string_view copy);
 
  private:
+  [[nodiscard]] Result<void> try_for_tenants(const std::string& original, const std::string& name, const std::string& source);
   void bring_up_to_date(const tenancy::Program& original, const std::string& tenant, const std::string& id);
 
   tenancy::Directory& directory_;
@@ -40,9 +45,10 @@ class GlobalPrograms {
   Programs& programs_;
   tenancy::Chance chance_;
 
-  std::mutex mutex_;  // held by spread()
-  bool has_copies_ = true;                                    // perhaps, from an earlier start
-  std::set<std::pair<std::string, std::int64_t>> given_up_;  // copies that did not run, of the original of that time
+  std::mutex mutex_;        // held while copies are made, changed or removed
+  bool has_copies_ = true;  // perhaps, from an earlier start
+  mutable std::mutex given_up_mutex_;
+  std::map<std::pair<std::string, std::int64_t>, std::string> given_up_;  // why copies did not run, of the original of that time
 };
 
 }  // namespace varpulis::server

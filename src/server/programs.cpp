@@ -2,12 +2,19 @@
 
 #include <future>
 
+#include "codec/utf8.h"
 #include "engine/compile.h"
 #include "server/confinement.h"
+#include "tenancy/limits.h"
 #include "vpl/render_json.h"
 #include "vpl/render_text.h"
 
 namespace varpulis::server {
+namespace {
+
+constexpr std::chrono::seconds copy_patience{5};  // with the copy of a program of the administration
+
+}  // namespace
 
 Programs::Programs(tenancy::Directory& directory, hosting::Host& host, live::Clock& clock, WorkQueue& work, tenancy::Chance chance)
     : directory_(directory), host_(host), clock_(clock), work_(work), chance_(std::move(chance)) {}
@@ -45,9 +52,18 @@ void Programs::take_up(const std::string& tenant) {
     const std::shared_ptr<const tenancy::Tenant> owner = directory_.tenant(program->tenant);
     if (program->is_stopped || !owner || !owner->is_open(clock_.date()) || host_.find(program->id)) continue;
     const Result<void> started = start_again(*program);
+    note_reason(program->id, started ? std::string() : started.error().message());
     if (started) continue;
     tell(fmt::format("the program {} ({}) does not run: {}", program->name, program->id, started.error().message()));
   }
+}
+
+void Programs::note_reason(const std::string& id, std::string_view reason) {
+  const std::shared_ptr<const tenancy::Program> program = directory_.program(id);
+  reason = codec::utf8_prefix(reason, tenancy::text_bytes_max);
+  if (!program || program->reason == reason) return;
+  const Result<void> noted = directory_.apply(tenancy::ChangeProgram{.id = id, .changed_at = program->changed_at, .reason = std::string(reason)});
+  if (!noted) tell(noted.error().message());
 }
 
 void Programs::end_closed() {
@@ -79,7 +95,7 @@ std::optional<Mistakes> Programs::mistakes_in(const std::string& tenant, const s
   return compiled.plan ? std::optional<Mistakes>() : std::optional(std::move(compiled.mistakes));
 }
 
-Programs::Deployed Programs::deploy_copy(tenancy::Program program) {
+Programs::Deployed Programs::deploy_copy(tenancy::Program program, Copying copying) {
   Compiled compiled = compile(program.tenant, program.name, program.source);
   if (!compiled.plan) return {.program = nullptr, .mistakes = std::move(compiled.mistakes), .error = {}};
   const std::string id = program.id;
@@ -87,18 +103,35 @@ Programs::Deployed Programs::deploy_copy(tenancy::Program program) {
   if (const Result<void> added = directory_.apply(tenancy::AddProgram{std::move(program)}); !added) return {.program = nullptr, .mistakes = {}, .error = added.error()};
   const std::shared_ptr<const tenancy::Program> kept = directory_.program(id);
   const Result<std::shared_ptr<hosting::Program>> started = host_.start(kept->tenant, id, kept->name, kept->number, compiled.plan);
-  if (started) return {.program = kept, .mistakes = {}, .error = {}};
+  Result<void> runs = started ? Result<void>() : started.error();
+  if (runs && copying == Copying::trial) {
+    const auto answer = std::make_shared<std::promise<Result<void>>>();
+    (*started)->when_started([answer](const Result<void>& result) { answer->set_value(result); });
+    runs = answer->get_future().get();
+  }
+  if (runs) return {.program = kept, .mistakes = {}, .error = {}};
   static_cast<void>(remove(*kept));
-  return {.program = nullptr, .mistakes = {}, .error = started.error()};
+  return {.program = nullptr, .mistakes = {}, .error = runs.error()};
 }
 
-Programs::Deployed Programs::reload_now(const tenancy::Program& program, const std::string& source) {
+Programs::Deployed Programs::reload_copy(const tenancy::Program& program, const std::string& source, Copying copying) {
   const auto answer = std::make_shared<std::promise<Deployed>>();
-  reload(program, source, [answer](Deployed deployed) { answer->set_value(std::move(deployed)); });
+  const auto is_decided = std::make_shared<std::atomic<bool>>(false);
   std::future<Deployed> deployed = answer->get_future();
-  constexpr std::chrono::seconds patience{5};
-  if (deployed.wait_for(patience) == std::future_status::ready) return deployed.get();
-  return {.program = nullptr, .mistakes = {}, .error = Error(ErrorCode::unavailable, "it is busy, and takes over when it has time")};
+  reload(program, source, is_decided, [answer](Deployed result) { answer->set_value(std::move(result)); });
+  if (deployed.wait_for(copy_patience) == std::future_status::ready) return deployed.get();
+  if (copying == Copying::for_good) return {.program = nullptr, .mistakes = {}, .error = Error(ErrorCode::unavailable, "it is busy, and takes over when it has time")};
+  if (is_decided->exchange(true)) return deployed.get();
+  return {.program = nullptr, .mistakes = {}, .error = Error(ErrorCode::unavailable, fmt::format("{} is busy with one step: try again", program.name))};
+}
+
+Result<void> Programs::check_connectors(const std::string& tenant, const std::string& name, const std::string& source) const {
+  const Compiled compiled = compile(tenant, name, source);
+  if (!compiled.plan) return Error(ErrorCode::invalid_data, compiled.mistakes.message);
+  const catalog::PermissionsPtr& permissions = host_.options().permissions;
+  VARPULIS_CHECK(live::Intake::open(*compiled.plan, host_.catalog(), clock_, {.input = {}, .host = {.identity = {}, .permissions = permissions}}));
+  VARPULIS_CHECK(live::SinkPorts::open(*compiled.plan, host_.catalog(), {.show = [](std::string_view) {}, .permissions = permissions}, clock_));
+  return {};
 }
 
 void Programs::deploy(const std::string& tenant, const std::string& name, const std::string& source, std::function<void(Deployed)> done) {
@@ -121,32 +154,45 @@ void Programs::deploy(const std::string& tenant, const std::string& name, const 
   (*started)->when_started(end);
 }
 
-void Programs::reload(const tenancy::Program& program, const std::string& source, std::function<void(Deployed)> done) {
+void Programs::reload(const tenancy::Program& program, const std::string& source, std::shared_ptr<std::atomic<bool>> is_decided, std::function<void(Deployed)> done) {
   const auto fail = [&done](const Error& error) { done({.program = nullptr, .mistakes = {}, .error = error}); };
   Compiled compiled = compile(program.tenant, program.name, source);
   if (!compiled.plan) return done({.program = nullptr, .mistakes = std::move(compiled.mistakes), .error = {}});
   if (const Result<void> allowed = check_quota(program.tenant, *compiled.plan); !allowed) return fail(allowed.error());
   const std::shared_ptr<hosting::Program> running = host_.find(program.id);
-  if (!running || running->state() == hosting::Program::State::stopped) return start_anew(program, source, compiled.plan, std::move(done));
-  running->between_steps([this, running, plan = compiled.plan, id = program.id, source, done = std::move(done)] {
-    Result<std::vector<plan::StreamChange>> changes = running->reload(plan);
+  if (!running || running->state() == hosting::Program::State::stopped) {
+    if (is_decided) *is_decided = true;
+    return start_anew(program, source, compiled.plan, std::move(done));
+  }
+  running->between_steps([this, running, plan = compiled.plan, id = program.id, source, is_decided, done = std::move(done)] {
+    if (is_decided && is_decided->exchange(true)) return;
+    const auto keep = [&] { return directory_.apply(tenancy::ChangeProgram{.id = id, .changed_at = clock_.date(), .source = source}); };
+    const Result<std::vector<plan::StreamChange>> changes = running->reload(plan, keep);
     if (!changes) return done({.program = nullptr, .mistakes = {}, .error = changes.error()});
-    const Result<void> kept = directory_.apply(tenancy::ChangeProgram{.id = id, .changed_at = clock_.date(), .source = source});
-    if (!kept) return done({.program = nullptr, .mistakes = {}, .error = kept.error()});
     done({.program = directory_.program(id), .mistakes = {}, .error = {}});
   });
 }
 
 void Programs::start_anew(const tenancy::Program& program, const std::string& source, std::shared_ptr<const plan::Plan> plan, std::function<void(Deployed)> done) {
-  host_.forgive(program.id);
-  const Result<std::shared_ptr<hosting::Program>> started = host_.start(program.tenant, program.id, program.name, program.number, std::move(plan));
-  if (!started) return done({.program = nullptr, .mistakes = {}, .error = started.error()});
-  (*started)->when_started([this, id = program.id, source, done = std::move(done)](const Result<void>& result) {
+  // Unless this version starts, the one that is stored stays, and so does the reason why that does not run.
+  if (const std::shared_ptr<hosting::Program> stopped = host_.find(program.id)) note_reason(program.id, stopped->failure());
+  const std::optional<live::StopNote> crash = host_.forgive(program.id);
+  const auto refuse = [this, id = program.id, crash, done](const Error& error) {
+    if (const Result<void> noted = crash ? host_.blame(id, *crash) : Result<void>(); !noted) tell(noted.error().message());
+    done({.program = nullptr, .mistakes = {}, .error = error});
+  };
+  const Result<std::shared_ptr<hosting::Program>> started = host_.start(program.tenant, program.id, program.name, program.number, std::move(plan), true);
+  if (!started) return refuse(started.error());
+  (*started)->when_started([this, id = program.id, source, refuse, done = std::move(done)](const Result<void>& result) {
     Result<void> kept = result;
-    if (kept) kept = directory_.apply(tenancy::ChangeProgram{.id = id, .changed_at = clock_.date(), .source = source, .is_stopped = false});
-    if (!kept) return done({.program = nullptr, .mistakes = {}, .error = kept.error()});
+    if (kept) kept = directory_.apply(tenancy::ChangeProgram{.id = id, .changed_at = clock_.date(), .source = source, .is_stopped = false, .reason = std::string()});
+    if (!kept) return refuse(kept.error());
     done({.program = directory_.program(id), .mistakes = {}, .error = {}});
   });
+}
+
+std::string Programs::failure_of(const tenancy::Program& program, const hosting::Program* running) {
+  return running != nullptr && (program.reason.empty() || running->state() != hosting::Program::State::stopped) ? running->failure() : program.reason;
 }
 
 Result<void> Programs::remove(const tenancy::Program& program) {

@@ -1,5 +1,6 @@
 #pragma once
 // Deploying, changing and removing programs: what is compiled, what is kept, and what runs.
+#include <atomic>
 #include <functional>
 #include <mutex>
 #include <string>
@@ -39,19 +40,31 @@ class Programs {
   [[nodiscard]] std::optional<Mistakes> mistakes_in(const std::string& tenant, const std::string& name, const std::string& source) const;
   /// `done` is called when it takes events, on any thread.
   void deploy(const std::string& tenant, const std::string& name, const std::string& source, std::function<void(Deployed)> done);
-  /// Another version takes over, with all of the state that still has a meaning.
-  void reload(const tenancy::Program& program, const std::string& source, std::function<void(Deployed)> done);
-  /// The same for copies of a program of the administration, whose ids are given. They wait, but not for the program to start.
-  [[nodiscard]] Deployed deploy_copy(tenancy::Program program);
-  [[nodiscard]] Deployed reload_now(const tenancy::Program& program, const std::string& source);
+  /// Another version takes over, with all of the state that still has a meaning. One that cannot be opened is refused as by deploy(), and the
+  /// version before stays as it is.
+  void reload(const tenancy::Program& program, const std::string& source, std::function<void(Deployed)> done) { reload(program, source, nullptr, std::move(done)); }
+  /// The same for copies of a program of the administration, whose ids are given; these wait for the answer. A trial is no more than that: unless
+  /// the version runs when the call returns, it never does.
+  enum class Copying : std::uint8_t { trial, for_good };
+  [[nodiscard]] Deployed deploy_copy(tenancy::Program program, Copying copying);
+  [[nodiscard]] Deployed reload_copy(const tenancy::Program& program, const std::string& source, Copying copying);
+  /// Whether the connectors of a program can be opened, as far as that is known without starting them. The text has no mistakes.
+  [[nodiscard]] Result<void> check_connectors(const std::string& tenant, const std::string& name, const std::string& source) const;
   [[nodiscard]] Result<void> remove(const tenancy::Program& program);
   /// With its sub-tenants, its programs, its files and all that the programs have kept.
   [[nodiscard]] Result<void> remove_tenant(const std::string& id);
+
+  /// Why the stored version of a program does not run; empty: it does, or nothing is wrong with it. `running`: what the host has of it, or null.
+  [[nodiscard]] static std::string failure_of(const tenancy::Program& program, const hosting::Program* running);
 
   /// For take_troubles().
   void tell(std::string trouble);
 
  private:
+  /// `is_decided` is set by who comes first: the program, which then takes the version, or the caller, which has waited long enough. May be null.
+  void reload(const tenancy::Program& program, const std::string& source, std::shared_ptr<std::atomic<bool>> is_decided, std::function<void(Deployed)> done);
+  /// Keeps why a program does not run, for the API; empty: it does.
+  void note_reason(const std::string& id, std::string_view reason);
   /// A version of a program that has stopped takes its place.
   void start_anew(const tenancy::Program& program, const std::string& source, std::shared_ptr<const plan::Plan> plan, std::function<void(Deployed)> done);
   struct Compiled {

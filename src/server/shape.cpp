@@ -147,7 +147,7 @@ const std::vector<NamedShape>& named_shapes() {
       {"Pipeline",
        R"({id: text, name: text, status: text, source: text, uptime_secs: int, scope_level: "own" | "global", read_only: bool, global_template_id?: text})",
        "A deployed program. `status` is running, stopped, or `error: ` and why. One of the administration, which runs for all tenants, has the scope `global`."},
-      {"GlobalPipeline", "{id: text, name: text, vpl_source: text, created_at: time, updated_at: time}", "A program that runs for all tenants."},
+      {"GlobalPipeline", "{id: text, name: text, status: text, vpl_source: text, created_at: time, updated_at: time}", "A program that runs for all tenants. `status` is `running`, or `error: ` and why it does not for a tenant."},
       {"PlaygroundDiagnostic",
        "{severity: text, message: text, hint?: text, code: text, start_line: int, start_col: int, end_line: int, end_col: int}",
        "What is wrong with a program, and where."},

@@ -10,7 +10,7 @@ std::shared_ptr<hosting::Program> running_program(Services& services, const Call
   const std::shared_ptr<const tenancy::Program> program = program_of(services, call);
   if (!program) return nullptr;
   std::shared_ptr<hosting::Program> running = services.host.find(program->id);
-  if (!running) call.refuse(503, "unavailable", fmt::format("{} does not run", program->name), "Retry-After: 1\r\n");
+  if (!running) call.refuse(503, "unavailable", fmt::format("{} does not run{}{}", program->name, program->reason.empty() ? "" : ": ", program->reason), "Retry-After: 1\r\n");
   return running;
 }
 

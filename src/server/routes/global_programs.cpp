@@ -9,9 +9,10 @@
 namespace varpulis::server {
 namespace {
 
-JsonObject description(const tenancy::Program& program) {
+JsonObject description(const Services& services, const tenancy::Program& program) {
+  const std::string trouble = services.global_programs.trouble_of(program);
   JsonObject text;
-  text.set("id", program.id).set("name", program.name).set("vpl_source", program.source);
+  text.set("id", program.id).set("name", program.name).set("status", trouble.empty() ? "running" : "error: " + trouble).set("vpl_source", program.source);
   return text.set("created_at", format_time({program.created_at})).set("updated_at", format_time({program.changed_at}));
 }
 
@@ -24,7 +25,9 @@ std::shared_ptr<const tenancy::Program> global_program_of(const Services& servic
 
 }  // namespace
 
-void list_global_programs(Services& services, const CallPtr& call) { answer_list(*call, "pipelines", services.global_programs.all(), description); }
+void list_global_programs(Services& services, const CallPtr& call) {
+  answer_list(*call, "pipelines", services.global_programs.all(), [&](const tenancy::Program& program) { return description(services, program); });
+}
 
 void add_global_program(Services& services, const CallPtr& call) {
   const Result<Body> body = Body::parse(call->body);
@@ -35,7 +38,7 @@ void add_global_program(Services& services, const CallPtr& call) {
   if (const std::optional<Mistakes> mistakes = services.programs.mistakes_in(std::string(tenancy::administration), *name, *source)) return refuse_mistakes(*call, *mistakes);
   const Result<std::shared_ptr<const tenancy::Program>> added = services.global_programs.add(*name, *source);
   if (!added) return call->refuse(added.error());
-  call->answer(201, description(**added).text());
+  call->answer(201, description(services, **added).text());
 }
 
 void change_global_program(Services& services, const CallPtr& call) {
@@ -51,7 +54,7 @@ void change_global_program(Services& services, const CallPtr& call) {
   }
   const Result<std::shared_ptr<const tenancy::Program>> changed = services.global_programs.change(program->id, *name, *source);
   if (!changed) return call->refuse(changed.error());
-  call->answer(200, description(*changed ? **changed : *program).text());
+  call->answer(200, description(services, *changed ? **changed : *program).text());
 }
 
 void remove_global_program(Services& services, const CallPtr& call) {

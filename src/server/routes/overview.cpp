@@ -23,7 +23,8 @@ struct View {
 
 std::string failure_of(const View& view) {
   if (view.program->is_stopped) return view.program->reason;
-  return view.running ? view.running->failure() : "the server could not take it up, and said why when it started";
+  if (view.running || !view.program->reason.empty()) return Programs::failure_of(*view.program, view.running.get());
+  return "the server could not take it up, and said why when it started";
 }
 
 /// In the order of the programs.

@@ -11,7 +11,7 @@ namespace {
 std::string status_of(const Services& services, const tenancy::Program& program) {
   const std::shared_ptr<hosting::Program> running = services.host.find(program.id);
   if (running && running->state() != hosting::Program::State::stopped) return "running";
-  const std::string why = running ? running->failure() : program.reason;
+  const std::string why = Programs::failure_of(program, running.get());
   return why.empty() ? "stopped" : fmt::format("error: {}", why);
 }
 

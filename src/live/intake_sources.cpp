@@ -1,0 +1,136 @@
+// Starting and closing the sources of an intake, also while another intake tries to take its place.
+#include <algorithm>
+
+#include "live/intake.h"
+
+namespace varpulis::live {
+
+void Intake::Origin::confirm(std::uint64_t number) const {
+  if (source && number > before) source->confirm(number - before);
+}
+
+/// What an earlier run had taken is read.
+Result<void> Intake::begin_new_messages() {
+  has_started_ = true;
+  if (strangers_ > 0) {
+    const std::lock_guard lock(mutex_);
+    news_.push_back(fmt::format(
+        "{} messages in the journal are of connectors that the program does not have any more, and were passed over",
+        strangers_));
+  }
+  return start();
+}
+
+Result<void> Intake::start() {
+  if (sources_run_) return {};
+  VARPULIS_CHECK(begin());
+  VARPULIS_TRY(const SourcePlaces places, places_behind_journal());
+  {
+    const std::lock_guard lock(mutex_);
+    arrivals_.go_on_from(last_arrival_, clock_.now());
+    open_sources_ = origins_.size();
+  }
+  for (const std::unique_ptr<Origin>& origin : origins_) {
+    if (origin->support == nullptr) continue;
+    Result<void> started = start_source(*origin, places);
+    if (started) continue;
+    close_sources();
+    return std::move(started).error().during(fmt::format("opening the connector {}", origin->connector));
+  }
+  sources_run_ = true;
+  return {};
+}
+
+/// How far the sources were taken, with the entries that were not read yet.
+Result<Intake::SourcePlaces> Intake::places_behind_journal() {
+  SourcePlaces places = source_places_;
+  if (options_.journal == nullptr || options_.journal->next_number(options_.program) <= number_ + 1) return places;
+  VARPULIS_TRY(journal::Journal::Reader reader, options_.journal->read(options_.program, number_ + 1));
+  for (;;) {
+    VARPULIS_TRY(const std::optional<journal::Entry> entry, reader.next());
+    if (!entry) return places;
+    if (!has_messages(entry->kind)) continue;
+    const MessageBatchView batch = MessageBatchView::of(entry->kind, entry->bytes);
+    places[{std::string(batch.connector), std::string(batch.part)}] = batch.place;
+    last_arrival_ = std::max(last_arrival_, batch.arrival);
+  }
+}
+
+Result<void> Intake::start_source(Origin& origin, const SourcePlaces& all) {
+  if (!origin.source) { VARPULIS_TRY(origin.source, origin.support->open(origin.subscriptions, options_.host)); }
+  std::vector<catalog::SourcePlace> places;
+  for (const auto& [source, place] : all) {
+    if (source.first == origin.connector) places.push_back({.part = source.second, .text = place});
+  }
+  Result<void> started = origin.source->start(places, port_of(origin));
+  if (started) return started;
+  const std::string message = started.error().message();
+  const auto is_named = [&](const catalog::SourcePlace& place) {
+    return !place.text.empty() && message.find(fmt::format("`{}`", place.text)) != std::string::npos;
+  };
+  if (std::ranges::none_of(places, is_named)) return started;
+  return Error(started.error().code(),
+               message + ": if it read something else before, give the connector another name, and it begins anew");
+}
+
+/// What they gave and the journal does not have yet is dropped where it comes again: they cannot be told any more that it is safe.
+void Intake::close_sources() {
+  sources_run_ = false;
+  for (const std::unique_ptr<Origin>& origin : origins_) origin->source.reset();
+  const auto comes_again = [](const Origin& origin) {
+    const auto recurs = [&](const catalog::ConnectorSettings& each) {
+      return origin.support->recurrence(each) != catalog::Recurrence::never;
+    };
+    return origin.support != nullptr && origin.support->recurrence != nullptr &&
+           std::ranges::all_of(origin.subscriptions, recurs);
+  };
+  const std::lock_guard lock(mutex_);
+  std::erase_if(waiting_, [&](const MessageBatch& batch) {
+    if (!comes_again(*origins_[batch.origin])) return false;
+    waiting_bytes_ -= batch.bytes.size();
+    catalog::SourceMessage message;
+    for (MessageBatchView rest = MessageBatchView::of(batch.kind, batch.bytes); rest.next(message);)
+      --origins_[batch.origin]->statistics.messages;
+    return true;
+  });
+  for (const std::unique_ptr<Origin>& origin : origins_) {
+    origin->before = origin->statistics.messages;
+    origin->has_paused = false;
+  }
+}
+
+Result<bool> Intake::hand_over() {
+  VARPULIS_TRY(const bool has_room, keep_all());
+  if (!has_room) return false;
+  close_sources();
+  return keep_all();
+}
+
+/// Makes all that waits as safe as it can be, and tells the sources. False: the journal has no room.
+Result<bool> Intake::keep_all() {
+  // What lacked room before comes first, and holds up the rest.
+  if (!batches_.empty()) VARPULIS_CHECK(keep());
+  const std::size_t kept_bytes_max = std::exchange(options_.kept_bytes_max, SIZE_MAX);
+  const Result<void> taken = take_waiting();
+  options_.kept_bytes_max = kept_bytes_max;
+  VARPULIS_CHECK(taken);
+  if (!batches_.empty()) return false;
+  if (!keeps()) {
+    VARPULIS_TRY([[maybe_unused]] const bool is_opened, open_kept(nullptr));
+    return true;
+  }
+  VARPULIS_CHECK(options_.journal->sync());
+  confirm_kept();
+  return true;
+}
+
+/// After a sync of the journal.
+void Intake::confirm_kept() {
+  std::vector<std::uint64_t> safe(origins_.size());
+  for (const Kept& kept : kept_) {
+    if (!kept.tick) safe[kept.batch.origin] = kept.batch.last;
+  }
+  for (std::size_t i = 0; i < origins_.size(); ++i) origins_[i]->confirm(safe[i]);
+}
+
+}  // namespace varpulis::live
