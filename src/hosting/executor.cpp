@@ -81,8 +81,8 @@ void Executor::set_alarm(Task& task, std::optional<std::int64_t> moment) {
   if (task.alarm_) alarms_.erase({*task.alarm_, &task});
   task.alarm_ = moment;
   if (!moment) return;
-  const bool is_first = alarms_.insert({*moment, &task}).first == alarms_.begin();
-  if (is_first) lanes_.front().came.notify_one();  // whoever waits for a later one
+  const auto alarm = alarms_.insert({*moment, &task}).first;
+  if (alarm == alarms_.begin()) lanes_.front().came.notify_one();  // whoever waits for a later one
 }
 
 /// Queues what is due, and gives the time until the next alarm.

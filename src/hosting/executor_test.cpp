@@ -4,6 +4,7 @@
 
 #include <atomic>
 #include <functional>
+#include <future>
 #include <latch>
 
 #include <gtest/gtest.h>
@@ -133,6 +134,23 @@ TEST(Executor, puts_who_uses_much_behind_others) {
   EXPECT_EQ(priority_of_light, priority());
   executor.remove(works);
   executor.remove(rests);
+}
+
+TEST(Executor, rings_the_alarm_that_a_thread_behind_has_set) {
+  CountingClock clock(10 * ns_per_ms);
+  Executor::Group heavy;
+  Executor executor(clock, {.threads = 1, .threads_of_group = 1, .threads_behind = 1});
+  std::promise<void> has_rung;
+  int runs = 0;
+  // Long before its 1000th run it is behind, and the thread that rings alarms has nothing to wait for.
+  Work works(heavy, [&]() -> Executor::Task::Next {
+    if (++runs <= 1000) return runs < 1000 ? Executor::Task::at_once : clock.now();
+    has_rung.set_value();
+    return {};
+  });
+  executor.wake(works);
+  EXPECT_EQ(has_rung.get_future().wait_for(std::chrono::seconds(20)), std::future_status::ready);
+  executor.remove(works);
 }
 
 TEST(Executor, does_not_run_what_was_removed) {
