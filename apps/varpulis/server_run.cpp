@@ -243,10 +243,14 @@ void ServerRun::drain() {
 int ServerRun::close() {
   tell("stopping: requests are answered, and programs save their state; once more ends at once", telemetry::LogLevel::info);
   const std::int64_t limit = invocation_.duration_ns("drain-timeout"), end = program_clock_.now() + limit;
+  for (const std::shared_ptr<hosting::Program>& program : host_->programs()) program->prepare_close();
   const bool are_answered = server_->finish(std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::nanoseconds(limit / answering_share)));
   std::vector<std::string> errors;
   const bool are_saved = host_->close(std::max<std::int64_t>(end - program_clock_.now(), 0), errors);
   for (const std::string& error : errors) tell(error);
+  for (const std::shared_ptr<hosting::Program>& program : host_->programs()) {
+    for (const std::string& rows : program->undelivered()) tell(fmt::format("{}: {}", program->who().name, rows));
+  }
   if (const Result<void> saved = quotas_->save(); !saved) tell(fmt::format("what tenants have used since the last time is not saved: {}", saved.error().message()));
   if (const std::string trouble = sign_in_->look_after(true); !trouble.empty()) tell(trouble);
   if (!are_answered) tell("some requests were not answered");

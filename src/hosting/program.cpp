@@ -67,7 +67,10 @@ class Program::Ways final : public live::Outlets {
     keep_bad_records(false);
     return true;
   }
-  [[nodiscard]] Result<bool> is_settled() override { return ports_.settle(); }
+  [[nodiscard]] Result<bool> is_settled() override {
+    VARPULIS_TRY(const bool have_arrived, ports_.settle());
+    return have_arrived || program_.ends_soon_;
+  }
   [[nodiscard]] Result<bool> secure(std::uint64_t /*position*/) override {
     VARPULIS_CHECK(ports_.make_durable());
     keep_bad_records(true);
@@ -152,6 +155,7 @@ Result<void> Program::open() {
   VARPULIS_TRY(std::unique_ptr<live::Intake> intake, open_intake(*plan_));
   use(std::move(intake));
   VARPULIS_TRY(ports_, live::SinkPorts::open(*plan_, surroundings_.catalog, sink_host(), surroundings_.clock, live::Patience::of_driver));
+  ports_->stop_waiting_when([this] { return ends_soon_.load(); });
   saver_ = std::make_unique<Saver>(surroundings_.savers, *who_.saving_group, [this] { surroundings_.executor.wake(*this); });
   sink_ = std::make_unique<Sink>(*this);
   ways_ = std::make_unique<Ways>(*this);
@@ -312,7 +316,7 @@ Result<Program::Next> Program::step() {
   if (!is_resumed_) VARPULIS_CHECK(resume());
   if (!is_resumed_) return Next(Task::at_once);
   // No epoch begins before there is room for what comes of it.
-  if (ports_->retries_at()) {
+  if (ports_->retries_at() && !must_answer()) {
     VARPULIS_CHECK(ports_->pass_on(true));
     is_held_up_ = ports_->retries_at().has_value();
     if (const auto at = ports_->retries_at()) return Next(*at);
@@ -416,17 +420,6 @@ void Program::close(std::function<void(Result<void>)> done) {
       return closed;
     }));
   });
-}
-
-Result<void> Program::save_last() {
-  if (!is_resumed_) return {};
-  VARPULIS_CHECK(deployment_->end(*intake_, false));
-  VARPULIS_CHECK(ports_->pass_on(true));
-  VARPULIS_CHECK(ports_->deliver());
-  VARPULIS_TRY([[maybe_unused]] const bool is_saved, deployment_->close());
-  ports_->give_up(true);
-  ports_->hand_over_refused(dead_letters_.get());
-  return dead_letters_ ? dead_letters_->close() : Result<void>();
 }
 
 void Program::stop(const Error& cause) {

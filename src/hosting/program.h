@@ -116,6 +116,10 @@ class Program final : Executor::Task {
   void write_dead_letters();
   [[nodiscard]] std::shared_ptr<const plan::Plan> plan() const { return plan_; }
 
+  /// The process is about to end: requests do not wait for sinks any more.
+  void prepare_close();
+  /// For which sinks the last checkpoint has rows, a sentence each. Once close() is done.
+  [[nodiscard]] std::vector<std::string> undelivered() const;
   /// Saves a last checkpoint and stops; `done` is called when that is over, on any thread.
   void close(std::function<void(Result<void>)> done);
 
@@ -162,7 +166,10 @@ class Program final : Executor::Task {
   void do_asked();
   [[nodiscard]] Result<Next> step();
   void give_results(std::uint64_t bad_records);
+  // program_end.cpp
+  [[nodiscard]] bool must_answer() const;
   [[nodiscard]] Result<void> save_last();
+
   void stop(const Error& cause);
   /// Stops it, and says so to Surroundings::stopped.
   void fail(const Error& cause);
@@ -179,6 +186,7 @@ class Program final : Executor::Task {
   std::shared_ptr<const plan::Plan> plan_;
   ResultFeed results_;
   std::atomic<State> state_ = State::starting;
+  std::atomic<bool> ends_soon_ = false;
   std::atomic<bool> is_held_up_ = false;  // by somebody else
   std::atomic<std::uint64_t> events_ = 0, outputs_ = 0, bad_records_ = 0;
 
@@ -213,7 +221,7 @@ class Program final : Executor::Task {
   std::vector<std::function<void(const Result<void>&)>> to_be_told_;  // when it has started
   std::optional<Error> failure_;
   bool is_replaced_ = false;  // the intake, at the moment
-  std::vector<std::string> stream_names_;
+  std::vector<std::string> stream_names_, undelivered_;
 };
 
 }  // namespace varpulis::hosting

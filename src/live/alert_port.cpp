@@ -59,6 +59,7 @@ void AlertPort::take_answers() {
   refused_later_ += refusals.size();
   refused_.add(std::move(refusals));
   if (*durable == answered_) return;
+  failures_before_ = sink_->health().failures;
   for (; answered_ < *durable; ++answered_) {
     held_bytes_ -= held_.front().size();
     held_.pop_front();
@@ -156,7 +157,8 @@ SinkStatistics AlertPort::statistics() {
           .retries = health.failures,
           .state = sink_->state(),
           .kept = refused_.kept(),
-          .circuit = circuit_of(health)};
+          .circuit = circuit_of(health),
+          .is_failing = health.is_cut_off || (!held_.empty() && health.failures > failures_before_)};
 }
 
 }  // namespace varpulis::live

@@ -50,6 +50,7 @@ class AlertPort final : public Port {
   std::size_t held_bytes_ = 0;
   std::size_t offered_ = 0;       // the first ones of them: the sink has taken them
   std::uint64_t answered_ = 0, refused_later_ = 0;
+  std::uint64_t failures_before_ = 0;  // the last answer
   std::int64_t waiting_since_ = 0;  // for any answer; 0: it does not
   bool has_told_ = false;           // that it waits
   std::uint64_t kept_ = 0;          // for the next run

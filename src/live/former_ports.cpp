@@ -59,11 +59,9 @@ bool SinkPorts::is_over(Named& former) {
   const SinkStatistics now = former.port->statistics();
   if (std::exchange(former.former->waiting, now.waiting) != now.waiting) former.former->since = clock_->now();
   const bool is_in_time =
-      clock_->now() - former.former->since < (now.state.empty() ? patience_with_silent : patience_with_failing);
+      clock_->now() - former.former->since < (now.is_failing ? patience_with_failing : patience_with_silent);
   if (is_settled && !*is_settled && is_in_time) return false;
-  const std::string why = !is_settled         ? is_settled.error().message()
-                          : now.state.empty() ? std::string("it does not answer")
-                                              : now.state.substr(0, now.state.find("; next attempt"));
+  const std::string why = is_settled ? trouble_of(now) : is_settled.error().message();
   leave_unsent(former.connector, former.mark, former.port->unsent(),
                fmt::format("the program was changed, and the connector as it was takes nothing: {}", why));
   leave(former.connector, former.mark, former.port->take_refused());

@@ -5,6 +5,11 @@
 
 namespace varpulis::live {
 
+std::string trouble_of(const SinkStatistics& sink) {
+  if (!sink.is_failing || sink.state.empty()) return "it does not answer";
+  return sink.state.substr(0, sink.state.find("; next attempt"));
+}
+
 SinkStatistics::Circuit circuit_of(const catalog::SinkHealth& health) {
   if (!health.is_cut_off) return SinkStatistics::Circuit::closed;
   return health.is_trying ? SinkStatistics::Circuit::half_open : SinkStatistics::Circuit::open;

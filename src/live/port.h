@@ -27,8 +27,11 @@ struct SinkStatistics {
     open,       // and until the next one nothing is tried
   };
   Circuit circuit = Circuit::closed;
+  bool is_failing = false;  // the circuit is not closed, or rows wait and an attempt has failed since the last one arrived
 };
 
+/// Why rows have not arrived, for a sink that is not tried again.
+[[nodiscard]] std::string trouble_of(const SinkStatistics& sink);
 [[nodiscard]] SinkStatistics::Circuit circuit_of(const catalog::SinkHealth& health);
 
 /// Rows that never arrive, until they are in the file of dead letters.

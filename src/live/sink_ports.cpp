@@ -89,7 +89,7 @@ void SinkPort::take_answers() {
 }
 
 void SinkPort::note_durable(std::uint64_t durable) {
-  durable_ = durable;
+  if (std::exchange(durable_, durable) != durable) failures_before_ = sink_->health().failures;
   while (!on_the_way_.empty() && on_the_way_.front().end <= durable_) on_the_way_.pop_front();
 }
 
@@ -207,7 +207,8 @@ SinkStatistics SinkPort::statistics() {
           .waits_ns = waiting_since_ == 0 ? 0 : clock_.now() - waiting_since_,
           .state = sink_->state(),
           .kept = refused_.kept(),
-          .circuit = circuit_of(health)};
+          .circuit = circuit_of(health),
+          .is_failing = health.is_cut_off || (records_ + taken_ > durable_ && health.failures > failures_before_)};
 }
 
 Result<SinkPorts> SinkPorts::open(const plan::Plan& plan, const catalog::Catalog& catalog, const catalog::SinkHost& host, Clock& clock, Patience patience) {
@@ -271,7 +272,7 @@ Result<void> SinkPorts::deliver_what_arrives(bool is_hurried) {
     for (const Named& each : ports_) {
       each.port->sink().hurry();
       const SinkStatistics now = each.port->statistics();
-      const std::int64_t patience = now.state.empty() ? (is_hurried ? patience_with_failing : patience_with_silent) : (is_hurried ? 0 : patience_with_failing);
+      const std::int64_t patience = now.is_failing ? (is_hurried ? 0 : patience_with_failing) : (is_hurried ? patience_with_failing : AlertPort::patience);
       waiting += now.waiting;
       is_awaited = is_awaited || (now.waiting > 0 && clock_->now() - since < patience);
     }
@@ -363,6 +364,19 @@ void SinkPorts::take_up(const std::vector<OutputPlace>& unsent) {
     else if (is_awaited) leave_unsent(rows.sink.substr(unsent_rows_mark.size(), target - 1 - unsent_rows_mark.size()), {}, rows.text, cause);
     else orphans_.add(rows.text, cause);
   }
+}
+
+std::vector<SinkPorts::Undelivered> SinkPorts::undelivered(bool is_kept) {
+  std::vector<Undelivered> all;
+  for (const Named& each : ports_) {
+    const SinkStatistics now = each.port->statistics();
+    if (now.waiting == 0) continue;
+    const bool is_one = now.waiting == 1;
+    const std::string_view fate = !is_kept ? "lost, since no state is kept" : is_one ? "kept, and the next start sends it" : "kept, and the next start sends them";
+    all.push_back({.text = fmt::format("{} {} not reached the sink {} and {} {}: {}", now.waiting, is_one ? "row has" : "rows have", each.connector, is_one ? "is" : "are", fate, trouble_of(now)),
+                   .is_lost = !is_kept && each.is_awaited});
+  }
+  return all;
 }
 
 void SinkPorts::give_up(bool is_kept) {

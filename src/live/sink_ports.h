@@ -78,6 +78,7 @@ class SinkPort final : public Port {
   std::uint64_t durable_ = 0, retries_ = 0;
   std::deque<OnTheWay> on_the_way_;  // bounded by what the sink takes before it says try_again
   std::string place_of_unsent_;
+  std::uint64_t failures_before_ = 0;  // the last row arrived
   std::function<bool()> is_urgent_;
   RefusedRows refused_;
   std::uint64_t refused_later_ = 0;  // of them, after they were taken
@@ -88,8 +89,8 @@ class SinkPort final : public Port {
 /// The ports of all sinks of a program. Sinks with one target share a port.
 class SinkPorts {
  public:
-  /// Rows for a sink that the program does not have any more become dead letters once none has arrived for so long: where the sink says what is
-  /// wrong, and where it is silent.
+  /// Rows for a sink that the program does not have any more become dead letters once none has arrived for so long: where attempts fail, and where
+  /// the sink is silent.
   static constexpr std::int64_t patience_with_failing = 5 * ns_per_s, patience_with_silent = 30 * ns_per_s;
 
   /// Opens the sinks through the descriptors of their connector types. `clock` outlives the ports.
@@ -107,8 +108,8 @@ class SinkPorts {
   [[nodiscard]] Result<void> pass_on(bool at_once);
   [[nodiscard]] Result<void> make_durable();
   [[nodiscard]] Result<void> deliver();
-  /// The same, but it gives up on a sink at which nothing arrives for as long as former ports are given. `is_hurried`: it waits for no sink that
-  /// says what is wrong, and for the others patience_with_failing in all.
+  /// The same, but it gives up once nothing has arrived for a while. `is_hurried`: it waits for no sink whose attempts fail, and for the others
+  /// patience_with_failing in all.
   [[nodiscard]] Result<void> deliver_what_arrives(bool is_hurried);
   /// As in Port, of all of them.
   [[nodiscard]] Result<bool> settle();
@@ -123,6 +124,12 @@ class SinkPorts {
   [[nodiscard]] std::vector<OutputPlace> unsent();
   void take_up(const std::vector<OutputPlace>& unsent);
 
+  /// At the end: for which sinks rows are left, and why, a sentence each. `is_kept`: a checkpoint has them.
+  struct Undelivered {
+    std::string text;
+    bool is_lost = false;  // rows of `.to`, which a program promises to deliver
+  };
+  [[nodiscard]] std::vector<Undelivered> undelivered(bool is_kept);
   /// After the last checkpoint; `is_kept`: there is one.
   void give_up(bool is_kept);
   /// Rows that never arrive go to this file, which its owner flushes; null: they are only counted.

@@ -1,0 +1,68 @@
+"""A server whose sink takes nothing says so, and does not wait for it when it is stopped.
+
+usage: dead_sink_test.py PROGRAM
+"""
+import signal
+import threading
+
+from api import Api
+from changed_connectors_test import Changed, to_hook
+from connectors import wait_until
+from program import main
+
+
+class DeadSink(Changed):
+    def test_a_stop_names_it_and_the_next_start_sends_its_rows(self) -> None:
+        api = Api(self, "--state-dir", "state", "--drain-timeout", "1h")
+        api.deploy(to_hook(self.closed_port))
+        for v in (1, 2):
+            api.inject("rules", "T", v=v)
+        for _ in range(2):
+            self.assertIn("rules: 2 rows have not reached the sink Hook and are kept, and the next start sends them", api.stop())
+            api.start()
+        api.stop()
+        self.closed.close()
+        receiver = self.receiver(self.closed_port)
+        api.start()
+        api.inject("rules", "T", v=3)
+        self.assertEqual(self.received(receiver, 3), [(1, 1), (2, 1), (3, 1)])
+        self.assertNotIn("Hook", api.stop())
+
+    def test_requests_that_wait_for_it_are_answered_at_a_stop(self) -> None:
+        api = Api(self, "--state-dir", "state", "--drain-timeout", "1h")
+        api.deploy(to_hook(self.closed_port))
+        # More than the sink holds.
+        events = [{"event_type": "T", "fields": {"v": "x" * 100_000}}] * 5
+        statuses: list[int] = []
+
+        def send() -> None:
+            while not has_stopped.is_set():
+                statuses.append(api.call("POST", "/api/v1/pipelines/rules/events-batch", {"events": events}).status)
+
+        def is_waiting() -> bool:
+            shown = api.call("GET", "/api/v1/overview/rules").json
+            return "it has waited for the sink" in shown["program"]["status"]
+
+        has_stopped = threading.Event()
+        sender = threading.Thread(target=send)
+        sender.start()
+        try:
+            wait_until(is_waiting, "the program waits")
+        finally:
+            has_stopped.set()
+        said = api.stop()
+        sender.join()
+        self.assertEqual(set(statuses), {200})
+        self.assertIn(f"{5 * len(statuses)} rows have not reached the sink Hook and are kept", said)
+
+    def test_without_a_state_its_rows_are_lost_and_that_is_said(self) -> None:
+        api = Api(self, "--drain-timeout", "1h")
+        api.deploy(to_hook(self.closed_port))
+        api.inject("rules", "T", v=1)
+        api.process.send_signal(signal.SIGTERM)
+        self.assertIn("rules: 1 row has not reached the sink Hook and is lost", api.process.communicate(timeout=60)[1])
+        self.assertEqual(api.process.returncode, 1)
+
+
+if __name__ == "__main__":
+    main()
