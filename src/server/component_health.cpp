@@ -40,7 +40,7 @@ std::map<std::string, ConnectorState> connectors_of(const hosting::Program::Numb
   }
   for (const live::SinkStatistics& sink : numbers.sinks) {
     const std::string why = sink.state.empty() ? std::string("its other side takes nothing at the moment") : sink.state;
-    note(sink.connector, sink.waits_ns == 0 ? Condition::up : Condition::down, why);
+    note(sink.connector, sink.waits_ns == 0 && !sink.is_failing ? Condition::up : Condition::down, why);
   }
   return all;
 }

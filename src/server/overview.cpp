@@ -32,9 +32,14 @@ std::optional<Judgement> judge_sinks(const ProgramFacts& facts) {
     if (sink.waits_ns < told_after) continue;
     return late(fmt::format("Late: it has waited for the sink `{}` for {}{}", sink.connector, lasting(sink.waits_ns), because(sink.state)), fmt::format("sink `{}` is slow", sink.connector));
   }
-  for (std::size_t i = 0; i < std::min(facts.stalls.size(), facts.numbers->sinks.size()); ++i) {
+  for (std::size_t i = 0; i < facts.numbers->sinks.size(); ++i) {
     const live::SinkStatistics& sink = facts.numbers->sinks[i];
-    if (sink.waiting == 0 || facts.stalls[i] < (sink.state.empty() ? gathers_up_to : told_after)) continue;
+    if (sink.is_failing && sink.waiting == 0) {
+      return late(fmt::format("Results will be late: the sink `{}` cannot be reached{}", sink.connector, because(sink.state)), fmt::format("sink `{}` does not answer", sink.connector));
+    }
+    // Stalls are counted from the first look, so that a page that was just opened knows of none.
+    const bool has_stalled = i < facts.stalls.size() && facts.stalls[i] >= (sink.state.empty() ? gathers_up_to : told_after);
+    if (sink.waiting == 0 || !(sink.is_failing || has_stalled)) continue;
     return late(fmt::format("Results are late: {} {} for the sink `{}`{}", counted(sink.waiting, "row"), sink.waiting == 1 ? "waits" : "wait", sink.connector, because(sink.state)),
                 fmt::format("sink `{}` does not answer", sink.connector));
   }

@@ -98,7 +98,7 @@ JsonList sinks_json(const std::vector<live::SinkStatistics>& sinks) {
   JsonList list;
   for (const live::SinkStatistics& sink : sinks) {
     JsonObject text;
-    text.set("connector", sink.connector).set("state", sink.waits_ns > 0 ? "waiting" : "open");
+    text.set("connector", sink.connector).set("state", sink.waits_ns > 0 || sink.is_failing ? "waiting" : "open");
     if (!sink.state.empty()) text.set("trouble", sink.state);
     text.set("rows_sent", sink.sent).set("rows_waiting", sink.waiting).set("rows_refused", sink.refused).set("retries", sink.retries);
     list.add(text);

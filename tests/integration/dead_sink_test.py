@@ -8,10 +8,35 @@ import threading
 from api import Api
 from changed_connectors_test import Changed, to_hook
 from connectors import wait_until
-from program import main
+from program import Row, main
 
 
 class DeadSink(Changed):
+    def test_the_first_look_at_the_page_shows_it(self) -> None:
+        for text in (to_hook(0), 'connector Hook = http(url: "http://127.0.0.1:0/")\nstream Out = T .alert(to: Hook, message: "v")\n'):
+            api = Api(self)
+            receiver = self.receiver()
+            receiver.answers += [(503, {}, "")] * 100
+            api.deploy(text.replace(":0/", f":{receiver.server_port}/"))
+            api.inject("rules", "T", v=1)
+            receiver.wait_for(2)
+            shown = api.call("GET", "/api/v1/overview").json
+            self.assertEqual(shown["summary"], "1 program late: sink `Hook` does not answer")
+            self.assertIn("503", shown["programs"][0]["status"])
+
+    def test_a_refused_address_never_keeps_up_once_an_attempt_has_failed(self) -> None:
+        api = Api(self)
+        api.deploy(to_hook(self.closed_port))
+        api.inject("rules", "T", v=1)
+        shown: Row = {}
+
+        def has_failed() -> bool:
+            shown.update(api.call("GET", "/api/v1/overview/rules").json)
+            return any(sink["retries"] > 0 for sink in shown["sinks"])
+
+        wait_until(has_failed, "an attempt has failed")
+        self.assertIn("Results are late: 1 row waits for the sink `Hook`", shown["program"]["status"])
+
     def test_a_stop_names_it_and_the_next_start_sends_its_rows(self) -> None:
         api = Api(self, "--state-dir", "state", "--drain-timeout", "1h")
         api.deploy(to_hook(self.closed_port))
