@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "apps/varpulis/listen_address.h"
+#include "apps/varpulis/run_clock.h"
 #include "apps/varpulis/version.h"
 #include "connect/network.h"
 #include "net/http_server.h"
@@ -111,6 +112,7 @@ void HttpMetrics::answer_all() {
   if (waiting_.empty()) return;
   telemetry::ProcessNumbers process{
       .version = std::string(version()), .now = std::chrono::steady_clock::now(), .usage = telemetry::process_usage(), .server = {}};
+  process.clock_jumps = clock_jumps();
   if (numbers_->live.journal) process.journal = {.statistics = *numbers_->live.journal, .sync_age = numbers_->live.sync_age};
   const net::HttpAnswer answer{.status = 200,
                                .body = telemetry::metrics_text({numbers_.get(), 1}, process),

@@ -205,6 +205,7 @@ Result<LoopResult> ProgramRun::loop() {
 
 void ProgramRun::between_steps() {
   if (intake_ != nullptr) std::ranges::for_each(intake_->news(), [this](const std::string& news) { tell(news); });
+  if (intake_ != nullptr) std::ranges::for_each(clock_news(), [this](const std::string& news) { tell(news); });
   if (meter_) meter_->end_step();
   if (metrics_ && metrics_->is_asked()) metrics_->give(numbers());
   if (questioned_ != nullptr && questioned_->exchange(false)) {

@@ -1,5 +1,7 @@
 #pragma once
 #include <atomic>
+#include <string>
+#include <vector>
 
 #include "live/clock.h"
 
@@ -12,11 +14,17 @@ class RunClock final : public live::Clock {
   explicit RunClock(const std::atomic<bool>& interrupted, std::int64_t grace = 0) : interrupted_(interrupted), grace_(grace) {}
   [[nodiscard]] std::int64_t now() override;
   [[nodiscard]] std::int64_t date() override;
+  [[nodiscard]] std::uint64_t jumps() override;
   [[nodiscard]] bool wait_until(std::int64_t moment) override;
 
  private:
   const std::atomic<bool>& interrupted_;
   std::int64_t grace_;
 };
+
+/// Of the time of day, which all clocks of the process share (live/calendar.h).
+[[nodiscard]] std::uint64_t clock_jumps();
+/// Looks at it, and says what has happened to it since the last call. To be called several times a second.
+[[nodiscard]] std::vector<std::string> clock_news();
 
 }  // namespace varpulis::app

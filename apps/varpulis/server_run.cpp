@@ -63,6 +63,7 @@ bool ServerRun::has_recovered() const {
 
 void ServerRun::look_after() {
   for (const std::string& news : services_->look_after()) tell(news);
+  for (const std::string& news : clock_news()) tell(news);
   server_->end_outdated();
   if (const std::string trouble = sign_in_->look_after(); !trouble.empty()) tell(trouble);
   if (settings_watch_->is_due()) renew_settings();

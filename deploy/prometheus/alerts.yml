@@ -203,6 +203,14 @@ groups:
           description: "{{ $labels.instance }}: nobody answers, or not in time."
           runbook: docs/runbook/alerts.md#varpulisdown
 
+      - alert: VarpulisClockJumped
+        expr: increase(varpulis_clock_jumps_total[15m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: The clock of the machine has jumped
+          description: "{{ $labels.instance }}: its time of day has moved by more than 5 seconds at once."
+          runbook: docs/runbook/alerts.md#varpulisclockjumped
+
       - alert: VarpulisHighMemoryUsage
         expr: process_resident_memory_bytes{job="varpulis"} > 2e9
         for: 5m

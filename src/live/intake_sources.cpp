@@ -1,6 +1,7 @@
 // Starting and closing the sources of an intake, also while another intake tries to take its place.
 #include <algorithm>
 
+#include "live/calendar.h"
 #include "live/intake.h"
 
 namespace varpulis::live {
@@ -28,6 +29,9 @@ Result<void> Intake::start() {
   {
     const std::lock_guard lock(mutex_);
     arrivals_.go_on_from(last_arrival_, clock_.now());
+    if (const std::int64_t date = clock_.date(); last_arrival_ > date + Calendar::believed_after) {
+      news_.push_back(fmt::format("earlier messages came {} ahead of this machine's clock: times of arrival never go back, and stay ahead of it", rough_duration(last_arrival_ - date)));
+    }
     open_sources_ = origins_.size();
   }
   for (const std::unique_ptr<Origin>& origin : origins_) {

@@ -94,6 +94,7 @@ Measurements measure(Services& services, std::string_view tenant) {
   all.process.version = services.version;
   all.process.now = moment_of(services.clock.now());
   all.process.usage = telemetry::process_usage();
+  all.process.clock_jumps = services.clock.jumps();
   all.process.server.emplace();
   ActivePrograms active;
   for (const telemetry::ProgramNumbers& program : all.programs) active[program.tenant_id] += program.is_up.value_or(false) ? 1U : 0U;

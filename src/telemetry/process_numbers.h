@@ -53,6 +53,7 @@ struct ProcessNumbers {
   std::optional<JournalNumbers> journal = {};  // none: there is no journal
   std::vector<ExportNumbers> exports = {};
   std::optional<ServerNumbers> server = {};  // none: the process runs one program
+  std::uint64_t clock_jumps = 0;
 };
 
 }  // namespace varpulis::telemetry

@@ -48,6 +48,7 @@ HEALTHY: Series = {
     "varpulis_numbers_age_seconds": stays(1), "varpulis_pipeline_up": stays(1), 'varpulis_matches_open{stream="Paid"}': stays(50), 'varpulis_state_bytes{stream="Paid"}': stays(1e6),
     'varpulis_connector_healthy{connector="Bus",connector_type="mqtt"}': stays(1), 'varpulis_circuit_breaker_state{sink="Bus"}': stays(0),
     'varpulis_sink_events_total{sink="Bus",result="refused"}': stays(0), 'varpulis_checkpoint_age_seconds{pipeline="rules"}': stays(60),
+    "varpulis_clock_jumps_total": stays(1),
     "varpulis_journal_sync_seconds_total": grows(0.5), "varpulis_journal_syncs_total": grows(100), "process_resident_memory_bytes": stays(3e8),
     'varpulis_http_requests_total{status="200"}': grows(6_000), 'varpulis_http_requests_total{status="500"}': grows(1),
 }
@@ -73,6 +74,7 @@ TROUBLE: list[tuple[Series, set[str]]] = [
     ({'varpulis_checkpoint_age_seconds{pipeline="rules"}': stays(1_000)}, {"CheckpointOld"}),
     (steps("varpulis_checkpoint_duration_seconds", 1, 1), {"CheckpointSlow"}),
     ({"varpulis_journal_sync_seconds_total": grows(50)}, {"JournalSlow"}),
+    ({"varpulis_clock_jumps_total": grows(1)}, {"ClockJumped"}),
     ({"up": stays(0)}, {"Down"}),
     ({"process_resident_memory_bytes": stays(3e9)}, {"HighMemoryUsage"}),
     ({"process_resident_memory_bytes": stays(5e9)}, {"HighMemoryUsage", "CriticalMemoryUsage"}),

@@ -12,7 +12,7 @@ packages_of() {
     # What connectors talk to.
     services) echo python3 redis-server nats-server postgresql mariadb-server-core mariadb-client-core sqlite3 mosquitto mosquitto-clients openssl ;;
     test)
-      echo "$(packages_of services)" git curl libgtest-dev libgmock-dev python3-aiosmtpd python3-websocket python3-yaml prometheus neovim
+      echo "$(packages_of services)" git curl libgtest-dev libgmock-dev python3-aiosmtpd python3-websocket python3-yaml prometheus neovim libfaketime
       # A browser looks at the pages that we write. Ubuntu has no package of it.
       if grep -qs '^ID=debian' /etc/os-release; then echo chromium; fi ;;
     lint) echo git python3 ;;
