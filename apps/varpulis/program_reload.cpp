@@ -40,7 +40,7 @@ Result<void> ProgramRun::take_over(const ProgramText& next) {
   }
   deployment_->drain();
   VARPULIS_CHECK(connectors_->pass_on(true));
-  VARPULIS_TRY(live::SinkPorts connectors, live::SinkPorts::open(*plan, session_.catalog, host_, sink_clock_));
+  VARPULIS_TRY(live::SinkPorts connectors, live::SinkPorts::open(*plan, session_.catalog, host_, sink_clock_, live::Patience::of_ports, receipts_.get()));
   VARPULIS_TRY(const std::vector<plan::StreamChange> changes, deployment_->reload(plan));
   *connectors_ = std::move(connectors);
   sink_->use(*plan);

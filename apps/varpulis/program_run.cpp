@@ -84,6 +84,7 @@ Result<void> ProgramRun::open() {
   host_ = {.show = [&told](std::string_view text) { told.write(text); },
            .tell = [this](std::string_view text) { tell(text); }};
   VARPULIS_TRY(state_, RunState::open(invocation_, program_, has_sources_, session_));
+  receipts_ = state_->receipts(clock_);
   VARPULIS_CHECK(finish_earlier_version());
   VARPULIS_CHECK(open_inputs());
   VARPULIS_CHECK(open_outputs());
@@ -114,6 +115,7 @@ Result<void> ProgramRun::open_inputs() {
   }
   live::Intake::Options options{.input = {}};
   state_->set(options);
+  options.receipts = receipts_.get();
   if (recording_) options.recording = &recording_->journal();
   VARPULIS_TRY(std::unique_ptr<live::Intake> intake,
                open_connectors(invocation_, *plan_, bad_records, std::move(options), clock_, session_));
@@ -124,7 +126,7 @@ Result<void> ProgramRun::open_inputs() {
 }
 
 Result<void> ProgramRun::open_outputs() {
-  VARPULIS_TRY(connectors_, live::SinkPorts::open(*plan_, session_.catalog, host_, sink_clock_));
+  VARPULIS_TRY(connectors_, live::SinkPorts::open(*plan_, session_.catalog, host_, sink_clock_, live::Patience::of_ports, receipts_.get()));
   sink_.emplace(shown(*connectors_), *plan_, session_);
   outlets_.emplace(*sink_, &*connectors_, dead_letters_ ? &*dead_letters_ : nullptr, session_);
   return {};

@@ -83,6 +83,7 @@ class ProgramRun {
   std::optional<codec::DeadLetterFile> dead_letters_;
   RunClock clock_, sink_clock_;
   std::optional<RunState> state_;
+  std::unique_ptr<live::Receipts> receipts_;  // null: messages are not kept
   std::unique_ptr<Recording> recording_;
   std::unique_ptr<codec::EventReader> reader_;
   live::Intake* intake_ = nullptr;  // the reader, if has_sources_

@@ -69,7 +69,7 @@ Result<bool> ProgramRun::take_journal(const EarlierVersion& earlier) {
   options.is_replay = true;
   VARPULIS_TRY(const std::unique_ptr<live::Intake> intake, open_connectors(invocation_, *plan, dead_letters, std::move(options), clock_, session_));
   const std::unique_ptr<CrashWatch> crashes = state_->watch(*intake);
-  VARPULIS_TRY(live::SinkPorts connectors, live::SinkPorts::open(*plan, session_.catalog, host_, sink_clock_));
+  VARPULIS_TRY(live::SinkPorts connectors, live::SinkPorts::open(*plan, session_.catalog, host_, sink_clock_, live::Patience::of_ports, receipts_.get()));
   // The change may have mended the address of a sink: what does not arrive soon goes into the checkpoint, and the changed program sees to it.
   connectors.stop_waiting_when([] { return true; });
   ResultSink sink(shown(connectors), *plan, session_);

@@ -57,7 +57,8 @@ void RunOutlets::take_up(const std::vector<live::OutputPlace>& unsent) {
 void RunOutlets::keep_bad_records(bool to_disk) {
   if (dead_letters_ == nullptr) return;
   // Those that cannot be kept are no reason to stop: they are counted, and that is told once.
-  if (const Result<void> written = dead_letters_->flush(to_disk); !written) {
+  const Result<void> written = connectors_ != nullptr ? connectors_->flush_letters(*dead_letters_, to_disk) : dead_letters_->flush(to_disk);
+  if (!written) {
     session_.error.write(fmt::format("warning: {}: from here on bad records are only counted\n", written.error().message()));
     session_.error.flush();
   }

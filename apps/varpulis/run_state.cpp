@@ -194,6 +194,10 @@ void RunState::set(live::Intake::Options& options) const {
   options.alone_to = alone_to_;
 }
 
+std::unique_ptr<live::Receipts> RunState::receipts(live::Clock& clock) const {
+  return keeps_messages_ ? std::make_unique<live::Receipts>(*journal_, journal_program, clock) : nullptr;
+}
+
 std::string RunState::version_path() const { return folder_ + "/program"; }
 
 Result<std::optional<ProgramFiles>> RunState::version() const {
@@ -210,7 +214,14 @@ Result<bool> RunState::has_more() const {
   std::vector<std::string> damaged;
   VARPULIS_TRY(const std::optional<live::Checkpoint> newest, checkpoints_->latest(damaged));
   const live::JournalRecord seen = newest ? live::known_places(newest->inputs).next.value_or(live::JournalRecord()) : live::JournalRecord();
-  return seen.left > 0 || journal_->next_number(journal_program) > seen.entry + 1;
+  if (seen.left > 0) return true;
+  if (journal_->next_number(journal_program) <= seen.entry + 1) return false;
+  // What is wrong with the journal is told by the intake that reads it.
+  Result<journal::Journal::Reader> reader = journal_->read(journal_program, seen.entry + 1);
+  if (!reader) return true;
+  auto entry = reader->next();
+  while (entry && *entry && (*entry)->kind == live::receipt_entry) entry = reader->next();
+  return !entry || entry->has_value();
 }
 
 void RunState::use(const ProgramText& program, const Session& session) {

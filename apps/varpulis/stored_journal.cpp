@@ -48,6 +48,7 @@ Result<std::optional<StoredJournal>> stored_journal(const std::string& folder) {
   };
   const auto see = [&](const journal::Entry& entry) {
     if (entry.number >= expected) expect(entry.number);
+    if (entry.kind == live::receipt_entry) return;  // no input: a repair loses nothing with it
     const bool is_behind = entry.number > stored.seen || (entry.number == stored.seen && left > 0);
     ++stored.entries;
     stored.entries_behind += is_behind ? 1 : 0;

@@ -97,7 +97,7 @@ class Program::Ways final : public live::Outlets {
     ports_.hand_over_refused(file);
     if (file == nullptr) return;
     // Those that cannot be kept are no reason to stop: they are counted, and that is told once.
-    if (const Result<void> written = file->flush(to_disk); !written) program_.tell(fmt::format("{}: from here on bad records are only counted", written.error().message()));
+    if (const Result<void> written = ports_.flush_letters(*file, to_disk); !written) program_.tell(fmt::format("{}: from here on bad records are only counted", written.error().message()));
   }
 
  private:
@@ -151,10 +151,11 @@ Result<void> Program::open() {
                                                             codec::DeadLetterOptions{.date = [this] { return surroundings_.clock.date(); }, .bytes_max = codec::DeadLetterFile::state_bytes_max});
     checkpoints_ = std::make_unique<live::CheckpointFolder>(who_.folder, checkpoints_name);
   }
+  if (surroundings_.journal != nullptr) receipts_ = std::make_unique<live::Receipts>(*surroundings_.journal, who_.number, surroundings_.clock);
   const Result<void> may_go_on = look_back();
   VARPULIS_TRY(std::unique_ptr<live::Intake> intake, open_intake(*plan_));
   use(std::move(intake));
-  VARPULIS_TRY(ports_, live::SinkPorts::open(*plan_, surroundings_.catalog, sink_host(), surroundings_.clock, live::Patience::of_driver));
+  VARPULIS_TRY(ports_, live::SinkPorts::open(*plan_, surroundings_.catalog, sink_host(), surroundings_.clock, live::Patience::of_driver, receipts_.get()));
   ports_->stop_waiting_when([this] { return ends_soon_.load(); });
   saver_ = std::make_unique<Saver>(surroundings_.savers, *who_.saving_group, [this] { surroundings_.executor.wake(*this); });
   sink_ = std::make_unique<Sink>(*this);
@@ -295,7 +296,8 @@ Program::Next Program::run() {
   }
   if (state_ == State::stopped) return {};
   const Result<Next> next = step();
-  if (next) return *next;
+  const Next look = receipts_ ? receipts_->looks_at() : Next();
+  if (next) return *next && (!look || **next < *look) ? *next : look;
   fail(next.error());
   return {};
 }
@@ -321,7 +323,10 @@ Result<Program::Next> Program::step() {
     is_held_up_ = ports_->retries_at().has_value();
     if (const auto at = ports_->retries_at()) return Next(*at);
   }
-  if (const Next paused = pause()) return paused;
+  if (const Next paused = pause()) {
+    VARPULIS_CHECK(ways_->pass_on(true));
+    return paused;
+  }
   const std::uint64_t before = deployment_->engine().next_position(), bad_before = intake_->counts().bad_records, events_before = deployment_->engine().events();
   const std::int64_t begun = surroundings_.clock.now();
   const Result<live::Deployment::Step> step = deployment_->step(*intake_);

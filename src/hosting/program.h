@@ -198,6 +198,7 @@ class Program final : Executor::Task {
   std::uint64_t alone_from_ = 0, alone_to_ = 0;  // entries at which the process had crashed
   live::CrashNote::Idle idle_crash_ = live::CrashNote::Idle::first_time;
   std::optional<live::CrashNote> crash_note_;
+  std::unique_ptr<live::Receipts> receipts_;  // null: there is no journal
   std::unique_ptr<live::Intake> intake_;
   std::optional<live::SinkPorts> ports_;
   std::unique_ptr<Sink> sink_;

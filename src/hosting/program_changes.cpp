@@ -16,7 +16,7 @@ Result<std::vector<plan::StreamChange>> Program::reload(std::shared_ptr<const pl
   std::unique_ptr<live::Intake> intake;
   if (!live::Intake::asks_the_same(*plan_, *plan)) { VARPULIS_TRY(intake, open_intake(*plan)); }
   VARPULIS_TRY(live::SinkPorts ports, live::SinkPorts::open(*plan, surroundings_.catalog, sink_host(),
-                                                            surroundings_.clock, live::Patience::of_driver));
+                                                            surroundings_.clock, live::Patience::of_driver, receipts_.get()));
   std::unique_ptr<engine::Engine> engine = make_engine(plan);
   VARPULIS_TRY(std::vector<plan::StreamChange> changes, engine->load(deployment_->engine().save()));
   // Whichever version a crash leaves stored, it gets no event that this one has taken.

@@ -124,6 +124,11 @@ std::string AlertPort::unsent() {
   return lines;
 }
 
+std::string AlertPort::place_of_unsent() const {
+  const Result<std::string> place = sink_->place();
+  return place ? *place : std::string();
+}
+
 void AlertPort::take_up(std::string_view unsent) {
   hold(unsent);
   offer();

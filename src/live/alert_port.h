@@ -28,6 +28,7 @@ class AlertPort final : public Port {
   void skip() override { skips_ = true; }
   [[nodiscard]] catalog::Sink& sink() override { return *sink_; }
   [[nodiscard]] std::string unsent() override;
+  [[nodiscard]] std::string place_of_unsent() const override;
   void take_up(std::string_view unsent) override;
   void give_up(bool is_kept) override;
   [[nodiscard]] RefusedRows take_refused() override { return std::exchange(refused_, {}); }

@@ -272,6 +272,7 @@ Result<bool> Intake::replay(data::EpochBuilder& builder) {
   }
   const std::optional<std::uint64_t> left = std::exchange(lines_left_, std::nullopt);
   number_ = entry->number;
+  if (entry->kind == receipt_entry) return true;
   VARPULIS_CHECK(record_left_out(number_));
   VARPULIS_CHECK(record(entry->kind, entry->bytes));
   if (entry->kind == lost_entry) return true;

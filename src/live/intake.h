@@ -20,6 +20,7 @@
 #include "live/clock.h"
 #include "live/message_batch.h"
 #include "live/message_reading.h"
+#include "live/receipts.h"
 #include "plan/plan.h"
 
 namespace varpulis::live {
@@ -65,6 +66,7 @@ class Intake final : public codec::EventReader, journal::SyncThread::Waiter {
     std::size_t waiting_bytes_max = 64U << 20U;    // of messages that wait for the journal; then the sources pause
     std::size_t kept_bytes_max = 16U << 20U;       // of messages that are on their way through it
     std::function<void()> wake = nullptr;          // any thread: there may be something to read, where nobody waits in read()
+    const Receipts* receipts = nullptr;            // read() pauses no longer than until their sinks are to be asked again
   };
 
   /// Opens the sources of the plan; they start with the first read(). All arguments outlive the reader.

@@ -21,7 +21,8 @@ Result<Intake::Waiting> Intake::wait() {
     if (!waiting_.empty()) return batches_.empty() && kept_bytes_ < options_.kept_bytes_max;
     return is_idle() && (failure_ || open_sources_ == 0);
   };
-  const auto pause = std::chrono::milliseconds(std::max(options_.input.idle_wait_ms, 0));
+  std::chrono::nanoseconds pause = std::chrono::milliseconds(std::max(options_.input.idle_wait_ms, 0));
+  if (const auto look = options_.receipts == nullptr ? std::nullopt : options_.receipts->looks_at()) pause = std::min(pause, std::chrono::nanoseconds(*look - clock_.now()));
   if (!has_something() && !came_.wait_for(lock, pause, has_something)) return Waiting::nothing;
   if (!is_idle()) return Waiting::something;
   if (failure_) return *failure_;

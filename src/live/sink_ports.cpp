@@ -10,6 +10,8 @@ namespace varpulis::live {
 namespace {
 
 constexpr std::int64_t delay_first = ns_per_s / 100, delay_max = ns_per_s;
+/// While rows are on their way: what arrives between two looks has no receipt yet.
+constexpr std::int64_t delay_arriving = ns_per_ms, delay_on_the_way_max = 50 * ns_per_ms;
 
 /// Behind the first `count` lines.
 std::size_t end_of_lines(std::string_view text, std::size_t count) {
@@ -48,6 +50,7 @@ Result<void> SinkPort::check() const {
 }
 
 Result<void> SinkPort::flush() {
+  if (!on_the_way_.empty()) take_answers();
   VARPULIS_CHECK(check());
   Result<void> written = write();
   if (!written) failure_ = written.error();
@@ -60,6 +63,7 @@ Result<void> SinkPort::wait_until_durable(bool may_stop) {
   for (;;) {
     VARPULIS_TRY(const bool is_done, settle());
     if (is_done || (may_stop && is_urgent())) return {};
+    if (!on_the_way_.empty()) delay_ = std::min(delay_, delay_on_the_way_max);
     if (const Result<void> waited = wait("it has not stored all rows yet"); !waited) failure_ = waited.error();
     VARPULIS_CHECK(check());
   }
@@ -89,6 +93,8 @@ void SinkPort::take_answers() {
 }
 
 void SinkPort::note_durable(std::uint64_t durable) {
+  if (durable != durable_ && !on_the_way_.empty()) delay_ = delay_arriving;
+
   if (std::exchange(durable_, durable) != durable) failures_before_ = sink_->health().failures;
   while (!on_the_way_.empty() && on_the_way_.front().end <= durable_) on_the_way_.pop_front();
 }
@@ -147,7 +153,7 @@ Result<void> SinkPort::write() {
       refused_.add({.record = std::string(record.substr(0, record.find('\n'))), .cause = answer.cause});
       ++behind;
     }
-    if (behind > 0) delay_ = delay_first;
+    if (behind > 0) delay_ = std::min(delay_, delay_first);
     records_ -= behind;
     if (records_ > 0) rest.remove_prefix(end_of_lines(rest, behind));
     if (answer.outcome != Outcome::try_again) continue;
@@ -192,7 +198,7 @@ std::vector<std::string> SinkPort::losses() const {
 }
 
 void SinkPort::hand_over_refused(std::string_view target, codec::DeadLetterFile* file) {
-  if (!failure_) note_refusals();
+  take_answers();
   refused_.hand_over(connector_, target, file);
 }
 
@@ -211,8 +217,9 @@ SinkStatistics SinkPort::statistics() {
           .is_failing = health.is_cut_off || (records_ + taken_ > durable_ && health.failures > failures_before_)};
 }
 
-Result<SinkPorts> SinkPorts::open(const plan::Plan& plan, const catalog::Catalog& catalog, const catalog::SinkHost& host, Clock& clock, Patience patience) {
+Result<SinkPorts> SinkPorts::open(const plan::Plan& plan, const catalog::Catalog& catalog, const catalog::SinkHost& host, Clock& clock, Patience patience, Receipts* receipts) {
   SinkPorts ports(clock, host.tell);
+  ports.receipts_ = receipts;
   for (const sema::BoundSink& sink : plan.sinks) {
     const catalog::ConnectorDescriptor* const type = catalog.connector(sink.type);
     if (type == nullptr || type->sinks == nullptr) {
@@ -225,6 +232,9 @@ Result<SinkPorts> SinkPorts::open(const plan::Plan& plan, const catalog::Catalog
       continue;
     }
     VARPULIS_TRY(std::unique_ptr<catalog::Sink> opened, type->sinks->open(settings, host));
+    // Sinks that can go back know by themselves what they have.
+    const bool can_go_back = type->sinks->delivery != nullptr && type->sinks->delivery(settings) == catalog::Delivery::can_go_back;
+    if (receipts != nullptr && opened->delivers_later() && !can_go_back) opened = receipts->kept_for(std::move(opened), target_mark(sink, *type));
     std::unique_ptr<Port> port;
     if (is_awaited(sink, *type)) port = std::make_unique<SinkPort>(sink.connector, std::move(opened), type->sinks->batch_bytes, clock, host, patience);
     else port = std::make_unique<AlertPort>(sink.connector, std::move(opened), clock, host);
@@ -390,6 +400,13 @@ void SinkPorts::hand_over_refused(codec::DeadLetterFile* file) {
   for (const Named& each : ports_) each.port->hand_over_refused(each.mark, file);
   for (Left& each : left_) each.rows.hand_over(each.connector, each.mark, file);
   orphans_.hand_over("alerts", {}, file);
+}
+
+Result<void> SinkPorts::flush_letters(codec::DeadLetterFile& file, bool to_disk) {
+  const bool are_awaited = receipts_ != nullptr && receipts_->awaits_letters();
+  VARPULIS_CHECK(file.flush(to_disk || are_awaited));
+  if (are_awaited) receipts_->note_letters_kept();
+  return {};
 }
 
 std::vector<SinkStatistics> SinkPorts::statistics() {

@@ -11,6 +11,7 @@
 #include "live/clock.h"
 #include "live/outlets.h"
 #include "live/port.h"
+#include "live/receipts.h"
 #include "plan/plan.h"
 
 namespace varpulis::live {
@@ -93,9 +94,10 @@ class SinkPorts {
   /// the sink is silent.
   static constexpr std::int64_t patience_with_failing = 5 * ns_per_s, patience_with_silent = 30 * ns_per_s;
 
-  /// Opens the sinks through the descriptors of their connector types. `clock` outlives the ports.
+  /// Opens the sinks through the descriptors of their connector types. `clock` and `receipts` outlive the ports; without the latter all rows since the last
+  /// checkpoint are sent again after a crash.
   [[nodiscard]] static Result<SinkPorts> open(const plan::Plan& plan, const catalog::Catalog& catalog, const catalog::SinkHost& host, Clock& clock,
-                                              Patience patience = Patience::of_ports);
+                                              Patience patience = Patience::of_ports, Receipts* receipts = nullptr);
   SinkPorts(SinkPorts&&) = default;
   /// Another version of the program takes over. Ports whose connector has not changed stay. So do those from which rows have not arrived yet, as
   /// former ports, for which the program does not wait.
@@ -134,6 +136,8 @@ class SinkPorts {
   void give_up(bool is_kept);
   /// Rows that never arrive go to this file, which its owner flushes; null: they are only counted.
   void hand_over_refused(codec::DeadLetterFile* file);
+  /// Then brings the file up to date: on the disk where `to_disk` says so, or where receipts wait for that.
+  [[nodiscard]] Result<void> flush_letters(codec::DeadLetterFile& file, bool to_disk);
   [[nodiscard]] std::vector<std::string> losses() const;
   [[nodiscard]] std::vector<SinkStatistics> statistics();
 
@@ -169,6 +173,7 @@ class SinkPorts {
   [[nodiscard]] Port* find_moved(const OutputPlace& place, const std::vector<OutputPlace>& places);
 
   Clock* clock_;
+  Receipts* receipts_ = nullptr;
   std::function<void(std::string_view)> tell_;
   std::function<bool()> is_urgent_;
   std::vector<Named> ports_;

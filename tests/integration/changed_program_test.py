@@ -139,6 +139,9 @@ class ChangedProgram(Program):
         self.addCleanup(receiver.shutdown)
         hook = f'connector Hook = http(url: "http://127.0.0.1:{receiver.server_port}/a",\n  token: "zq-secret")\n'
         old = hook + OLD.replace('.emit(id: id, by: "old") .to(Old)', '.emit(id: id, by: "old") .to(Old) .to(Hook)')
+        # A row that was confirmed would not be sent again.
+        not_yet = (503, {"Retry-After": "3600"}, "")
+        receiver.answers.append(not_yet)
         process = self.begin(old)
         self.take(1, "old.jsonl")
         receiver.wait_for(1)

@@ -344,7 +344,8 @@ class Posts(HttpProgram):
     def test_after_a_crash_rows_have_the_same_keys(self) -> None:
         port = free_port()
         rules = self.rules().replace("Reading .where", "Reading.from(Hook) .where") + f"\nconnector Hook = http(port: {port})"
-        # No checkpoint counts what was sent before the end.
+        # No checkpoint counts what was sent before the end. The first row comes again only if its receipt was not written yet.
+        self.receiver.answers += [(200, {}, ""), (503, {"Retry-After": "3600"}, "")]
         process = self.begin(rules, "-q", "--state-dir", "state", "--checkpoint-interval", "1h")
         assert process.stderr is not None
         process.stderr.readline()
@@ -357,9 +358,11 @@ class Posts(HttpProgram):
         process.kill()
         process.wait()
         process = self.begin_again("-q", "--state-dir", "state")
-        after = self.receiver.wait_for(4)[2:]
+        after = self.receiver.wait_for(3)[2:]
+        if after[-1][1] != before[-1][1]:
+            after = self.receiver.wait_for(4)[2:]
         self.end(process)
-        self.assertEqual([(body, headers["Idempotency-Key"]) for _, body, headers in before], [(body, headers["Idempotency-Key"]) for _, body, headers in after])
+        self.assertEqual([(body, headers["Idempotency-Key"]) for _, body, headers in before[-len(after):]], [(body, headers["Idempotency-Key"]) for _, body, headers in after])
 
 
 class Feed(http.server.ThreadingHTTPServer):
