@@ -11,6 +11,7 @@ import unittest
 
 from api import Api
 from program import Program
+from receiver import Receiver
 
 PROGRAM = ""
 STORED = pathlib.Path(__file__).resolve().parents[1] / "stored"
@@ -86,6 +87,17 @@ class StoredServers(Program):
                 letters = api.call("GET", f"/api/v1/pipelines/{known['log']}/dlq", **own).json["entries"]
                 self.assertEqual({(letter["kind"], letter["record"]) for letter in letters}, {("unreadable", '{"id":')})
                 self.assertEqual(api.call("GET", "/api/v1/usage", **own).json["events_this_month"], 3)
+
+    def test_rows_that_a_sink_had_confirmed_are_not_sent_again(self) -> None:
+        """Rows 1 to 3 are in the checkpoint of a reload, event 4 is in the journal, and so are the receipts of rows 1 and 2."""
+        (example,) = STORED.glob("*/receipts.tar.gz")
+        unpack(example, self.folder.name)
+        receiver = Receiver(port=28413)  # the address is part of the state
+        self.addCleanup(receiver.server_close)
+        self.addCleanup(receiver.shutdown)
+        Api(self, "--state-dir", "state")
+        rows = [json.loads(body) for _, body, _ in receiver.wait_for(2)]
+        self.assertEqual([(row["v"], row["version"]) for row in rows], [(3, 1), (4, 2)])
 
 
 if __name__ == "__main__":
