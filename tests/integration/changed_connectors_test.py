@@ -11,8 +11,9 @@ from api import Answer, Api
 from connectors import Run, wait_until
 from program import Program, Row, main
 from receiver import Receiver
-from server import free_port
 from sources import installed
+
+from server import free_port
 
 PROGRAMS = "/api/v1/pipelines"
 ARCHIVE = 'connector Archive = file(path: "out.jsonl")\n'
