@@ -84,6 +84,7 @@ Result<void> ProgramRun::open() {
   host_ = {.show = [&told](std::string_view text) { told.write(text); },
            .tell = [this](std::string_view text) { tell(text); }};
   VARPULIS_TRY(state_, RunState::open(invocation_, program_, has_sources_, session_));
+  receipts_ = state_->receipts(clock_);
   VARPULIS_CHECK(finish_earlier_version());
   VARPULIS_CHECK(open_inputs());
   VARPULIS_CHECK(open_outputs());
@@ -114,6 +115,7 @@ Result<void> ProgramRun::open_inputs() {
   }
   live::Intake::Options options{.input = {}};
   state_->set(options);
+  options.receipts = receipts_.get();
   if (recording_) options.recording = &recording_->journal();
   VARPULIS_TRY(std::unique_ptr<live::Intake> intake,
                open_connectors(invocation_, *plan_, bad_records, std::move(options), clock_, session_));
@@ -124,7 +126,7 @@ Result<void> ProgramRun::open_inputs() {
 }
 
 Result<void> ProgramRun::open_outputs() {
-  VARPULIS_TRY(connectors_, live::SinkPorts::open(*plan_, session_.catalog, host_, sink_clock_));
+  VARPULIS_TRY(connectors_, live::SinkPorts::open(*plan_, session_.catalog, host_, sink_clock_, live::Patience::of_ports, receipts_.get()));
   sink_.emplace(shown(*connectors_), *plan_, session_);
   outlets_.emplace(*sink_, &*connectors_, dead_letters_ ? &*dead_letters_ : nullptr, session_);
   return {};
@@ -193,7 +195,10 @@ Result<LoopResult> ProgramRun::loop() {
     status_.emplace(*deployment_, intake_, *connectors_, *last_result_);
     if (is_live(invocation_)) options.status = [this] { return status_->text(); };
   }
+  // The changed program may be the one that mends the address of a sink.
+  connectors_->stop_waiting_when([this] { return has_change(); });
   Result<LoopResult> result = run_loop(*deployment_, *reader_, options, session_);
+  connectors_->stop_waiting_when(nullptr);
   if (!result && intake_ != nullptr) result = state_->with_remedy(result.error(), *intake_);
   if (recording_ && result && result->finished) {
     if (const Result<void> noted = intake_->note_end(); !noted) tell(noted.error().message());
@@ -203,6 +208,7 @@ Result<LoopResult> ProgramRun::loop() {
 
 void ProgramRun::between_steps() {
   if (intake_ != nullptr) std::ranges::for_each(intake_->news(), [this](const std::string& news) { tell(news); });
+  if (intake_ != nullptr) std::ranges::for_each(clock_news(), [this](const std::string& news) { tell(news); });
   if (meter_) meter_->end_step();
   if (metrics_ && metrics_->is_asked()) metrics_->give(numbers());
   if (questioned_ != nullptr && questioned_->exchange(false)) {
@@ -210,8 +216,9 @@ void ProgramRun::between_steps() {
     session_.error.write(statistics_table(deployment_->engine().statistics()) + (live.empty() ? live : "\n" + live));
     session_.error.flush();
   }
-  const bool is_asked = hung_up_ != nullptr && hung_up_->exchange(false);
-  if (is_asked || (watch_ && watch_->has_changed())) take_over_changes(is_asked);
+  if (!has_change()) return;
+  take_over_changes(is_change_asked_);
+  is_change_asked_ = has_file_changed_ = false;
 }
 
 int ProgramRun::finish(const Result<LoopResult>& result, double seconds) {

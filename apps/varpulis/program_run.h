@@ -63,6 +63,8 @@ class ProgramRun {
   [[nodiscard]] Result<void> begin_version(const ProgramFiles& version);
 
   // program_reload.cpp
+  /// Whether a changed program waits to take over. Once true it stays so until between_steps() has tried that.
+  [[nodiscard]] bool has_change();
   void take_over_changes(bool is_asked);
   [[nodiscard]] Result<void> take_over(const ProgramText& next);
 
@@ -81,6 +83,7 @@ class ProgramRun {
   std::optional<codec::DeadLetterFile> dead_letters_;
   RunClock clock_, sink_clock_;
   std::optional<RunState> state_;
+  std::unique_ptr<live::Receipts> receipts_;  // null: messages are not kept
   std::unique_ptr<Recording> recording_;
   std::unique_ptr<codec::EventReader> reader_;
   live::Intake* intake_ = nullptr;  // the reader, if has_sources_
@@ -96,6 +99,7 @@ class ProgramRun {
   std::optional<live::Deployment> deployment_;
   std::optional<LiveStatus> status_;
   std::optional<ProgramWatch> watch_;
+  bool is_change_asked_ = false, has_file_changed_ = false;
   InputFindings findings_told_;
 };
 

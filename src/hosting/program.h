@@ -52,6 +52,7 @@ struct Surroundings {
   std::int64_t checkpoint_interval = 60 * ns_per_s;
   catalog::PermissionsPtr permissions = nullptr;
   std::string release = "none";  // of this program; after another one programs are tried again that had crashed
+  bool opens_first = false;      // its sources start before it takes what the journal has: a version that cannot run then changes nothing
 };
 
 /// Where a program keeps dead letters, below its folder.
@@ -103,7 +104,9 @@ class Program final : Executor::Task {
   /// Calls `work` between two steps, on the thread of the program; once that has ended, here.
   void between_steps(std::function<void()> work);
   /// For `work` of between_steps(): another version of the program takes its place, with all of the state that still has a meaning, and a checkpoint.
-  [[nodiscard]] Result<std::vector<plan::StreamChange>> reload(std::shared_ptr<const plan::Plan> plan);
+  /// `keep` stores the new version: it is called when its connectors are open, before it gets an event. Errors: those of start() and when_started()
+  /// for that version, and those of `keep`; the version before goes on then, unless its state cannot be saved.
+  [[nodiscard]] Result<std::vector<plan::StreamChange>> reload(std::shared_ptr<const plan::Plan> plan, const std::function<Result<void>()>& keep = nullptr);
   /// Likewise, as are the next ones. The state as bytes, for restore(), here or elsewhere.
   [[nodiscard]] Result<std::string> snapshot();
   /// The state becomes that one. Streams that it does not know begin anew.
@@ -113,6 +116,10 @@ class Program final : Executor::Task {
   void write_dead_letters();
   [[nodiscard]] std::shared_ptr<const plan::Plan> plan() const { return plan_; }
 
+  /// The process is about to end: requests do not wait for sinks any more.
+  void prepare_close();
+  /// For which sinks the last checkpoint has rows, a sentence each. Once close() is done.
+  [[nodiscard]] std::vector<std::string> undelivered() const;
   /// Saves a last checkpoint and stops; `done` is called when that is over, on any thread.
   void close(std::function<void(Result<void>)> done);
 
@@ -142,18 +149,30 @@ class Program final : Executor::Task {
 
   Program(Identity who, std::shared_ptr<const plan::Plan> plan, const Surroundings& surroundings);
   [[nodiscard]] Result<void> open();
-  [[nodiscard]] Result<void> open_intake();
+  [[nodiscard]] Result<std::unique_ptr<live::Intake>> open_intake(const plan::Plan& plan);
+  void use(std::unique_ptr<live::Intake> intake);
+  [[nodiscard]] Result<void> resume();
   [[nodiscard]] Result<void> look_back();
-  [[nodiscard]] Result<void> replace_intake();
+  // program_changes.cpp
+  [[nodiscard]] Result<void> prepare_change();
+  [[nodiscard]] Result<void> save_now();
+  [[nodiscard]] Result<void> replace_intake(std::unique_ptr<live::Intake> next, const std::function<Result<void>()>& keep);
+  [[nodiscard]] Result<void> start_in_place(live::Intake& next);
+
   [[nodiscard]] std::string identity() const;
   [[nodiscard]] catalog::SinkHost sink_host();
-  [[nodiscard]] std::unique_ptr<engine::Engine> make_engine();
+  [[nodiscard]] std::unique_ptr<engine::Engine> make_engine(std::shared_ptr<const plan::Plan> plan);
   Next run() override;
   void do_asked();
   [[nodiscard]] Result<Next> step();
   void give_results(std::uint64_t bad_records);
+  // program_end.cpp
+  [[nodiscard]] bool must_answer() const;
   [[nodiscard]] Result<void> save_last();
+
   void stop(const Error& cause);
+  /// Stops it, and says so to Surroundings::stopped.
+  void fail(const Error& cause);
   void tell_start(const Result<void>& result);
   void use(std::shared_ptr<const plan::Plan> plan);
   void give(Results results);
@@ -167,6 +186,7 @@ class Program final : Executor::Task {
   std::shared_ptr<const plan::Plan> plan_;
   ResultFeed results_;
   std::atomic<State> state_ = State::starting;
+  std::atomic<bool> ends_soon_ = false;
   std::atomic<bool> is_held_up_ = false;  // by somebody else
   std::atomic<std::uint64_t> events_ = 0, outputs_ = 0, bad_records_ = 0;
 
@@ -178,6 +198,7 @@ class Program final : Executor::Task {
   std::uint64_t alone_from_ = 0, alone_to_ = 0;  // entries at which the process had crashed
   live::CrashNote::Idle idle_crash_ = live::CrashNote::Idle::first_time;
   std::optional<live::CrashNote> crash_note_;
+  std::unique_ptr<live::Receipts> receipts_;  // null: there is no journal
   std::unique_ptr<live::Intake> intake_;
   std::optional<live::SinkPorts> ports_;
   std::unique_ptr<Sink> sink_;
@@ -201,7 +222,7 @@ class Program final : Executor::Task {
   std::vector<std::function<void(const Result<void>&)>> to_be_told_;  // when it has started
   std::optional<Error> failure_;
   bool is_replaced_ = false;  // the intake, at the moment
-  std::vector<std::string> stream_names_;
+  std::vector<std::string> stream_names_, undelivered_;
 };
 
 }  // namespace varpulis::hosting

@@ -28,8 +28,10 @@ class AlertPort final : public Port {
   void skip() override { skips_ = true; }
   [[nodiscard]] catalog::Sink& sink() override { return *sink_; }
   [[nodiscard]] std::string unsent() override;
+  [[nodiscard]] std::string place_of_unsent() const override;
   void take_up(std::string_view unsent) override;
   void give_up(bool is_kept) override;
+  [[nodiscard]] RefusedRows take_refused() override { return std::exchange(refused_, {}); }
   void hand_over_refused(std::string_view target, codec::DeadLetterFile* file) override { refused_.hand_over(connector_, target, file); }
   [[nodiscard]] std::vector<std::string> losses() const override;
   [[nodiscard]] SinkStatistics statistics() override;
@@ -49,6 +51,7 @@ class AlertPort final : public Port {
   std::size_t held_bytes_ = 0;
   std::size_t offered_ = 0;       // the first ones of them: the sink has taken them
   std::uint64_t answered_ = 0, refused_later_ = 0;
+  std::uint64_t failures_before_ = 0;  // the last answer
   std::int64_t waiting_since_ = 0;  // for any answer; 0: it does not
   bool has_told_ = false;           // that it waits
   std::uint64_t kept_ = 0;          // for the next run

@@ -21,7 +21,8 @@ Result<Intake::Waiting> Intake::wait() {
     if (!waiting_.empty()) return batches_.empty() && kept_bytes_ < options_.kept_bytes_max;
     return is_idle() && (failure_ || open_sources_ == 0);
   };
-  const auto pause = std::chrono::milliseconds(std::max(options_.input.idle_wait_ms, 0));
+  std::chrono::nanoseconds pause = std::chrono::milliseconds(std::max(options_.input.idle_wait_ms, 0));
+  if (const auto look = options_.receipts == nullptr ? std::nullopt : options_.receipts->looks_at()) pause = std::min(pause, std::chrono::nanoseconds(*look - clock_.now()));
   if (!has_something() && !came_.wait_for(lock, pause, has_something)) return Waiting::nothing;
   if (!is_idle()) return Waiting::something;
   if (failure_) return *failure_;
@@ -93,8 +94,8 @@ void Intake::synced() {
   came();
 }
 
-/// Opens what has come to the disk. False: nothing has.
-Result<bool> Intake::open_kept(data::EpochBuilder& builder) {
+/// Opens what has come to the disk. False: nothing has. `builder` is needed for ticks, which only wait where there is a journal.
+Result<bool> Intake::open_kept(data::EpochBuilder* builder) {
   if (kept_.empty()) return false;
   if (!is_safe(kept_.front())) {
     VARPULIS_CHECK(options_.journal->check());
@@ -107,7 +108,7 @@ Result<bool> Intake::open_kept(data::EpochBuilder& builder) {
       number_ = kept.number;
       note_taking({.entry = number_, .left = 0}, true);
       VARPULIS_CHECK(record_tick(*kept.tick));
-      builder.tick(*kept.tick);
+      builder->tick(*kept.tick);
       kept_.pop_front();
       return true;
     }
@@ -124,19 +125,7 @@ Result<bool> Intake::open_kept(data::EpochBuilder& builder) {
     }
     safe[kept.batch.origin] = origins_[kept.batch.origin]->opened = kept.batch.last;
   }
-  for (std::size_t i = 0; i < origins_.size(); ++i) {
-    if (safe[i] > 0 && origins_[i]->source) origins_[i]->source->confirm(safe[i]);
-  }
-  return true;
-}
-
-Result<bool> Intake::hand_over() {
-  const std::size_t kept_bytes_max = std::exchange(options_.kept_bytes_max, SIZE_MAX);
-  const Result<void> taken = take_waiting();
-  options_.kept_bytes_max = kept_bytes_max;
-  VARPULIS_CHECK(taken);
-  if (!keeps() || !batches_.empty()) return false;
-  VARPULIS_CHECK(options_.journal->sync());
+  for (std::size_t i = 0; i < origins_.size(); ++i) origins_[i]->confirm(safe[i]);
   return true;
 }
 
