@@ -1,4 +1,5 @@
 #include "apps/varpulis/commands.h"
+#include "apps/varpulis/server_limits.h"
 #include "apps/varpulis/server_run.h"
 #include "apps/varpulis/server_settings.h"
 #include "apps/varpulis/server_sign_in.h"
@@ -31,7 +32,7 @@ Command server_command() {
                   {.name = "drain-delay", .kind = ValueKind::duration, .value_name = "TIME", .default_value = "0s", .summary = "Before it begins, serve on for so long while /ready says no, so that load balancers send clients elsewhere"}},
       .failure = "the address is taken, the folder cannot be used, or a program could not save its state",
       .run = [](const Invocation& invocation, Session& session) { return ServerRun(invocation, session).go(); }};
-  for (const std::vector<Option>& options : {settings_options(), telemetry_options(), sign_in_options()}) command.options.insert(command.options.end(), options.begin(), options.end());
+  for (const std::vector<Option>& options : {settings_options(), limit_options(), telemetry_options(), sign_in_options()}) command.options.insert(command.options.end(), options.begin(), options.end());
   return command;
 }
 

@@ -5,7 +5,7 @@
 #include <random>
 
 #include "apps/varpulis/quota_file.h"
-#include "apps/varpulis/server_file_limit.h"
+#include "apps/varpulis/server_limits.h"
 #include "apps/varpulis/server_sign_in.h"
 #include "apps/varpulis/trial.h"
 #include "apps/varpulis/version.h"
@@ -49,8 +49,10 @@ int ServerRun::go() {
   if (probes_) probes_->start();
   greet();
   services_->programs.take_up();
+  // Events for a program that still recovers wait behind its backlog; those of other programs need not.
+  services_->is_ready = true;
   do {
-    if (!services_->has_started && has_recovered()) services_->has_started = services_->is_ready = true;
+    if (!services_->has_started && has_recovered()) services_->has_started = true;
     look_after();
   } while (clock_.wait_until(clock_.now() + (services_->has_started ? look_interval : start_interval)));
   drain();
@@ -149,7 +151,7 @@ Result<void> ServerRun::open() {
   services_->is_for_this_machine = is_local && !services_->anonymous_tenant.empty();
   server::Server::Options options{.http = {}, .administrator_key = administrator_key_, .settings = std::move(settings), .is_for_this_machine = services_->is_for_this_machine};
   options.http.address = {.host = bind, .port = static_cast<std::uint16_t>(invocation_.integer("port")), .tls = tls};
-  options.http.connections_max = make_room_for_connections();
+  VARPULIS_TRY(options.connections, connection_limits_of(invocation_));
   VARPULIS_TRY(server_, server::Server::open(*loop_, *services_, std::move(options)));
   const std::string own_address = fmt::format("{}://localhost:{}", tls ? "https" : "http", server_->port());
   VARPULIS_TRY(providers_, open_providers(invocation_, *services_, is_local ? own_address : std::string(), &fill_by_chance, *loop_));

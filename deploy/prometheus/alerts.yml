@@ -221,6 +221,15 @@ groups:
           description: "{{ $labels.instance }}: {{ $value | humanize1024 }}B."
           runbook: docs/runbook/alerts.md#varpuliscriticalmemoryusage
 
+      - alert: VarpulisConnectionsRefused
+        expr: increase(varpulis_connections_refused_total[5m]) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The server refuses connections
+          description: "{{ $labels.instance }}: {{ $value | humanize }} in five minutes, by the limit `{{ $labels.limit }}`."
+          runbook: docs/runbook/alerts.md#varpulisconnectionsrefused
+
       - alert: VarpulisRequestsFail
         expr: |
           sum by (job, instance) (rate(varpulis_http_requests_total{status=~"5..",route!="/ready"}[5m]))

@@ -7,12 +7,14 @@
 #include "base/assert.h"
 #include "net/http_session.h"
 #include "net/listener.h"
+#include "net/rate_limit.h"
 #include "net/timer.h"
 #include "net/websocket_handshake.h"
 
 namespace varpulis::net {
 
 constexpr std::size_t turned_away_max = 64;  // connections beyond the limit that are told so, at a time
+constexpr std::size_t closed_share = 64;     // one in so many connections is closed when room is needed
 
 /// Used on the network thread.
 struct HttpServer::Work final : HttpSessions {
@@ -23,11 +25,30 @@ struct HttpServer::Work final : HttpSessions {
   bool is_ticking = false;
 
   void accept(std::shared_ptr<Accepted> accepted) {
+    if (options.makes_room && sessions.size() >= options.connections_max) make_room();
     const std::size_t open = sessions.size();
     if (open >= options.connections_max + turned_away_max) return;
     const std::uint64_t number = ++last;
     sessions.emplace(number, std::make_unique<HttpSession>(*this, number, std::move(accepted), open >= options.connections_max));
     if (!std::exchange(is_ticking, true)) clock->start(std::chrono::seconds(1), [this] { tick(); });
+  }
+  /// Closes several at a time, so that a flood of connections does not cost a look at all of them for each.
+  void make_room() {
+    struct Spare {
+      std::uint64_t number = 0, quiet_since = 0;
+      std::size_t newer = 0;  // spare connections of the same address
+    };
+    std::vector<Spare> spare;
+    for (const auto& [number, session] : sessions) {
+      if (session->is_spare()) spare.push_back({.number = number, .quiet_since = session->quiet_since()});
+    }
+    std::ranges::sort(spare, std::greater(), &Spare::quiet_since);
+    std::unordered_map<std::string, std::size_t> of_address;
+    for (Spare& each : spare) each.newer = of_address[rate_key(sessions.at(each.number)->peer())]++;
+    std::ranges::sort(spare, [](const Spare& a, const Spare& b) { return std::tie(b.newer, a.quiet_since) < std::tie(a.newer, b.quiet_since); });
+    spare.resize(std::min(spare.size(), options.connections_max / closed_share + 1));
+    for (const Spare& each : spare) sessions.erase(each.number);
+    handler.made_room(spare.size());
   }
   void tick() {
     ++now;

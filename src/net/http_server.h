@@ -23,6 +23,9 @@ struct HttpRequest {
   std::string_view peer = {};         // the address of the other side, without its port
   bool is_secure = false;             // it came by TLS
   std::string_view certificate = {};  // the common name in the client's certificate, which was verified; empty: none
+  /// In HttpHandler::check() alone. What the handler puts there lives until the answer has ended or the client has gone: by it the handler counts the
+  /// connections of a client.
+  std::shared_ptr<void>* seat = nullptr;
 };
 
 struct HttpAnswer {
@@ -30,6 +33,7 @@ struct HttpAnswer {
   std::string body;
   std::string headers;  // further ones, each with its line end
   std::string_view content_type = "application/json";
+  bool is_last = false;  // the connection ends after it
 };
 
 /// Called on the network thread; must not block.
@@ -43,6 +47,8 @@ class HttpHandler {
   /// The server itself refuses what came: it is broken or too large, or took too long, or there are too many connections. The handler may add to the
   /// answer. `request` is null where its headers have not come.
   virtual void refusing(const HttpRequest* /*request*/, std::string_view /*peer*/, HttpAnswer& /*answer*/) {}
+  /// With Options::makes_room: so many connections were closed for new ones.
+  virtual void made_room(std::size_t /*connections*/) {}
   /// The request is complete: it waits for HttpServer::answer() or begin() with this number, which no other request ever has. Its views end with
   /// the call.
   virtual void handle(std::uint64_t number, HttpRequest&& request) = 0;
@@ -63,6 +69,9 @@ class HttpServer {
   struct Options {
     Address address;  // as for Listener
     std::size_t connections_max = 512;  // a process often may have 1,024 files, and needs others too
+    /// At the limit a new connection takes the place of one that has no seat (HttpRequest::seat) and waits for no answer: of the address that has
+    /// most of those, the one that has been quiet for longest. False, or where there is none: the new one gets 503.
+    bool makes_room = false;
     std::size_t body_bytes_max = std::size_t{16} << 20U;
     std::chrono::seconds request_limit{60};  // for a request to come in completely
     std::chrono::seconds idle_limit{75};     // between requests, and for a client that does not take its answer

@@ -32,6 +32,7 @@ HttpSession::HttpSession(HttpSessions& all, std::uint64_t number, std::shared_pt
       number_(number),
       is_one_too_many_(is_one_too_many),
       ends_at_(in(opening_limit)),
+      quiet_since_(number),
       connection_(all.loop, std::move(accepted), *this) {}
 
 void HttpSession::opened() {
@@ -135,7 +136,8 @@ std::size_t HttpSession::read(std::string_view bytes) {
 
 /// False: the connection ends, since the request is refused and its body not worth waiting for.
 bool HttpSession::check(HttpRequestReader& reader) {
-  const HttpRequest head = request(reader);
+  HttpRequest head = request(reader);
+  head.seat = &seat_;
   is_head_ = head.method == "HEAD";
   refusal_ = all_.handler.check(head);
   if (!refusal_ && asks_for_websocket(head)) {
@@ -253,7 +255,7 @@ void HttpSession::refuse(HttpAnswer answer) {
 }
 
 void HttpSession::give(const HttpAnswer& answer, bool is_last) {
-  const bool ends = is_last || all_.is_stopping;
+  const bool ends = is_last || answer.is_last || all_.is_stopping;
   outgoing_.add(head_of(answer, {.length = answer.body.size(), .is_last = ends, .is_old = reader_ && reader_->has_headers() && reader_->is_old()}));
   if (!is_head_ && has_body(answer.status)) outgoing_.add(answer.body);
   finish_request(ends);
@@ -262,6 +264,8 @@ void HttpSession::give(const HttpAnswer& answer, bool is_last) {
 void HttpSession::finish_request(bool is_last) {
   reader_.reset();
   is_head_ = false;
+  seat_.reset();
+  quiet_since_ = ++all_.last;
   all_.requests.erase(std::exchange(request_, 0));
   if (is_last || all_.is_stopping) return leave();
   state_ = State::idle;

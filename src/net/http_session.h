@@ -54,6 +54,11 @@ class HttpSession final : Connection::Events {
   [[nodiscard]] std::size_t unsent() const { return outgoing_.size(); }
 
   [[nodiscard]] bool is_busy() const { return state_ != State::idle || outgoing_.size() > 0; }
+  /// The handler does not count it and owes it no answer: it may be closed for another one.
+  [[nodiscard]] bool is_spare() const { return !seat_ && request_ == 0; }
+  /// When it came or got its last answer, in the order of HttpSessions::last.
+  [[nodiscard]] std::uint64_t quiet_since() const { return quiet_since_; }
+  [[nodiscard]] const std::string& peer() const { return connection_.host(); }
   /// Ends it if nothing is under way.
   void stop();
   [[nodiscard]] bool is_overdue() const { return all_.now >= ends_at_; }
@@ -88,6 +93,8 @@ class HttpSession final : Connection::Events {
   bool is_one_too_many_;
   State state_ = State::idle;
   std::uint64_t ends_at_;  // as HttpSessions::now
+  std::uint64_t quiet_since_;
+  std::shared_ptr<void> seat_;  // of the request
   std::string certificate_;
   std::shared_ptr<HttpRequestReader> reader_;  // of the request that is being read or answered
   bool is_checked_ = false;

@@ -105,6 +105,7 @@ Measurements measure(Services& services, std::string_view tenant) {
   for (const std::shared_ptr<const tenancy::Tenant>& each : services.directory.tenants()) all.process.server->tenants.push_back(measure_tenant(services, each->id, active));
   all.process.server->requests = services.reports.counts();
   all.process.server->websocket_connections = services.sockets;
+  all.process.server->connections = services.connections.numbers();
   if (services.exports) all.process.exports = services.exports();
   return all;
 }

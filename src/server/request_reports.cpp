@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/time.h"
 #include "telemetry/access_log.h"
 
 namespace varpulis::server {

@@ -22,7 +22,8 @@ constexpr Route routes[] = {
     {.method = "GET",
      .path = "/ready",
      .access = Access::open,
-     .summary = "Whether it takes work: what ran before the start has been taken up, and it does not stop yet.",
+     .pace = Pace::quick,
+     .summary = "Whether it takes work: its programs are open, and it does not stop yet. No backlog or failure of a program counts.",
      .gives = R"({status: "ready" | "not_ready", engine_loaded: bool, reason?: text, streams_count: int, events_processed: int, output_events_emitted: int})",
      .handle = &show_readiness},
     {.method = "GET",
@@ -33,7 +34,7 @@ constexpr Route routes[] = {
      .handle = &show_metrics},
 
     {.method = "GET", .path = "/health/live", .access = Access::open, .pace = Pace::quick, .summary = "Whether the server answers.", .gives = R"({status: "ok"})", .handle = &show_life},
-    {.method = "GET", .path = "/health/ready", .access = Access::open, .summary = "The same as `/ready`.", .gives = R"({status: "ready" | "not_ready", engine_loaded: bool, reason?: text, streams_count: int, events_processed: int, output_events_emitted: int})", .handle = &show_readiness},
+    {.method = "GET", .path = "/health/ready", .access = Access::open, .pace = Pace::quick, .summary = "The same as `/ready`.", .gives = R"({status: "ready" | "not_ready", engine_loaded: bool, reason?: text, streams_count: int, events_processed: int, output_events_emitted: int})", .handle = &show_readiness},
     {.method = "GET",
      .path = "/health/started",
      .access = Access::open,

@@ -1,6 +1,7 @@
 #include "server/server.h"
 
 #include <algorithm>
+#include <charconv>
 #include <future>
 
 #include "base/display_width.h"
@@ -31,6 +32,15 @@ void note_answer(tenancy::AuditEntry& entry, const net::HttpAnswer& answer) {
   if (text) (answer.status == 201 ? entry.target : entry.detail) = *text;
 }
 
+/// How much memory the body of a request is going to take. A chunked one does not say: it counts as what its route is there for.
+std::uint64_t announced_bytes(const net::HttpRequest& request, const Route& route) {
+  if (!request.headers["Transfer-Encoding"].empty()) return route.body_bytes_max > Route::small_body ? route.body_bytes_max : Route::quick_body;
+  const std::string_view length = request.headers["Content-Length"];
+  std::uint64_t bytes = 0;
+  std::from_chars(length.data(), length.data() + length.size(), bytes);
+  return bytes > route.body_bytes_max ? 0 : bytes;  // a larger one is refused at once
+}
+
 Result<void> check_body(const Call& call) {
   if (call.route->takes.empty()) return {};
   VARPULIS_TRY(const Shape shape, Shape::parse(call.route->takes));
@@ -41,7 +51,10 @@ Result<void> check_body(const Call& call) {
 }  // namespace
 
 Server::Server(net::Loop& loop, Services& services, Options options)
-    : loop_(loop), services_(services), options_(std::move(options)) {
+    : loop_(loop), services_(services), options_(std::move(options)), shares_(options_.connections, services.connections) {
+  options_.http.connections_max = options_.connections.all;
+  options_.http.makes_room = true;
+  if (!options_.has_probes_alone) services.connections.most = options_.connections.all;
   options_.http.body_bytes_max = Route::state_body;  // each route has its own limit
   limits_.set(options_.settings.rate);
 }
@@ -148,7 +161,24 @@ std::optional<net::HttpAnswer> Server::refuse(const net::HttpRequest& request, c
   Call call;
   call.peer = peer;
   if (std::optional<net::HttpAnswer> refused = turn_away(found, request, call)) return refused;
-  return is_limited ? limits_.take_key(call.caller.session_id.empty() ? call.caller.key_id : call.caller.session_id, now) : std::nullopt;
+  if (!is_limited) return std::nullopt;
+  if (std::optional<net::HttpAnswer> refused = limits_.take_key(call.caller.session_id.empty() ? call.caller.key_id : call.caller.session_id, now)) return refused;
+  return options_.has_probes_alone ? std::nullopt : take_seat(request, *found.route, call);
+}
+
+std::optional<net::HttpAnswer> Server::take_seat(const net::HttpRequest& request, const Route& route, const Call& call) {
+  const tenancy::Caller& caller = call.caller;
+  ConnectionShares::Client client{.key = caller.user_id.empty() ? caller.key_id : caller.user_id, .address = net::rate_key(call.peer), .body_bytes = announced_bytes(request, route)};
+  // Without keys all callers are one tenant, and only their addresses tell them apart.
+  if (!client.key.empty()) client.tenant = tenancy::family_of(caller.tenant);
+  // Callers that have shown nothing must not take the whole share of an address, behind which there may be tenants too.
+  if (route.access == Route::Access::open) {
+    client.key = client.address;
+    client.tenant = "(without a key)";
+  }
+  const bool sees_all_metrics = is_probe(route) && (services_.is_for_this_machine || (!caller.key_id.empty() && caller.key_id == services_.own_key));
+  client.administers = sees_all_metrics || (call.is_administrator && route.access != Route::Access::tenant);
+  return shares_.take(std::move(client), *request.seat);
 }
 
 /// A page that somebody has open in a browser can send requests to all that the machine reaches.

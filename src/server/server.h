@@ -9,6 +9,7 @@
 #include "net/http_server.h"
 #include "net/ip_address.h"
 #include "net/loop.h"
+#include "server/connection_shares.h"
 #include "server/origin.h"
 #include "server/request_limits.h"
 #include "server/route.h"
@@ -29,6 +30,7 @@ class Server final : net::HttpHandler, Client {
     net::HttpServer::Options http;
     std::string administrator_key = {};  // for x-admin-key; empty: there is no administration
     Settings settings = {};
+    ConnectionShares::Limits connections = {};
     bool is_for_this_machine = false;  // nobody needs a key
     bool has_probes_alone = false;     // it only tells how the server is, and whoever reaches it may know
   };
@@ -62,6 +64,9 @@ class Server final : net::HttpHandler, Client {
   // On the network thread.
   std::optional<net::HttpAnswer> check(const net::HttpRequest& request) override;
   [[nodiscard]] std::optional<net::HttpAnswer> refuse(const net::HttpRequest& request, const FoundRoute& found, const std::string& peer);
+  /// An answer: the caller has its share of the connections.
+  [[nodiscard]] std::optional<net::HttpAnswer> take_seat(const net::HttpRequest& request, const Route& route, const Call& call);
+  void made_room(std::size_t connections) override { services_.connections.closed += connections; }
   [[nodiscard]] std::string client_of(const net::HttpRequest& request) const;
   [[nodiscard]] FoundRoute find(const net::HttpRequest& request) const;
   [[nodiscard]] std::size_t body_bytes_max(const net::HttpRequest& request) override;
@@ -91,6 +96,7 @@ class Server final : net::HttpHandler, Client {
   Services& services_;
   Options options_;
   RequestLimits limits_;  // of the network thread, as are the settings
+  ConnectionShares shares_;  // likewise; outlives the connections
   std::mutex mutex_;
   std::unordered_map<std::uint64_t, Stream> streams_;
   std::unique_ptr<net::HttpServer> http_;

@@ -36,7 +36,7 @@ void Services::load_file(const std::string& tenant, const std::string& path, std
 }
 
 std::vector<std::string> Services::look_after() {
-  constexpr std::int64_t look_interval = ns_per_s, save_interval = 10 * ns_per_s;
+  constexpr std::int64_t look_interval = ns_per_s, save_interval = 10 * ns_per_s, telling_interval = 10 * ns_per_s;
   std::vector<std::string> news;
   const std::int64_t now = clock.now();
   if (now - looked_at_ < look_interval) return news;
@@ -46,6 +46,10 @@ std::vector<std::string> Services::look_after() {
   if (now - saved_at_ >= save_interval) {
     saved_at_ = now;
     if (const Result<void> saved = quotas.save(); !saved) news.push_back(fmt::format("what tenants have used is not saved yet: {}", saved.error().message()));
+  }
+  if (std::string refused = now - connections_told_at_ < telling_interval ? std::string() : connections.take_news(); !refused.empty()) {
+    connections_told_at_ = now;
+    news.push_back(std::move(refused));
   }
   if (std::string trouble = audit.take_trouble(); !trouble.empty()) news.push_back(std::move(trouble));
   for (std::string& trouble : programs.take_troubles()) news.push_back(std::move(trouble));

@@ -5,6 +5,7 @@
 #include "hosting/host.h"
 #include "server/audit.h"
 #include "server/component_health.h"
+#include "server/connection_shares.h"
 #include "server/global_programs.h"
 #include "server/known_numbers.h"
 #include "server/measurements.h"
@@ -54,6 +55,7 @@ class Services {
   ComponentHealth health;
   RequestReports reports;
   TenantRates tenant_rates;
+  ConnectionCounts connections;
   std::atomic<std::size_t> sockets = 0;  // clients with a WebSocket
   std::function<std::vector<telemetry::ExportNumbers>()> exports = nullptr;  // what a collector of OpenTelemetry got; null: there is none
   std::int64_t started_at;
@@ -71,11 +73,11 @@ class Services {
   bool is_for_this_machine = false;     // nobody needs a key, and nobody else is served
   WorkQueue errands{2};                 // for what waits for others than us, so that nobody else has to
   std::atomic<bool> has_started = false;  // recovery has ended
-  std::atomic<bool> is_ready = false;  // recovery has ended, and it does not stop yet
+  std::atomic<bool> is_ready = false;  // programs take events, though some may still recover, and it does not stop yet
 
  private:
   [[nodiscard]] static std::string random_word(const tenancy::Chance& chance);
-  std::int64_t looked_at_ = 0, saved_at_ = 0;
+  std::int64_t looked_at_ = 0, saved_at_ = 0, connections_told_at_ = 0;
 };
 
 }  // namespace varpulis::server

@@ -26,11 +26,18 @@ struct TenantNumbers {
   std::uint64_t pipelines = 0;   // that run
 };
 
+struct ConnectionNumbers {
+  std::uint64_t busy = 0, most = 0;
+  std::uint64_t closed = 0;                                              // while they were idle, for new ones
+  std::vector<std::pair<std::string_view, std::uint64_t>> refused = {};  // by limit
+};
+
 /// What a server has beside its programs.
 struct ServerNumbers {
   std::vector<TenantNumbers> tenants;  // each once
   std::uint64_t websocket_connections = 0;
   RequestCounts requests;
+  std::optional<ConnectionNumbers> connections = {};  // none: they are not for this reader
 };
 
 /// What went to a collector of OpenTelemetry.

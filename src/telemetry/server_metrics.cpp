@@ -83,6 +83,43 @@ const Metric server_table[] = {
            if (all.process.server) samples.add({}, all.process.server->websocket_connections);
          }},
     {.group = server_group,
+     .name = "varpulis_connections_busy",
+     .kind = MetricKind::gauge,
+     .labels = "",
+     .help = "Connections with a request under way, a stream or a WebSocket.",
+     .of_process =
+         [](const Everything& all, Samples& samples) {
+           if (all.process.server && all.process.server->connections) samples.add({}, all.process.server->connections->busy);
+         }},
+    {.group = server_group,
+     .name = "varpulis_connections_limit",
+     .kind = MetricKind::gauge,
+     .labels = "",
+     .help = "How many connections the server takes: --max-connections.",
+     .of_process =
+         [](const Everything& all, Samples& samples) {
+           if (all.process.server && all.process.server->connections) samples.add({}, all.process.server->connections->most);
+         }},
+    {.group = server_group,
+     .name = "varpulis_connections_refused_total",
+     .kind = MetricKind::counter,
+     .labels = "limit",
+     .help = "Connections that were refused by the limit of their key, tenant or address, of the server, or of bodies in memory.",
+     .of_process =
+         [](const Everything& all, Samples& samples) {
+           if (!all.process.server || !all.process.server->connections) return;
+           for (const auto& [limit, count] : all.process.server->connections->refused) samples.add({{"limit", limit}}, count);
+         }},
+    {.group = server_group,
+     .name = "varpulis_connections_displaced_total",
+     .kind = MetricKind::counter,
+     .labels = "",
+     .help = "Idle connections that were closed for new ones.",
+     .of_process =
+         [](const Everything& all, Samples& samples) {
+           if (all.process.server && all.process.server->connections) samples.add({}, all.process.server->connections->closed);
+         }},
+    {.group = server_group,
      .name = "varpulis_programs_summed",
      .kind = MetricKind::gauge,
      .labels = "",

@@ -77,6 +77,7 @@ TROUBLE: list[tuple[Series, set[str]]] = [
     ({"process_resident_memory_bytes": stays(3e9)}, {"HighMemoryUsage"}),
     ({"process_resident_memory_bytes": stays(5e9)}, {"HighMemoryUsage", "CriticalMemoryUsage"}),
     ({'varpulis_http_requests_total{status="500"}': grows(600)}, {"RequestsFail"}),
+    ({'varpulis_connections_refused_total{limit="key"}': grows(5)}, {"ConnectionsRefused"}),
 ]
 # Objectives: what burns the budget of each more than 14.4 times too fast.
 BURNING: dict[str, Series] = {

@@ -40,7 +40,7 @@ class Api:
         match = re.search(r"serves at (https?://\S+)", greeting)
         assert match, greeting + ("" if greeting else self.process.communicate(timeout=60)[1])
         self.url = match[1]
-        while self.call("GET", "/ready").status != 200:
+        while self.call("GET", "/health/started").status != 200:
             time.sleep(0.01)
 
     def kill(self) -> None:

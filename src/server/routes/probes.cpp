@@ -36,6 +36,21 @@ void answer_health(const Services& services, const Call& call, const HealthRepor
   call.answer(200, text.text());
 }
 
+void answer_readiness(const Services& services, const Call& call) {
+  std::uint64_t streams = 0, events = 0, outputs = 0;
+  for (const std::shared_ptr<hosting::Program>& program : services.host.programs()) {
+    streams += program->stream_names().size();
+    events += program->events();
+    outputs += program->outputs();
+  }
+  const bool is_ready = services.is_ready;
+  JsonObject text;
+  text.set("status", is_ready ? "ready" : "not_ready").set("engine_loaded", is_ready);
+  if (!is_ready) text.set("reason", "programs are still being opened, or the server stops");
+  text.set("streams_count", streams).set("events_processed", events).set("output_events_emitted", outputs);
+  call.answer(is_ready ? 200 : 503, text.text());
+}
+
 }  // namespace
 
 void show_health(Services& services, const CallPtr& call) {
@@ -55,19 +70,10 @@ void show_start(Services& services, const CallPtr& call) {
   call->answer(503, R"({"status": "starting"})");
 }
 
+/// Not on the threads that work for tenants: those may all be busy.
 void show_readiness(Services& services, const CallPtr& call) {
-  std::uint64_t streams = 0, events = 0, outputs = 0;
-  for (const std::shared_ptr<hosting::Program>& program : services.host.programs()) {
-    streams += program->stream_names().size();
-    events += program->events();
-    outputs += program->outputs();
-  }
-  const bool is_ready = services.is_ready;
-  JsonObject text;
-  text.set("status", is_ready ? "ready" : "not_ready").set("engine_loaded", is_ready);
-  if (!is_ready) text.set("reason", "programs are still being taken up, or the server stops");
-  text.set("streams_count", streams).set("events_processed", events).set("output_events_emitted", outputs);
-  call->answer(is_ready ? 200 : 503, text.text());
+  if (services.probing.try_add(call->peer, [&services, call] { answer_readiness(services, *call); })) return;
+  call->refuse(429, "too_many_connections", "too many probes from this address wait for their answers", "Retry-After: 1\r\n");
 }
 
 /// Everybody sees the programs of his tenant; whoever looks after the server sees all of it.

@@ -1,0 +1,70 @@
+#include "apps/varpulis/server_limits.h"
+
+#include <sys/resource.h>
+
+#include <algorithm>
+
+#include "server/connection_shares.h"
+
+namespace varpulis::app {
+namespace {
+
+/// Raises the limit of open files as far as the system allows, and gives it.
+std::size_t files_max() {
+  constexpr std::size_t usual = 1'024;
+  rlimit files{};
+  if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return usual;
+  const rlimit all{.rlim_cur = files.rlim_max, .rlim_max = files.rlim_max};
+  if (files.rlim_cur < files.rlim_max && ::setrlimit(RLIMIT_NOFILE, &all) == 0) files = all;
+  return files.rlim_cur;
+}
+
+std::uint64_t number_or(const Invocation& invocation, std::string_view option, std::uint64_t otherwise) {
+  return invocation.has(option) ? static_cast<std::uint64_t>(invocation.integer(option)) : otherwise;
+}
+
+Option limit(std::string_view name, std::string_view value_name, std::string_view variable, std::int64_t least,
+             std::string_view summary) {
+  constexpr std::int64_t most = 100'000'000;
+  return {.name = name,
+          .kind = ValueKind::integer,
+          .value_name = value_name,
+          .environment = variable,
+          .summary = summary,
+          .minimum = least,
+          .maximum = most};
+}
+
+}  // namespace
+
+std::vector<Option> limit_options() {
+  return {
+      limit("max-connections", "N", "VARPULIS_MAX_CONNECTIONS", 16,
+            "Connections at a time, an eighth of them for probes and the administration; without it half of the files "
+            "that it may open, 16384 at most"),
+      limit(
+          "max-connections-per-key", "N", "VARPULIS_MAX_CONNECTIONS_PER_KEY", 1,
+          "Requests under way with one key, and twice as many of one tenant; without it a quarter of all connections"),
+      limit("max-connections-per-address", "N", "VARPULIS_MAX_CONNECTIONS_PER_ADDRESS", 1,
+            "Requests under way from one address; without it three quarters of all connections"),
+  };
+}
+
+Result<server::ConnectionShares::Limits> connection_limits_of(const Invocation& invocation) {
+  constexpr std::size_t usual_max = 16'384;
+  // Programs need the other half: for connectors, journal and checkpoints.
+  const std::size_t possible = std::max<std::size_t>(files_max() / 2, 4);
+  server::ConnectionShares::Limits limits{.all =
+                                              number_or(invocation, "max-connections", std::min(possible, usual_max))};
+  if (limits.all > possible) {
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("--max-connections: the system lets the server open files for {} connections: choose "
+                             "fewer, or raise `ulimit -Hn` (LimitNOFILE of a service) to {}",
+                             possible, 2 * limits.all));
+  }
+  limits.of_key = number_or(invocation, "max-connections-per-key", limits.of_key);
+  limits.of_address = number_or(invocation, "max-connections-per-address", limits.of_address);
+  return limits;
+}
+
+}  // namespace varpulis::app

@@ -1,0 +1,16 @@
+#pragma once
+// How much of the machine a server takes: what its options say, and what follows from the machine where they do not.
+#include <vector>
+
+#include "apps/varpulis/command.h"
+#include "apps/varpulis/command_line.h"
+#include "server/connection_shares.h"
+
+namespace varpulis::app {
+
+[[nodiscard]] std::vector<Option> limit_options();
+
+/// Lets the process open as many files as the system allows. Errors: that is too few for --max-connections.
+[[nodiscard]] Result<server::ConnectionShares::Limits> connection_limits_of(const Invocation& invocation);
+
+}  // namespace varpulis::app
