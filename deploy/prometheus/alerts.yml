@@ -80,7 +80,7 @@ groups:
           runbook: docs/runbook/alerts.md#varpulisprogramstopped
 
       - alert: VarpulisNoEventsReceived
-        expr: sum by (job, instance, tenant_id, pipeline) (rate(varpulis_events_processed[5m])) == 0
+        expr: sum by (job, instance, tenant_id, pipeline) (rate(varpulis_events_processed_total[5m])) == 0
         for: 10m
         labels: {severity: warning}
         annotations:

@@ -87,7 +87,9 @@ void for_each_family(std::span<const ProgramNumbers> programs, const ProcessNumb
 std::string metrics_text(std::span<const ProgramNumbers> programs, const ProcessNumbers& process) {
   std::string text;
   for_each_family(programs, process, [&text](const MetricFamily& family) {
-    text += fmt::format("# HELP {0} {1}\n# TYPE {0} {2}\n", family.name, family.help, name(family.kind));
+    // Readers take the counters `x` and `x_total` for one family, and `promtool check metrics` refuses the first.
+    const bool is_older_name = family.kind == MetricKind::counter && !family.name.ends_with("_total");
+    text += fmt::format("# HELP {0} {1}\n# TYPE {0} {2}\n", family.name, family.help, is_older_name ? "untyped" : name(family.kind));
     for (const Sample& sample : family.samples) append(text, family.name, sample);
   });
   return text;

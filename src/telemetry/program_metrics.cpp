@@ -39,6 +39,10 @@ std::map<std::string, live::SinkStatistics> sinks_by_connector(const ProgramNumb
   return sinks;
 }
 
+void add_rows_in(const ProgramNumbers& run, Samples& samples) {
+  for (const engine::StreamStatistics& stream : run.engine.streams) samples.add({{"stream", stream.name}}, stream.rows_in);
+}
+
 struct Group {
   static constexpr std::string_view events = "Events and results", patterns = "Patterns and state", errors = "Errors",
                                     sources = "Connectors of `.from`", sinks = "Connectors of `.to`", storage = "Checkpoints";
@@ -51,10 +55,8 @@ const Metric program_table[] = {
      [](const ProgramNumbers& run, Samples& samples) {
        for (const auto& [type, count] : run.measured.events) samples.add({{"event_type", type}}, count);
      }},
-    {Group::events, "varpulis_events_processed", MetricKind::counter, "stream", "Rows that the stream has taken in.",
-     [](const ProgramNumbers& run, Samples& samples) {
-       for (const engine::StreamStatistics& stream : run.engine.streams) samples.add({{"stream", stream.name}}, stream.rows_in);
-     }},
+    {Group::events, "varpulis_events_processed_total", MetricKind::counter, "stream", "Rows that the stream has taken in.", &add_rows_in},
+    {Group::events, "varpulis_events_processed", MetricKind::counter, "stream", "The same by its older name, which the text for Prometheus calls untyped.", &add_rows_in},
     {Group::events, "varpulis_output_events_total", MetricKind::counter, "event_type", "Results that have left the program.",
      [](const ProgramNumbers& run, Samples& samples) {
        for (const auto& [type, count] : run.measured.outputs) samples.add({{"event_type", type}}, count);

@@ -41,7 +41,7 @@ def steps(metric: str, fast: float, slow: float) -> Series:
 
 
 HEALTHY: Series = {
-    "up": stays(1), 'varpulis_events_total{event_type="Order"}': grows(60_000), 'varpulis_events_processed{stream="Large"}': grows(60_000),
+    "up": stays(1), 'varpulis_events_total{event_type="Order"}': grows(60_000), 'varpulis_events_processed_total{stream="Large"}': grows(60_000),
     'varpulis_events_errors_total{pipeline="rules",stage="input"}': grows(3), "varpulis_dlq_events_total": grows(3),
     **steps("varpulis_processing_latency_seconds", 1_000, 0), **steps("varpulis_checkpoint_duration_seconds", 1, 0),
     'varpulis_stream_queue_size{stream="_all"}': stays(20), 'varpulis_queue_pressure_ratio{stream="_all"}': stays(0.1), "varpulis_source_behind_seconds": stays(0.2),
@@ -62,7 +62,7 @@ TROUBLE: list[tuple[Series, set[str]]] = [
     ({"varpulis_source_behind_seconds": stays(100)}, {"FallsBehind"}),
     ({"varpulis_numbers_age_seconds": stays(500)}, {"NumbersOld"}),
     ({"varpulis_pipeline_up": stays(0)}, {"ProgramStopped"}),
-    ({'varpulis_events_processed{stream="Large"}': stays(7)}, {"NoEventsReceived"}),
+    ({'varpulis_events_processed_total{stream="Large"}': stays(7)}, {"NoEventsReceived"}),
     ({'varpulis_matches_open{stream="Paid"}': stays(20_000)}, {"SaseRunBacklog"}),
     ({'varpulis_state_bytes{stream="Paid"}': stays(2e9)}, {"LargeState"}),
     ({'varpulis_connector_healthy{connector="Bus",connector_type="mqtt"}': stays(0)}, {"ConnectorUnhealthy"}),

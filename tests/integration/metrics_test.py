@@ -81,6 +81,7 @@ class Metrics(Program):
         series = self.scrape(url, "varpulis_dlq_events_total", "", 1)
         for name, labels, expected in (("varpulis_events_total", "event_type=Order", 4), ("varpulis_events_total", "event_type=Payment", 1),
                                        ("varpulis_events_total", "event_type=_other", 1), ("varpulis_events_processed", "stream=Paid", 5),
+                                       ("varpulis_events_processed_total", "stream=Paid", 5),
                                        ("varpulis_output_events_total", "event_type=Large", 2), ("varpulis_stream_outputs_total", "stream=Paid", 1),
                                        ("varpulis_active_streams", "", 2), ("varpulis_matches_open", "stream=Paid", 3),
                                        ("varpulis_events_errors_total", "pipeline=rules,stage=input", 1),
@@ -107,7 +108,7 @@ class Metrics(Program):
         promtool = shutil.which("promtool")
         if promtool is not None:
             done = subprocess.run([promtool, "check", "metrics"], input=self.text, capture_output=True, text=True, timeout=60, check=False)
-            self.assertNotIn("error while", done.stderr)
+            self.assertEqual(done.returncode, 0, done.stderr)
 
     def test_a_pipe_and_what_else_the_server_says(self) -> None:
         odd = 'a"b\\c'
