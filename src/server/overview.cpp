@@ -139,6 +139,7 @@ Sums& Sums::operator+=(const Sums& other) {
   waiting_rows += other.waiting_rows;
   refused_rows += other.refused_rows;
   bad_records += other.bad_records;
+  dead_letters += other.dead_letters;
   return *this;
 }
 

@@ -57,6 +57,7 @@ struct Sums {
   std::uint64_t open_matches = 0;
   std::uint64_t waiting_events = 0, waiting_rows = 0;  // that were not read yet, and that are on their way to connectors
   std::uint64_t refused_rows = 0, bad_records = 0;
+  std::uint64_t dead_letters = 0;  // that are there now; sums_of() does not know them
 
   Sums& operator+=(const Sums& other);
 };

@@ -46,7 +46,8 @@ JsonObject json_of(const Sums& sums) {
       .set("waiting_events", sums.waiting_events)
       .set("waiting_rows", sums.waiting_rows)
       .set("refused_rows", sums.refused_rows)
-      .set("bad_records", sums.bad_records);
+      .set("bad_records", sums.bad_records)
+      .set("dead_letters", sums.dead_letters);
 }
 
 void add_time(JsonObject& to, const TimeReached& time) {

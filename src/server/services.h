@@ -8,6 +8,7 @@
 #include "server/connection_shares.h"
 #include "server/global_programs.h"
 #include "server/known_numbers.h"
+#include "server/letter_counts.h"
 #include "server/measurements.h"
 #include "server/programs.h"
 #include "server/quota.h"
@@ -52,6 +53,7 @@ class Services {
   Programs programs;
   GlobalPrograms global_programs;
   KnownNumbers numbers{clock};
+  LetterCounts letter_counts;
   ComponentHealth health;
   RequestReports reports;
   TenantRates tenant_rates;

@@ -156,9 +156,9 @@ const std::vector<NamedShape>& named_shapes() {
       {"OutputEvent", "{event_type: text, timestamp: time, fields: any}", "A result. Its fields stand in `fields`, and once more beside its type."},
       {"Checkpoint", "{version?: int, state: text}", "What a program knows, for another one or for later."},
       {"Sums",
-       "{events: int, results: int, open_matches: int, waiting_events: int, waiting_rows: int, refused_rows: int, bad_records: int}",
+       "{events: int, results: int, open_matches: int, waiting_events: int, waiting_rows: int, refused_rows: int, bad_records: int, dead_letters: int}",
        "Since the start, and at the moment: `waiting_events` were not read yet, `waiting_rows` are on their way to connectors. `refused_rows` never arrive, and `bad_records` were no "
-       "events: both are dead letters."},
+       "events. `dead_letters` are those of both, also of earlier runs, that were not sent again or dropped since."},
       {"Alert", "{stream: text, timestamp: time, message: text, fields?: any}", "What `.alert` said, with the fields of the result that it tells of, where they are known."},
       {"ProgramOverview",
        R"({id: text, name: text, health: "failed" | "late" | "starting" | "silent" | "fine" | "stopped", status: text, sums: Sums, numbers_of?: time, event_time?: time, )"

@@ -62,6 +62,33 @@ class Page(Program):
         tab.value(COMES_BACK)
         tab.wait_for("document.getElementById('trouble').textContent.startsWith('The server cannot be reached. What stands here is of ')")
 
+    def test_dead_letters_that_are_gone_are_not_shown(self) -> None:
+        api, tab = Api(self, "--state-dir", "state"), Tab(self)
+        program = api.deploy(HOT)
+        for _ in range(2):
+            self.assertEqual(api.call("POST", f"/api/v1/pipelines/{program}/events", {"event_type": "Reading", "timestamp": "2199-01-01T00:00:00Z"}).status, 400)
+        # One that is an event today, as after a change of the program.
+        letters = self.path(f"state/programs/{program}/dead-letters.jsonl")
+        with open(letters, "a") as file:
+            file.write(json.dumps({"source": "Reading", "line": 1, "offset": 0, "cause": "mended", "raw": json.dumps({"event_type": "Reading", "celsius": 1})}) + "\n")
+        tab.open(api.url)
+
+        def shown(count: int) -> None:
+            tab.value(COMES_BACK)
+            tab.wait_for(f"document.querySelector('#sums .tile:last-child b')?.textContent === '{count}'")
+            self.assertEqual(tab.value("document.querySelectorAll('#programs .loss').length"), min(count, 1))
+
+        shown(3)
+        self.assertEqual(api.call("POST", f"/api/v1/pipelines/{program}/dlq/replay?cause=mended").json["replayed"], 1)
+        shown(2)
+        self.assertEqual(api.call("DELETE", f"/api/v1/pipelines/{program}/dlq").json["removed"], 2)
+        shown(0)
+
+    def test_the_address_of_the_greeting_leads_to_the_form(self) -> None:
+        api, tab = Api(self, "--admin-password", "correct horse battery"), Tab(self)
+        tab.open(api.url + "/auth/login")
+        tab.wait_for("location.pathname === '/' && document.getElementById('password')?.offsetParent != null")
+
     def check_keyboard(self, tab: Tab) -> None:
         tab.press("Tab")
         self.assertEqual(tab.value("document.activeElement.querySelector('h3').textContent"), "broken")

@@ -56,7 +56,7 @@ std::string_view page_script() {
     return make("div", {className: isLoss ? "tile loss" : "tile"}, make("b", {}, value), make("span", {}, what));
   }
   function showSums(sums, moment) {
-    const now = rates("", sums, moment), lost = sums.refused_rows + sums.bad_records;
+    const now = rates("", sums, moment), lost = sums.dead_letters;
     fill(find("sums"), [sums, now], () => [
       tile(rate(now.events), "events a second"), tile(rate(now.results), "results a second"), tile(count(sums.events), "events so far"),
       tile(count(sums.open_matches), "open matches"), tile(count(sums.waiting_events + sums.waiting_rows), "waiting"), tile(count(lost), "dead letters", lost > 0)]);
@@ -69,8 +69,7 @@ std::string_view page_script() {
     if (sums.open_matches) add(counted(sums.open_matches, "open match", "open matches"));
     if (sums.waiting_events) add(counted(sums.waiting_events, "event") + " to be read");
     if (sums.waiting_rows) add(counted(sums.waiting_rows, "row") + " on the way to connectors");
-    if (sums.refused_rows) add(counted(sums.refused_rows, "refused row"), true);
-    if (sums.bad_records) add(counted(sums.bad_records, "bad record"), true);
+    if (sums.dead_letters) add(counted(sums.dead_letters, "dead letter"), true);
     if (program.event_time) add(["event time ", time(program.event_time)]);
     const held = program.held_back;
     if (held) add([...words("`" + held.stream + "`" + (held.time ? " is at " : " has not begun")), held.time ? time(held.time) : null, ...words(": `" + held.by + "` holds it back")]);
@@ -163,7 +162,7 @@ std::string_view page_script() {
     ["Input", (all) => all.sources, isHere, (sources) => table("Input", sourceColumns, sources)],
     ["Output", (all) => all.sinks, isHere, (sinks) => table("Output", sinkColumns, sinks)],
     ["Last results", (all) => all.program.results, isHere, (results) => table("Last results", resultColumns, results)],
-    ["Dead letters", (all) => (all.program.sums.refused_rows + all.program.sums.bad_records > 0 ? all.program.id : ""), (id) => id !== "", (id) => [
+    ["Dead letters", (all) => (all.program.sums.dead_letters > 0 ? all.program.id : ""), (id) => id !== "", (id) => [
       make("p", {className: "note"}, "Records that were no events, and rows that a connector refused. This lists them, and replay gives them away once more:"),
       make("pre", {className: "command", tabIndex: 0}, "varpulis dlq list --program " + id)]],
     ["What it told", (all) => all.notes, isHere, (notes) => make("ul", {className: "findings"}, notes.map((note) => make("li", {}, words(note))))],

@@ -118,6 +118,7 @@ void open_socket(Services& services, const CallPtr& call);
 void show_overview(Services& services, const CallPtr& call);
 void show_program_overview(Services& services, const CallPtr& call);
 void show_page(Services& services, const CallPtr& call);
+void go_to_page(Services& services, const CallPtr& call);
 
 // auth.cpp
 void sign_in(Services& services, const CallPtr& call);

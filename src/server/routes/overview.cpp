@@ -50,6 +50,8 @@ std::vector<View> look_at(Services& services, const std::vector<std::shared_ptr<
                             .stalls = view.known.stalls},
                            services.clock.date());
     if (view.known.numbers) view.sums = sums_of(*view.known.numbers);
+    const std::string letters = services.host.dead_letters_of(view.program->id);
+    view.sums.dead_letters = letters.empty() ? view.sums.refused_rows + view.sums.bad_records : services.letter_counts.in(letters);
   }
   return views;
 }
@@ -111,6 +113,9 @@ void show_program_overview(Services& services, const CallPtr& call) {
   }
   call->answer(200, text.set_json("notes", notes.text()).text());
 }
+
+/// The address is relative, as those of the page are: a proxy may serve it below a path.
+void go_to_page(Services& /*services*/, const CallPtr& call) { call->answer(303, "{}", "Location: ../\r\n"); }
 
 void show_page(Services& services, const CallPtr& call) {
   Visitor visitor = Visitor::anybody;

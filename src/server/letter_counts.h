@@ -1,0 +1,28 @@
+#pragma once
+// How many dead letters programs have now, for a page that asks every few seconds.
+#include <array>
+#include <cstdint>
+#include <map>
+#include <mutex>
+#include <string>
+
+namespace varpulis::server {
+
+/// Counts a file again only when it has changed. Any thread.
+class LetterCounts {
+ public:
+  /// 0 where there is no such file, or it cannot be read.
+  [[nodiscard]] std::uint64_t in(const std::string& path);
+
+ private:
+  struct Counted {
+    std::array<std::int64_t, 4> version{};  // inode, size, and time of the last change
+    std::uint64_t letters = 0;
+  };
+  static constexpr std::size_t files_max = 100'000;  // beyond it all are forgotten, with those of removed programs
+
+  std::mutex mutex_;
+  std::map<std::string, Counted> files_;
+};
+
+}  // namespace varpulis::server
