@@ -10,6 +10,10 @@ namespace {
 
 /// Of the first segment; each is twice as large as the one before, up to Options::segment_bytes.
 constexpr std::uint64_t first_segment_bytes = 1 << 20;
+/// A segment takes at most one part in so many of the free room.
+constexpr std::uint64_t parts_of_free = 16;
+/// Of Options::left_free_bytes so much is left on the smallest disk.
+constexpr std::uint64_t left_free_least = 8 << 20;
 /// Who appends beyond that without write() or sync() has it written.
 constexpr std::uint64_t pending_bytes_max = 4 << 20;
 /// Such entries are copied before anybody has to wait for it, and written by themselves.
@@ -251,7 +255,10 @@ Result<bool> Journal::make_segment(std::uint64_t record) {
   auto segment = std::make_shared<Segment>();
   SegmentHeader& header = segment->header;
   std::shared_ptr<Segment> too_small;
-  std::uint64_t taken = 0;
+  const Result<std::uint64_t> free_bytes = disk_.free_bytes(folder_);
+  if (!free_bytes) return fail(free_bytes.error());
+  const std::uint64_t fitting = std::max(first_segment_bytes, (*free_bytes + unused_bytes_) / parts_of_free / 8 * 8);
+  std::uint64_t taken = 0, held = 0;  // held: what checkpoints could give back
   bool is_needed = false;
   {
     const std::lock_guard lock(mutex_);
@@ -263,8 +270,9 @@ Result<bool> Journal::make_segment(std::uint64_t record) {
     header.number = current_ ? current_->header.number + 1 : 1;
     header.first = current_ ? current_->header.first + current_->header.bytes : 0;
     const std::uint64_t usual = std::min(options_.segment_bytes, current_ ? current_->header.bytes * 2 : first_segment_bytes);
-    header.bytes = std::max(usual, (least + 7) / 8 * 8);
+    header.bytes = std::max(std::min(usual, fitting), (least + 7) / 8 * 8);
     taken = bytes_of(segments_);
+    held = segments_.size() < 2 ? 0 : taken + bytes_of(aside_);
     is_needed = std::ranges::any_of(segments_, [](const auto& each) { return each->needed_by > 0; });
   }
   const std::string unused = unused_path();
@@ -275,13 +283,18 @@ Result<bool> Journal::make_segment(std::uint64_t record) {
     if (!renamed) return fail(std::move(renamed).error());
     unused_bytes_ = too_small->header.bytes;
   }
+  const std::uint64_t free = *free_bytes + unused_bytes_;
+  // The disk has less room than when that file was made.
+  if (unused_bytes_ > 2 * fitting) {
+    if (Result<void> removed = disk_.remove(unused); !removed) return fail(std::move(removed).error());
+    unused_bytes_ = 0;
+  }
   header.bytes = std::max(header.bytes, unused_bytes_);
 
   // Where nobody needs anything, no checkpoint would make room: then the journal goes on beyond its limits, by one segment.
   if (is_needed) {
-    const Result<std::uint64_t> free = disk_.free_bytes(folder_);
-    if (!free) return fail(free.error());
-    if (taken + header.bytes > options_.room_bytes || *free + unused_bytes_ < header.bytes + options_.left_free_bytes) {
+    const std::uint64_t left_free = std::min(options_.left_free_bytes, std::max((free + held) / 2, left_free_least));
+    if (taken + header.bytes > options_.room_bytes || free < header.bytes + left_free) {
       room_needed_ = true;
       return false;
     }
@@ -312,6 +325,7 @@ Result<bool> Journal::make_segment(std::uint64_t record) {
 }
 
 Result<void> Journal::give_back() {
+  VARPULIS_CHECK(give_back_aside());
   const std::string unused = unused_path();
   for (;;) {
     std::shared_ptr<Segment> oldest;
@@ -347,7 +361,7 @@ Result<void> Journal::release(std::uint32_t program, std::uint64_t number) {
     // Without room for it, the next segment says it where it begins.
     if (fits(record_bytes(text.size()))) put_programs(text);
     else current_->is_full = true;
-    if (segments_.size() < 2 || segments_[0]->needed_by > 0) return {};
+    if ((segments_.size() < 2 || segments_[0]->needed_by > 0) && !has_unneeded_aside()) return {};
   }
   VARPULIS_CHECK(sync());
   const std::lock_guard names(names_);
@@ -357,7 +371,7 @@ Result<void> Journal::release(std::uint32_t program, std::uint64_t number) {
 Journal::Statistics Journal::statistics() const {
   const std::lock_guard lock(mutex_);
   Statistics statistics = statistics_;
-  statistics.bytes = bytes_of(segments_) + (ahead_ ? ahead_->header.bytes : 0);
+  statistics.bytes = bytes_of(segments_) + bytes_of(aside_) + (ahead_ ? ahead_->header.bytes : 0);
   statistics.segments = segments_.size() + (ahead_ ? 1 : 0);
   statistics.holds_back = programs_.who_needs(*segments_.front());
   return statistics;

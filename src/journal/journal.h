@@ -30,7 +30,8 @@ struct Entry {
 struct Options {
   std::uint64_t segment_bytes = 64 << 20;  // the first ones are smaller; at most a quarter of the room
   std::uint64_t room_bytes = 4ULL << 30;   // of all segments
-  /// What is left to others on the disk, checkpoints above all, as long as programs need what the journal has.
+  /// What is left to others on the disk, checkpoints above all, as long as programs need what the journal has. On a small disk it is
+  /// half of the room that there is, and segments are smaller.
   std::uint64_t left_free_bytes = 256 << 20;
   /// ns since some moment, for statistics; without it they lack times.
   std::function<std::int64_t()> now;
@@ -104,6 +105,11 @@ class Journal {
   [[nodiscard]] Result<void> release(std::uint32_t program, std::uint64_t number);
   /// The journal can't get another segment: programs should take a checkpoint and release what is before it, first the one that holds_back.
   [[nodiscard]] bool room_needed() const { return room_needed_; }
+  /// Any thread. Where room is needed, tries once more to get the next segment. False: there is still none.
+  [[nodiscard]] Result<bool> look_for_room();
+  /// Any thread. Copies what programs need of the oldest segment into a file of its own, and removes the segment: for programs that release
+  /// nothing because they are idle or stopped. False: there is one segment alone, or no room for the copy.
+  [[nodiscard]] Result<bool> set_oldest_aside();
 
   struct Statistics {
     std::uint64_t bytes = 0;           // of all files
@@ -132,6 +138,11 @@ class Journal {
   Result<std::vector<std::shared_ptr<Segment>>> find_segments();
   Result<bool> learn_records(const std::shared_ptr<Segment>& segment, std::uint64_t& synced);
   Result<void> cut(std::vector<std::shared_ptr<Segment>>& segments, std::size_t last);
+
+  // aside.cpp
+  Result<void> take_up_aside(std::uint64_t oldest_segment);
+  Result<void> give_back_aside();                  // with names_ held
+  [[nodiscard]] bool has_unneeded_aside() const;  // with mutex_ held
 
   /// What was a segment and will be one again.
   [[nodiscard]] std::string unused_path() const;
@@ -167,6 +178,7 @@ class Journal {
   std::vector<std::shared_ptr<Segment>> segments_;  // with records, the oldest first
   std::shared_ptr<Segment> current_;                // the last of them
   std::shared_ptr<Segment> ahead_;                  // the next one, if it is made already
+  std::vector<std::shared_ptr<Segment>> aside_;     // what is left of older ones
   Programs programs_;
   std::vector<Chunk> pending_;  // not written yet
   std::uint64_t pending_bytes_ = 0;

@@ -71,6 +71,7 @@ Result<void> Journal::take_up() {
       return Error(ErrorCode::invalid_data, fmt::format("{}/{} is missing", folder_, segment_name(found[last]->header.number + 1)));
     }
   }
+  VARPULIS_CHECK(take_up_aside(found.front()->header.number));
   VARPULIS_CHECK(cut(found, last));
   for (const auto& segment : found) {
     VARPULIS_CHECK(reserve_again(*segment));

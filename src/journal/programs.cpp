@@ -15,6 +15,10 @@ void append_program(std::string& text, const ProgramOnDisk& program) {
   text.append(reinterpret_cast<const char*>(&program), sizeof program);
 }
 
+auto lies_in(const Segment& segment) {
+  return [&segment](const Stretch& stretch) { return stretch.segment.get() == &segment; };
+}
+
 }  // namespace
 
 std::uint64_t Programs::next(std::uint32_t program) const {
@@ -28,12 +32,13 @@ void Programs::add(std::uint32_t program, const std::shared_ptr<Segment>& segmen
     of.stretches.push_back({.segment = segment, .first = of.next, .last = of.next, .blocks = {}});
     ++segment->needed_by;
   }
-  Stretch& stretch = of.stretches.back();
-  stretch.last = of.next++;
-  const auto block_of = [](std::uint64_t at) { return at / Stretch::block_bytes; };
-  if (stretch.blocks.empty() || block_of(std::uint64_t{stretch.blocks.back()} * 8) != block_of(offset)) {
-    stretch.blocks.push_back(static_cast<std::uint32_t>(offset / 8));
-  }
+  of.stretches.back().add(of.next++, offset);
+}
+
+void Stretch::add(std::uint64_t number, std::uint64_t offset) {
+  last = number;
+  const auto block_of = [](std::uint64_t at) { return at / block_bytes; };
+  if (blocks.empty() || block_of(std::uint64_t{blocks.back()} * 8) != block_of(offset)) blocks.push_back(static_cast<std::uint32_t>(offset / 8));
 }
 
 bool Programs::release(std::uint32_t program, std::uint64_t number) {
@@ -59,9 +64,37 @@ std::vector<Stretch> Programs::stretches(std::uint32_t program, std::uint64_t nu
 std::uint32_t Programs::who_needs(const Segment& segment) const {
   if (segment.needed_by == 0) return 0;
   for (const auto& [number, program] : programs_) {
-    if (!program.stretches.empty() && program.stretches.front().segment.get() == &segment) return number;
+    if (std::ranges::any_of(program.stretches, lies_in(segment))) return number;
   }
   return 0;
+}
+
+Programs::Needs Programs::needs(const Segment& segment) const {
+  Needs needs;
+  for (const auto& [number, program] : programs_) {
+    if (std::ranges::any_of(program.stretches, lies_in(segment))) needs.emplace(number, program.released);
+  }
+  return needs;
+}
+
+void Programs::move(const Segment& from, Stretches to) {
+  for (auto& [program, moved] : to) {
+    std::vector<Stretch>& stretches = programs_.at(program).stretches;
+    const auto old = std::ranges::find_if(stretches, lies_in(from));
+    if (old == stretches.end()) continue;  // it was released meanwhile
+    --old->segment->needed_by;
+    ++moved.segment->needed_by;
+    *old = std::move(moved);
+  }
+}
+
+void Programs::add_older(Stretches older) {
+  for (auto& [program, stretch] : older) {
+    Program& of = programs_[program];
+    if (stretch.last < of.released) continue;
+    ++stretch.segment->needed_by;
+    of.stretches.insert(of.stretches.begin(), std::move(stretch));
+  }
 }
 
 std::string Programs::text() const {

@@ -20,6 +20,9 @@ struct Stretch {
   std::uint64_t first = 0;  // number of its first entry
   std::uint64_t last = 0;
   std::vector<std::uint32_t> blocks;  // offsets of first entries, by 8 bytes
+
+  /// The entry of that number lies there, behind the others.
+  void add(std::uint64_t number, std::uint64_t offset);
 };
 
 class Programs {
@@ -34,6 +37,15 @@ class Programs {
   [[nodiscard]] std::vector<Stretch> stretches(std::uint32_t program, std::uint64_t number) const;
   /// A program that needs this segment; 0: nobody does.
   [[nodiscard]] std::uint32_t who_needs(const Segment& segment) const;
+
+  using Needs = std::map<std::uint32_t, std::uint64_t>;  // by program: the first number that it has not released
+  using Stretches = std::map<std::uint32_t, Stretch>;    // by program
+  /// Of the programs that need this segment.
+  [[nodiscard]] Needs needs(const Segment& segment) const;
+  /// What is still needed of `from` lies there now.
+  void move(const Segment& from, Stretches to);
+  /// These come before all that is known. Those that were released are left out.
+  void add_older(Stretches older);
 
   /// The bytes of a record RecordType::programs: of all programs, or of one.
   [[nodiscard]] std::string text() const;
