@@ -48,6 +48,7 @@ int ServerRun::go() {
   server_->start();
   if (probes_) probes_->start();
   greet();
+  for (const std::string& news : host_->look_after()) tell(news);
   services_->programs.take_up();
   // Events for a program that still recovers wait behind its backlog; those of other programs need not.
   services_->is_ready = true;

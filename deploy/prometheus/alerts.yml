@@ -221,6 +221,24 @@ groups:
           description: "{{ $labels.instance }}: {{ $value | humanize1024 }}B."
           runbook: docs/runbook/alerts.md#varpuliscriticalmemoryusage
 
+      - alert: VarpulisDiskLow
+        expr: varpulis_disk_free_bytes < 100 * 1024 * 1024
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The disk of the state has less than 100 MB free
+          description: "{{ $labels.instance }}: {{ $value | humanize1024 }}B are left."
+          runbook: docs/runbook/alerts.md#varpulisdisklow
+
+      - alert: VarpulisDiskFull
+        expr: varpulis_disk_full == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The disk of the state is full
+          description: "{{ $labels.instance }}: events and deployments are refused."
+          runbook: docs/runbook/alerts.md#varpulisdiskfull
+
       - alert: VarpulisConnectionsRefused
         expr: increase(varpulis_connections_refused_total[5m]) > 0
         for: 5m

@@ -35,6 +35,7 @@ Result<std::unique_ptr<Host>> Host::open(const catalog::Catalog& catalog, live::
     const auto now = [&clock] { return clock.now(); };
     VARPULIS_TRY(host->journal_, journal::Journal::open(*host->disk_, host->options_.folder + "/journal", {.now = now}));
     host->syncs_ = std::make_unique<journal::SyncThread>(*host->journal_);
+    host->disk_room_ = std::make_unique<DiskRoom>(*host->disk_, *host->journal_, clock);
   }
   const std::size_t threads = host->options_.threads;
   host->executor_ = std::make_unique<Executor>(clock, Executor::Options{.threads = threads, .threads_of_group = threads - std::min<std::size_t>(threads, 1), .threads_behind = threads});
@@ -72,6 +73,7 @@ Result<std::shared_ptr<Program>> Host::start(const std::string& owner, std::stri
                                   .allow = allow,
                                   .journal = journal_.get(),
                                   .syncs = syncs_.get(),
+                                  .disk = disk_room_.get(),
                                   .checkpoint_interval = options_.checkpoint_interval,
                                   .permissions = options_.permissions,
                                   .release = options_.release,
@@ -95,6 +97,14 @@ std::vector<std::shared_ptr<Program>> Host::programs() const {
   all.reserve(programs_.size());
   for (const auto& [id, program] : programs_) all.push_back(program);
   return all;
+}
+
+std::vector<std::string> Host::look_after() {
+  std::vector<std::string> news;
+  if (disk_room_ && disk_room_->look(news)) {
+    for (const std::shared_ptr<Program>& program : programs()) program->wake();
+  }
+  return news;
 }
 
 void Host::end(std::string_view id) {

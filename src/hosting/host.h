@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "hosting/disk_room.h"
 #include "hosting/program.h"
 
 namespace varpulis::hosting {
@@ -55,6 +56,11 @@ class Host {
   /// older one.
   [[nodiscard]] bool close(std::int64_t time, std::vector<std::string>& errors);
 
+  /// Several times a second, on one thread: sees to room on the disk. Gives a sentence for each change.
+  [[nodiscard]] std::vector<std::string> look_after();
+  /// Null: nothing is kept.
+  [[nodiscard]] const DiskRoom* disk_room() const { return disk_room_.get(); }
+
   [[nodiscard]] const catalog::Catalog& catalog() const { return catalog_; }
   [[nodiscard]] const Options& options() const { return options_; }
   [[nodiscard]] journal::Journal* journal() const { return journal_.get(); }
@@ -69,6 +75,7 @@ class Host {
   std::unique_ptr<journal::Disk> disk_;
   std::unique_ptr<journal::Journal> journal_;
   std::unique_ptr<journal::SyncThread> syncs_;
+  std::unique_ptr<DiskRoom> disk_room_;
   // Programs that ask others for answers wait for them, with their thread.
   std::unique_ptr<Executor> executor_, waiting_executor_;
   struct Owner {

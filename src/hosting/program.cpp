@@ -163,7 +163,8 @@ Result<void> Program::open() {
                                                 .checkpoint_interval = surroundings_.checkpoint_interval,
                                                 .writer = [this](std::function<Result<void>()> work) { return saver_->begin(std::move(work)); },
                                                 .before_epoch = [this](const data::Epoch& epoch) { meter_.look_at(epoch, plan_->projection); },
-                                                .after_checkpoint = [this](std::int64_t ns) { meter_.add_checkpoint(ns); }});
+                                                .after_checkpoint = [this](std::int64_t ns) { meter_.add_checkpoint(ns); },
+                                                .may_save = [this] { return may_save(); }});
   if (!may_go_on) stop(may_go_on.error());
   return {};
 }
@@ -238,6 +239,7 @@ void Program::take(const std::vector<std::string_view>& events, std::function<vo
   {
     const std::lock_guard lock(mutex_);
     if (failure_) refusal = *failure_;
+    else if (std::optional<Error> lack = lack_of_room()) refusal = std::move(lack);
     else if (is_replaced_) refusal = Error(ErrorCode::unavailable, fmt::format("{} is being changed: try again", who_.name));
     else if (requests_.size() >= requests_max || !intake_->has_room()) refusal = Error(ErrorCode::limit_exceeded, fmt::format("{} has not kept up with what it got: try again later", who_.name));
     else requests_.push_back({.last = intake_->take(events), .answer = {}, .done = std::move(done)});
@@ -332,6 +334,7 @@ Result<Program::Next> Program::step() {
   VARPULIS_CHECK(check_limits());
   if (intake_->has_started() && state_.exchange(State::running) == State::starting) tell_start({});
   if (deployment_->engine().next_position() != before) return Next(Task::at_once);
+  refuse_stuck_requests();
   const Next wake = deployment_->wakes_at(), look = ports_->looks_at();
   return wake && (!look || *wake < *look) ? wake : look;
 }

@@ -12,6 +12,7 @@
 #include "codec/dead_letter.h"
 #include "codec/writer.h"
 #include "engine/engine.h"
+#include "hosting/disk_room.h"
 #include "hosting/executor.h"
 #include "hosting/results.h"
 #include "hosting/saver.h"
@@ -49,6 +50,7 @@ struct Surroundings {
   std::function<Allowance(std::uint64_t events)> allow = nullptr;
   journal::Journal* journal = nullptr;  // null: nothing is kept, in no folder either
   journal::SyncThread* syncs = nullptr;
+  const DiskRoom* disk = nullptr;  // null as the journal is
   std::int64_t checkpoint_interval = 60 * ns_per_s;
   catalog::PermissionsPtr permissions = nullptr;
   std::string release = "none";  // of this program; after another one programs are tried again that had crashed
@@ -116,6 +118,8 @@ class Program final : Executor::Task {
   void write_dead_letters();
   [[nodiscard]] std::shared_ptr<const plan::Plan> plan() const { return plan_; }
 
+  /// It takes a step soon, to see what has changed around it.
+  void wake() { surroundings_.executor.wake(*this); }
   /// Saves a last checkpoint and stops; `done` is called when that is over, on any thread.
   void close(std::function<void(Result<void>)> done);
 
@@ -149,6 +153,10 @@ class Program final : Executor::Task {
   void use(std::unique_ptr<live::Intake> intake);
   [[nodiscard]] Result<void> resume();
   [[nodiscard]] Result<void> look_back();
+  // program_room.cpp
+  [[nodiscard]] std::optional<Error> lack_of_room() const;
+  [[nodiscard]] bool may_save();
+  void refuse_stuck_requests();
   // program_changes.cpp
   [[nodiscard]] Result<void> prepare_change();
   [[nodiscard]] Result<void> save_now();

@@ -331,6 +331,10 @@ Result<bool> Deployment::save_if_due(codec::EventReader& reader) {
       VARPULIS_TRY(const bool is_read, surroundings_.outlets->secure(engine().next_position()));
       if (!is_read) return false;
     }
+    if (options_.may_save && !options_.may_save()) {
+      next_checkpoint_ = surroundings_.clock->now() + 200 * ns_per_ms;
+      return true;
+    }
     VARPULIS_CHECK(write_checkpoint(reader, false));
   }
   next_checkpoint_ = surroundings_.clock->now() + options_.checkpoint_interval;

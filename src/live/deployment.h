@@ -45,6 +45,7 @@ class Deployment {
     Writer writer = nullptr;         // likewise, on another thread, with the state as it is now
     std::function<void(const data::Epoch& epoch)> before_epoch = nullptr;  // sees each epoch before it is fed
     std::function<void(std::int64_t ns)> after_checkpoint = nullptr;       // how long it took
+    std::function<bool()> may_save = nullptr;  // asked when a checkpoint is due; false: there is no room for it now, and it is put off
     Executor executor = nullptr;     // of several engines; null: one after the other
   };
 

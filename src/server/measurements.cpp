@@ -106,6 +106,7 @@ Measurements measure(Services& services, std::string_view tenant) {
   all.process.server->requests = services.reports.counts();
   all.process.server->websocket_connections = services.sockets;
   all.process.server->connections = services.connections.numbers();
+  if (const hosting::DiskRoom* const disk = services.host.disk_room()) all.process.server->disk = {.free_bytes = disk->free_bytes(), .is_full = disk->is_full()};
   if (services.exports) all.process.exports = services.exports();
   return all;
 }

@@ -66,6 +66,26 @@ void Programs::note_reason(const std::string& id, std::string_view reason) {
   if (!noted) tell(noted.error().message());
 }
 
+void Programs::retry_after_full_disk() {
+  constexpr std::int64_t pause_min = ns_per_s, pause_max = ns_per_minute;
+  const std::int64_t now = clock_.now();
+  std::erase_if(retries_, [now](const auto& each) { return now - each.second.at > 10 * pause_max; });
+  const std::lock_guard lives(lives_);
+  for (const std::shared_ptr<hosting::Program>& stopped : host_.programs()) {
+    if (stopped->state() != hosting::Program::State::stopped || !hosting::DiskRoom::is_cause_of(stopped->failure())) continue;
+    const std::shared_ptr<const tenancy::Program> program = directory_.program(stopped->who().id);
+    Retry& retry = retries_[stopped->who().id];
+    if (!program || now < retry.at) continue;
+    // What it writes may still be more than the room that there is.
+    retry.pause = std::clamp(2 * retry.pause, pause_min, pause_max);
+    retry.at = now + retry.pause;
+    host_.end(program->id);
+    const Result<void> started = start_again(*program);
+    note_reason(program->id, started ? std::string() : started.error().message());
+    if (!started) tell(fmt::format("the program {} ({}) does not run: {}", program->name, program->id, started.error().message()));
+  }
+}
+
 void Programs::end_closed() {
   const std::lock_guard lives(lives_);
   for (const std::shared_ptr<hosting::Program>& running : host_.programs()) {
@@ -174,6 +194,7 @@ void Programs::reload(const tenancy::Program& program, const std::string& source
 }
 
 void Programs::start_anew(const tenancy::Program& program, const std::string& source, std::shared_ptr<const plan::Plan> plan, std::function<void(Deployed)> done) {
+  const std::lock_guard lives(lives_);
   // Unless this version starts, the one that is stored stays, and so does the reason why that does not run.
   if (const std::shared_ptr<hosting::Program> stopped = host_.find(program.id)) note_reason(program.id, stopped->failure());
   const std::optional<live::StopNote> crash = host_.forgive(program.id);

@@ -2,6 +2,7 @@
 // Deploying, changing and removing programs: what is compiled, what is kept, and what runs.
 #include <atomic>
 #include <functional>
+#include <map>
 #include <mutex>
 #include <string>
 #include <vector>
@@ -28,6 +29,8 @@ class Programs {
   void take_up(const std::string& tenant = {});
   /// Ends what runs of tenants that are closed, or gone.
   void end_closed();
+  /// Starts programs again that a write without room has stopped, at growing intervals. Now and then, on one thread, while the disk is not full.
+  void retry_after_full_disk();
   /// What went wrong since the last call, a sentence each.
   [[nodiscard]] std::vector<std::string> take_troubles();
 
@@ -80,9 +83,13 @@ class Programs {
   live::Clock& clock_;
   WorkQueue& work_;
   tenancy::Chance chance_;
-  std::mutex lives_;  // held by who ends or starts the programs of whole tenants
+  std::mutex lives_;  // held by who ends or starts programs that had stopped, or those of whole tenants
   std::mutex mutex_;
   std::vector<std::string> troubles_;
+  struct Retry {
+    std::int64_t at = 0, pause = 0;
+  };
+  std::map<std::string, Retry> retries_;  // by id of the program
 };
 
 }  // namespace varpulis::server

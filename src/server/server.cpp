@@ -41,6 +41,14 @@ std::uint64_t announced_bytes(const net::HttpRequest& request, const Route& rout
   return bytes > route.body_bytes_max ? 0 : bytes;  // a larger one is refused at once
 }
 
+/// Events and programs are refused before their bodies are read and before they count for a quota. Removals go on: they make room.
+std::optional<net::HttpAnswer> check_room(const Services& services, const Route& route) {
+  const bool brings_work = route.method == "POST" && (route.right == tenancy::Right::inject || route.right == tenancy::Right::deploy);
+  if (!brings_work) return std::nullopt;
+  if (services.is_disk_full()) return refusal(503, "disk_full", hosting::DiskRoom::refusal().message(), "Retry-After: 5\r\n");
+  return std::nullopt;
+}
+
 Result<void> check_body(const Call& call) {
   if (call.route->takes.empty()) return {};
   VARPULIS_TRY(const Shape shape, Shape::parse(call.route->takes));
@@ -163,6 +171,7 @@ std::optional<net::HttpAnswer> Server::refuse(const net::HttpRequest& request, c
   if (std::optional<net::HttpAnswer> refused = turn_away(found, request, call)) return refused;
   if (!is_limited) return std::nullopt;
   if (std::optional<net::HttpAnswer> refused = limits_.take_key(call.caller.session_id.empty() ? call.caller.key_id : call.caller.session_id, now)) return refused;
+  if (std::optional<net::HttpAnswer> refused = check_room(services_, *found.route)) return refused;
   return options_.has_probes_alone ? std::nullopt : take_seat(request, *found.route, call);
 }
 

@@ -37,11 +37,12 @@ void Services::load_file(const std::string& tenant, const std::string& path, std
 
 std::vector<std::string> Services::look_after() {
   constexpr std::int64_t look_interval = ns_per_s, save_interval = 10 * ns_per_s, telling_interval = 10 * ns_per_s;
-  std::vector<std::string> news;
+  std::vector<std::string> news = host.look_after();
   const std::int64_t now = clock.now();
   if (now - looked_at_ < look_interval) return news;
   looked_at_ = now;
   programs.end_closed();
+  if (is_ready && !is_disk_full()) programs.retry_after_full_disk();
   global_programs.spread();
   if (now - saved_at_ >= save_interval) {
     saved_at_ = now;

@@ -39,6 +39,8 @@ class Services {
   /// Deploys the file of that name in `files`, in place of what ran by its name. `done` gets the number of its streams.
   void load_file(const std::string& tenant, const std::string& path, std::function<void(const Result<std::size_t>&)> done);
 
+  [[nodiscard]] bool is_disk_full() const { return host.disk_room() != nullptr && host.disk_room()->is_full(); }
+
   /// Does what is due by the clock. Now and then, on one thread. Gives sentences for whoever looks after the server.
   [[nodiscard]] std::vector<std::string> look_after();
 

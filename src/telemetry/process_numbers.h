@@ -32,12 +32,19 @@ struct ConnectionNumbers {
   std::vector<std::pair<std::string_view, std::uint64_t>> refused = {};  // by limit
 };
 
+/// Of the state folder.
+struct DiskNumbers {
+  std::uint64_t free_bytes = 0;
+  bool is_full = false;
+};
+
 /// What a server has beside its programs.
 struct ServerNumbers {
   std::vector<TenantNumbers> tenants;  // each once
   std::uint64_t websocket_connections = 0;
   RequestCounts requests;
   std::optional<ConnectionNumbers> connections = {};  // none: they are not for this reader
+  std::optional<DiskNumbers> disk = {};               // likewise, or nothing is kept
 };
 
 /// What went to a collector of OpenTelemetry.

@@ -120,6 +120,24 @@ const Metric server_table[] = {
            if (all.process.server && all.process.server->connections) samples.add({}, all.process.server->connections->closed);
          }},
     {.group = server_group,
+     .name = "varpulis_disk_free_bytes",
+     .kind = MetricKind::gauge,
+     .labels = "",
+     .help = "Room that is left on the disk of --state-dir.",
+     .of_process =
+         [](const Everything& all, Samples& samples) {
+           if (all.process.server && all.process.server->disk) samples.add({}, all.process.server->disk->free_bytes);
+         }},
+    {.group = server_group,
+     .name = "varpulis_disk_full",
+     .kind = MetricKind::gauge,
+     .labels = "",
+     .help = "1: events and deployments are refused for lack of it.",
+     .of_process =
+         [](const Everything& all, Samples& samples) {
+           if (all.process.server && all.process.server->disk) samples.add({}, std::uint64_t{all.process.server->disk->is_full});
+         }},
+    {.group = server_group,
      .name = "varpulis_programs_summed",
      .kind = MetricKind::gauge,
      .labels = "",

@@ -24,7 +24,7 @@ JsonObject json_of(const Trouble& trouble) {
 /// Names are for those who look after the server. The status is 200 whatever it says: a server is not to be started anew because others are away.
 void answer_health(const Services& services, const Call& call, const HealthReport& report) {
   const std::int64_t uptime = (services.clock.now() - services.started_at) / ns_per_s;
-  const Condition worst = report.worst();
+  const Condition worst = std::max(report.worst(), services.is_disk_full() ? Condition::degraded : Condition::up);
   JsonObject text;
   text.set("status", worst == Condition::up ? "healthy" : name(worst)).set("uptime_seconds", uptime).set("version", services.version);
   text.set("components", JsonObject().set("pipelines", json_of(report.pipelines)).set("connectors", json_of(report.connectors)));
@@ -43,10 +43,10 @@ void answer_readiness(const Services& services, const Call& call) {
     events += program->events();
     outputs += program->outputs();
   }
-  const bool is_ready = services.is_ready;
+  const bool is_open = services.is_ready, is_ready = is_open && !services.is_disk_full();
   JsonObject text;
-  text.set("status", is_ready ? "ready" : "not_ready").set("engine_loaded", is_ready);
-  if (!is_ready) text.set("reason", "programs are still being opened, or the server stops");
+  text.set("status", is_ready ? "ready" : "not_ready").set("engine_loaded", is_open);
+  if (!is_ready) text.set("reason", is_open ? "the disk of --state-dir is full" : "programs are still being opened, or the server stops");
   text.set("streams_count", streams).set("events_processed", events).set("output_events_emitted", outputs);
   call.answer(is_ready ? 200 : 503, text.text());
 }
