@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "apps/varpulis/server_machine.h"
 #include "server/connection_shares.h"
 
 namespace varpulis::app {
@@ -39,6 +40,9 @@ Option limit(std::string_view name, std::string_view value_name, std::string_vie
 
 std::vector<Option> limit_options() {
   return {
+      limit("max-memory", "MB", "VARPULIS_MAX_MEMORY", 32, "Of the whole server, which stops the largest programs before it gets there; without it what its cgroup or the machine has"),
+      limit("max-tenant-memory", "MB", "VARPULIS_MAX_TENANT_MEMORY", 1, "Of the states of all programs of one tenant; without it half of --max-memory"),
+      limit("max-program-memory", "MB", "VARPULIS_MAX_PROGRAM_MEMORY", 1, "Of the state of one program; without it a fifth of --max-memory, 1024 at most"),
       limit("max-connections", "N", "VARPULIS_MAX_CONNECTIONS", 16,
             "Connections at a time, an eighth of them for probes and the administration; without it half of the files "
             "that it may open, 16384 at most"),
@@ -48,6 +52,15 @@ std::vector<Option> limit_options() {
       limit("max-connections-per-address", "N", "VARPULIS_MAX_CONNECTIONS_PER_ADDRESS", 1,
             "Requests under way from one address; without it three quarters of all connections"),
   };
+}
+
+hosting::MemoryLimits memory_limits_of(const Invocation& invocation) {
+  const auto bytes_or = [&](std::string_view option, std::uint64_t otherwise) { return invocation.has(option) ? number_or(invocation, option, 0) << 20U : otherwise; };
+  hosting::MemoryLimits limits{.server = bytes_or("max-memory", memory_of_machine())};
+  limits.tenant = bytes_or("max-tenant-memory", limits.server / 2);
+  // Saving, loading and reloading a state take a multiple of it.
+  limits.program = bytes_or("max-program-memory", std::min(limits.server / 5, limits.program));
+  return limits;
 }
 
 Result<server::ConnectionShares::Limits> connection_limits_of(const Invocation& invocation) {
@@ -64,6 +77,8 @@ Result<server::ConnectionShares::Limits> connection_limits_of(const Invocation& 
   }
   limits.of_key = number_or(invocation, "max-connections-per-key", limits.of_key);
   limits.of_address = number_or(invocation, "max-connections-per-address", limits.of_address);
+  // A body is in memory several times while it is read.
+  limits.body_bytes = memory_limits_of(invocation).server / 16;
   return limits;
 }
 

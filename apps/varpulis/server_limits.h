@@ -4,12 +4,14 @@
 
 #include "apps/varpulis/command.h"
 #include "apps/varpulis/command_line.h"
+#include "hosting/memory_budget.h"
 #include "server/connection_shares.h"
 
 namespace varpulis::app {
 
 [[nodiscard]] std::vector<Option> limit_options();
 
+[[nodiscard]] hosting::MemoryLimits memory_limits_of(const Invocation& invocation);
 /// Lets the process open as many files as the system allows. Errors: that is too few for --max-connections.
 [[nodiscard]] Result<server::ConnectionShares::Limits> connection_limits_of(const Invocation& invocation);
 

@@ -131,6 +131,8 @@ Result<void> ServerRun::open() {
                                           {.folder = folder,
                                            .threads = std::thread::hardware_concurrency(),
                                            .checkpoint_interval = invocation_.duration_ns("checkpoint-interval"),
+                                           .memory = memory_limits_of(invocation_),
+                                           .tenant_of = [](const std::string& tenant) { return std::string(tenancy::family_of(tenant)); },
                                            .stopped = [this](const std::string& id, const Error& cause) { tell_stop(id, cause); },
                                            .allow = [this](const std::string& tenant, std::uint64_t events) { return quotas_->allow(tenant, events); },
                                            .permissions = std::move(permissions),

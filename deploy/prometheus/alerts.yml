@@ -221,6 +221,24 @@ groups:
           description: "{{ $labels.instance }}: {{ $value | humanize1024 }}B."
           runbook: docs/runbook/alerts.md#varpuliscriticalmemoryusage
 
+      - alert: VarpulisMemoryNearLimit
+        expr: varpulis_memory_used_bytes / varpulis_memory_limit_bytes > 0.6
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The server will soon stop a program for memory
+          description: "{{ $labels.instance }}: it has {{ $value | humanizePercentage }} of --max-memory."
+          runbook: docs/runbook/alerts.md#varpulismemorynearlimit
+
+      - alert: VarpulisMemoryStoppedProgram
+        expr: varpulis_memory_stopped_programs > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: A program is stopped by a limit of memory
+          description: "{{ $labels.instance }}: {{ $value }} of its programs."
+          runbook: docs/runbook/alerts.md#varpulismemorystoppedprogram
+
       - alert: VarpulisDiskLow
         expr: varpulis_disk_free_bytes < 100 * 1024 * 1024
         for: 10m

@@ -37,6 +37,11 @@ Result<std::unique_ptr<Host>> Host::open(const catalog::Catalog& catalog, live::
     host->syncs_ = std::make_unique<journal::SyncThread>(*host->journal_);
     host->disk_room_ = std::make_unique<DiskRoom>(*host->disk_, *host->journal_, clock);
   }
+  const MemoryLimits& memory = host->options_.memory;
+  if (memory.server != UINT64_MAX) host->memory_watch_ = std::make_unique<MemoryWatch>(memory.server);
+  MemoryWatch* const watch = host->memory_watch_.get();
+  host->memory_ = std::make_unique<MemoryBudget>(
+      memory, MemoryBudget::Process{.used = [watch] { return watch == nullptr ? 0 : watch->used(); }, .trim = [watch] { return watch == nullptr ? 0 : watch->trim(); }});
   const std::size_t threads = host->options_.threads;
   host->executor_ = std::make_unique<Executor>(clock, Executor::Options{.threads = threads, .threads_of_group = threads - std::min<std::size_t>(threads, 1), .threads_behind = threads});
   host->waiting_executor_ = std::make_unique<Executor>(clock, Executor::Options{.threads = waiting_threads, .threads_of_group = waiting_threads_of_owner});
@@ -68,6 +73,8 @@ Result<std::shared_ptr<Program>> Host::start(const std::string& owner, std::stri
                                   .clock = clock_,
                                   .executor = waits ? *waiting_executor_ : *executor_,
                                   .savers = *waiting_executor_,
+                                  .memory = *memory_,
+                                  .memory_watch = memory_watch_.get(),
                                   .limits = options_.limits,
                                   .stopped = options_.stopped,
                                   .allow = allow,
@@ -78,7 +85,7 @@ Result<std::shared_ptr<Program>> Host::start(const std::string& owner, std::stri
                                   .permissions = options_.permissions,
                                   .release = options_.release,
                                   .opens_first = opens_first};
-  VARPULIS_TRY(std::unique_ptr<Program> started, Program::start({.id = id, .name = std::move(name), .number = number, .folder = folder, .group = waits ? &whose.waiting : &whose.working, .saving_group = &whose.waiting, .owner = &whose.results}, std::move(plan), surroundings));
+  VARPULIS_TRY(std::unique_ptr<Program> started, Program::start({.id = id, .name = std::move(name), .number = number, .folder = folder, .group = waits ? &whose.waiting : &whose.working, .saving_group = &whose.waiting, .owner = &whose.results, .tenant = options_.tenant_of ? options_.tenant_of(owner) : owner}, std::move(plan), surroundings));
   std::shared_ptr<Program> program = std::move(started);
   const std::lock_guard lock(mutex_);
   programs_[std::move(id)] = program;
@@ -104,6 +111,11 @@ std::vector<std::string> Host::look_after() {
   if (disk_room_ && disk_room_->look(news)) {
     for (const std::shared_ptr<Program>& program : programs()) program->wake();
   }
+  memory_->look();
+  if (const bool is_short = memory_->is_short(); is_short != std::exchange(was_short_of_memory_, is_short)) {
+    news.push_back(fmt::format("the server has {} of {} MB of memory (--max-memory): {}", memory_->used() >> 20U, options_.memory.server >> 20U,
+                               is_short ? "events and deployments are refused until it has less" : "work goes on"));
+  }
   return news;
 }
 
@@ -124,6 +136,7 @@ std::optional<live::StopNote> Host::forgive(std::string_view id) {
   if (options_.folder.empty()) return std::nullopt;
   std::optional<live::StopNote> note = live::read_stop_note(folder_of(id));
   live::remove_stop_note(folder_of(id));
+  MemoryWatch::remove_note(folder_of(id));
   return note;
 }
 

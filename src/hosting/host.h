@@ -8,6 +8,8 @@
 #include <vector>
 
 #include "hosting/disk_room.h"
+#include "hosting/memory_budget.h"
+#include "hosting/memory_watch.h"
 #include "hosting/program.h"
 
 namespace varpulis::hosting {
@@ -19,6 +21,8 @@ class Host {
     std::size_t threads = 2;
     std::int64_t checkpoint_interval = 60 * ns_per_s;
     Limits limits = {};
+    MemoryLimits memory = {};
+    std::function<std::string(const std::string& owner)> tenant_of = nullptr;  // whose memory an owner uses; null: its own
     std::function<void(const std::string& id, const Error& cause)> stopped = nullptr;  // a program has, by itself; on its thread
     std::function<Allowance(const std::string& owner, std::uint64_t events)> allow = nullptr;  // as that of Surroundings; outlives the host
     catalog::PermissionsPtr permissions = nullptr;  // of all programs
@@ -56,10 +60,11 @@ class Host {
   /// older one.
   [[nodiscard]] bool close(std::int64_t time, std::vector<std::string>& errors);
 
-  /// Several times a second, on one thread: sees to room on the disk. Gives a sentence for each change.
+  /// Several times a second, on one thread: sees to room on the disk and in memory. Gives a sentence for each change.
   [[nodiscard]] std::vector<std::string> look_after();
   /// Null: nothing is kept.
   [[nodiscard]] const DiskRoom* disk_room() const { return disk_room_.get(); }
+  [[nodiscard]] const MemoryBudget& memory() const { return *memory_; }
 
   [[nodiscard]] const catalog::Catalog& catalog() const { return catalog_; }
   [[nodiscard]] const Options& options() const { return options_; }
@@ -76,6 +81,9 @@ class Host {
   std::unique_ptr<journal::Journal> journal_;
   std::unique_ptr<journal::SyncThread> syncs_;
   std::unique_ptr<DiskRoom> disk_room_;
+  std::unique_ptr<MemoryWatch> memory_watch_;  // null: the process has no limit
+  std::unique_ptr<MemoryBudget> memory_;
+  bool was_short_of_memory_ = false;
   // Programs that ask others for answers wait for them, with their thread.
   std::unique_ptr<Executor> executor_, waiting_executor_;
   struct Owner {

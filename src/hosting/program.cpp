@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::size_t requests_max = 10'000;
 constexpr std::string_view checkpoints_name = "state";
-constexpr std::int64_t time_slice = 5 * ns_per_ms, look_interval = ns_per_s;
+constexpr std::int64_t time_slice = 5 * ns_per_ms, claim_interval = 20 * ns_per_ms;
 constexpr std::size_t positions_most = std::size_t{1} << 20U;
 constexpr std::size_t unsafe_bytes_max = std::size_t{1} << 20U;  // on their way through the journal, at which others wait, too
 
@@ -104,6 +104,7 @@ class Program::Ways final : public live::Outlets {
 
 Program::Program(Identity who, std::shared_ptr<const plan::Plan> plan, const Surroundings& surroundings)
     : Task(*who.group), who_(std::move(who)), surroundings_(surroundings) {
+  account_.emplace(surroundings_.memory, who_.tenant, [this] { wake(); });
   use(std::move(plan));
 }
 
@@ -132,6 +133,9 @@ void Program::end() {
     has_ended_ = true;
     is_closing_ = false;
   }
+  // Those who still follow its results keep this object alive.
+  drop_state();
+  account_.reset();
   do_asked();
 }
 
@@ -161,7 +165,7 @@ Result<void> Program::open() {
                                                 .answers_at_once = true,
                                                 .is_live = true,
                                                 .checkpoint_interval = surroundings_.checkpoint_interval,
-                                                .writer = [this](std::function<Result<void>()> work) { return saver_->begin(std::move(work)); },
+                                                .writer = [this](std::function<Result<void>()> work) { return saver_->begin([this, work = std::move(work), bytes = account_->bytes()] { return write_checkpoint(work, bytes); }); },
                                                 .before_epoch = [this](const data::Epoch& epoch) { meter_.look_at(epoch, plan_->projection); },
                                                 .after_checkpoint = [this](std::int64_t ns) { meter_.add_checkpoint(ns); },
                                                 .may_save = [this] { return may_save(); }});
@@ -220,6 +224,7 @@ Result<std::unique_ptr<live::Intake>> Program::open_intake(const plan::Plan& pla
                                 .alone_to = alone_to_,
                                 .repairs = given_up_.repairs,
                                 .takes_guests = true,
+                                .waiting_bytes_max = std::min<std::uint64_t>(live::Intake::Options().waiting_bytes_max, surroundings_.memory.limits().server / 32),
                                 .kept_bytes_max = unsafe_bytes_max,
                                 .wake = [this] { surroundings_.executor.wake(*this); }};
   live::use_declarations(options.input, plan);
@@ -286,15 +291,20 @@ void Program::do_asked() {
 
 Program::Next Program::run() {
   const RunningHere running(crash_note_);
+  const MemoryWatch::Step watched(surroundings_.memory_watch, who_.folder);
   do_asked();
+  if (std::exchange(has_claim_for_request_, false)) account_->release();
   {
     const std::lock_guard lock(mutex_);
     if (is_closing_) return {};
   }
-  if (state_ == State::stopped) return {};
-  const Result<Next> next = step();
-  if (next) return *next;
-  fail(next.error());
+  if (state_ != State::stopped) {
+    const Result<Next> next = step();
+    if (next) return *next;
+    fail(next.error());
+  }
+  if (account_->verdict()) account_->release();
+  else drop_state();
   return {};
 }
 
@@ -304,7 +314,10 @@ void Program::fail(const Error& cause) {
 }
 
 Result<void> Program::resume() {
+  if (!may_load()) return account_->verdict();
   VARPULIS_TRY(is_resumed_, deployment_->resume(*intake_));
+  account_->release();
+  estimate_state();
   for (const std::string& checkpoint : deployment_->resumed().damaged) tell(fmt::format("the checkpoint {} is damaged and was passed over", checkpoint));
   is_held_up_ = !is_resumed_;
   return is_resumed_ && surroundings_.opens_first ? intake_->start() : Result<void>();
@@ -312,7 +325,8 @@ Result<void> Program::resume() {
 
 Result<Program::Next> Program::step() {
   if (!is_resumed_) VARPULIS_CHECK(resume());
-  if (!is_resumed_) return Next(Task::at_once);
+  VARPULIS_CHECK(account_->verdict());
+  if (!is_resumed_) return Next(surroundings_.clock.now() + claim_interval);
   // No epoch begins before there is room for what comes of it.
   if (ports_->retries_at()) {
     VARPULIS_CHECK(ports_->pass_on(true));
@@ -360,22 +374,6 @@ void Program::note_time(std::int64_t used, std::uint64_t positions) {
   deployment_->set_positions_max(positions_max_);
 }
 
-Result<void> Program::check_limits() {
-  if (surroundings_.clock.now() - looked_at_ < look_interval) return {};
-  looked_at_ = surroundings_.clock.now();
-  std::uint64_t bytes = 0;
-  std::string largest;
-  std::uint64_t most = 0;
-  for (const engine::StreamStatistics& stream : deployment_->engine().statistics().streams) {
-    bytes += stream.state.bytes;
-    if (stream.state.bytes > most) largest = stream.name;
-    most = std::max(most, stream.state.bytes);
-  }
-  if (bytes <= surroundings_.limits.state_bytes) return {};
-  return Error(ErrorCode::limit_exceeded, fmt::format("its state needs {} MB of memory, {} MB are allowed; most of it is that of {}: `.within`, smaller windows or fewer keys bound it",
-                                                      bytes / 1'000'000, surroundings_.limits.state_bytes / 1'000'000, largest));
-}
-
 /// To those who wait for them, and to all who listen.
 void Program::give_results(std::uint64_t bad_records) {
   Results results = sink_->take();
@@ -409,7 +407,7 @@ void Program::close(std::function<void(Result<void>)> done) {
     // Many programs close together, and each waits for the disk.
     static_cast<void>(saver_->begin([this, done] {
       const RunningHere running(crash_note_);
-      const Result<void> closed = save_last();
+      const Result<void> closed = write_checkpoint([this] { return save_last(); }, account_->bytes());
       stop(closed ? Error(ErrorCode::unavailable, fmt::format("{} was stopped", who_.name)) : closed.error());
       {
         const std::lock_guard lock(mutex_);
@@ -423,6 +421,7 @@ void Program::close(std::function<void(Result<void>)> done) {
 
 Result<void> Program::save_last() {
   if (!is_resumed_) return {};
+  if (!wait_to_save_last()) return Error(ErrorCode::limit_exceeded, "there is too little memory for its last checkpoint: it goes on from an older one, and nothing that was accepted is lost");
   VARPULIS_CHECK(deployment_->end(*intake_, false));
   VARPULIS_CHECK(ports_->pass_on(true));
   VARPULIS_CHECK(ports_->deliver());
@@ -456,8 +455,8 @@ std::string Program::failure() const {
 void Program::write_dead_letters() { ways_->keep_bad_records(false); }
 
 Program::Numbers Program::numbers() {
-  Numbers numbers{.engine = deployment_->engine().statistics(), .read = {}, .input = {}, .sinks = ports_->statistics(), .measured = meter_.measured(), .plan = plan_};
-  if (checkpoints_) numbers.checkpoint_age = surroundings_.clock.now() - deployment_->unsaved_since().value_or(surroundings_.clock.now());
+  Numbers numbers{.engine = deployment_ ? deployment_->engine().statistics() : last_statistics_, .read = {}, .input = {}, .sinks = ports_->statistics(), .measured = meter_.measured(), .plan = plan_};
+  if (checkpoints_ && deployment_) numbers.checkpoint_age = surroundings_.clock.now() - deployment_->unsaved_since().value_or(surroundings_.clock.now());
   {
     const std::lock_guard lock(mutex_);
     numbers.queue_pressure = static_cast<double>(requests_.size()) / static_cast<double>(requests_max);

@@ -14,6 +14,8 @@
 #include "engine/engine.h"
 #include "hosting/disk_room.h"
 #include "hosting/executor.h"
+#include "hosting/memory_budget.h"
+#include "hosting/memory_watch.h"
 #include "hosting/results.h"
 #include "hosting/saver.h"
 #include "live/checkpoints.h"
@@ -25,10 +27,9 @@
 
 namespace varpulis::hosting {
 
-/// What one program may use. Beyond it the program stops; what it has kept stays.
+/// What one program may use, beside memory.
 struct Limits {
-  std::uint64_t state_bytes = std::uint64_t{1} << 30U;  // about
-  std::uint64_t fuel = 1'000'000;                       // instructions of one call of a user function
+  std::uint64_t fuel = 1'000'000;  // instructions of one call of a user function
 };
 
 /// Whether a program may take more from its connectors. What it does not take waits where it is, and nothing is lost.
@@ -44,6 +45,8 @@ struct Surroundings {
   live::Clock& clock;
   Executor& executor;
   Executor& savers;  // threads that may wait for the disk
+  MemoryBudget& memory;
+  MemoryWatch* memory_watch = nullptr;  // null: the process has no limit
   Limits limits = {};
   std::function<void(const std::string& id, const Error& cause)> stopped = nullptr;  // a program has, by itself; on its thread
   /// Asked before each step of a program with connectors, with the events that they have brought since the last time. Null: nothing is limited.
@@ -68,6 +71,7 @@ struct Identity {
   Executor::Group* group = nullptr;  // whose time it uses
   Executor::Group* saving_group = nullptr;  // likewise, of the savers
   ResultFeed* owner = nullptr;       // gets its results, too; null: nobody does
+  std::string tenant = {};           // whose memory it uses
 };
 
 /// Runs when there is something to do, on a thread of the executor. All its functions may be called on any thread.
@@ -157,6 +161,13 @@ class Program final : Executor::Task {
   [[nodiscard]] std::optional<Error> lack_of_room() const;
   [[nodiscard]] bool may_save();
   void refuse_stuck_requests();
+  [[nodiscard]] bool may_load();
+  [[nodiscard]] Result<void> write_checkpoint(const std::function<Result<void>()>& write, std::uint64_t state_bytes);
+  [[nodiscard]] bool wait_to_save_last();
+  [[nodiscard]] Result<void> claim_for_request(std::uint64_t bytes);
+  void estimate_state();
+  [[nodiscard]] Result<void> check_limits();
+  void drop_state();
   // program_changes.cpp
   [[nodiscard]] Result<void> prepare_change();
   [[nodiscard]] Result<void> save_now();
@@ -178,7 +189,6 @@ class Program final : Executor::Task {
   void use(std::shared_ptr<const plan::Plan> plan);
   void give(Results results);
   void tell(std::string_view text);
-  [[nodiscard]] Result<void> check_limits();
   void note_time(std::int64_t used, std::uint64_t positions);
   [[nodiscard]] Next pause();
 
@@ -203,7 +213,11 @@ class Program final : Executor::Task {
   std::unique_ptr<Sink> sink_;
   std::unique_ptr<Ways> ways_;
   std::unique_ptr<Saver> saver_;
-  std::optional<live::Deployment> deployment_;
+  std::optional<MemoryBudget::Account> account_;  // none: it has ended
+  std::optional<live::Deployment> deployment_;    // none: its state was dropped
+  engine::Statistics last_statistics_;            // before that
+  bool has_claim_for_request_ = false;
+  std::int64_t asks_to_save_at_ = INT64_MIN;      // not before
   bool is_resumed_ = false;
   std::size_t positions_max_ = 64;        // of an epoch, so that others get their turn
   std::int64_t looked_at_ = 0;            // its state, by the clock

@@ -13,6 +13,8 @@ Error as_at_start(const Error& cause) { return Error(ErrorCode::unavailable, cau
 Result<std::vector<plan::StreamChange>> Program::reload(std::shared_ptr<const plan::Plan> plan,
                                                         const std::function<Result<void>()>& keep) {
   VARPULIS_CHECK(prepare_change());
+  // The state is saved, and loaded into a second engine.
+  VARPULIS_CHECK(claim_for_request(3 * account_->bytes()));
   std::unique_ptr<live::Intake> intake;
   if (!live::Intake::asks_the_same(*plan_, *plan)) { VARPULIS_TRY(intake, open_intake(*plan)); }
   VARPULIS_TRY(live::SinkPorts ports, live::SinkPorts::open(*plan, surroundings_.catalog, sink_host(),
@@ -100,12 +102,19 @@ Result<void> Program::start_in_place(live::Intake& next) {
 
 Result<std::string> Program::snapshot() {
   if (!is_resumed_) return Error(ErrorCode::unavailable, fmt::format("{} has not taken up its work yet", who_.name));
-  return deployment_->engine().save();
+  VARPULIS_CHECK(claim_for_request(2 * account_->bytes()));
+  std::string bytes = deployment_->engine().save();
+  // The caller makes base64, JSON and an answer of it.
+  account_->release();
+  VARPULIS_CHECK(claim_for_request(6 * bytes.size()));
+  return bytes;
 }
 
 Result<void> Program::restore(std::string_view snapshot) {
   VARPULIS_CHECK(prepare_change());
+  VARPULIS_CHECK(claim_for_request(6 * snapshot.size()));
   VARPULIS_CHECK(deployment_->restore(make_engine(plan_), snapshot));
+  estimate_state();
   return save_now();
 }
 

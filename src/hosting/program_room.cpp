@@ -1,16 +1,145 @@
 // What a program does where the server has too little room for it.
+#include <charconv>
+#include <filesystem>
+
 #include "hosting/program.h"
+#include "live/text_file.h"
 
 namespace varpulis::hosting {
+namespace {
+
+constexpr std::int64_t look_interval = ns_per_s, asking_interval = 200 * ns_per_ms;
+// Saving takes the state about twice more. Loading takes the file up to three times, or twice the state.
+constexpr std::uint64_t saving_factor = 2, file_factor = 3, loading_factor = 2;
+// An answer is copied so often on its way out.
+constexpr std::uint64_t answer_factor = 4;
+
+/// The size of a checkpoint says little of the memory that its state needs: that stands in this file, for the next start.
+constexpr std::string_view size_name = "/state-bytes";
+constexpr std::uint64_t noted_bytes_min = 4 << 20;
+
+std::uint64_t number_in(std::string_view text) {
+  std::uint64_t number = 0;
+  std::from_chars(text.data(), text.data() + text.size(), number);
+  return number;
+}
+
+std::uint64_t newest_checkpoint_bytes(const std::string& folder) {
+  std::uint64_t newest = 0, bytes = 0;
+  std::error_code error;
+  for (const auto& file : std::filesystem::directory_iterator(folder, error)) {
+    const std::string name = file.path().filename().string();
+    const std::uint64_t number = number_in(std::string_view(name).substr(name.find('-') + 1)),
+                        size = file.file_size(error);
+    if (error || name.ends_with(".new") || number <= newest) continue;
+    newest = number;
+    bytes = size;
+  }
+  return bytes;
+}
+
+}  // namespace
 
 /// Why no events are taken now. Any thread.
 std::optional<Error> Program::lack_of_room() const {
   if (surroundings_.disk != nullptr && surroundings_.disk->is_full()) return DiskRoom::refusal();
+  if (surroundings_.memory.is_short()) return MemoryBudget::refusal();
   return std::nullopt;
 }
 
 /// A checkpoint that is put off loses nothing: the journal has what it would have had.
-bool Program::may_save() { return surroundings_.disk == nullptr || surroundings_.disk->may_save(); }
+bool Program::may_save() {
+  const std::int64_t now = surroundings_.clock.now();
+  if (now < asks_to_save_at_ || (surroundings_.disk != nullptr && !surroundings_.disk->may_save())) return false;
+  estimate_state();
+  if (account_->claim(saving_factor * account_->bytes())) return true;
+  asks_to_save_at_ = now + asking_interval;
+  return false;
+}
+
+/// On a thread of the savers.
+Result<void> Program::write_checkpoint(const std::function<Result<void>()>& write, std::uint64_t state_bytes) {
+  const Result<void> written = write();
+  account_->release();
+  if (!written || who_.folder.empty()) return written;
+  // Without the file, or with an older one, the next start estimates less well.
+  const std::string path = who_.folder + std::string(size_name);
+  std::error_code ignored;
+  if (state_bytes < noted_bytes_min) std::filesystem::remove(path, ignored);
+  else static_cast<void>(live::write_file(path, fmt::format("{}\n", state_bytes)));
+  return {};
+}
+
+/// All programs save at the end, the large ones one after the other. False: there is no memory for it.
+bool Program::wait_to_save_last() {
+  if (!checkpoints_) return true;
+  const std::int64_t end = surroundings_.clock.now() + 10 * ns_per_s;
+  while (!account_->claim_if_free(saving_factor * account_->bytes())) {
+    if (surroundings_.clock.now() >= end ||
+        !surroundings_.clock.wait_until(surroundings_.clock.now() + asking_interval / 10))
+      return false;
+  }
+  return true;
+}
+
+/// False: not yet, or the account has its verdict.
+bool Program::may_load() {
+  if (!checkpoints_) return true;
+  const std::uint64_t limit = surroundings_.memory.limits().server;
+  if (const std::optional<std::uint64_t> then = MemoryWatch::noted_limit(who_.folder)) {
+    if (limit <= *then) {
+      account_->leave_out(
+          fmt::format("the server ran out of its {} MB of memory in one step of this program: deploy a changed version "
+                      "of it, or give the server more",
+                      *then >> 20U));
+      return false;
+    }
+    MemoryWatch::remove_note(who_.folder);
+  }
+  const std::uint64_t file_bytes = newest_checkpoint_bytes(checkpoints_->path());
+  if (file_bytes == 0) return true;
+  const Result<std::string> noted = live::read_file(who_.folder + std::string(size_name));
+  account_->note(noted ? number_in(*noted) : file_bytes / 2, {});
+  return account_->claim(std::max(file_factor * file_bytes, loading_factor * account_->bytes()));
+}
+
+/// Until the work of between_steps() is done.
+Result<void> Program::claim_for_request(std::uint64_t bytes) {
+  has_claim_for_request_ = true;
+  return account_->claim_if_free(bytes);
+}
+
+void Program::estimate_state() {
+  looked_at_ = surroundings_.clock.now();
+  std::uint64_t bytes = 0, most = 0;
+  std::string largest;
+  const auto add = [&](std::string_view name, std::uint64_t more) {
+    bytes += more;
+    if (more > most) largest = name;
+    most = std::max(most, more);
+  };
+  for (const engine::StreamStatistics& stream : deployment_->engine().statistics().streams)
+    add(stream.name, stream.state.bytes);
+  {
+    const std::lock_guard lock(mutex_);
+    if (!requests_.empty()) add("the answer to one request", answer_factor * requests_.front().answer.results.size());
+  }
+  account_->note(bytes, std::move(largest));
+}
+
+Result<void> Program::check_limits() {
+  if (surroundings_.clock.now() - looked_at_ >= look_interval || account_->is_outdated()) estimate_state();
+  return account_->verdict();
+}
+
+/// Of a program that has stopped. Its checkpoints and the journal still have all of it.
+void Program::drop_state() {
+  if (!deployment_) return;
+  last_statistics_ = deployment_->engine().statistics();
+  is_resumed_ = false;
+  deployment_.reset();
+  account_->close();
+}
 
 /// They came just before the disk was found full. Parts of them may be in the journal, so they are not taken back.
 void Program::refuse_stuck_requests() {

@@ -176,7 +176,7 @@ TEST(Program, stops_where_its_state_grows_beyond_what_it_may_use) {
   SteadyClock clock;
   std::promise<std::string> stopped;
   const std::unique_ptr<Host> host =
-      Host::open(extensions(), clock, {.limits = {.state_bytes = 100'000}, .stopped = [&](const std::string&, const Error& cause) { stopped.set_value(cause.message()); }}).value();
+      Host::open(extensions(), clock, {.memory = {.program = 100'000}, .stopped = [&](const std::string&, const Error& cause) { stopped.set_value(cause.message()); }}).value();
   const std::shared_ptr<Program> program = host->start("owner", "a", "hoard", 1, plan_of("stream All = T .window(1000000) .aggregate(x: collect(v)) .emit(x: x)")).value();
   const std::string event = fmt::format(R"({{"event_type": "T", "v": "{}"}})", std::string(1000, 'x'));
   std::string last;

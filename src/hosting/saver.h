@@ -5,6 +5,7 @@
 #include <mutex>
 #include <vector>
 
+#include "base/result.h"
 #include "hosting/executor.h"
 
 namespace varpulis::hosting {

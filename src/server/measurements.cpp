@@ -107,6 +107,8 @@ Measurements measure(Services& services, std::string_view tenant) {
   all.process.server->websocket_connections = services.sockets;
   all.process.server->connections = services.connections.numbers();
   if (const hosting::DiskRoom* const disk = services.host.disk_room()) all.process.server->disk = {.free_bytes = disk->free_bytes(), .is_full = disk->is_full()};
+  const hosting::MemoryBudget& memory = services.host.memory();
+  all.process.server->memory = {.used_bytes = memory.used(), .limit_bytes = memory.limits().server, .stopped_programs = memory.stopped()};
   if (services.exports) all.process.exports = services.exports();
   return all;
 }

@@ -46,6 +46,7 @@ std::optional<net::HttpAnswer> check_room(const Services& services, const Route&
   const bool brings_work = route.method == "POST" && (route.right == tenancy::Right::inject || route.right == tenancy::Right::deploy);
   if (!brings_work) return std::nullopt;
   if (services.is_disk_full()) return refusal(503, "disk_full", hosting::DiskRoom::refusal().message(), "Retry-After: 5\r\n");
+  if (services.host.memory().is_short()) return refusal(503, "out_of_memory", hosting::MemoryBudget::refusal().message(), "Retry-After: 1\r\n");
   return std::nullopt;
 }
 
@@ -131,7 +132,7 @@ std::optional<net::HttpAnswer> Server::check(const net::HttpRequest& request) {
 
 std::size_t Server::body_bytes_max(const net::HttpRequest& request) {
   const FoundRoute found = find(request);
-  return found.route == nullptr ? 0 : found.route->body_bytes_max;
+  return found.route == nullptr ? 0 : std::min<std::uint64_t>(found.route->body_bytes_max, std::max<std::uint64_t>(options_.connections.body_bytes, Route::small_body));
 }
 
 void Server::refusing(const net::HttpRequest* request, std::string_view peer, net::HttpAnswer& answer) {

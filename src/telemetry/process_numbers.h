@@ -38,6 +38,11 @@ struct DiskNumbers {
   bool is_full = false;
 };
 
+struct MemoryNumbers {
+  std::uint64_t used_bytes = 0, limit_bytes = 0;
+  std::uint64_t stopped_programs = 0;
+};
+
 /// What a server has beside its programs.
 struct ServerNumbers {
   std::vector<TenantNumbers> tenants;  // each once
@@ -45,6 +50,7 @@ struct ServerNumbers {
   RequestCounts requests;
   std::optional<ConnectionNumbers> connections = {};  // none: they are not for this reader
   std::optional<DiskNumbers> disk = {};               // likewise, or nothing is kept
+  std::optional<MemoryNumbers> memory = {};           // none: they are not for this reader
 };
 
 /// What went to a collector of OpenTelemetry.

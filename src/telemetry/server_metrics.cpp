@@ -138,6 +138,33 @@ const Metric server_table[] = {
            if (all.process.server && all.process.server->disk) samples.add({}, std::uint64_t{all.process.server->disk->is_full});
          }},
     {.group = server_group,
+     .name = "varpulis_memory_used_bytes",
+     .kind = MetricKind::gauge,
+     .labels = "",
+     .help = "Resident memory of the server without that of files: what counts for --max-memory.",
+     .of_process =
+         [](const Everything& all, Samples& samples) {
+           if (all.process.server && all.process.server->memory) samples.add({}, all.process.server->memory->used_bytes);
+         }},
+    {.group = server_group,
+     .name = "varpulis_memory_limit_bytes",
+     .kind = MetricKind::gauge,
+     .labels = "",
+     .help = "That limit.",
+     .of_process =
+         [](const Everything& all, Samples& samples) {
+           if (all.process.server && all.process.server->memory) samples.add({}, all.process.server->memory->limit_bytes);
+         }},
+    {.group = server_group,
+     .name = "varpulis_memory_stopped_programs",
+     .kind = MetricKind::gauge,
+     .labels = "",
+     .help = "Programs that are stopped by a limit of memory.",
+     .of_process =
+         [](const Everything& all, Samples& samples) {
+           if (all.process.server && all.process.server->memory) samples.add({}, all.process.server->memory->stopped_programs);
+         }},
+    {.group = server_group,
      .name = "varpulis_programs_summed",
      .kind = MetricKind::gauge,
      .labels = "",

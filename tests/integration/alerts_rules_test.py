@@ -77,6 +77,8 @@ TROUBLE: list[tuple[Series, set[str]]] = [
     ({"process_resident_memory_bytes": stays(3e9)}, {"HighMemoryUsage"}),
     ({"process_resident_memory_bytes": stays(5e9)}, {"HighMemoryUsage", "CriticalMemoryUsage"}),
     ({'varpulis_http_requests_total{status="500"}': grows(600)}, {"RequestsFail"}),
+    ({"varpulis_memory_used_bytes": stays(4e8), "varpulis_memory_limit_bytes": stays(6e8)}, {"MemoryNearLimit"}),
+    ({"varpulis_memory_stopped_programs": stays(1)}, {"MemoryStoppedProgram"}),
     ({"varpulis_disk_free_bytes": stays(5e7), "varpulis_disk_full": stays(0)}, {"DiskLow"}),
     ({"varpulis_disk_free_bytes": stays(0), "varpulis_disk_full": stays(1)}, {"DiskLow", "DiskFull"}),
     ({'varpulis_connections_refused_total{limit="key"}': grows(5)}, {"ConnectionsRefused"}),

@@ -1,0 +1,164 @@
+#include "hosting/memory_budget.h"
+
+#include <algorithm>
+
+namespace varpulis::hosting {
+namespace {
+
+// Parts of the limit of the process.
+constexpr std::uint64_t noticed_growth = 64;  // after which programs estimate their state again
+constexpr std::uint64_t worth_stopping = 64;  // a tenant with less is not the cause
+constexpr std::uint64_t always_free = 1024;   // a claim of less is granted without a look
+
+std::uint64_t megabytes(std::uint64_t bytes) { return bytes >> 20U; }
+
+}  // namespace
+
+MemoryBudget::Account::Account(MemoryBudget& budget, std::string tenant, std::function<void()> wake)
+    : budget_(budget), tenant_(std::move(tenant)), wake_(std::move(wake)), used_then_(budget.used()) {
+  const std::lock_guard lock(budget_.mutex_);
+  place_ = budget_.accounts_.insert(budget_.accounts_.end(), this);
+}
+
+MemoryBudget::Account::~Account() {
+  close();
+  const std::lock_guard lock(budget_.mutex_);
+  budget_.accounts_.erase(place_);
+  if (has_verdict_) --budget_.stopped_;
+}
+
+bool MemoryBudget::Account::is_outdated() {
+  const MemoryLimits& limits = budget_.limits_;
+  const std::uint64_t used = budget_.used();
+  used_then_ = std::min(used_then_, used);
+  return used - used_then_ > std::min(limits.server / noticed_growth, std::min(limits.program, limits.tenant) / 8);
+}
+
+void MemoryBudget::Account::note(std::uint64_t bytes, std::string largest) {
+  const MemoryLimits& limits = budget_.limits_;
+  used_then_ = budget_.used();
+  const std::lock_guard lock(budget_.mutex_);
+  largest_ = std::move(largest);
+  budget_.count(*this, bytes);
+  if (has_verdict_ || bytes == 0) return;
+  if (bytes > limits.program)
+    return budget_.stop(*this, fmt::format("{} MB are allowed (--max-program-memory)", megabytes(limits.program)));
+  if (const std::uint64_t all = budget_.tenants_.at(tenant_); all > limits.tenant) {
+    return budget_.stop(budget_.largest_of(tenant_),
+                        fmt::format("more than any other program of its tenant: together they need {} MB, and {} MB "
+                                    "are allowed (--max-tenant-memory)",
+                                    megabytes(all), megabytes(limits.tenant)));
+  }
+  if (bytes >= limits.server / always_free) budget_.check_process();
+}
+
+Result<void> MemoryBudget::Account::verdict() const {
+  if (!has_verdict_) return {};
+  const std::lock_guard lock(budget_.mutex_);
+  return Error(ErrorCode::limit_exceeded, verdict_);
+}
+
+void MemoryBudget::Account::leave_out(std::string why) {
+  const std::lock_guard lock(budget_.mutex_);
+  if (!has_verdict_) budget_.give_verdict(*this, std::move(why));
+}
+
+bool MemoryBudget::Account::claim(std::uint64_t bytes) {
+  const std::lock_guard lock(budget_.mutex_);
+  if (has_verdict_) return false;
+  if (budget_.take(*this, bytes)) return true;
+  if (budget_.claimed_ == 0) budget_.stop_largest(budget_.used() + bytes);
+  return false;
+}
+
+Result<void> MemoryBudget::Account::claim_if_free(std::uint64_t bytes) {
+  const std::lock_guard lock(budget_.mutex_);
+  if (budget_.take(*this, bytes)) return {};
+  return Error(
+      ErrorCode::unavailable,
+      fmt::format(
+          "this needs about {} MB of memory, which the server has not got free now (--max-memory): nothing has changed",
+          megabytes(bytes)));
+}
+
+void MemoryBudget::Account::release() {
+  const std::lock_guard lock(budget_.mutex_);
+  budget_.claimed_ -= std::exchange(claimed_, 0);
+}
+
+void MemoryBudget::Account::close() {
+  release();
+  const std::lock_guard lock(budget_.mutex_);
+  if (bytes_ >= budget_.limits_.server / always_free) budget_.process_.trim();
+  budget_.count(*this, 0);
+}
+
+void MemoryBudget::count(Account& account, std::uint64_t bytes) {
+  std::uint64_t& sum = account.has_verdict_ ? leaving_ : tenants_[account.tenant_];
+  sum += bytes - account.bytes_.exchange(bytes);
+  if (sum == 0 && !account.has_verdict_) tenants_.erase(account.tenant_);
+}
+
+bool MemoryBudget::take(Account& account, std::uint64_t bytes) {
+  if (bytes < limits_.server / always_free) return true;
+  // What claims have taken of their bytes already counts twice, which errs on the safe side.
+  const auto fits = [&](std::uint64_t used) { return used + claimed_ + bytes <= share(claimed_percent); };
+  if (!fits(process_.used()) && (claimed_ > 0 || !fits(process_.trim()))) return false;
+  account.claimed_ += bytes;
+  claimed_ += bytes;
+  return true;
+}
+
+MemoryBudget::Account& MemoryBudget::largest_of(const std::string& tenant) const {
+  const auto size = [&](const Account* each) {
+    return each->tenant_ == tenant && !each->has_verdict_ ? each->bytes() : 0;
+  };
+  return **std::ranges::max_element(accounts_, {}, size);
+}
+
+void MemoryBudget::look() {
+  const std::lock_guard lock(mutex_);
+  check_process();
+}
+
+void MemoryBudget::check_process() {
+  const std::uint64_t most = share(claimed_ > 0 ? short_percent : tight_percent);
+  if (leaving_ > 0 || process_.used() <= most) return;
+  if (const std::uint64_t used = process_.trim(); used > most) stop_largest(used);
+}
+
+void MemoryBudget::stop_largest(std::uint64_t needed) {
+  // One at a time: what it gives back may be enough.
+  if (leaving_ > 0) return;
+  const auto tenant = std::ranges::max_element(tenants_, {}, [](const auto& each) { return each.second; });
+  if (tenant == tenants_.end() || tenant->second < limits_.server / worth_stopping) return;
+  stop(largest_of(tenant->first), fmt::format("and the server runs short of it, needing {} of {} MB (--max-memory): "
+                                              "this is the largest program of the tenant that has most",
+                                              megabytes(needed), megabytes(limits_.server)));
+}
+
+void MemoryBudget::stop(Account& account, std::string_view why) {
+  const std::uint64_t bytes = account.bytes_;
+  const std::string where =
+      account.largest_.empty() ? std::string() : fmt::format("; most of it is that of {}", account.largest_);
+  give_verdict(account,
+               fmt::format("its state needs {} MB of memory, {}{}: `.within`, smaller windows or fewer keys bound it",
+                           megabytes(bytes), why, where));
+}
+
+void MemoryBudget::give_verdict(Account& account, std::string verdict) {
+  const std::uint64_t bytes = account.bytes_;
+  account.verdict_ = std::move(verdict);
+  count(account, 0);
+  account.has_verdict_ = true;
+  count(account, bytes);
+  ++stopped_;
+  account.wake_();
+}
+
+Error MemoryBudget::refusal() {
+  return {ErrorCode::unavailable,
+          "the server is short of memory (--max-memory), and nothing of this request was taken: try again"};
+}
+
+}  // namespace varpulis::hosting

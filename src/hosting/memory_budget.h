@@ -1,0 +1,107 @@
+#pragma once
+// The memory that programs share, and which of them has to stop when there is too little.
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <list>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <string>
+
+#include "base/result.h"
+
+namespace varpulis::hosting {
+
+struct MemoryLimits {
+  std::uint64_t program = std::uint64_t{1} << 30U;  // bytes of its state, about
+  std::uint64_t tenant = UINT64_MAX;                // likewise, of all programs of one tenant
+  std::uint64_t server = UINT64_MAX;                // resident bytes of the process
+};
+
+/// States count by what engines estimate, the process by what the system tells. A tenant beyond its limit loses its
+/// largest program. A process that comes near its limit loses the largest program of the tenant that has most. Any thread.
+class MemoryBudget {
+ public:
+  struct Process {
+    std::function<std::uint64_t()> used;  // bytes, of late; cheap
+    std::function<std::uint64_t()> trim;  // the same now, without what the allocator can give back
+  };
+  MemoryBudget(const MemoryLimits& limits, Process process) : limits_(limits), process_(std::move(process)) {}
+
+  /// Of one program. The budget outlives it.
+  class Account {
+   public:
+    /// `wake` is called, on any thread, when verdict() has changed. It must not use the budget.
+    Account(MemoryBudget& budget, std::string tenant, std::function<void()> wake);
+    ~Account();
+    Account(const Account&) = delete;
+    Account& operator=(const Account&) = delete;
+
+    /// The process has grown so much since note() that this program may be the cause. On the thread of the program.
+    [[nodiscard]] bool is_outdated();
+    /// Its state has so many bytes, most of them in the stream of that name, if it is known.
+    void note(std::uint64_t bytes, std::string largest);
+    /// An error: it has to stop, and to call close() when its state is gone.
+    [[nodiscard]] Result<void> verdict() const;
+    /// The verdict for a program that is known not to fit.
+    void leave_out(std::string why);
+    /// Asks for so many bytes more until release(), to save or load its state. False: not now. Then it asks again:
+    /// other claims end, or a program gets its verdict, perhaps this one.
+    [[nodiscard]] bool claim(std::uint64_t bytes);
+    /// The same for work that can be refused: no program is stopped for it.
+    [[nodiscard]] Result<void> claim_if_free(std::uint64_t bytes);
+    void release();
+    void close();
+    [[nodiscard]] std::uint64_t bytes() const { return bytes_; }
+
+   private:
+    friend class MemoryBudget;
+    MemoryBudget& budget_;
+    const std::string tenant_;
+    const std::function<void()> wake_;
+    std::list<Account*>::iterator place_;
+    std::uint64_t used_then_ = 0;  // by the process, at note()
+    std::atomic<std::uint64_t> bytes_ = 0;
+    std::atomic<bool> has_verdict_ = false;
+    // With the mutex of the budget.
+    std::uint64_t claimed_ = 0;
+    std::string largest_, verdict_;
+  };
+
+  /// Now and then: the process also grows while no program takes a step.
+  void look();
+  /// The process is so near its limit that no new work is taken.
+  [[nodiscard]] bool is_short() const { return process_.used() > share(short_percent); }
+  /// For clients, while it is.
+  [[nodiscard]] static Error refusal();
+  [[nodiscard]] const MemoryLimits& limits() const { return limits_; }
+  [[nodiscard]] std::uint64_t used() const { return process_.used(); }
+  /// Accounts that have a verdict.
+  [[nodiscard]] std::uint64_t stopped() const { return stopped_; }
+
+ private:
+  // Of the limit of the process. Beyond the first a program is stopped; claims may go up to the second.
+  static constexpr std::uint64_t tight_percent = 70, claimed_percent = 80, short_percent = 85;
+
+  [[nodiscard]] std::uint64_t share(std::uint64_t percent) const { return limits_.server / 100 * percent; }
+  // With mutex_ held.
+  void count(Account& account, std::uint64_t bytes);
+  [[nodiscard]] bool take(Account& account, std::uint64_t bytes);
+  [[nodiscard]] Account& largest_of(const std::string& tenant) const;
+  void check_process();
+  void stop_largest(std::uint64_t needed);
+  void stop(Account& account, std::string_view why);
+  void give_verdict(Account& account, std::string verdict);
+
+  const MemoryLimits limits_;
+  const Process process_;
+  std::atomic<std::uint64_t> stopped_ = 0;
+  mutable std::mutex mutex_;
+  std::list<Account*> accounts_;                  // the oldest first
+  std::map<std::string, std::uint64_t> tenants_;  // bytes of programs without a verdict; none has 0
+  std::uint64_t claimed_ = 0;
+  std::uint64_t leaving_ = 0;  // bytes of programs with a verdict
+};
+
+}  // namespace varpulis::hosting
