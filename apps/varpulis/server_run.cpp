@@ -4,6 +4,8 @@
 #include <filesystem>
 #include <random>
 
+#include <unistd.h>
+
 #include "apps/varpulis/quota_file.h"
 #include "apps/varpulis/server_limits.h"
 #include "apps/varpulis/server_sign_in.h"
@@ -48,12 +50,18 @@ int ServerRun::go() {
   server_->start();
   if (probes_) probes_->start();
   greet();
+  tell_start();
   for (const std::string& news : host_->look_after()) tell(news);
   services_->programs.take_up();
   // Events for a program that still recovers wait behind its backlog; those of other programs need not.
   services_->is_ready = true;
   do {
-    if (!services_->has_started && has_recovered()) services_->has_started = true;
+    if (!services_->has_started && has_recovered()) {
+      const std::vector<std::shared_ptr<hosting::Program>> programs = host_->programs();
+      const auto stopped = std::ranges::count(programs, hosting::Program::State::stopped, &hosting::Program::state);
+      tell(fmt::format("started: {} programs run, {} have stopped", std::ssize(programs) - stopped, stopped), telemetry::LogLevel::info);
+      services_->has_started = true;
+    }
     look_after();
   } while (clock_.wait_until(clock_.now() + (services_->has_started ? look_interval : start_interval)));
   drain();
@@ -236,6 +244,22 @@ void ServerRun::greet() {
   session_.out.flush();
 }
 
+void ServerRun::tell_start() {
+  const hosting::MemoryLimits& memory = host_->memory().limits();
+  const auto megabytes = [](std::uint64_t bytes) { return static_cast<std::int64_t>(bytes >> 20U); };
+  telemetry_->log().write(telemetry::LogLevel::info, "server", fmt::format("varpulis {} starts", version()),
+                          {{"pid", std::int64_t{::getpid()}},
+                           {"address", fmt::format("{}:{}", invocation_.text("bind"), server_->port())},
+                           {"state", services_->state},
+                           {"max_memory", megabytes(memory.server)},
+                           {"max_tenant_memory", megabytes(memory.tenant)},
+                           {"max_program_memory", megabytes(memory.program)},
+                           {"max_connections", static_cast<std::int64_t>(services_->connections.most.load())}});
+  if (const std::uint64_t cut = host_->journal() == nullptr ? 0 : host_->journal()->opened().cut_bytes; cut > 0) {
+    tell(fmt::format("the last {} bytes of the journal were not written whole and are cut: none of them was acknowledged", cut));
+  }
+}
+
 /// Others learn that this server goes before it does.
 void ServerRun::drain() {
   services_->is_ready = false;
@@ -259,6 +283,7 @@ int ServerRun::close() {
   providers_->clear();
   probes_.reset();
   server_.reset();
+  tell(errors.empty() ? "stopped" : "stopped, with the errors above", telemetry::LogLevel::info);
   return errors.empty() ? exit_fine : exit_failed;
 }
 

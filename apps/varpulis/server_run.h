@@ -32,6 +32,7 @@ class ServerRun {
   /// For those who look after it alone.
   [[nodiscard]] Result<void> open_probes();
   void greet();
+  void tell_start();
   [[nodiscard]] bool has_recovered() const;
   void look_after();
   void renew_settings();

@@ -92,6 +92,7 @@ Result<void> ServerTelemetry::change(const Invocation& invocation) {
 
 void ServerTelemetry::watch(server::Services& services) {
   services.reports.tell(log_.get(), tracer_.get());
+  services.programs.log_to(*log_);
   if (exporter_) services.exports = [exporter = exporter_.get()] { return exporter->numbers(); };
 }
 

@@ -346,7 +346,11 @@ Result<Program::Next> Program::step() {
   for (const std::string& news : intake_->news()) tell(news);
   if (!step) return step.error();
   VARPULIS_CHECK(check_limits());
-  if (intake_->has_started() && state_.exchange(State::running) == State::starting) tell_start({});
+  if (intake_->has_started() && state_.exchange(State::running) == State::starting) {
+    const live::Deployment::Resumed& resumed = deployment_->resumed();
+    recovered_ = {.saved_events = resumed.after, .journalled_events = deployment_->events(), .damaged = resumed.damaged};
+    tell_start({});
+  }
   if (deployment_->engine().next_position() != before) return Next(Task::at_once);
   refuse_stuck_requests();
   const Next wake = deployment_->wakes_at(), look = ports_->looks_at();

@@ -134,6 +134,12 @@ class Program final : Executor::Task {
   [[nodiscard]] State state() const { return state_; }
   /// It still takes up what it had accepted before it was started, and does not wait for others with that.
   [[nodiscard]] bool is_taking_up() const { return state_ == State::starting && !is_held_up_; }
+  struct Recovered {
+    std::uint64_t saved_events = 0, journalled_events = 0;  // that its checkpoint had seen, and that it took again behind it
+    std::vector<std::string> damaged = {};                  // checkpoints that were passed over
+  };
+  /// For `done` of when_started().
+  [[nodiscard]] const Recovered& recovered() const { return recovered_; }
   /// Why it has stopped.
   [[nodiscard]] std::string failure() const;
   [[nodiscard]] ResultFeed& results() { return results_; }
@@ -219,6 +225,7 @@ class Program final : Executor::Task {
   bool has_claim_for_request_ = false;
   std::int64_t asks_to_save_at_ = INT64_MIN;      // not before
   bool is_resumed_ = false;
+  Recovered recovered_;
   std::size_t positions_max_ = 64;        // of an epoch, so that others get their turn
   std::int64_t looked_at_ = 0;            // its state, by the clock
   std::uint64_t brought_ = 0;             // events of connectors that `allow` has not heard of

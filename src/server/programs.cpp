@@ -14,6 +14,10 @@ namespace {
 
 constexpr std::chrono::seconds copy_patience{5};  // with the copy of a program of the administration
 
+void write_line(telemetry::Log* log, const tenancy::Program& program, std::string_view what, telemetry::LogLevel level = telemetry::LogLevel::info) {
+  if (log != nullptr) log->write(level, "programs", fmt::format("{} {}", program.name, what), {{"pipeline_id", program.id}, {"tenant_id", program.tenant}});
+}
+
 }  // namespace
 
 Programs::Programs(tenancy::Directory& directory, hosting::Host& host, live::Clock& clock, WorkQueue& work, tenancy::Chance chance)
@@ -43,6 +47,13 @@ Result<void> Programs::start_again(const tenancy::Program& program) {
   if (!compiled.plan) return Error(ErrorCode::invalid_data, compiled.mistakes.message);
   VARPULIS_TRY(const std::shared_ptr<hosting::Program> running, host_.start(program.tenant, program.id, program.name, program.number, compiled.plan));
   if (running->state() == hosting::Program::State::stopped) return Error(ErrorCode::unavailable, running->failure());
+  // Without a share in the program, which would otherwise end on its own thread.
+  running->when_started([log = log_, program, own = running.get()](const Result<void>& started) {
+    if (!started) return;
+    const hosting::Program::Recovered& recovered = own->recovered();
+    for (const std::string& path : recovered.damaged) write_line(log, program, fmt::format("has passed over the damaged checkpoint {}", path), telemetry::LogLevel::warn);
+    write_line(log, program, fmt::format("has recovered: {} events from its checkpoint, {} from the journal", recovered.saved_events, recovered.journalled_events));
+  });
   return {};
 }
 
@@ -94,7 +105,10 @@ void Programs::end_closed() {
     const std::shared_ptr<const tenancy::Tenant> tenant = program ? directory_.tenant(program->tenant) : nullptr;
     if (tenant && tenant->is_open(clock_.date())) continue;
     host_.end(id);
-    if (program) continue;
+    if (program) {
+      write_line(log_, *program, "was stopped: its tenant is suspended, or its trial is over");
+      continue;
+    }
     // It was deployed while its tenant was removed.
     if (const Result<void> removed = host_.remove(id, running->who().number); !removed) tell(removed.error().message());
   }
@@ -129,8 +143,9 @@ Programs::Deployed Programs::deploy_copy(tenancy::Program program, Copying copyi
     (*started)->when_started([answer](const Result<void>& result) { answer->set_value(result); });
     runs = answer->get_future().get();
   }
+  if (runs) write_line(log_, *kept, "was deployed by the administration");
   if (runs) return {.program = kept, .mistakes = {}, .error = {}};
-  static_cast<void>(remove(*kept));
+  static_cast<void>(forget(*kept));
   return {.program = nullptr, .mistakes = {}, .error = runs.error()};
 }
 
@@ -163,10 +178,11 @@ void Programs::deploy(const std::string& tenant, const std::string& name, const 
   const std::shared_ptr<const tenancy::Program> program = directory_.program(made.id);
   const Result<std::shared_ptr<hosting::Program>> started = host_.start(tenant, made.id, name, program->number, compiled.plan);
   const auto end = [this, program, done = std::move(done)](const Result<void>& result) {
+    if (result) write_line(log_, *program, "was deployed");
     if (result) return done({.program = program, .mistakes = {}, .error = {}});
     // Not here: this is its own thread, and it ends with it.
     work_.add([this, program, done, error = result.error()] {
-      static_cast<void>(remove(*program));
+      static_cast<void>(forget(*program));
       done({.program = nullptr, .mistakes = {}, .error = error});
     });
   };
@@ -189,7 +205,7 @@ void Programs::reload(const tenancy::Program& program, const std::string& source
     const auto keep = [&] { return directory_.apply(tenancy::ChangeProgram{.id = id, .changed_at = clock_.date(), .source = source}); };
     const Result<std::vector<plan::StreamChange>> changes = running->reload(plan, keep);
     if (!changes) return done({.program = nullptr, .mistakes = {}, .error = changes.error()});
-    done({.program = directory_.program(id), .mistakes = {}, .error = {}});
+    done(reloaded(id));
   });
 }
 
@@ -208,7 +224,7 @@ void Programs::start_anew(const tenancy::Program& program, const std::string& so
     Result<void> kept = result;
     if (kept) kept = directory_.apply(tenancy::ChangeProgram{.id = id, .changed_at = clock_.date(), .source = source, .is_stopped = false, .reason = std::string()});
     if (!kept) return refuse(kept.error());
-    done({.program = directory_.program(id), .mistakes = {}, .error = {}});
+    done(reloaded(id));
   });
 }
 
@@ -216,7 +232,19 @@ std::string Programs::failure_of(const tenancy::Program& program, const hosting:
   return running != nullptr && (program.reason.empty() || running->state() != hosting::Program::State::stopped) ? running->failure() : program.reason;
 }
 
+Programs::Deployed Programs::reloaded(const std::string& id) const {
+  const std::shared_ptr<const tenancy::Program> program = directory_.program(id);
+  if (program) write_line(log_, *program, "was reloaded");
+  return {.program = program, .mistakes = {}, .error = {}};
+}
+
 Result<void> Programs::remove(const tenancy::Program& program) {
+  VARPULIS_CHECK(forget(program));
+  write_line(log_, program, "was removed");
+  return {};
+}
+
+Result<void> Programs::forget(const tenancy::Program& program) {
   // First it is forgotten: what a restart finds then is a folder that nobody needs.
   VARPULIS_CHECK(directory_.apply(tenancy::RemoveProgram{.id = program.id}));
   return host_.remove(program.id, program.number);
@@ -235,6 +263,7 @@ Result<void> Programs::remove_tenant(const std::string& id) {
   Result<void> done;
   for (const std::shared_ptr<const tenancy::Program>& program : programs) {
     if (Result<void> removed = host_.remove(program->id, program->number); !removed) done = std::move(removed);
+    write_line(log_, *program, "was removed with its tenant");
   }
   end_closed();
   for (const std::string& each : family) {

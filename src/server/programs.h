@@ -9,6 +9,7 @@
 
 #include "hosting/host.h"
 #include "server/work_queue.h"
+#include "telemetry/log.h"
 #include "tenancy/directory.h"
 
 namespace varpulis::server {
@@ -60,10 +61,15 @@ class Programs {
   /// Why the stored version of a program does not run; empty: it does, or nothing is wrong with it. `running`: what the host has of it, or null.
   [[nodiscard]] static std::string failure_of(const tenancy::Program& program, const hosting::Program* running);
 
+  /// From now on the log has a line when a program is deployed, reloaded, recovered, ended or removed. It outlives the programs. Before take_up().
+  void log_to(telemetry::Log& log) { log_ = &log; }
   /// For take_troubles().
   void tell(std::string trouble);
 
  private:
+  [[nodiscard]] Deployed reloaded(const std::string& id) const;
+  /// As remove(), of one that never ran.
+  [[nodiscard]] Result<void> forget(const tenancy::Program& program);
   /// `is_decided` is set by who comes first: the program, which then takes the version, or the caller, which has waited long enough. May be null.
   void reload(const tenancy::Program& program, const std::string& source, std::shared_ptr<std::atomic<bool>> is_decided, std::function<void(Deployed)> done);
   /// Keeps why a program does not run, for the API; empty: it does.
@@ -83,6 +89,7 @@ class Programs {
   live::Clock& clock_;
   WorkQueue& work_;
   tenancy::Chance chance_;
+  telemetry::Log* log_ = nullptr;
   std::mutex lives_;  // held by who ends or starts programs that had stopped, or those of whole tenants
   std::mutex mutex_;
   std::vector<std::string> troubles_;

@@ -48,11 +48,31 @@ class Log(Program):
         api = Api(self)
         api.call("GET", "/api/v1/usage")
         said = api.stop()
-        self.assertRegex(said, r"^\S+Z INFO server: stopping: ")
+        self.assertRegex(said, r"(?m)^\S+Z INFO server: stopping: ")
         self.assertNotIn("/api/v1/usage", said)
         api = Api(self, "--log-level", "error")
         self.assertEqual(api.stop(), "")
         self.assertIn("--log-level", self.run_program("server", "--port", "0", "--log-level", "loud", code=1).stderr)
+
+    def test_the_life_of_the_server_and_its_programs(self) -> None:
+        api = Api(self, "--state-dir", "state", "--log-format", "json", key="secret")
+        program = api.deploy("stream S = T .emit(v: v)")
+        api.inject(program, "T", v=1)
+        self.assertEqual(api.call("POST", f"/api/v1/pipelines/{program}/reload", {"source": "stream S = T .emit(w: v)"}).status, 200)
+        self.assertEqual(api.call("POST", f"/api/v1/pipelines/{program}/reload", {"source": "stream"}).status, 400)
+        said = api.stop()
+        api.start()
+        for v in (2, 3):
+            api.inject(program, "T", v=v)
+        api.kill()
+        api.start()
+        self.assertEqual(api.call("DELETE", f"/api/v1/pipelines/{program}").status, 200)
+        lines = [json.loads(line) for line in (said + api.stop()).splitlines()]
+        self.assertEqual({line["pipeline_id"] for line in lines if line["target"] == "programs"}, {program})
+        self.assertEqual([line["message"] for line in lines if line["target"] == "programs"],
+                         ["rules was deployed", "rules was reloaded", "rules has recovered: 1 events from its checkpoint, 2 from the journal", "rules was removed"])
+        self.assertRegex("\n".join(line["message"] for line in lines if line["target"] == "server"),
+                         r"^varpulis \S+ starts\nstarted: 0 programs run.*\nstopping.*\nstopped\nvarpulis \S+ starts\nstarted: 1 programs run.*\nstopping.*\nstopped$")
 
     def test_a_program_that_stops_is_told(self) -> None:
         api = Api(self, "--state-dir", "state")
