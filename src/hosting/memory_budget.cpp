@@ -28,10 +28,13 @@ MemoryBudget::Account::~Account() {
 }
 
 bool MemoryBudget::Account::is_outdated() {
-  const MemoryLimits& limits = budget_.limits_;
   const std::uint64_t used = budget_.used();
   used_then_ = std::min(used_then_, used);
-  return used - used_then_ > std::min(limits.server / noticed_growth, std::min(limits.program, limits.tenant) / 8);
+  return used - used_then_ > budget_.noticed_bytes();
+}
+
+std::uint64_t MemoryBudget::noticed_bytes() const {
+  return std::min(limits_.server / noticed_growth, std::min(limits_.program, limits_.tenant) / 8);
 }
 
 void MemoryBudget::Account::note(std::uint64_t bytes, std::string largest) {
@@ -81,9 +84,11 @@ Result<void> MemoryBudget::Account::claim_if_free(std::uint64_t bytes) {
           megabytes(bytes)));
 }
 
-void MemoryBudget::Account::release() {
+void MemoryBudget::Account::release(std::uint64_t bytes) {
   const std::lock_guard lock(budget_.mutex_);
-  budget_.claimed_ -= std::exchange(claimed_, 0);
+  bytes = std::min(bytes, claimed_);
+  claimed_ -= bytes;
+  budget_.claimed_ -= bytes;
 }
 
 void MemoryBudget::Account::close() {

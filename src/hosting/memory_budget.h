@@ -19,7 +19,7 @@ struct MemoryLimits {
   std::uint64_t server = UINT64_MAX;                // resident bytes of the process
 };
 
-/// States count by what engines estimate, the process by what the system tells. A tenant beyond its limit loses its
+/// States count by what programs tell, the process by what the system tells. A tenant beyond its limit loses its
 /// largest program. A process that comes near its limit loses the largest program of the tenant that has most. Any thread.
 class MemoryBudget {
  public:
@@ -51,7 +51,8 @@ class MemoryBudget {
     [[nodiscard]] bool claim(std::uint64_t bytes);
     /// The same for work that can be refused: no program is stopped for it.
     [[nodiscard]] Result<void> claim_if_free(std::uint64_t bytes);
-    void release();
+    /// Of all that it has claimed, or of one claim.
+    void release(std::uint64_t bytes = UINT64_MAX);
     void close();
     [[nodiscard]] std::uint64_t bytes() const { return bytes_; }
 
@@ -77,6 +78,8 @@ class MemoryBudget {
   [[nodiscard]] static Error refusal();
   [[nodiscard]] const MemoryLimits& limits() const { return limits_; }
   [[nodiscard]] std::uint64_t used() const { return process_.used(); }
+  /// How much the process may grow before programs look at their states.
+  [[nodiscard]] std::uint64_t noticed_bytes() const;
   /// Accounts that have a verdict.
   [[nodiscard]] std::uint64_t stopped() const { return stopped_; }
 

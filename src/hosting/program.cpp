@@ -316,6 +316,8 @@ void Program::fail(const Error& cause) {
 Result<void> Program::resume() {
   if (!may_load()) return account_->verdict();
   VARPULIS_TRY(is_resumed_, deployment_->resume(*intake_));
+  // Another version may keep less than the checkpoint has.
+  if (surroundings_.opens_first) scale_.weigh(deployment_->engine(), {.process = surroundings_.memory.used()});
   account_->release();
   estimate_state();
   for (const std::string& checkpoint : deployment_->resumed().damaged) tell(fmt::format("the checkpoint {} is damaged and was passed over", checkpoint));

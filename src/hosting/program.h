@@ -18,6 +18,7 @@
 #include "hosting/memory_watch.h"
 #include "hosting/results.h"
 #include "hosting/saver.h"
+#include "hosting/state_scale.h"
 #include "live/checkpoints.h"
 #include "live/deployment.h"
 #include "live/intake.h"
@@ -222,6 +223,7 @@ class Program final : Executor::Task {
   std::optional<MemoryBudget::Account> account_;  // none: it has ended
   std::optional<live::Deployment> deployment_;    // none: its state was dropped
   engine::Statistics last_statistics_;            // before that
+  StateScale scale_{surroundings_.clock, surroundings_.memory.noticed_bytes(), surroundings_.memory.used()};
   bool has_claim_for_request_ = false;
   std::int64_t asks_to_save_at_ = INT64_MIN;      // not before
   bool is_resumed_ = false;

@@ -33,6 +33,10 @@ Result<std::vector<plan::StreamChange>> Program::reload(std::shared_ptr<const pl
   deployment_->replace(std::move(engine));
   *ports_ = std::move(ports);
   use(std::move(plan));
+  // This version may keep less.
+  if (scale_.bytes() > surroundings_.memory.noticed_bytes()) {
+    scale_.weigh(deployment_->engine(), {.process = surroundings_.memory.used()});
+  }
   // The checkpoint before does not know where the files end that this version alone writes to.
   VARPULIS_CHECK(save_now());
   return changes;
@@ -114,6 +118,7 @@ Result<void> Program::restore(std::string_view snapshot) {
   VARPULIS_CHECK(prepare_change());
   VARPULIS_CHECK(claim_for_request(6 * snapshot.size()));
   VARPULIS_CHECK(deployment_->restore(make_engine(plan_), snapshot));
+  scale_.set(snapshot.size());
   estimate_state();
   return save_now();
 }

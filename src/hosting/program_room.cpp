@@ -62,6 +62,8 @@ Result<void> Program::write_checkpoint(const std::function<Result<void>()>& writ
   const Result<void> written = write();
   account_->release();
   if (!written || who_.folder.empty()) return written;
+  const std::uint64_t file_bytes = newest_checkpoint_bytes(checkpoints_->path());
+  scale_.set(file_bytes);
   // Without the file, or with an older one, the next start estimates less well.
   const std::string path = who_.folder + std::string(size_name);
   std::error_code ignored;
@@ -98,9 +100,12 @@ bool Program::may_load() {
   }
   const std::uint64_t file_bytes = newest_checkpoint_bytes(checkpoints_->path());
   if (file_bytes == 0) return true;
+  scale_.set(file_bytes);
   const Result<std::string> noted = live::read_file(who_.folder + std::string(size_name));
-  account_->note(noted ? number_in(*noted) : file_bytes / 2, {});
-  return account_->claim(std::max(file_factor * file_bytes, loading_factor * account_->bytes()));
+  const std::uint64_t bytes = noted ? number_in(*noted) : file_bytes;
+  // Another version is judged by what it keeps of the checkpoint.
+  account_->note(surroundings_.opens_first ? std::min(bytes, surroundings_.memory.limits().program) : bytes, {});
+  return account_->claim(std::max(file_factor * file_bytes, loading_factor * bytes));
 }
 
 /// Until the work of between_steps() is done.
@@ -118,8 +123,19 @@ void Program::estimate_state() {
     if (more > most) largest = name;
     most = std::max(most, more);
   };
-  for (const engine::StreamStatistics& stream : deployment_->engine().statistics().streams)
-    add(stream.name, stream.state.bytes);
+  const engine::Engine& engine = deployment_->engine();
+  for (const engine::StreamStatistics& stream : engine.statistics().streams) add(stream.name, stream.state.bytes);
+  const StateScale::Sizes sizes{.process = surroundings_.memory.used(), .estimate = bytes};
+  if (const std::uint64_t needed = saving_factor * scale_.bytes();
+      scale_.is_due(engine, sizes) && account_->claim_if_free(needed)) {
+    scale_.weigh(engine, sizes);
+    account_->release(needed);
+  }
+  if (scale_.bytes() > bytes) {
+    // Where several streams keep something, the estimate does not say which of them has what it misses.
+    if (most < bytes) largest.clear();
+    bytes = most = scale_.bytes();
+  }
   {
     const std::lock_guard lock(mutex_);
     if (!requests_.empty()) add("the answer to one request", answer_factor * requests_.front().answer.results.size());

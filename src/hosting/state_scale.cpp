@@ -1,0 +1,34 @@
+#include "hosting/state_scale.h"
+
+#include "state/saved_state.h"
+
+namespace varpulis::hosting {
+
+bool StateScale::is_due(const engine::Engine& engine, const Sizes& now) {
+  lowest_ = std::min(lowest_, now.process);
+  if (engine.next_position() == position_) return false;
+  // Allocators and spare capacity make up to twice as much of an estimate.
+  const std::uint64_t explained = 2 * (now.estimate - std::min(now.estimate, then_.estimate));
+  const std::uint64_t growth = explained + std::max(least_bytes_, std::max(bytes(), now.estimate) / 8);
+  if (now.process > then_.process + growth) return true;
+  // The process also goes up and down with requests and checkpoints: that may cost a twentieth of the time.
+  const std::int64_t since = clock_.now() - ended_;
+  if (since < 20 * took_) return false;
+  const bool may_have_shrunk = bytes() > least_bytes_ && since > ns_per_minute;
+  return may_have_shrunk || now.process > lowest_ + growth;
+}
+
+void StateScale::weigh(const engine::Engine& engine, const Sizes& now) {
+  const std::int64_t begun = clock_.now();
+  std::uint64_t bytes = 0;
+  state::SavedStateWriter to([&bytes](std::string_view more) { bytes += more.size(); });
+  engine.save(to);
+  bytes_ = bytes;
+  then_ = now;
+  lowest_ = now.process;
+  position_ = engine.next_position();
+  ended_ = clock_.now();
+  took_ = ended_ - begun;
+}
+
+}  // namespace varpulis::hosting

@@ -1,0 +1,41 @@
+#pragma once
+// How large the state of a program is as a checkpoint would have it.
+#include <atomic>
+#include <cstdint>
+
+#include "engine/engine.h"
+#include "live/clock.h"
+
+namespace varpulis::hosting {
+
+/// What engines estimate leaves out the characters of long texts and the elements of arrays, which may be nearly all
+/// of a state. Saving it counts everything, but takes time in proportion to it. So a state is weighed when the process
+/// has grown by more than the estimate explains. On the thread of the program, but for set().
+class StateScale {
+ public:
+  struct Sizes {
+    std::uint64_t process = 0, estimate = 0;  // bytes
+  };
+  /// Growth of less than `least_bytes` is not looked into.
+  StateScale(live::Clock& clock, std::uint64_t least_bytes, std::uint64_t process_bytes)
+      : clock_(clock), least_bytes_(least_bytes), then_{.process = process_bytes}, lowest_(process_bytes) {}
+
+  [[nodiscard]] bool is_due(const engine::Engine& engine, const Sizes& now);
+  /// Takes up to twice its size in memory for a moment.
+  void weigh(const engine::Engine& engine, const Sizes& now);
+  /// The size of a checkpoint that was made or loaded. Any thread.
+  void set(std::uint64_t bytes) { bytes_ = bytes; }
+  [[nodiscard]] std::uint64_t bytes() const { return bytes_; }
+
+ private:
+  live::Clock& clock_;
+  const std::uint64_t least_bytes_;
+  std::atomic<std::uint64_t> bytes_ = 0;
+  // Of the last weighing.
+  Sizes then_;
+  std::uint64_t position_ = 0;
+  std::int64_t ended_ = 0, took_ = 0;
+  std::uint64_t lowest_;  // that the process has had since
+};
+
+}  // namespace varpulis::hosting
