@@ -42,7 +42,7 @@ std::vector<Option> limit_options() {
   return {
       limit("max-memory", "MB", "VARPULIS_MAX_MEMORY", 32, "Of the whole server, which stops the largest programs before it gets there; without it what its cgroup or the machine has"),
       limit("max-tenant-memory", "MB", "VARPULIS_MAX_TENANT_MEMORY", 1, "Of the states of all programs of one tenant; without it half of --max-memory"),
-      limit("max-program-memory", "MB", "VARPULIS_MAX_PROGRAM_MEMORY", 1, "Of the state of one program; without it a fifth of --max-memory, 1024 at most"),
+      limit("max-program-memory", "MB", "VARPULIS_MAX_PROGRAM_MEMORY", 1, "Of the state of one program; without it a sixth of --max-memory, 1024 at most"),
       limit("max-connections", "N", "VARPULIS_MAX_CONNECTIONS", 16,
             "Connections at a time, an eighth of them for probes and the administration; without it half of the files "
             "that it may open, 16384 at most"),
@@ -59,7 +59,7 @@ hosting::MemoryLimits memory_limits_of(const Invocation& invocation) {
   hosting::MemoryLimits limits{.server = bytes_or("max-memory", memory_of_machine())};
   limits.tenant = bytes_or("max-tenant-memory", limits.server / 2);
   // Saving, loading and reloading a state take a multiple of it.
-  limits.program = bytes_or("max-program-memory", std::min(limits.server / 5, limits.program));
+  limits.program = bytes_or("max-program-memory", std::min(limits.server / 6, limits.program));
   return limits;
 }
 

@@ -89,6 +89,7 @@ void MemoryBudget::Account::release(std::uint64_t bytes) {
   bytes = std::min(bytes, claimed_);
   claimed_ -= bytes;
   budget_.claimed_ -= bytes;
+  if (bytes >= budget_.limits_.server / noticed_growth) budget_.process_.trim();
 }
 
 void MemoryBudget::Account::close() {

@@ -106,7 +106,7 @@ Result<void> Program::start_in_place(live::Intake& next) {
 
 Result<std::string> Program::snapshot() {
   if (!is_resumed_) return Error(ErrorCode::unavailable, fmt::format("{} has not taken up its work yet", who_.name));
-  VARPULIS_CHECK(claim_for_request(2 * account_->bytes()));
+  VARPULIS_CHECK(claim_for_request(3 * account_->bytes()));
   std::string bytes = deployment_->engine().save();
   // The caller makes base64, JSON and an answer of it.
   account_->release();

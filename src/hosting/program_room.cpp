@@ -9,8 +9,8 @@ namespace varpulis::hosting {
 namespace {
 
 constexpr std::int64_t look_interval = ns_per_s, asking_interval = 200 * ns_per_ms;
-// Saving takes the state about twice more. Loading takes the file up to three times, or twice the state.
-constexpr std::uint64_t saving_factor = 2, file_factor = 3, loading_factor = 2;
+// Saving takes the state up to three times more. Loading takes the file up to three times, or twice the state.
+constexpr std::uint64_t saving_factor = 3, file_factor = 3, loading_factor = 2;
 // An answer is copied so often on its way out.
 constexpr std::uint64_t answer_factor = 4;
 

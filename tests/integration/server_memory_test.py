@@ -31,7 +31,7 @@ class Memory(Crowded):
         greedy, other = Tenant(api, "greedy", HOARD), Tenant(api, "other", COUNT)
         self.assertEqual((other.count(), self.metrics(api)["varpulis_memory_limit_bytes"]), (1, 600 * MB))
         self.check_alerts({}, self.metrics(api), "Memory", set())
-        reason = r"its state needs 1\d\d MB of memory, 120 MB are allowed \(--max-program-memory\); most of it is that of Hoard"
+        reason = r"its state needs 1\d\d MB of memory, 100 MB are allowed \(--max-program-memory\); most of it is that of Hoard"
         self.assertRegex(self.feed(greedy, 900), reason)
         self.assertRegex(greedy.status(), reason)
         self.log_says(api, "ERROR programs: greedy has stopped: " + reason)
