@@ -166,7 +166,7 @@ Result<bool> Deployment::resume(codec::EventReader& reader) {
     VARPULIS_TRY(found_, surroundings_.checkpoints->latest(resumed_.damaged));
     if (found_) {
       if (Result<void> loaded = load(found_->engine); !loaded) return std::move(loaded).error().during("restoring the checkpoint");
-      found_->engine = std::string();
+      std::string().swap(found_->engine);  // an assignment would keep its memory
       resumed_.after = engine().events();
       saved_at_ = engine().next_position();
     } else {

@@ -59,6 +59,7 @@ class Memory(Crowded):
         api.stop()
         memory.limit(2000)
         api.start()
+        self.assertLess(self.metrics(api)["varpulis_memory_used_bytes"], 250 * MB)  # the state, and not its checkpoint too
         self.assertEqual(len(large.call("POST", "/events", {"event_type": "Never", "k": next(self.keys) - 1}).json["output_events"]), 1)
 
     def test_a_program_that_takes_all_in_one_step_does_so_once(self) -> None:
