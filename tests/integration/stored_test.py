@@ -87,6 +87,14 @@ class StoredServers(Program):
                 self.assertEqual({(letter["kind"], letter["record"]) for letter in letters}, {("unreadable", '{"id":')})
                 self.assertEqual(api.call("GET", "/api/v1/usage", **own).json["events_this_month"], 3)
 
+    def test_entries_that_were_set_aside_are_found(self) -> None:
+        examples = sorted(STORED.glob("*/aside.tar.gz"))
+        self.assertGreaterEqual(len(examples), 1)
+        for example in examples:
+            unpack(example, self.path(example.parent.name))
+            api = Api(self, "--state-dir", f"{example.parent.name}/state", key="secret")
+            self.assertEqual([row["fields"] for row in api.inject("idle", "T", v=4)], [{"n": 3, "sum": 7}])
+
 
 if __name__ == "__main__":
     Program.program = PROGRAM = str(pathlib.Path(sys.argv.pop(1)).resolve())
