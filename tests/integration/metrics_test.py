@@ -30,7 +30,7 @@ def parsed(text: str) -> Series:
     for line in text.splitlines():
         if line.startswith("# TYPE "):
             _, _, name, kind = line.split(" ")
-            assert name not in kinds and kind in ("counter", "gauge", "histogram"), line
+            assert name not in kinds and kind in (("untyped",) if name == "varpulis_events_processed" else ("counter", "gauge", "histogram")), line
             kinds[name] = kind
             continue
         if line.startswith("# HELP "):

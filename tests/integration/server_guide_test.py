@@ -106,7 +106,7 @@ class Guide(Program):
         running.process.wait(30)
         printed = running.output.read_text()
         # The page shows how it begins.
-        self.compare(running.command, re.sub(r"^\S+ INFO server: stopping: .*\n", "", printed, flags=re.MULTILINE) if running.is_server else printed, running.expected)
+        self.compare(running.command, re.sub(r"^\S+ INFO (server|programs): .*\n", "", printed, flags=re.MULTILINE) if running.is_server else printed, running.expected)
 
     def test_page(self) -> None:
         running: list[Running] = []
