@@ -309,7 +309,8 @@ Program::Next Program::run() {
 }
 
 void Program::fail(const Error& cause) {
-  stop(cause);
+  // Clients are to try again: the program is started anew when the disk has room.
+  stop(DiskRoom::is_cause_of(cause.message()) ? Error(ErrorCode::unavailable, cause.message()) : cause);
   if (surroundings_.stopped) surroundings_.stopped(who_.id, cause);
 }
 

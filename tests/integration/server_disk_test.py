@@ -68,7 +68,7 @@ class Disk(Crowded):
                                     "stream All = T .emit(v: v, text: text) .to(Log)\nstream Again = T .emit(v: v, text: text) .to(Log)\n"
                                     + "".join(f"stream More{i} = T .emit(v: v, text: text) .to(Log)\n" for i in range(8)))
         disk.fill(left=30 * MB)
-        self.assertNotEqual(tenant.send(LOAD).status, 200)  # ten times as much comes of it
+        self.assertEqual(tenant.send(LOAD).status, 503)  # ten times as much comes of it
         self.log_says(api, "one has stopped: .*No space left on device")
         disk.make_room()
         self.until(lambda: tenant.status() == "running" and api.call("GET", "/ready").status == 200)

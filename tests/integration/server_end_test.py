@@ -162,11 +162,11 @@ class Crash(Life):
         sender.join()
         # It is taken once more, alone.
         self.begin(api)
+        self.until(lambda: api.call("GET", f"/api/v1/pipelines/{fine}").json["status"] == "running")
+        self.assertEqual(api.inject(fine, "T", v=2), [])
         # The backlog of one program is no reason to send the clients of all others elsewhere.
         self.until(lambda: api.call("GET", "/ready").status == 200)
         self.assertEqual(api.call("GET", "/health/started").status, 503)
-        self.until(lambda: api.call("GET", f"/api/v1/pipelines/{fine}").json["status"] == "running")
-        self.assertEqual(api.inject(fine, "T", v=2), [])
         self.crash(api, slow)
         api.start()
         status = api.call("GET", f"/api/v1/pipelines/{slow}").json["status"]
