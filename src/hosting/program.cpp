@@ -133,8 +133,10 @@ void Program::end() {
     has_ended_ = true;
     is_closing_ = false;
   }
-  // Those who still follow its results keep this object alive.
+  // Those who still follow its results keep this object alive, while its successor needs the memory and the files.
   drop_state();
+  ways_.reset();
+  ports_.reset();
   account_.reset();
   do_asked();
 }
@@ -459,10 +461,12 @@ std::string Program::failure() const {
   return failure_ ? failure_->message() : std::string();
 }
 
-void Program::write_dead_letters() { ways_->keep_bad_records(false); }
+void Program::write_dead_letters() {
+  if (ways_) ways_->keep_bad_records(false);
+}
 
 Program::Numbers Program::numbers() {
-  Numbers numbers{.engine = deployment_ ? deployment_->engine().statistics() : last_statistics_, .read = {}, .input = {}, .sinks = ports_->statistics(), .measured = meter_.measured(), .plan = plan_};
+  Numbers numbers{.engine = deployment_ ? deployment_->engine().statistics() : last_statistics_, .read = {}, .input = {}, .sinks = ports_ ? ports_->statistics() : std::vector<live::SinkStatistics>(), .measured = meter_.measured(), .plan = plan_};
   if (checkpoints_ && deployment_) numbers.checkpoint_age = surroundings_.clock.now() - deployment_->unsaved_since().value_or(surroundings_.clock.now());
   {
     const std::lock_guard lock(mutex_);

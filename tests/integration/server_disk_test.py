@@ -67,6 +67,7 @@ class Disk(Crowded):
         tenant = Tenant(api, "one", 'connector Log = file(path: "all.jsonl")\n'
                                     "stream All = T .emit(v: v, text: text) .to(Log)\nstream Again = T .emit(v: v, text: text) .to(Log)\n"
                                     + "".join(f"stream More{i} = T .emit(v: v, text: text) .to(Log)\n" for i in range(8)))
+        self.assertEqual(tenant.send([{"v": 0, "text": ""}]).status, 200)  # a checkpoint says where the file ends
         disk.fill(left=30 * MB)
         self.assertEqual(tenant.send(LOAD).status, 503)  # ten times as much comes of it
         self.log_says(api, "one has stopped: .*No space left on device")
@@ -77,7 +78,7 @@ class Disk(Crowded):
         lines = (disk.folder / f"state/tenants/{tenant.id}/files/all.jsonl").read_text().splitlines()
         self.assertEqual([json.loads(line)["v"] for line in lines][-10:], [2] * 10)
         self.assertEqual(len(lines) % 10, 0)
-        self.assertLessEqual(len(lines), 10 * (len(LOAD) + 1))
+        self.assertLessEqual(len(lines), 10 * (len(LOAD) + 2))
 
     def test_a_program_can_be_removed_to_make_room(self) -> None:
         disk, api = self.begin(100)
