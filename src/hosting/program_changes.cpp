@@ -20,7 +20,14 @@ Result<std::vector<plan::StreamChange>> Program::reload(std::shared_ptr<const pl
   VARPULIS_TRY(live::SinkPorts ports, live::SinkPorts::open(*plan, surroundings_.catalog, sink_host(),
                                                             surroundings_.clock, live::Patience::of_driver));
   std::unique_ptr<engine::Engine> engine = make_engine(plan);
-  VARPULIS_TRY(std::vector<plan::StreamChange> changes, engine->load(deployment_->engine().save()));
+  Result<std::vector<plan::StreamChange>> loaded = engine->load(deployment_->engine().save());
+  if (!loaded && loaded.error().code() == ErrorCode::version_mismatch) {
+    // load() takes a version that has none of the streams for another program's; a reload may replace all of them.
+    engine = make_engine(plan_);
+    VARPULIS_CHECK(engine->load(deployment_->engine().save()));
+    loaded = engine->reload(plan);
+  }
+  VARPULIS_TRY(std::vector<plan::StreamChange> changes, std::move(loaded));
   // Whichever version a crash leaves stored, it gets no event that this one has taken.
   VARPULIS_CHECK(save_now());
   if (intake) {

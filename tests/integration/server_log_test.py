@@ -58,7 +58,7 @@ class Log(Program):
         api = Api(self, "--state-dir", "state", "--log-format", "json", key="secret")
         program = api.deploy("stream S = T .emit(v: v)")
         api.inject(program, "T", v=1)
-        self.assertEqual(api.call("POST", f"/api/v1/pipelines/{program}/reload", {"source": "stream S = T .emit(w: v)"}).status, 200)
+        self.assertEqual(api.call("POST", f"/api/v1/pipelines/{program}/reload", {"source": "stream Other = T .emit(w: v)"}).status, 200)
         self.assertEqual(api.call("POST", f"/api/v1/pipelines/{program}/reload", {"source": "stream"}).status, 400)
         said = api.stop()
         api.start()
