@@ -4,8 +4,10 @@
 #include <filesystem>
 #include <random>
 
+#include <unistd.h>
+
 #include "apps/varpulis/quota_file.h"
-#include "apps/varpulis/server_file_limit.h"
+#include "apps/varpulis/server_limits.h"
 #include "apps/varpulis/server_sign_in.h"
 #include "apps/varpulis/trial.h"
 #include "apps/varpulis/version.h"
@@ -48,9 +50,18 @@ int ServerRun::go() {
   server_->start();
   if (probes_) probes_->start();
   greet();
+  tell_start();
+  for (const std::string& news : host_->look_after()) tell(news);
   services_->programs.take_up();
+  // Events for a program that still recovers wait behind its backlog; those of other programs need not.
+  services_->is_ready = true;
   do {
-    if (!services_->has_started && has_recovered()) services_->has_started = services_->is_ready = true;
+    if (!services_->has_started && has_recovered()) {
+      const std::vector<std::shared_ptr<hosting::Program>> programs = host_->programs();
+      const auto stopped = std::ranges::count(programs, hosting::Program::State::stopped, &hosting::Program::state);
+      tell(fmt::format("started: {} programs run, {} have stopped", std::ssize(programs) - stopped, stopped), telemetry::LogLevel::info);
+      services_->has_started = true;
+    }
     look_after();
   } while (clock_.wait_until(clock_.now() + (services_->has_started ? look_interval : start_interval)));
   drain();
@@ -129,6 +140,8 @@ Result<void> ServerRun::open() {
                                           {.folder = folder,
                                            .threads = std::thread::hardware_concurrency(),
                                            .checkpoint_interval = invocation_.duration_ns("checkpoint-interval"),
+                                           .memory = memory_limits_of(invocation_),
+                                           .tenant_of = [](const std::string& tenant) { return std::string(tenancy::family_of(tenant)); },
                                            .stopped = [this](const std::string& id, const Error& cause) { tell_stop(id, cause); },
                                            .allow = [this](const std::string& tenant, std::uint64_t events) { return quotas_->allow(tenant, events); },
                                            .permissions = std::move(permissions),
@@ -150,7 +163,7 @@ Result<void> ServerRun::open() {
   services_->is_for_this_machine = is_local && !services_->anonymous_tenant.empty();
   server::Server::Options options{.http = {}, .administrator_key = administrator_key_, .settings = std::move(settings), .is_for_this_machine = services_->is_for_this_machine};
   options.http.address = {.host = bind, .port = static_cast<std::uint16_t>(invocation_.integer("port")), .tls = tls};
-  options.http.connections_max = make_room_for_connections();
+  VARPULIS_TRY(options.connections, connection_limits_of(invocation_));
   VARPULIS_TRY(server_, server::Server::open(*loop_, *services_, std::move(options)));
   const std::string own_address = fmt::format("{}://localhost:{}", tls ? "https" : "http", server_->port());
   VARPULIS_TRY(providers_, open_providers(invocation_, *services_, is_local ? own_address : std::string(), &fill_by_chance, *loop_));
@@ -232,6 +245,22 @@ void ServerRun::greet() {
   session_.out.flush();
 }
 
+void ServerRun::tell_start() {
+  const hosting::MemoryLimits& memory = host_->memory().limits();
+  const auto megabytes = [](std::uint64_t bytes) { return static_cast<std::int64_t>(bytes >> 20U); };
+  telemetry_->log().write(telemetry::LogLevel::info, "server", fmt::format("varpulis {} starts", version()),
+                          {{"pid", std::int64_t{::getpid()}},
+                           {"address", fmt::format("{}:{}", invocation_.text("bind"), server_->port())},
+                           {"state", services_->state},
+                           {"max_memory", megabytes(memory.server)},
+                           {"max_tenant_memory", megabytes(memory.tenant)},
+                           {"max_program_memory", megabytes(memory.program)},
+                           {"max_connections", static_cast<std::int64_t>(services_->connections.most.load())}});
+  if (const std::uint64_t cut = host_->journal() == nullptr ? 0 : host_->journal()->opened().cut_bytes; cut > 0) {
+    tell(fmt::format("the last {} bytes of the journal were not written whole and are cut: none of them was acknowledged", cut));
+  }
+}
+
 /// Others learn that this server goes before it does.
 void ServerRun::drain() {
   services_->is_ready = false;
@@ -259,6 +288,7 @@ int ServerRun::close() {
   providers_->clear();
   probes_.reset();
   server_.reset();
+  tell(errors.empty() ? "stopped" : "stopped, with the errors above", telemetry::LogLevel::info);
   return errors.empty() ? exit_fine : exit_failed;
 }
 

@@ -80,7 +80,7 @@ groups:
           runbook: docs/runbook/alerts.md#varpulisprogramstopped
 
       - alert: VarpulisNoEventsReceived
-        expr: sum by (job, instance, tenant_id, pipeline) (rate(varpulis_events_processed[5m])) == 0
+        expr: sum by (job, instance, tenant_id, pipeline) (rate(varpulis_events_processed_total[5m])) == 0
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -228,6 +228,51 @@ groups:
           summary: The process takes more than 4 GB
           description: "{{ $labels.instance }}: {{ $value | humanize1024 }}B."
           runbook: docs/runbook/alerts.md#varpuliscriticalmemoryusage
+
+      - alert: VarpulisMemoryNearLimit
+        expr: varpulis_memory_used_bytes / varpulis_memory_limit_bytes > 0.6
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The server will soon stop a program for memory
+          description: "{{ $labels.instance }}: it has {{ $value | humanizePercentage }} of --max-memory."
+          runbook: docs/runbook/alerts.md#varpulismemorynearlimit
+
+      - alert: VarpulisMemoryStoppedProgram
+        expr: varpulis_memory_stopped_programs > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: A program is stopped by a limit of memory
+          description: "{{ $labels.instance }}: {{ $value }} of its programs."
+          runbook: docs/runbook/alerts.md#varpulismemorystoppedprogram
+
+      - alert: VarpulisDiskLow
+        expr: varpulis_disk_free_bytes < 100 * 1024 * 1024
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The disk of the state has less than 100 MB free
+          description: "{{ $labels.instance }}: {{ $value | humanize1024 }}B are left."
+          runbook: docs/runbook/alerts.md#varpulisdisklow
+
+      - alert: VarpulisDiskFull
+        expr: varpulis_disk_full == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The disk of the state is full
+          description: "{{ $labels.instance }}: events and deployments are refused."
+          runbook: docs/runbook/alerts.md#varpulisdiskfull
+
+      - alert: VarpulisConnectionsRefused
+        expr: increase(varpulis_connections_refused_total[5m]) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The server refuses connections
+          description: "{{ $labels.instance }}: {{ $value | humanize }} in five minutes, by the limit `{{ $labels.limit }}`."
+          runbook: docs/runbook/alerts.md#varpulisconnectionsrefused
 
       - alert: VarpulisRequestsFail
         expr: |

@@ -12,9 +12,13 @@
 #include "codec/dead_letter.h"
 #include "codec/writer.h"
 #include "engine/engine.h"
+#include "hosting/disk_room.h"
 #include "hosting/executor.h"
+#include "hosting/memory_budget.h"
+#include "hosting/memory_watch.h"
 #include "hosting/results.h"
 #include "hosting/saver.h"
+#include "hosting/state_scale.h"
 #include "live/checkpoints.h"
 #include "live/deployment.h"
 #include "live/intake.h"
@@ -24,10 +28,9 @@
 
 namespace varpulis::hosting {
 
-/// What one program may use. Beyond it the program stops; what it has kept stays.
+/// What one program may use, beside memory.
 struct Limits {
-  std::uint64_t state_bytes = std::uint64_t{1} << 30U;  // about
-  std::uint64_t fuel = 1'000'000;                       // instructions of one call of a user function
+  std::uint64_t fuel = 1'000'000;  // instructions of one call of a user function
 };
 
 /// Whether a program may take more from its connectors. What it does not take waits where it is, and nothing is lost.
@@ -43,12 +46,15 @@ struct Surroundings {
   live::Clock& clock;
   Executor& executor;
   Executor& savers;  // threads that may wait for the disk
+  MemoryBudget& memory;
+  MemoryWatch* memory_watch = nullptr;  // null: the process has no limit
   Limits limits = {};
   std::function<void(const std::string& id, const Error& cause)> stopped = nullptr;  // a program has, by itself; on its thread
   /// Asked before each step of a program with connectors, with the events that they have brought since the last time. Null: nothing is limited.
   std::function<Allowance(std::uint64_t events)> allow = nullptr;
   journal::Journal* journal = nullptr;  // null: nothing is kept, in no folder either
   journal::SyncThread* syncs = nullptr;
+  const DiskRoom* disk = nullptr;  // null as the journal is
   std::int64_t checkpoint_interval = 60 * ns_per_s;
   catalog::PermissionsPtr permissions = nullptr;
   std::string release = "none";  // of this program; after another one programs are tried again that had crashed
@@ -66,6 +72,7 @@ struct Identity {
   Executor::Group* group = nullptr;  // whose time it uses
   Executor::Group* saving_group = nullptr;  // likewise, of the savers
   ResultFeed* owner = nullptr;       // gets its results, too; null: nobody does
+  std::string tenant = {};           // whose memory it uses
 };
 
 /// Runs when there is something to do, on a thread of the executor. All its functions may be called on any thread.
@@ -120,6 +127,8 @@ class Program final : Executor::Task {
   void prepare_close();
   /// For which sinks the last checkpoint has rows, a sentence each. Once close() is done.
   [[nodiscard]] std::vector<std::string> undelivered() const;
+  /// It takes a step soon, to see what has changed around it.
+  void wake() { surroundings_.executor.wake(*this); }
   /// Saves a last checkpoint and stops; `done` is called when that is over, on any thread.
   void close(std::function<void(Result<void>)> done);
 
@@ -130,6 +139,12 @@ class Program final : Executor::Task {
   [[nodiscard]] State state() const { return state_; }
   /// It still takes up what it had accepted before it was started, and does not wait for others with that.
   [[nodiscard]] bool is_taking_up() const { return state_ == State::starting && !is_held_up_; }
+  struct Recovered {
+    std::uint64_t saved_events = 0, journalled_events = 0;  // that its checkpoint had seen, and that it took again behind it
+    std::vector<std::string> damaged = {};                  // checkpoints that were passed over
+  };
+  /// For `done` of when_started().
+  [[nodiscard]] const Recovered& recovered() const { return recovered_; }
   /// Why it has stopped.
   [[nodiscard]] std::string failure() const;
   [[nodiscard]] ResultFeed& results() { return results_; }
@@ -153,6 +168,17 @@ class Program final : Executor::Task {
   void use(std::unique_ptr<live::Intake> intake);
   [[nodiscard]] Result<void> resume();
   [[nodiscard]] Result<void> look_back();
+  // program_room.cpp
+  [[nodiscard]] std::optional<Error> lack_of_room() const;
+  [[nodiscard]] bool may_save();
+  void refuse_stuck_requests();
+  [[nodiscard]] bool may_load();
+  [[nodiscard]] Result<void> write_checkpoint(const std::function<Result<void>()>& write, std::uint64_t state_bytes);
+  [[nodiscard]] bool wait_to_save_last();
+  [[nodiscard]] Result<void> claim_for_request(std::uint64_t bytes);
+  void estimate_state();
+  [[nodiscard]] Result<void> check_limits();
+  void drop_state();
   // program_changes.cpp
   [[nodiscard]] Result<void> prepare_change();
   [[nodiscard]] Result<void> save_now();
@@ -177,7 +203,6 @@ class Program final : Executor::Task {
   void use(std::shared_ptr<const plan::Plan> plan);
   void give(Results results);
   void tell(std::string_view text);
-  [[nodiscard]] Result<void> check_limits();
   void note_time(std::int64_t used, std::uint64_t positions);
   [[nodiscard]] Next pause();
 
@@ -204,8 +229,14 @@ class Program final : Executor::Task {
   std::unique_ptr<Sink> sink_;
   std::unique_ptr<Ways> ways_;
   std::unique_ptr<Saver> saver_;
-  std::optional<live::Deployment> deployment_;
+  std::optional<MemoryBudget::Account> account_;  // none: it has ended
+  std::optional<live::Deployment> deployment_;    // none: its state was dropped
+  engine::Statistics last_statistics_;            // before that
+  StateScale scale_{surroundings_.clock, surroundings_.memory.noticed_bytes(), surroundings_.memory.used()};
+  bool has_claim_for_request_ = false;
+  std::int64_t asks_to_save_at_ = INT64_MIN;      // not before
   bool is_resumed_ = false;
+  Recovered recovered_;
   std::size_t positions_max_ = 64;        // of an epoch, so that others get their turn
   std::int64_t looked_at_ = 0;            // its state, by the clock
   std::uint64_t brought_ = 0;             // events of connectors that `allow` has not heard of

@@ -13,12 +13,21 @@ Error as_at_start(const Error& cause) { return Error(ErrorCode::unavailable, cau
 Result<std::vector<plan::StreamChange>> Program::reload(std::shared_ptr<const plan::Plan> plan,
                                                         const std::function<Result<void>()>& keep) {
   VARPULIS_CHECK(prepare_change());
+  // The state is saved, and loaded into a second engine.
+  VARPULIS_CHECK(claim_for_request(3 * account_->bytes()));
   std::unique_ptr<live::Intake> intake;
   if (!live::Intake::asks_the_same(*plan_, *plan)) { VARPULIS_TRY(intake, open_intake(*plan)); }
   VARPULIS_TRY(live::SinkPorts ports, live::SinkPorts::open(*plan, surroundings_.catalog, sink_host(),
                                                             surroundings_.clock, live::Patience::of_driver, receipts_.get()));
   std::unique_ptr<engine::Engine> engine = make_engine(plan);
-  VARPULIS_TRY(std::vector<plan::StreamChange> changes, engine->load(deployment_->engine().save()));
+  Result<std::vector<plan::StreamChange>> loaded = engine->load(deployment_->engine().save());
+  if (!loaded && loaded.error().code() == ErrorCode::version_mismatch) {
+    // load() takes a version that has none of the streams for another program's; a reload may replace all of them.
+    engine = make_engine(plan_);
+    VARPULIS_CHECK(engine->load(deployment_->engine().save()));
+    loaded = engine->reload(plan);
+  }
+  VARPULIS_TRY(std::vector<plan::StreamChange> changes, std::move(loaded));
   // Whichever version a crash leaves stored, it gets no event that this one has taken.
   VARPULIS_CHECK(save_now());
   if (intake) {
@@ -31,6 +40,10 @@ Result<std::vector<plan::StreamChange>> Program::reload(std::shared_ptr<const pl
   deployment_->replace(std::move(engine));
   *ports_ = std::move(ports);
   use(std::move(plan));
+  // This version may keep less.
+  if (scale_.bytes() > surroundings_.memory.noticed_bytes()) {
+    scale_.weigh(deployment_->engine(), {.process = surroundings_.memory.used()});
+  }
   // The checkpoint before does not know where the files end that this version alone writes to.
   VARPULIS_CHECK(save_now());
   return changes;
@@ -100,12 +113,20 @@ Result<void> Program::start_in_place(live::Intake& next) {
 
 Result<std::string> Program::snapshot() {
   if (!is_resumed_) return Error(ErrorCode::unavailable, fmt::format("{} has not taken up its work yet", who_.name));
-  return deployment_->engine().save();
+  VARPULIS_CHECK(claim_for_request(3 * account_->bytes()));
+  std::string bytes = deployment_->engine().save();
+  // The caller makes base64, JSON and an answer of it.
+  account_->release();
+  VARPULIS_CHECK(claim_for_request(6 * bytes.size()));
+  return bytes;
 }
 
 Result<void> Program::restore(std::string_view snapshot) {
   VARPULIS_CHECK(prepare_change());
+  VARPULIS_CHECK(claim_for_request(6 * snapshot.size()));
   VARPULIS_CHECK(deployment_->restore(make_engine(plan_), snapshot));
+  scale_.set(snapshot.size());
+  estimate_state();
   return save_now();
 }
 

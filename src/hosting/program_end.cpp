@@ -17,6 +17,11 @@ bool Program::must_answer() const {
 Result<void> Program::save_last() {
   if (!is_resumed_) return {};
   ends_soon_ = true;
+  if (!wait_to_save_last()) {
+    return Error(ErrorCode::limit_exceeded,
+                 "there is too little memory for its last checkpoint: it goes on from an older one, and nothing that was "
+                 "accepted is lost");
+  }
   const bool is_kept = deployment_->keeps_state();
   VARPULIS_CHECK(deployment_->end(*intake_, false));
   VARPULIS_CHECK(ports_->deliver_what_arrives(is_kept));

@@ -166,7 +166,7 @@ Result<bool> Deployment::resume(codec::EventReader& reader) {
     VARPULIS_TRY(found_, surroundings_.checkpoints->latest(resumed_.damaged));
     if (found_) {
       if (Result<void> loaded = load(found_->engine); !loaded) return std::move(loaded).error().during("restoring the checkpoint");
-      found_->engine = std::string();
+      std::string().swap(found_->engine);  // an assignment would keep its memory
       resumed_.after = engine().events();
       saved_at_ = engine().next_position();
     } else {
@@ -330,6 +330,10 @@ Result<bool> Deployment::save_if_due(codec::EventReader& reader) {
       if (is_settling_) return true;
       VARPULIS_TRY(const bool is_read, surroundings_.outlets->secure(engine().next_position()));
       if (!is_read) return false;
+    }
+    if (options_.may_save && !options_.may_save()) {
+      next_checkpoint_ = surroundings_.clock->now() + 200 * ns_per_ms;
+      return true;
     }
     VARPULIS_CHECK(write_checkpoint(reader, false));
   }

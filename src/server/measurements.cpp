@@ -106,6 +106,10 @@ Measurements measure(Services& services, std::string_view tenant) {
   for (const std::shared_ptr<const tenancy::Tenant>& each : services.directory.tenants()) all.process.server->tenants.push_back(measure_tenant(services, each->id, active));
   all.process.server->requests = services.reports.counts();
   all.process.server->websocket_connections = services.sockets;
+  all.process.server->connections = services.connections.numbers();
+  if (const hosting::DiskRoom* const disk = services.host.disk_room()) all.process.server->disk = {.free_bytes = disk->free_bytes(), .is_full = disk->is_full()};
+  const hosting::MemoryBudget& memory = services.host.memory();
+  all.process.server->memory = {.used_bytes = memory.used(), .limit_bytes = memory.limits().server, .stopped_programs = memory.stopped()};
   if (services.exports) all.process.exports = services.exports();
   return all;
 }

@@ -2,12 +2,14 @@
 // Deploying, changing and removing programs: what is compiled, what is kept, and what runs.
 #include <atomic>
 #include <functional>
+#include <map>
 #include <mutex>
 #include <string>
 #include <vector>
 
 #include "hosting/host.h"
 #include "server/work_queue.h"
+#include "telemetry/log.h"
 #include "tenancy/directory.h"
 
 namespace varpulis::server {
@@ -28,6 +30,8 @@ class Programs {
   void take_up(const std::string& tenant = {});
   /// Ends what runs of tenants that are closed, or gone.
   void end_closed();
+  /// Starts programs again that a write without room has stopped, at growing intervals. Now and then, on one thread, while the disk is not full.
+  void retry_after_full_disk();
   /// What went wrong since the last call, a sentence each.
   [[nodiscard]] std::vector<std::string> take_troubles();
 
@@ -57,10 +61,15 @@ class Programs {
   /// Why the stored version of a program does not run; empty: it does, or nothing is wrong with it. `running`: what the host has of it, or null.
   [[nodiscard]] static std::string failure_of(const tenancy::Program& program, const hosting::Program* running);
 
+  /// From now on the log has a line when a program is deployed, reloaded, recovered, ended or removed. It outlives the programs. Before take_up().
+  void log_to(telemetry::Log& log) { log_ = &log; }
   /// For take_troubles().
   void tell(std::string trouble);
 
  private:
+  [[nodiscard]] Deployed reloaded(const std::string& id) const;
+  /// As remove(), of one that never ran.
+  [[nodiscard]] Result<void> forget(const tenancy::Program& program);
   /// `is_decided` is set by who comes first: the program, which then takes the version, or the caller, which has waited long enough. May be null.
   void reload(const tenancy::Program& program, const std::string& source, std::shared_ptr<std::atomic<bool>> is_decided, std::function<void(Deployed)> done);
   /// Keeps why a program does not run, for the API; empty: it does.
@@ -80,9 +89,14 @@ class Programs {
   live::Clock& clock_;
   WorkQueue& work_;
   tenancy::Chance chance_;
-  std::mutex lives_;  // held by who ends or starts the programs of whole tenants
+  telemetry::Log* log_ = nullptr;
+  std::mutex lives_;  // held by who ends or starts programs that had stopped, or those of whole tenants
   std::mutex mutex_;
   std::vector<std::string> troubles_;
+  struct Retry {
+    std::int64_t at = 0, pause = 0;
+  };
+  std::map<std::string, Retry> retries_;  // by id of the program
 };
 
 }  // namespace varpulis::server

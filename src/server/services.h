@@ -5,8 +5,10 @@
 #include "hosting/host.h"
 #include "server/audit.h"
 #include "server/component_health.h"
+#include "server/connection_shares.h"
 #include "server/global_programs.h"
 #include "server/known_numbers.h"
+#include "server/letter_counts.h"
 #include "server/measurements.h"
 #include "server/programs.h"
 #include "server/quota.h"
@@ -37,6 +39,8 @@ class Services {
   /// Deploys the file of that name in `files`, in place of what ran by its name. `done` gets the number of its streams.
   void load_file(const std::string& tenant, const std::string& path, std::function<void(const Result<std::size_t>&)> done);
 
+  [[nodiscard]] bool is_disk_full() const { return host.disk_room() != nullptr && host.disk_room()->is_full(); }
+
   /// Does what is due by the clock. Now and then, on one thread. Gives sentences for whoever looks after the server.
   [[nodiscard]] std::vector<std::string> look_after();
 
@@ -51,9 +55,11 @@ class Services {
   Programs programs;
   GlobalPrograms global_programs;
   KnownNumbers numbers{clock};
+  LetterCounts letter_counts;
   ComponentHealth health;
   RequestReports reports;
   TenantRates tenant_rates;
+  ConnectionCounts connections;
   std::atomic<std::size_t> sockets = 0;  // clients with a WebSocket
   std::function<std::vector<telemetry::ExportNumbers>()> exports = nullptr;  // what a collector of OpenTelemetry got; null: there is none
   std::int64_t started_at;
@@ -71,11 +77,11 @@ class Services {
   bool is_for_this_machine = false;     // nobody needs a key, and nobody else is served
   WorkQueue errands{2};                 // for what waits for others than us, so that nobody else has to
   std::atomic<bool> has_started = false;  // recovery has ended
-  std::atomic<bool> is_ready = false;  // recovery has ended, and it does not stop yet
+  std::atomic<bool> is_ready = false;  // programs take events, though some may still recover, and it does not stop yet
 
  private:
   [[nodiscard]] static std::string random_word(const tenancy::Chance& chance);
-  std::int64_t looked_at_ = 0, saved_at_ = 0;
+  std::int64_t looked_at_ = 0, saved_at_ = 0, connections_told_at_ = 0;
 };
 
 }  // namespace varpulis::server

@@ -83,6 +83,88 @@ const Metric server_table[] = {
            if (all.process.server) samples.add({}, all.process.server->websocket_connections);
          }},
     {.group = server_group,
+     .name = "varpulis_connections_busy",
+     .kind = MetricKind::gauge,
+     .labels = "",
+     .help = "Connections with a request under way, a stream or a WebSocket.",
+     .of_process =
+         [](const Everything& all, Samples& samples) {
+           if (all.process.server && all.process.server->connections) samples.add({}, all.process.server->connections->busy);
+         }},
+    {.group = server_group,
+     .name = "varpulis_connections_limit",
+     .kind = MetricKind::gauge,
+     .labels = "",
+     .help = "How many connections the server takes: --max-connections.",
+     .of_process =
+         [](const Everything& all, Samples& samples) {
+           if (all.process.server && all.process.server->connections) samples.add({}, all.process.server->connections->most);
+         }},
+    {.group = server_group,
+     .name = "varpulis_connections_refused_total",
+     .kind = MetricKind::counter,
+     .labels = "limit",
+     .help = "Connections that were refused by the limit of their key, tenant or address, of the server, or of bodies in memory.",
+     .of_process =
+         [](const Everything& all, Samples& samples) {
+           if (!all.process.server || !all.process.server->connections) return;
+           for (const auto& [limit, count] : all.process.server->connections->refused) samples.add({{"limit", limit}}, count);
+         }},
+    {.group = server_group,
+     .name = "varpulis_connections_displaced_total",
+     .kind = MetricKind::counter,
+     .labels = "",
+     .help = "Idle connections that were closed for new ones.",
+     .of_process =
+         [](const Everything& all, Samples& samples) {
+           if (all.process.server && all.process.server->connections) samples.add({}, all.process.server->connections->closed);
+         }},
+    {.group = server_group,
+     .name = "varpulis_disk_free_bytes",
+     .kind = MetricKind::gauge,
+     .labels = "",
+     .help = "Room that is left on the disk of --state-dir.",
+     .of_process =
+         [](const Everything& all, Samples& samples) {
+           if (all.process.server && all.process.server->disk) samples.add({}, all.process.server->disk->free_bytes);
+         }},
+    {.group = server_group,
+     .name = "varpulis_disk_full",
+     .kind = MetricKind::gauge,
+     .labels = "",
+     .help = "1: events and deployments are refused for lack of it.",
+     .of_process =
+         [](const Everything& all, Samples& samples) {
+           if (all.process.server && all.process.server->disk) samples.add({}, std::uint64_t{all.process.server->disk->is_full});
+         }},
+    {.group = server_group,
+     .name = "varpulis_memory_used_bytes",
+     .kind = MetricKind::gauge,
+     .labels = "",
+     .help = "Resident memory of the server without that of files: what counts for --max-memory.",
+     .of_process =
+         [](const Everything& all, Samples& samples) {
+           if (all.process.server && all.process.server->memory) samples.add({}, all.process.server->memory->used_bytes);
+         }},
+    {.group = server_group,
+     .name = "varpulis_memory_limit_bytes",
+     .kind = MetricKind::gauge,
+     .labels = "",
+     .help = "That limit.",
+     .of_process =
+         [](const Everything& all, Samples& samples) {
+           if (all.process.server && all.process.server->memory) samples.add({}, all.process.server->memory->limit_bytes);
+         }},
+    {.group = server_group,
+     .name = "varpulis_memory_stopped_programs",
+     .kind = MetricKind::gauge,
+     .labels = "",
+     .help = "Programs that are stopped by a limit of memory.",
+     .of_process =
+         [](const Everything& all, Samples& samples) {
+           if (all.process.server && all.process.server->memory) samples.add({}, all.process.server->memory->stopped_programs);
+         }},
+    {.group = server_group,
      .name = "varpulis_programs_summed",
      .kind = MetricKind::gauge,
      .labels = "",

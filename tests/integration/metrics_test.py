@@ -30,7 +30,7 @@ def parsed(text: str) -> Series:
     for line in text.splitlines():
         if line.startswith("# TYPE "):
             _, _, name, kind = line.split(" ")
-            assert name not in kinds and kind in ("counter", "gauge", "histogram"), line
+            assert name not in kinds and kind in (("untyped",) if name == "varpulis_events_processed" else ("counter", "gauge", "histogram")), line
             kinds[name] = kind
             continue
         if line.startswith("# HELP "):
@@ -81,6 +81,7 @@ class Metrics(Program):
         series = self.scrape(url, "varpulis_dlq_events_total", "", 1)
         for name, labels, expected in (("varpulis_events_total", "event_type=Order", 4), ("varpulis_events_total", "event_type=Payment", 1),
                                        ("varpulis_events_total", "event_type=_other", 1), ("varpulis_events_processed", "stream=Paid", 5),
+                                       ("varpulis_events_processed_total", "stream=Paid", 5),
                                        ("varpulis_output_events_total", "event_type=Large", 2), ("varpulis_stream_outputs_total", "stream=Paid", 1),
                                        ("varpulis_active_streams", "", 2), ("varpulis_matches_open", "stream=Paid", 3),
                                        ("varpulis_events_errors_total", "pipeline=rules,stage=input", 1),
@@ -107,7 +108,8 @@ class Metrics(Program):
         promtool = shutil.which("promtool")
         if promtool is not None:
             done = subprocess.run([promtool, "check", "metrics"], input=self.text, capture_output=True, text=True, timeout=60, check=False)
-            self.assertNotIn("error while", done.stderr)
+            # That name is released, and only its taste is in question.
+            self.assertEqual(done.stderr.replace("varpulis_stream_counter_total metric name should not include type 'counter'\n", ""), "")
 
     def test_a_pipe_and_what_else_the_server_says(self) -> None:
         odd = 'a"b\\c'

@@ -24,7 +24,7 @@ JsonObject json_of(const Trouble& trouble) {
 /// Names are for those who look after the server. The status is 200 whatever it says: a server is not to be started anew because others are away.
 void answer_health(const Services& services, const Call& call, const HealthReport& report) {
   const std::int64_t uptime = (services.clock.now() - services.started_at) / ns_per_s;
-  const Condition worst = report.worst();
+  const Condition worst = std::max(report.worst(), services.is_disk_full() ? Condition::degraded : Condition::up);
   JsonObject text;
   text.set("status", worst == Condition::up ? "healthy" : name(worst)).set("uptime_seconds", uptime).set("version", services.version);
   text.set("components", JsonObject().set("pipelines", json_of(report.pipelines)).set("connectors", json_of(report.connectors)));
@@ -34,6 +34,21 @@ void answer_health(const Services& services, const Call& call, const HealthRepor
     text.set_json("troubles", troubles.text());
   }
   call.answer(200, text.text());
+}
+
+void answer_readiness(const Services& services, const Call& call) {
+  std::uint64_t streams = 0, events = 0, outputs = 0;
+  for (const std::shared_ptr<hosting::Program>& program : services.host.programs()) {
+    streams += program->stream_names().size();
+    events += program->events();
+    outputs += program->outputs();
+  }
+  const bool is_open = services.is_ready, is_ready = is_open && !services.is_disk_full();
+  JsonObject text;
+  text.set("status", is_ready ? "ready" : "not_ready").set("engine_loaded", is_open);
+  if (!is_ready) text.set("reason", is_open ? "the disk of --state-dir is full" : "programs are still being opened, or the server stops");
+  text.set("streams_count", streams).set("events_processed", events).set("output_events_emitted", outputs);
+  call.answer(is_ready ? 200 : 503, text.text());
 }
 
 }  // namespace
@@ -55,19 +70,10 @@ void show_start(Services& services, const CallPtr& call) {
   call->answer(503, R"({"status": "starting"})");
 }
 
+/// Not on the threads that work for tenants: those may all be busy.
 void show_readiness(Services& services, const CallPtr& call) {
-  std::uint64_t streams = 0, events = 0, outputs = 0;
-  for (const std::shared_ptr<hosting::Program>& program : services.host.programs()) {
-    streams += program->stream_names().size();
-    events += program->events();
-    outputs += program->outputs();
-  }
-  const bool is_ready = services.is_ready;
-  JsonObject text;
-  text.set("status", is_ready ? "ready" : "not_ready").set("engine_loaded", is_ready);
-  if (!is_ready) text.set("reason", "programs are still being taken up, or the server stops");
-  text.set("streams_count", streams).set("events_processed", events).set("output_events_emitted", outputs);
-  call->answer(is_ready ? 200 : 503, text.text());
+  if (services.probing.try_add(call->peer, [&services, call] { answer_readiness(services, *call); })) return;
+  call->refuse(429, "too_many_connections", "too many probes from this address wait for their answers", "Retry-After: 1\r\n");
 }
 
 /// Everybody sees the programs of his tenant; whoever looks after the server sees all of it.
