@@ -105,6 +105,10 @@ int run(const Invocation& invocation, Session& session) {
     session.error.write(fmt::format("Error: --accept-loss belongs to `state repair`, and `state {}` loses nothing\n", action));
     return exit_usage;
   }
+  // A repair knows the journal of one program; that of a server has the entries of all.
+  if (std::error_code error; std::filesystem::exists(folder + "/tenancy.db", error) && action == "repair") {
+    return fail(session, fmt::format("{} is the folder of a server, and a repair would keep the events of one program alone: nothing is changed. Put back a backup", folder));
+  }
   if (action == "skip") return skip(folder, session);
   if (action == "repair") return repair(folder, invocation.has("accept-loss"), session);
   return show_folder(folder, session);

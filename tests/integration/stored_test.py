@@ -112,6 +112,10 @@ class StoredServers(Program):
         rows = [json.loads(body) for _, body, _ in receiver.wait_for(2)]
         self.assertEqual([(row["v"], row["version"]) for row in rows], [(3, 1), (4, 2)])
 
+    def test_their_journal_is_not_repaired_as_that_of_one_program(self) -> None:
+        unpack(STORED / "c3d53ea" / "server.tar.gz", self.folder.name)
+        self.assertIn("is the folder of a server", self.run_program("state", "repair", "state", "--accept-loss", code=1).stderr)
+
     def test_entries_that_were_set_aside_are_found(self) -> None:
         examples = sorted(STORED.glob("*/aside.tar.gz"))
         self.assertGreaterEqual(len(examples), 1)
