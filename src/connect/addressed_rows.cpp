@@ -26,7 +26,7 @@ std::string_view read_escaped(std::string_view text, std::deque<std::string>& un
   if (text.find(escape) == std::string_view::npos) return text;
   std::string& plain = unescaped.emplace_back();
   for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] != escape) plain += text[i];
+    if (text[i] != escape || i + 1 == text.size()) plain += text[i];
     else if (const char c = text[++i]; c == 'n') plain += '\n';
     else plain += c == 's' ? separator : escape;
   }
@@ -65,7 +65,8 @@ void AddressedRows::write(const data::Rows& rows, std::size_t begin, std::size_t
   }
 }
 
-AddressedRows::Record AddressedRows::read(std::string_view line, std::deque<std::string>& unescaped) {
+AddressedRows::Record AddressedRows::read(std::string_view line, std::deque<std::string>& unescaped) const {
+  if (line.find(separator) == line.rfind(separator)) return {.topic = read_escaped(topic_, unescaped), .key = {}, .text = payload_of(line, unescaped)};
   const std::string_view topic = cut_field(line), key = cut_field(line);
   return {.topic = read_escaped(topic, unescaped), .key = read_escaped(key, unescaped), .text = payload_of(line, unescaped)};
 }

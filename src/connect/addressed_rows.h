@@ -21,8 +21,9 @@ class AddressedRows {
   struct Record {
     std::string_view topic, key, text;
   };
-  /// `line` without its end. `unescaped` keeps what cannot be a view into it.
-  [[nodiscard]] static Record read(std::string_view line, std::deque<std::string>& unescaped);
+  /// `line` without its end. `unescaped` keeps what cannot be a view into it. A line without topic and key, as a dead letter has
+  /// the row that a broker refused, goes to the topic of the parameter, without a key. Any thread.
+  [[nodiscard]] Record read(std::string_view line, std::deque<std::string>& unescaped) const;
 
  private:
   std::string topic_, key_field_;  // the topic is escaped

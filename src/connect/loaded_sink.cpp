@@ -177,7 +177,7 @@ class LoadedSink final : public catalog::Sink {
         while (!rest.empty() && records_.size() < client_.records_max) {
           const std::string_view line = rest.substr(0, rest.find('\n'));
           rest.remove_prefix(line.size() + 1);
-          const AddressedRows::Record record = AddressedRows::read(line, unescaped_);
+          const AddressedRows::Record record = rows_.read(line, unescaped_);
           records_.push_back({.topic = part_text(record.topic), .key = part_text(record.key), .payload = part_text(record.text)});
         }
         if (records_.size() >= client_.records_max) break;

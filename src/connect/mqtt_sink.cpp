@@ -102,7 +102,7 @@ class MqttSink final : public catalog::Sink {
     std::deque<std::string> unescaped;
     for (std::size_t i = 0; i < records.count; ++i) {
       const std::size_t end = rest.find('\n');
-      const AddressedRows::Record record = AddressedRows::read(rest.substr(0, end), unescaped);
+      const AddressedRows::Record record = rows_.read(rest.substr(0, end), unescaped);
       if (may_publish_to(record.topic)) {
         const std::optional<std::uint64_t> number = publisher_->publish(record.topic, record.text, qos_, retain_);
         if (!number) return SinkAnswer{.outcome = SinkAnswer::Outcome::try_again, .taken = i, .cause = publisher_->state()};

@@ -50,6 +50,15 @@ class MqttConnector(Program):
             said += line
         return said
 
+    def test_a_refused_row_is_replayed_to_the_topic_of_the_connector(self) -> None:
+        self.path("rules.vpl", f'connector Bus = mqtt(host: "127.0.0.1", port: {self.broker.port}, topic: "alerts")\n'
+                               'stream S = T .emit(v: v, place: place) .to(Bus, topic: f"plant/{place}")')
+        self.run_program("run", "rules.vpl", self.path("T.evt", 'T {v: 7, place: "#"}\n'), "--state-dir", "state")
+        self.broker.keep_for("reader", "alerts")
+        self.run_program("dlq", "replay", "state", "-f", "rules.vpl")
+        (message,) = self.broker.fetch("reader", "alerts", 1)
+        self.assertIn('"v": 7', message)
+
     def test_alerts_go_to_the_broker_that_the_events_come_from(self) -> None:
         process = self.begin('stream Hot = Temp.from(Bus, topic: "plant/+/temp") .where(value > 90) .emit(topic: _topic, value: value)\n'
                              '  .to(Bus, topic: "alerts")')
