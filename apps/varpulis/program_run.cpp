@@ -76,15 +76,13 @@ Result<void> ProgramRun::open() {
     metrics_->start({.program = short_name(program_), .taken = std::chrono::steady_clock::now()});
     tell(fmt::format("metrics are at {}", metrics_->url()));
   }
-  if (keeps_bad_records(invocation_)) {
-    const auto cleaned = [secrets = session_.secrets](std::string_view cause) { return secrets == nullptr ? std::string(cause) : secrets->hidden(cause); };
-    dead_letters_.emplace(dead_letter_path(invocation_), dead_letter_options(invocation_, cleaned));
-  }
+  const auto cleaned = [secrets = session_.secrets](std::string_view cause) { return secrets == nullptr ? std::string(cause) : secrets->hidden(cause); };
+  if (keeps_bad_records(invocation_)) dead_letters_.emplace(dead_letter_path(invocation_), dead_letter_options(invocation_, cleaned));
   Output& told = output_style(invocation_, session_) == OutputStyle::json_lines ? session_.error : session_.out;
   host_ = {.show = [&told](std::string_view text) { told.write(text); },
            .tell = [this](std::string_view text) { tell(text); }};
   VARPULIS_TRY(state_, RunState::open(invocation_, program_, has_sources_, session_));
-  receipts_ = state_->receipts(clock_);
+  receipts_ = state_->receipts(clock_, cleaned);
   VARPULIS_CHECK(finish_earlier_version());
   VARPULIS_CHECK(open_inputs());
   VARPULIS_CHECK(open_outputs());

@@ -194,8 +194,8 @@ void RunState::set(live::Intake::Options& options) const {
   options.alone_to = alone_to_;
 }
 
-std::unique_ptr<live::Receipts> RunState::receipts(live::Clock& clock) const {
-  return keeps_messages_ ? std::make_unique<live::Receipts>(*journal_, journal_program, clock) : nullptr;
+std::unique_ptr<live::Receipts> RunState::receipts(live::Clock& clock, live::Receipts::Cleaned cleaned) const {
+  return keeps_messages_ ? std::make_unique<live::Receipts>(*journal_, journal_program, clock, std::move(cleaned)) : nullptr;
 }
 
 std::string RunState::version_path() const { return folder_ + "/program"; }

@@ -34,7 +34,7 @@ class RunState {
   /// How the program takes its messages.
   void set(live::Intake::Options& options) const;
   /// Null: no new messages are kept, so no row comes again either.
-  [[nodiscard]] std::unique_ptr<live::Receipts> receipts(live::Clock& clock) const;
+  [[nodiscard]] std::unique_ptr<live::Receipts> receipts(live::Clock& clock, live::Receipts::Cleaned cleaned) const;
   /// The version of the program to which the journal's messages came; none: nobody has noted it. `version_path` is where.
   [[nodiscard]] Result<std::optional<ProgramFiles>> version() const;
   [[nodiscard]] std::string version_path() const;

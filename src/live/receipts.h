@@ -5,6 +5,7 @@
 // (a lookup answers differently, the program was changed) sends them. Receipts are handed to the operating system at once and reach the disk with
 // the next sync of the journal: one that is missing costs repetitions, never a row.
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -18,9 +19,12 @@ namespace varpulis::live {
 /// Of one program, on its thread.
 class Receipts {
  public:
+  /// What is stored of the cause of a refusal: the other side may repeat a secret in it.
+  using Cleaned = std::function<std::string(std::string_view cause)>;
+
   /// `program`: its number in the journal. All arguments outlive this, and this outlives its sinks.
-  Receipts(journal::Journal& journal, std::uint32_t program, Clock& clock)
-      : journal_(journal), program_(program), clock_(clock) {}
+  Receipts(journal::Journal& journal, std::uint32_t program, Clock& clock, Cleaned cleaned = nullptr)
+      : journal_(journal), program_(program), clock_(clock), cleaned_(std::move(cleaned)) {}
   Receipts(const Receipts&) = delete;
   Receipts& operator=(const Receipts&) = delete;
 
@@ -41,6 +45,7 @@ class Receipts {
   journal::Journal& journal_;
   std::uint32_t program_;
   Clock& clock_;
+  Cleaned cleaned_;
   std::uint64_t on_the_way_ = 0;  // rows, of all sinks
   std::int64_t moved_at_ = 0;     // when one of them arrived, or the first one left
   bool has_refusals_ = false;     // in receipts behind the last note_letters_kept()
