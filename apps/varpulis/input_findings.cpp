@@ -18,9 +18,10 @@ Result<bool> WarningReader::read(data::EpochBuilder& builder, std::size_t positi
   if (has_told_ || builder.events() == 0) return more;
   has_told_ = true;
   for (const codec::Finding& finding : findings()) {
-    if (finding.comes_first) session_.error.write(fmt::format("warning: {}\n", session_.error.shown(finding.text)));
+    if (!finding.comes_first) continue;
+    session_.error.write(fmt::format("warning: {}\n", session_.error.shown(finding.text)));
+    session_.error.flush();
   }
-  session_.error.flush();
   return more;
 }
 

@@ -5,13 +5,16 @@
 
 namespace varpulis::codec {
 
-EventSample::EventSample(DecodeOptions options, bool keeps_lines)
-    : options_(std::move(options)), keeps_lines_(keeps_lines), faults_({}), builder_(everything_) {}
+EventSample::EventSample(DecodeOptions options, std::string source, bool keeps_lines)
+    : options_(std::move(options)),
+      keeps_lines_(keeps_lines),
+      faults_({.source = std::move(source)}),
+      builder_(everything_) {}
 
-Result<std::unique_ptr<EventSample>> EventSample::open(const DecodeOptions& options, const InputTimes& times,
+Result<std::unique_ptr<EventSample>> EventSample::open(const DecodeOptions& options, const Faults& of_input,
                                                        bool keeps_lines, const MakeDecoder& make_decoder) {
-  std::unique_ptr<EventSample> sample(new EventSample(options, keeps_lines));
-  sample->faults_.times = times;
+  std::unique_ptr<EventSample> sample(new EventSample(options, of_input.source(), keeps_lines));
+  sample->faults_.times = of_input.times;
   VARPULIS_TRY(sample->decoder_, make_decoder(sample->options_, sample->faults_));
   return sample;
 }

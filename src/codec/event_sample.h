@@ -21,7 +21,7 @@ class EventSample {
   using MakeDecoder = std::function<Result<std::unique_ptr<Decoder>>(const DecodeOptions& options, Faults& faults)>;
 
   /// With `keeps_lines` it gathers the records as they stand, whether they have times or not; else their events, and only until one has a time.
-  [[nodiscard]] static Result<std::unique_ptr<EventSample>> open(const DecodeOptions& options, const InputTimes& times,
+  [[nodiscard]] static Result<std::unique_ptr<EventSample>> open(const DecodeOptions& options, const Faults& of_input,
                                                                  bool keeps_lines, const MakeDecoder& make_decoder);
 
   /// `chunk` is the input from its beginning, as far as it is there. True: the sample is complete.
@@ -33,11 +33,13 @@ class EventSample {
   [[nodiscard]] bool has_times() const { return faults_.times.has_times || faults_.times.last != EventTime::min(); }
   /// Whether a record has something there that cannot be read.
   [[nodiscard]] bool has_unread_times() const { return faults_.counts.times_unread > 0; }
+  /// What a reader will say of these records.
+  [[nodiscard]] std::vector<Finding> findings() const { return faults_.findings(); }
   [[nodiscard]] const std::vector<SampledEvent>& events() const { return events_; }
   [[nodiscard]] const std::vector<std::string>& lines() const { return lines_; }
 
  private:
-  EventSample(DecodeOptions options, bool keeps_lines);
+  EventSample(DecodeOptions options, std::string source, bool keeps_lines);
   void add_event(const Record& record, const std::shared_ptr<const void>& owner);
   void add_envelope(const Record& record, data::Map& fields);
 

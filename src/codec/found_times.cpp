@@ -98,6 +98,14 @@ FoundTimes find_times(const EventSample& sample, const DecodeOptions& options, F
 void tell_lack_of_times(const EventSample& sample, const DecodeOptions& options, Faults& faults) {
   const bool is_log = !sample.lines().empty();
   if (sample.has_times() || (sample.events().empty() && !is_log)) return;
+  if (sample.has_unread_times()) {
+    // Such a time has a warning of its own, which then comes early.
+    for (const Finding& finding : sample.findings()) {
+      if (finding.topic != "time" || options.time_use.empty()) continue;
+      faults.tell_first(finding.topic, fmt::format("{}. No time passes for {}", finding.text, options.time_use));
+    }
+    return;
+  }
   SampledEvents events;
   for (const SampledEvent& event : sample.events()) events.push_back(&event);
   const std::string hints =
@@ -109,7 +117,7 @@ void tell_lack_of_times(const EventSample& sample, const DecodeOptions& options,
                                            : "give them a field `timestamp`, or name theirs with --time-field";
     faults.tell_first("no-time", fmt::format("{}, and no time passes for {}; {}", lack, options.time_use,
                                              hints.empty() ? remedy : hints));
-  } else if (!hints.empty() && !sample.has_unread_times()) {  // a time that cannot be read has a warning of its own
+  } else if (!hints.empty()) {
     faults.tell("no-time", fmt::format("{}; {}", lack, hints), Severity::note);
   }
 }

@@ -180,7 +180,7 @@ Result<bool> RecordSource::look_for_times(int wait_ms) {
   if (!decode.finds_time || is_settled || (!may_find && decode.time_use.empty())) return knows_times_ = true;
   if (!sample_) {
     const auto make = [this](const DecodeOptions& options, Faults& faults) { return make_decoder(options, faults); };
-    VARPULIS_TRY(sample_, EventSample::open(decode, faults_.times, options_.format == Format::lines, make));
+    VARPULIS_TRY(sample_, EventSample::open(decode, faults_, options_.format == Format::lines, make));
   }
   VARPULIS_TRY(const bool is_complete, take_sample(wait_ms));
   if (!is_complete) return false;
@@ -188,7 +188,8 @@ Result<bool> RecordSource::look_for_times(int wait_ms) {
   knows_times_ = true;
   if (!verdict_.found && sample->has_begun()) verdict_.found = may_find ? find_times(*sample, decode, faults_) : FoundTimes();
   if (!verdict_.found || verdict_.found->empty()) {
-    tell_lack_of_times(*sample, decode, faults_);
+    // A strict run ends at the first time that cannot be read.
+    if (!options_.strict || !sample->has_unread_times()) tell_lack_of_times(*sample, decode, faults_);
     return true;
   }
   verdict_.found->tell_decoders(options_.decode);

@@ -90,7 +90,7 @@ Intake::Type::Type(std::string type, MessageReadingPtr how, const Options& optio
     : name(std::move(type)),
       reading(std::move(how)),
       decoding(std::move(decode_options)),
-      faults({.source = name, .sink = options.input.bad_records, .strict = options.input.strict}),
+      faults({.source = name, .sink = options.input.bad_records, .strict = options.input.strict, .time_use = options.input.decode.time_use}),
       decoder(decoding, faults),
       reader(reading, name, decoding) {}
 
