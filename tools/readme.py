@@ -3,6 +3,7 @@
 console  the commands are run, in a copy of the repository, and print what stands below them; --rewrite puts in what came out
 vpl      the program of the scenario that the text below it links (cookbook.py), or one of UNTESTED
 text     what a format or a picture looks like
+sh       run by the test that OPERATED names, on its pages
 others   for the reader's machine: servers, live data, installation
 """
 import os
@@ -27,6 +28,8 @@ UNTESTED = {
 }
 # Their sessions go on in several terminals at once. By page: what runs them.
 SERVED = {"docs/guide/server.md": "tests/integration/server_guide_test.py"}
+# Their `sh` blocks are for those who operate a server, and are run at one. By page: what runs them.
+OPERATED = {f"docs/runbook/{page}.md": "tests/integration/runbook_test.py" for page in ("backup", "does-not-start", "full-disk", "lost-keys", "memory", "way-back")}
 # Written by the program itself, and tested with it.
 GENERATED = {"docs/guide/cli.md", "docs/reference/operators.md", *(f"docs/reference/connectors/{file.name}" for file in (ROOT / "docs/reference/connectors").glob("*.md"))}
 

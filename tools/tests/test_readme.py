@@ -30,7 +30,8 @@ class Readme(unittest.TestCase):
     def test_few_blocks_are_not_run(self):
         count = Counter(language for file in readme.files() if readme.name_of(file) not in readme.GENERATED
                         for language, _ in readme.blocks(file.read_text()))
-        idle = count["sh"] + len(list(self.untested()))
+        operated = sum(language == "sh" for page in readme.OPERATED for language, _ in readme.blocks((readme.ROOT / page).read_text()))
+        idle = count["sh"] - operated + len(list(self.untested()))
         self.assertLess(idle, (count["console"] + count["vpl"]) / 3, f"{count}: show what a command prints where it can run")
 
     def test_programs_that_are_not_run_are_valid(self):

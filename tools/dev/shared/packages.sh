@@ -12,7 +12,7 @@ packages_of() {
     # What connectors talk to.
     services) echo python3 redis-server nats-server postgresql mariadb-server-core mariadb-client-core sqlite3 mosquitto mosquitto-clients openssl ;;
     test)
-      echo "$(packages_of services)" git curl libgtest-dev libgmock-dev python3-aiosmtpd python3-websocket python3-yaml prometheus neovim libfaketime
+      echo "$(packages_of services)" git curl jq iproute2 libgtest-dev libgmock-dev python3-aiosmtpd python3-websocket python3-yaml prometheus neovim libfaketime
       # A machine has one log daemon: apt would remove the one that is there.
       if ! dpkg-query -W -f '${db:Status-Status} ${Provides}\n' 2>/dev/null | grep -q '^installed .*system-log-daemon'; then echo syslog-ng-core; fi
       # A browser looks at the pages that we write. Ubuntu has no package of it.
