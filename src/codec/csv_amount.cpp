@@ -10,7 +10,7 @@ namespace {
 
 using Words = std::span<const std::string_view>;
 
-constexpr std::size_t cell_bytes_max = 64, unit_bytes_max = 16;
+constexpr std::size_t cell_bytes_max = 64, amount_unit_bytes_max = 16;
 constexpr std::string_view blanks[] = {" ", "\u00a0", "\u202f", "\u2009"};
 constexpr std::string_view minuses[] = {"-", "\u2212"};
 constexpr std::string_view marks[] = {".", ",", "'", "\u2019"};
@@ -58,7 +58,7 @@ bool is_word(std::string_view text) {
   const char first = text.front();
   const bool is_letter =
       (first >= 'a' && first <= 'z') || (first >= 'A' && first <= 'Z') || static_cast<unsigned char>(first) >= 0x80;
-  return (is_letter || first == '%' || first == '$') && text.size() <= unit_bytes_max &&
+  return (is_letter || first == '%' || first == '$') && text.size() <= amount_unit_bytes_max &&
          text.find_first_of(" ,;:()") == std::string_view::npos;
 }
 

@@ -2,6 +2,7 @@
 
 #include "base/assert.h"
 #include "codec/asked_time.h"
+#include "codec/csv_column.h"
 #include "codec/csv_number.h"
 #include "codec/csv_records.h"
 #include "codec/csv_spellings.h"
@@ -74,7 +75,7 @@ class CsvDecoder final : public Decoder {
   [[nodiscard]] std::string verdict() const override {
     if (!has_types_) return {};
     std::vector<CsvColumnType> types;
-    for (const Column& column : columns_) types.push_back(column.type);
+    for (const CsvColumn& column : columns_) types.push_back(column.type);
     return to_text({.layout = layout_, .knows_times = faults_.times.has_times, .types = std::move(types)});
   }
   void follow(std::string_view verdict) override {
@@ -83,19 +84,6 @@ class CsvDecoder final : public Decoder {
   }
 
  private:
-  struct Column {
-    std::string name;
-    CsvColumnType type;
-    bool is_given = false;
-    bool is_nameless = false;
-    bool is_spare = false;     // without name and, so far, without values: no field
-    bool is_watched = false;   // is_spare, of an open type, or there is something to tell about it
-    CsvTypeGuess::NotedCell noted;  // what there is to tell, once somebody reads the column
-    std::string remark;
-    bool is_usual = false;     // the remark is a note
-    bool is_told = false;      // that it has amounts
-  };
-
   /// Finds the header and judges the columns by the first records. False: more input is needed.
   bool begin(const Chunk& chunk, std::size_t& used) {
     if (has_types_) return true;
@@ -164,10 +152,10 @@ class CsvDecoder final : public Decoder {
       return true;
     }
     const bool may_have_commas = layout_.delimiter == ',' && csv_.decimal == DecimalMark::open && chunk.bytes.find('"', at) != std::string_view::npos;
-    if (may_have_commas || !std::ranges::all_of(columns_, &Column::is_given)) return may_be_enough && judge_columns(chunk, at, place);
-    for (Column& column : columns_) {
+    if (may_have_commas || !std::ranges::all_of(columns_, &CsvColumn::is_given)) return may_be_enough && judge_columns(chunk, at, place);
+    for (CsvColumn& column : columns_) {
       column.type.mark = layout_.delimiter == ',' && csv_.decimal == DecimalMark::open ? DecimalMark::point : csv_.decimal;
-      watch(column);
+      column.watch();
     }
     return true;
   }
@@ -198,7 +186,7 @@ class CsvDecoder final : public Decoder {
                                   excerpt(columns_[0].name)));
       return;
     }
-    for (const Column& column : columns_) {
+    for (const CsvColumn& column : columns_) {
       const auto number = plain_cell_number(column.name);
       const bool is_time = column.name.find(':') != std::string::npos && writer_.time({.text = column.name});
       if (!is_time && !(number && !number->is_integer && !is_bare_exponent(column.name))) continue;
@@ -215,7 +203,7 @@ class CsvDecoder final : public Decoder {
       // Rows that name their types may be of any of them.
       if (event.name != options_.event_type && !type_column_) continue;
       for (const auto& [name, type] : event.fields) {
-        const auto column = std::ranges::find(columns_, name, &Column::name);
+        const auto column = std::ranges::find(columns_, name, &CsvColumn::name);
         const std::optional<CsvType> known = csv_type(type);
         if (column == columns_.end() || column->is_given || !known) continue;
         column->type.type = *known;
@@ -236,7 +224,7 @@ class CsvDecoder final : public Decoder {
       std::string name(cells()[i].text);
       const bool is_nameless = name.empty();
       if (is_nameless) name = fmt::format("column_{}", columns_.size() + 1);
-      if (std::ranges::find(columns_, name, &Column::name) != columns_.end()) {
+      if (std::ranges::find(columns_, name, &CsvColumn::name) != columns_.end()) {
         return Error(ErrorCode::invalid_data,
                      fmt::format("{}: the CSV has two columns called `{}`; give one another name, or say with --header-line N "
                                  "where the names are",
@@ -248,7 +236,7 @@ class CsvDecoder final : public Decoder {
       return Error(ErrorCode::limit_exceeded, fmt::format("{}: the CSV has {} columns, at most {} are allowed",
                                                           faults_.source(), columns_.size(), options_.limits.fields_max));
     }
-    const auto type_column = std::ranges::find(columns_, "event_type", &Column::name);
+    const auto type_column = std::ranges::find(columns_, "event_type", &CsvColumn::name);
     if (type_column != columns_.end()) {
       type_column_ = static_cast<std::size_t>(type_column - columns_.begin());
       type_column->is_given = true;
@@ -259,7 +247,7 @@ class CsvDecoder final : public Decoder {
                       faults_.source()));
     }
     for (const auto& [name, type] : csv_.column_types) {
-      const auto column = std::ranges::find(columns_, name, &Column::name);
+      const auto column = std::ranges::find(columns_, name, &CsvColumn::name);
       if (column == columns_.end()) {
         return Error(ErrorCode::invalid_argument, fmt::format("{}: the CSV has no column `{}`", faults_.source(), name));
       }
@@ -273,7 +261,7 @@ class CsvDecoder final : public Decoder {
       columns_[i].is_given = true;
     }
     const auto add_time_column = [this](std::string_view name) {
-      const auto column = std::ranges::find(columns_, name, &Column::name);
+      const auto column = std::ranges::find(columns_, name, &CsvColumn::name);
       if (column != columns_.end()) time_columns_.push_back(static_cast<std::size_t>(column - columns_.begin()));
     };
     if (!options_.time_field.empty()) add_time_column(options_.time_field);
@@ -305,61 +293,12 @@ class CsvDecoder final : public Decoder {
       is_divided = is_divided || (shown != DecimalMark::open && shown != guess.mark());
       shown = guess.mark();
     }
-    for (std::size_t i = 0; i < columns_.size(); ++i) judge_column(columns_[i], guesses[i], is_divided ? DecimalMark::open : shown);
-    spellings.finish(is_divided ? DecimalMark::open : shown);
-    for (std::size_t i = 0; i < columns_.size(); ++i) follow(columns_[i], spellings.settle(i, columns_[i].is_given, columns_[i].type));
+    const CsvColumn::Table table{
+        .delimiter = layout_.delimiter, .told = csv_.decimal, .shown = is_divided ? DecimalMark::open : shown, .event_type = options_.event_type};
+    for (std::size_t i = 0; i < columns_.size(); ++i) columns_[i].judge(guesses[i], table);
+    spellings.finish(table.shown);
+    for (std::size_t i = 0; i < columns_.size(); ++i) columns_[i].follow(spellings.settle(i, columns_[i].is_given, columns_[i].type));
     return true;
-  }
-
-  static void follow(Column& column, const CsvSpellings::Outcome& outcome) {
-    if (outcome.is_changed || outcome.doubtful.line != 0) {
-      column.noted = outcome.doubtful;
-      column.remark = ambiguity(column, outcome.doubtful.text);
-      column.is_usual = outcome.is_usual;
-    }
-    watch(column);
-  }
-
-  void judge_column(Column& column, const CsvTypeGuess& guess, DecimalMark shown) {
-    const CsvTypeGuess::NotedCell doubtful = guess.doubtful(), odd = guess.odd_cell();
-    // `1.234` is what programs write for one and a bit. Only semicolons, or other numbers with commas, make it doubtful.
-    const bool has_commas = shown == DecimalMark::comma || (shown == DecimalMark::open && layout_.delimiter == ';');
-    const bool is_doubtful = doubtful.line != 0 && csv_.decimal == DecimalMark::open && (!guess.is_plain() || has_commas);
-    column.type.mark = guess.mark();
-    if (column.type.mark == DecimalMark::open) column.type.mark = csv_.decimal != DecimalMark::open ? csv_.decimal : shown;
-    if (column.type.mark == DecimalMark::open && doubtful.line != 0)
-      column.type.mark = has_commas && !guess.is_plain() ? DecimalMark::comma : DecimalMark::point;
-    if (!column.is_given) column.type.type = guess.type(column.type.mark);
-    const bool is_number = column.type.type == CsvType::integer || column.type.type == CsvType::real;
-    if (is_number && is_doubtful) {
-      column.noted = doubtful;
-      column.remark = ambiguity(column, doubtful.text);
-    } else if (!column.is_given && column.type.type == CsvType::text && odd.line != 0) {
-      column.noted = odd;
-      column.remark = fmt::format("because of `{}` the column `{}` holds texts: numbers never equal them, and their sum is "
-                                  "null. Name its type with --columns {}:float (or str), or in a declaration of the event {}",
-                                  excerpt(odd.text), column.name, column.name, options_.event_type);
-    }
-    watch(column);
-  }
-
-  static std::string ambiguity(const Column& column, const std::string& text) {
-    const auto value = [&text](char decimal) {
-      const Number number = local_cell_number(text, decimal).value_or(Number());
-      return number.is_integer ? fmt::format("{}", number.as_integer()) : fmt::format("{}", number.as_real());
-    };
-    const bool is_comma = column.type.mark == DecimalMark::comma;
-    return fmt::format("`{}` in the column `{}` may be {} or {}, and is taken for {}; --decimal comma or --decimal point says "
-                       "which",
-                       text, column.name, value('.'), value(','), value(is_comma ? ',' : '.'));
-  }
-
-  static void watch(Column& column) {
-    const bool is_open = column.type.type == CsvType::open;
-    column.is_spare = column.is_spare && is_open;
-    column.is_watched =
-        is_open || column.noted.line != 0 || (column.type.type == CsvType::real && column.type.mark == DecimalMark::open) ||
-        (column.type.amounts && !column.is_told);
   }
 
   /// The next record that can be an event, and its cells. False: there is none in the chunk.
@@ -395,7 +334,7 @@ class CsvDecoder final : public Decoder {
     if (options_.counts_like_0_1) return false;
     const auto is_null = [](const CsvCell& cell) { return cell.is_null(); };
     const std::size_t common = std::min(cells().size(), columns_.size());
-    if (!std::all_of(columns_.begin() + static_cast<std::ptrdiff_t>(common), columns_.end(), std::mem_fn(&Column::is_nameless)) ||
+    if (!std::all_of(columns_.begin() + static_cast<std::ptrdiff_t>(common), columns_.end(), std::mem_fn(&CsvColumn::is_nameless)) ||
         !std::all_of(cells().begin() + static_cast<std::ptrdiff_t>(common), cells().end(), is_null))
       return false;
     cells().resize(columns_.size());
@@ -458,7 +397,7 @@ class CsvDecoder final : public Decoder {
     }
     if (!asked_times_.empty()) {
       const auto append_text = [this](std::string_view name, std::string& text) {
-        const auto column = std::ranges::find(columns_, name, &Column::name);
+        const auto column = std::ranges::find(columns_, name, &CsvColumn::name);
         if (column != columns_.end()) text += cells()[static_cast<std::size_t>(column - columns_.begin())].text;
         return column != columns_.end();
       };
@@ -481,7 +420,7 @@ class CsvDecoder final : public Decoder {
       if (fields_.type() != &type || is_anything_watched_) fields_.set_type(type, columns_.size());
       fields_.write_row([this](std::uint32_t i) { return is_field(i) ? &columns_[i].name : nullptr; },
                         [&](data::ColumnBuilder& values, std::uint32_t i) { write_cell(owner, type.row(), values, i, line); });
-      if (is_anything_watched_) is_anything_watched_ = std::ranges::any_of(columns_, &Column::is_watched);
+      if (is_anything_watched_) is_anything_watched_ = std::ranges::any_of(columns_, &CsvColumn::is_watched);
       if (faults_.stop()) [[unlikely]] {
         type.abandon_row();
         return;
@@ -497,72 +436,26 @@ class CsvDecoder final : public Decoder {
   }
 
   void write_cell(const std::shared_ptr<const void>& owner, std::size_t row, data::ColumnBuilder& values, std::size_t i, std::uint64_t line) {
-    Column& column = columns_[i];
+    CsvColumn& column = columns_[i];
     const CsvCell& cell = cells()[i];
     if (column.is_watched) [[unlikely]]
-      look_at(column, cell);
+      column.look_at(cell, faults_);
     if (has_no_value_text_ && cell.text == layout_.no_value) values.null(row);
     else if (!writer_.write(cell, column.type, values, row, owner)) [[unlikely]] {
-      if (!column.is_given || !takes_amounts(column.type) || !begin_amounts(cell.text, column.type)) return report_unfit(column, cell, line);
+      if (!column.is_given || !takes_amounts(column.type) || !begin_amounts(cell.text, column.type)) return column.report_unfit(cell, line, faults_);
       values.drop_last();
-      tell_amounts(column, cell);
+      column.tell_amounts(cell, faults_);
       write_cell(owner, row, values, i, line);
     }
   }
 
   static bool takes_amounts(const CsvColumnType& type) { return type.type == CsvType::integer || type.type == CsvType::real; }
 
-  void tell_amounts(Column& column, const CsvCell& cell) {
-    if (!column.type.amounts || is_no_value(cell.text) || column.is_told || !faults_.wants("amounts " + column.name + column.type.amounts->unit)) return;
-    column.is_told = true;
-    faults_.tell("amounts " + column.name + column.type.amounts->unit,
-                 fmt::format("{}: {}", faults_.source(), note_of_amounts(column.name, *column.type.amounts, excerpt(cell.text))), Severity::note);
-  }
-
-  /// Somebody reads a column that was not settled, or about which there is something to tell.
-  void look_at(Column& column, const CsvCell& cell) {
-    if (column.noted.line != 0) {
-      const CsvTypeGuess::NotedCell noted = std::exchange(column.noted, {});
-      if (!column.is_usual) faults_.misread(noted.line, "column " + column.name, column.remark);
-      else faults_.tell("column " + column.name, fmt::format("{}, line {}: {}", faults_.source(), noted.line, column.remark), Severity::note);
-    }
-    if (column.type.type == CsvType::open && begin_amounts(cell.text, column.type)) column.type.type = CsvType::text;
-    tell_amounts(column, cell);
-    if (column.type.amounts) return watch(column);
-    if (is_no_value(cell.text) || std::ranges::all_of(cell.text, is_digit)) {
-      if (column.type.type != CsvType::open || is_no_value(cell.text)) return watch(column);
-    }
-    CsvTypeGuess guess(column.type.mark != DecimalMark::point);
-    guess.add(cell, 1);
-    if (column.type.mark == DecimalMark::open) column.type.mark = guess.mark();
-    if (column.type.type == CsvType::open) column.type.type = guess.type(column.type.mark);
-    watch(column);
-  }
-
-  void report_unfit(const Column& column, const CsvCell& cell, std::uint64_t line) {
-    static constexpr std::string_view topic = "cell";
-    ++faults_.counts.cells_unfit;
-    if (!faults_.wants(topic)) return;
-    if (column.type.amounts) {
-      return faults_.misread(line, topic, fmt::format("`{}` is not written like the amounts above it in the column `{}`, and stays a text; --decimal "
-                                                      "settles marks, and other units need a column of their own", excerpt(cell.text), column.name));
-    }
-    const bool is_doubtful = column.type.mark == DecimalMark::open && local_cell_number(cell.text, ',') &&
-                             local_cell_number(cell.text, '.');
-    faults_.misread(line, topic,
-                    is_doubtful
-                        ? fmt::format("`{}` in the column `{}` may be two numbers, and is taken for a text; --decimal comma or "
-                                      "--decimal point says which it is",
-                                      excerpt(cell.text), column.name)
-                        : fmt::format("`{}` in the column `{}` is not of its type, {}; --columns {}:str takes all of it as texts",
-                                      excerpt(cell.text), column.name, csv_type_name(column.type.type), column.name));
-  }
-
   void use_types_of(const CsvVerdict& verdict) {
     faults_.times.has_times |= verdict.knows_times;
     for (std::size_t i = 0; i < std::min(columns_.size(), verdict.types.size()); ++i) {
       columns_[i].type = verdict.types[i];
-      watch(columns_[i]);
+      columns_[i].watch();
     }
   }
 
@@ -575,7 +468,7 @@ class CsvDecoder final : public Decoder {
   TimeKeeper time_keeper_;
   CsvPlace place_;
   CsvLayout layout_;
-  std::vector<Column> columns_;
+  std::vector<CsvColumn> columns_;
   bool is_anything_watched_ = true;  // some of them
   KnownFields fields_;               // of the type of the last record
   std::vector<std::size_t> time_columns_;

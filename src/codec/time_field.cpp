@@ -72,7 +72,7 @@ class TimeFieldSearch {
       }
       const std::optional<std::vector<EventTime>> times = read(texts, false);
       if (!times) continue;
-      const TimeCandidate both{.place = date.path + ',' + clock.path,
+      TimeCandidate both{.place = date.path + ',' + clock.path,
                                .name = std::min(name_of(date), name_of(clock)),
                                .order = orderliness(*times)};
       // Times of day that are more often missing than there tell nothing of the order.

@@ -55,16 +55,16 @@ class FoundTimes(Program):
 
     def test_events_that_trickle_in_do_not_wait_for_a_whole_sample(self) -> None:
         live = self.start("run", "--event-type", "T", "-e", ECHO)
-        answered = threading.Event()
-        reader = threading.Thread(target=lambda: (live.output.readline(), answered.set()))
+        answers: list[str] = []
+        reader = threading.Thread(target=lambda: answers.append(live.output.readline()))
         reader.start()
         sent = 0
-        while sent < 900 and not answered.is_set():
+        while sent < 900 and not answers:
             live.input.write('{"v": 1}\n')
             live.input.flush()
             sent += 1
             time.sleep(0.03)
-        self.assertTrue(answered.is_set())
+        self.assertIn('"v": 1', "".join(answers))
         reader.join()
 
     def test_a_statement_with_the_newest_row_first(self) -> None:
