@@ -51,8 +51,8 @@ struct LineShape {
 LineShape shape_of(std::string_view line) {
   const std::optional<LineTime> time = is_of_evt(line) ? std::nullopt : first_time_in(line, nullptr);
   if (!time) return {.rest = std::string(line)};
-  const std::string_view before(line.data(), time->text.data()),
-      behind = line.substr(before.size() + time->text.size());
+  const std::string_view before = line.substr(0, static_cast<std::size_t>(time->text.data() - line.data())),
+                         behind = line.substr(before.size() + time->text.size());
   const std::size_t next = behind.find_first_not_of(" \r");
   if (next == std::string_view::npos || before.find('"') != std::string_view::npos) return {.rest = std::string(line)};
   return {.has_time = true,

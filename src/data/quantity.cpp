@@ -37,7 +37,8 @@ Value Quantities::take(const Value& value) {
 Value Quantities::result(Quantity kind, Value computed) {
   if (kind == Quantity::duration && computed.is_number()) return duration_near(computed.as_double());
   const bool is_of_texts = kind == Quantity::text && (computed.is_number() || computed.is_missing());
-  return is_of_texts ? Value::null() : computed;
+  if (is_of_texts) return Value::null();
+  return computed;
 }
 
 }  // namespace varpulis::data

@@ -59,7 +59,7 @@ bool Program::may_save() {
 
 /// On a thread of the savers.
 Result<void> Program::write_checkpoint(const std::function<Result<void>()>& write, std::uint64_t state_bytes) {
-  const Result<void> written = write();
+  Result<void> written = write();
   account_->release();
   if (!written || who_.folder.empty()) return written;
   const std::uint64_t file_bytes = newest_checkpoint_bytes(checkpoints_->path());

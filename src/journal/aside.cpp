@@ -3,6 +3,8 @@
 //
 // The file `aside-<16 digits>` has the form of a segment (segment.h), with number and first place of the one that it
 // replaces. It holds entries alone, and ends with the last one.
+#include <algorithm>
+
 #include "journal/journal.h"
 
 namespace varpulis::journal {
@@ -142,13 +144,14 @@ Result<void> Journal::give_back_aside() {
 }
 
 Result<void> Journal::take_up_aside(std::uint64_t oldest_segment) {
-  VARPULIS_TRY(const std::vector<std::string> names, disk_.list(folder_));
-  for (auto name = names.rbegin(); name != names.rend(); ++name) {
-    const std::optional<std::uint64_t> number = aside_number(*name);
+  VARPULIS_TRY(std::vector<std::string> names, disk_.list(folder_));
+  std::ranges::reverse(names);  // the newest first
+  for (const std::string& name : names) {
+    const std::optional<std::uint64_t> number = aside_number(name);
     const auto aside = std::make_shared<Segment>();
-    aside->path = fmt::format("{}/{}", folder_, *name);
+    aside->path = fmt::format("{}/{}", folder_, name);
     // The process ended while it made the copy, or before it removed the segment.
-    if (*name == unfinished_name || (number && *number >= oldest_segment)) {
+    if (name == unfinished_name || (number && *number >= oldest_segment)) {
       VARPULIS_CHECK(disk_.remove(aside->path));
       continue;
     }

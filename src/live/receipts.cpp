@@ -188,7 +188,7 @@ class Receipts::Sink final : public catalog::Sink {
   void read_receipts(std::string_view from) {
     std::uint64_t first = 0, passed = 0;
     const char* const end = from.data() + from.size();
-    if (const char* const blank = std::from_chars(from.data(), end, first).ptr; blank != end)
+    if (const char* const blank = std::from_chars(from.data(), from.data() + from.size(), first).ptr; blank != end)
       std::from_chars(blank + 1, end, passed);
     if (first == 0 || first >= receipts_.journal_.next_number(receipts_.program_)) return;
     Result<journal::Journal::Reader> reader = receipts_.journal_.read(receipts_.program_, first);

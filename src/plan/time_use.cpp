@@ -12,7 +12,7 @@ namespace {
 /// The operator as programs write it; empty: time is nothing to it.
 std::string word_for_time(const catalog::OperatorSpec& spec) {
   const std::string text = spec.describe();
-  const std::string name = text.substr(0, text.find('('));
+  std::string name = text.substr(0, text.find('('));
   if (const catalog::PatternPtr pattern = spec.pattern()) {
     const bool has_bound = pattern->within || std::ranges::any_of(pattern->steps, [](const catalog::PatternStep& step) {
                              return step.within.has_value();

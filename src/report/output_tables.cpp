@@ -1,6 +1,7 @@
 #include "report/output_tables.h"
 
 #include <algorithm>
+#include <ranges>
 
 #include "report/markup.h"
 #include "report/number_text.h"
@@ -21,10 +22,10 @@ std::string rows_markup(const std::vector<FoundOutput>& rows) {
   std::string out = "<table><thead><tr><th>time</th>";
   for (const std::string& name : names) out += fmt::format("<th>{}</th>", escaped(name));
   out += "</tr></thead><tbody>\n";
-  for (auto row = rows.rbegin(); row != rows.rend(); ++row) {
-    out += fmt::format("<tr><td class=\"time\">{}</td>", date_markup(row->time));
+  for (const auto& row : std::views::reverse(rows)) {
+    out += fmt::format("<tr><td class=\"time\">{}</td>", date_markup(row.time));
     for (const std::string& name : names) {
-      const data::Value* const value = row->fields.find(name);
+      const data::Value* const value = row.fields.find(name);
       out += fmt::format("<td>{}</td>", value == nullptr ? std::string() : value_markup(*value, cell_characters_max));
     }
     out += "</tr>\n";
