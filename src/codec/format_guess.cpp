@@ -48,8 +48,8 @@ struct LineShape {
   std::string rest;          // without the time, whose commas separate nothing
 };
 
-LineShape shape_of(std::string_view line) {
-  const std::optional<LineTime> time = is_of_evt(line) ? std::nullopt : first_time_in(line, nullptr);
+LineShape shape_of(std::string_view line, const TimeFormat* time_format) {
+  const std::optional<LineTime> time = is_of_evt(line) ? std::nullopt : first_time_in(line, time_format);
   if (!time) return {.rest = std::string(line)};
   const std::string_view before = line.substr(0, static_cast<std::size_t>(time->text.data() - line.data())),
                          behind = line.substr(before.size() + time->text.size());
@@ -60,13 +60,13 @@ LineShape shape_of(std::string_view line) {
           .rest = std::string(before) + std::string(behind)};
 }
 
-std::vector<LineShape> first_lines(std::string_view bytes, std::size_t lines_max) {
+std::vector<LineShape> first_lines(std::string_view bytes, std::size_t lines_max, const TimeFormat* time_format) {
   std::vector<LineShape> lines;
   for (bytes = without_byte_order_mark(bytes); !bytes.empty() && lines.size() < lines_max;) {
     const std::string_view line = bytes.substr(0, bytes.find('\n'));
     bytes.remove_prefix(std::min(bytes.size(), line.size() + 1));
     if (const std::size_t begin = line.find_first_not_of(" \t\r"); begin != std::string_view::npos)
-      lines.push_back(shape_of(line.substr(begin)));
+      lines.push_back(shape_of(line.substr(begin), time_format));
   }
   return lines;
 }
@@ -142,15 +142,15 @@ Format format_of_first_line(std::string_view bytes) {
   return Format::evt;
 }
 
-bool may_be_log(std::string_view bytes) {
-  const std::vector<LineShape> lines = first_lines(bytes, 1);
+bool may_be_log(std::string_view bytes, const TimeFormat* time_format) {
+  const std::vector<LineShape> lines = first_lines(bytes, 1, time_format);
   if (lines.empty()) return false;
   return lines[0].has_time || (format_of_first_line(bytes) == Format::csv &&
                                lines[0].rest.find_first_of(cell_separators) == std::string::npos);
 }
 
-bool is_log(std::string_view whole_lines) {
-  const std::vector<LineShape> lines = first_lines(whole_lines, log_lines_judged);
+bool is_log(std::string_view whole_lines, const TimeFormat* time_format) {
+  const std::vector<LineShape> lines = first_lines(whole_lines, log_lines_judged, time_format);
   if (lines.empty()) return false;
   const auto with_message = static_cast<std::size_t>(std::ranges::count_if(lines, &LineShape::has_message));
   // Messages may happen to have a comma each. Above the rows of a table stand names, which have no time.

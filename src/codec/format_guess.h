@@ -22,8 +22,9 @@ namespace varpulis::codec {
 /// Lines by which is_log() judges.
 inline constexpr std::size_t log_lines_judged = 50;
 /// Whether a text whose first line is none of a known log may turn out to be one by the next lines: they are worth waiting for.
-[[nodiscard]] bool may_be_log(std::string_view bytes);
+[[nodiscard]] bool may_be_log(std::string_view bytes, const TimeFormat* time_format);
 /// Whether the lines begin with a time, perhaps behind a level or a bracket, and no separator makes a table of them.
-[[nodiscard]] bool is_log(std::string_view whole_lines);
+/// `time_format` is that of the user, or null.
+[[nodiscard]] bool is_log(std::string_view whole_lines, const TimeFormat* time_format);
 
 }  // namespace varpulis::codec

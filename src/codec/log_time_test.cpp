@@ -91,6 +91,12 @@ TEST(LogTime, follows_the_format_that_a_warning_has_named) {
   EXPECT_THAT(found_in(options).times, ElementsAre("2026-07-01T10:00:00Z", "2026-07-01T11:00:00Z"));
 }
 
+TEST(LogTime, in_a_format_of_the_user_makes_a_log_of_a_file) {
+  ReaderOptions options = file_options("app.log", "01/07/26-10h00 up\n01/07/26-11h00 down\n");
+  options.times = {{.event = {}, .field = {}, .format = "%d/%m/%y-%Hh%M", .zone = {}}};
+  EXPECT_THAT(found_in(options).times, ElementsAre("2026-07-01T10:00:00Z", "2026-07-01T11:00:00Z"));
+}
+
 TEST(LogTime, in_a_zone_whose_name_several_have_asks_for_the_zone) {
   ReaderOptions options = file_options("app.log", "2026-07-01 15:30:00 IST up\n");
   EXPECT_THAT(found_in(options).said, HasSubstr("several time zones are called `IST`"));

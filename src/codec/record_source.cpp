@@ -130,11 +130,14 @@ Result<void> RecordSource::guess_format() {
   options_.format = format_by_first_line_ = format_of_first_line(input_.bytes());
   if (log_format(options_.format) || input_.bytes().starts_with('{')) return {};
   static constexpr std::size_t bytes_max = 1U << 20U;
-  const int wait_ms = may_be_log(input_.bytes()) ? pause_ms : 0;
+  // Any number is a day of a spreadsheet, and begins no line of a log.
+  const TimeFormat* time_format = options_.decode.time_format.get();
+  if (time_format != nullptr && time_format->text() == "excel") time_format = nullptr;
+  const int wait_ms = may_be_log(input_.bytes(), time_format) ? pause_ms : 0;
   const auto has_lines = [this] { return static_cast<std::size_t>(std::ranges::count(input_.bytes().substr(0, bytes_max), '\n')) >= log_lines_judged; };
   while (!input_.at_end() && input_.bytes().size() < bytes_max && !has_lines() && input_.ready(wait_ms)) VARPULIS_CHECK(input_.fill());
   const std::string_view bytes = input_.bytes();
-  set_is_log(is_log(input_.at_end() ? bytes : bytes.substr(0, bytes.rfind('\n') + 1)));
+  set_is_log(is_log(input_.at_end() ? bytes : bytes.substr(0, bytes.rfind('\n') + 1), time_format));
   return {};
 }
 
