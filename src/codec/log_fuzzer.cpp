@@ -1,0 +1,9 @@
+// Logs, and input whose format is guessed: where the times are does not depend on how the input comes.
+#include "codec/testing/check_any_chunks.h"
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* bytes, std::size_t size) {
+  using namespace varpulis::codec;
+  for (const Format format : {Format::lines, Format::guess})
+    testing::check_any_chunks({reinterpret_cast<const char*>(bytes), size}, format);
+  return 0;
+}
