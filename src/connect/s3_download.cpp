@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "connect/s3_store.h"
+
 namespace varpulis::connect {
 namespace {
 

@@ -11,6 +11,7 @@
 #include "connect/loaded_source.h"
 #include "connect/own_client.h"
 #include "connect/s3_download.h"
+#include "connect/s3_store.h"
 #include "connect/taken_objects.h"
 
 namespace varpulis::connect {
