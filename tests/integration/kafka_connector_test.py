@@ -105,8 +105,9 @@ class KafkaDetails(KafkaTest):
         run = self.begin('connector Out = file(path: "out.jsonl")\n'
                          f'stream Seen = Order.from(C, topic: "{topic}", auto_offset_reset: "earliest")\n'
                          "    .emit(id: id, key: _key, partition: _partition, offset: _offset, headers: _headers, topic: _topic) .to(Out)")
+        sent_at = int(time.time()) - 3600  # the broker deletes messages that are older than seven days, perhaps before they are read
         for i in range(6):
-            self.client.publish(topic, [json.dumps({"id": i})], key=f'k"{i}', partition=i % 3, headers=[("from", "a"), ("step", "1"), ("step", "2")], timestamp=1_700_000_000_000 + i)
+            self.client.publish(topic, [json.dumps({"id": i})], key=f'k"{i}', partition=i % 3, headers=[("from", "a"), ("step", "1"), ("step", "2")], timestamp=sent_at * 1000 + i)
         self.client.publish(topic, [None], key="gone", partition=0)
         wait_until(lambda: len(self.rows()) >= 7 or run.process.poll() is not None, f"7 rows: {run.said()}")
         self.assertEqual(run.stop(), 0, run.said())
@@ -115,7 +116,7 @@ class KafkaDetails(KafkaTest):
             row = rows[f'k"{i}']
             self.assertEqual((row["id"], row["partition"], row["offset"], row["topic"]), (i, i % 3, i // 3, topic))
             self.assertEqual(row["headers"], {"from": "a", "step": ["1", "2"]})
-            self.assertEqual(row["timestamp"][:19], "2023-11-14T22:13:20")
+            self.assertEqual(row["timestamp"][:19], time.strftime("%Y-%m-%dT%H:%M:%S", time.gmtime(sent_at)))
         self.assertEqual(rows["gone"].get("id"), None)
         # Others see there how far it is.
         self.assertEqual(self.client.offsets("varpulis-C", topic, 3), [3, 2, 2])
