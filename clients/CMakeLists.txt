@@ -1,6 +1,6 @@
 # Loadable parts beside the program, each of which needs a library that the program itself does not (docs/adr/0009).
-# varpulis_client(<name> INCLUDES <folder>... LINKS <library>... SHARES <other>...): varpulis_<name>.so, of <name>.cpp and all <name>_*.cpp, and
-# of <other>_*.cpp, which several parts have
+# varpulis_client(<name> INCLUDES <folder>... LINKS <library>... SHARES <other>...): varpulis_<name>.so, of the folder <name>, and of
+# the folders <other>, which several parts have
 
 # Libraries behind a part use the shared C++ run-time: with one of its own, the part could not catch what they throw.
 get_directory_property(options LINK_OPTIONS)
@@ -9,13 +9,13 @@ set_directory_properties(PROPERTIES LINK_OPTIONS "${options}")
 
 function(varpulis_client name)
   cmake_parse_arguments(ARG "" "" "INCLUDES;LINKS;SHARES" ${ARGN})
-  set(patterns ${name}.cpp ${name}_*.cpp)
+  set(patterns ${name}/*.cpp)
   foreach(other ${ARG_SHARES})
-    list(APPEND patterns ${other}_*.cpp)
+    list(APPEND patterns ${other}/*.cpp)
   endforeach()
   file(GLOB sources CONFIGURE_DEPENDS ${patterns})
   add_library(varpulis_client_${name} MODULE ${sources})
-  target_include_directories(varpulis_client_${name} PRIVATE ${PROJECT_SOURCE_DIR}/src)
+  target_include_directories(varpulis_client_${name} PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/src)
   target_include_directories(varpulis_client_${name} SYSTEM PRIVATE ${ARG_INCLUDES})
   target_link_libraries(varpulis_client_${name} PRIVATE ${ARG_LINKS})
   if(VARPULIS_SANITIZE MATCHES undefined)

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "settings.h"
+#include "clients/settings.h"
 
 namespace varpulis::clients {
 

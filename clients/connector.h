@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "client/connector_abi.h"
-#include "egress.h"
-#include "settings.h"
+#include "clients/egress.h"
+#include "clients/settings.h"
 
 namespace varpulis::clients {
 

@@ -1,9 +1,7 @@
 // The public interface over the internal one: values are converted at the border, events collected into epochs.
 #include "varpulis/varpulis.h"
 
-#include <fstream>
-#include <sstream>
-
+#include "base/text_file.h"
 #include "data/epoch_builder.h"
 #include "data/text.h"
 #include "engine/compile.h"
@@ -75,14 +73,6 @@ Event to_public(const data::Rows& rows, std::size_t i) {
   return event;
 }
 
-Result<std::string> read_file(const std::string& path) {
-  std::ifstream file(path, std::ios::binary);
-  if (!file) return Error(ErrorCode::not_found, fmt::format("cannot open '{}'", path));
-  std::ostringstream text;
-  text << file.rdbuf();
-  return std::move(text).str();
-}
-
 Problem to_public(const Diagnostic& diagnostic, const vpl::SourceMap& sources) {
   const vpl::Position place = sources.position(diagnostic.at.file, diagnostic.at.begin);
   return {.code = diagnostic.code,
@@ -138,7 +128,7 @@ struct Program::Compiled {
 Program::Result Program::compile(std::string text, std::string name) {
   auto compiled = std::make_shared<Compiled>();
   engine::CompileOptions options;
-  options.read_file = read_file;
+  options.read_file = [](const std::string& path) { return read_file(path); };
   engine::Compilation compilation = engine::compile(std::move(name), std::move(text), compiled->catalog, options);
   Result result;
   for (const Diagnostic& diagnostic : compilation.diagnostics.all()) {

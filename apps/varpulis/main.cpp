@@ -4,8 +4,8 @@
 
 #include <unistd.h>
 
-#include "apps/varpulis/session.h"
-#include "apps/varpulis/trial.h"
+#include "apps/varpulis/cli/session.h"
+#include "apps/varpulis/server/trial.h"
 #include "client/loadable_part.h"
 #include "library/allocator.h"
 #include "library/builtin_catalog.h"

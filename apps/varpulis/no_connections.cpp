@@ -1,10 +1,10 @@
 // Stands for what needs a network or OpenSSL, in a program that is built without (VARPULIS_CONNECTIONS).
-#include "apps/varpulis/commands.h"
-#include "apps/varpulis/mcp_http.h"
-#include "apps/varpulis/metrics_server.h"
-#include "apps/varpulis/routes_reference.h"
-#include "apps/varpulis/remote_server.h"
-#include "apps/varpulis/sealed_value.h"
+#include "apps/varpulis/cli/commands.h"
+#include "apps/varpulis/connectors/sealed_value.h"
+#include "apps/varpulis/manual/routes_reference.h"
+#include "apps/varpulis/mcp/mcp_http.h"
+#include "apps/varpulis/remote/remote_server.h"
+#include "apps/varpulis/run/metrics_server.h"
 
 namespace varpulis::app {
 namespace {

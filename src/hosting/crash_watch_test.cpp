@@ -4,13 +4,13 @@
 
 #include <gtest/gtest.h>
 
-#include "live/testing/folder.h"
+#include "base/testing/folder.h"
 
 namespace varpulis::hosting {
 namespace {
 
 TEST(CrashWatch, gives_up_what_crashes_the_process_twice) {
-  const live::testing::Folder place;
+  const TestFolder place;
   const std::string folder = place / ".";
   const auto crash = [&] {
     watch_crashes();

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include "base/clock.h"
 #include "journal/journal.h"
-#include "live/clock.h"
 
 namespace varpulis::hosting {
 
@@ -18,7 +18,7 @@ class DiskRoom {
   static constexpr std::uint64_t free_bytes_min = 16 << 20;
 
   /// All outlive it.
-  DiskRoom(journal::Disk& disk, journal::Journal& journal, live::Clock& clock)
+  DiskRoom(journal::Disk& disk, journal::Journal& journal, Clock& clock)
       : disk_(disk), journal_(journal), clock_(clock) {}
 
   /// Several times a second. Gets the journal room where it can, and adds a sentence to `news` for each change.
@@ -42,7 +42,7 @@ class DiskRoom {
 
   journal::Disk& disk_;
   journal::Journal& journal_;
-  live::Clock& clock_;
+  Clock& clock_;
   std::optional<std::int64_t> lacks_since_;  // the journal, its next segment
   std::string told_failure_;
   std::atomic<std::uint64_t> free_bytes_ = UINT64_MAX;

@@ -17,7 +17,7 @@ constexpr int low_priority = 10;
 
 }  // namespace
 
-Executor::Executor(live::Clock& clock, const Options& options) : clock_(clock), options_(options) {
+Executor::Executor(Clock& clock, const Options& options) : clock_(clock), options_(options) {
   for (std::size_t i = 0; i < std::max<std::size_t>(options_.threads, 1); ++i) threads_.emplace_back([this] { work(0); });
   for (std::size_t i = 0; i < options_.threads_behind; ++i) {
     threads_.emplace_back([this] {

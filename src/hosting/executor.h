@@ -10,7 +10,7 @@
 #include <thread>
 #include <vector>
 
-#include "live/clock.h"
+#include "base/clock.h"
 
 namespace varpulis::hosting {
 
@@ -64,7 +64,7 @@ class Executor {
     std::size_t threads_behind = 0;
   };
   /// `clock` outlives the executor.
-  Executor(live::Clock& clock, const Options& options);
+  Executor(Clock& clock, const Options& options);
   ~Executor();  // after what the tasks do at the moment
   Executor(const Executor&) = delete;
   Executor& operator=(const Executor&) = delete;
@@ -91,7 +91,7 @@ class Executor {
   template <typename Change>
   void change(Group& group, Change change);
 
-  live::Clock& clock_;
+  Clock& clock_;
   const Options options_;
   std::mutex mutex_;
   std::condition_variable gone_;

@@ -15,7 +15,7 @@ namespace varpulis::hosting {
 namespace {
 
 /// Time passes with each look at it.
-class CountingClock final : public live::Clock {
+class CountingClock final : public Clock {
  public:
   explicit CountingClock(std::int64_t step = 1) : step_(step) {}
   [[nodiscard]] std::int64_t now() override { return now_ += step_; }

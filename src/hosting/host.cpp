@@ -19,7 +19,7 @@ bool waits_for_others(const plan::Plan& plan) {
 
 }  // namespace
 
-Host::Host(const catalog::Catalog& catalog, live::Clock& clock, Options options) : catalog_(catalog), clock_(clock), options_(std::move(options)) {}
+Host::Host(const catalog::Catalog& catalog, Clock& clock, Options options) : catalog_(catalog), clock_(clock), options_(std::move(options)) {}
 
 Host::~Host() {
   // They leave the executors before those end.
@@ -28,7 +28,7 @@ Host::~Host() {
   waiting_executor_.reset();
 }
 
-Result<std::unique_ptr<Host>> Host::open(const catalog::Catalog& catalog, live::Clock& clock, Options options) {
+Result<std::unique_ptr<Host>> Host::open(const catalog::Catalog& catalog, Clock& clock, Options options) {
   std::unique_ptr<Host> host(new Host(catalog, clock, std::move(options)));
   if (!host->options_.folder.empty()) {
     host->disk_ = journal::system_disk();

@@ -29,7 +29,7 @@ class Host {
     std::string release = "none";                   // as that of Surroundings
   };
   /// `catalog` and `clock` outlive the host. Errors: another process has the folder, or it cannot be used.
-  [[nodiscard]] static Result<std::unique_ptr<Host>> open(const catalog::Catalog& catalog, live::Clock& clock, Options options);
+  [[nodiscard]] static Result<std::unique_ptr<Host>> open(const catalog::Catalog& catalog, Clock& clock, Options options);
   /// Stops what runs, as if the process had been killed.
   ~Host();
   Host(const Host&) = delete;
@@ -71,11 +71,11 @@ class Host {
   [[nodiscard]] journal::Journal* journal() const { return journal_.get(); }
 
  private:
-  Host(const catalog::Catalog& catalog, live::Clock& clock, Options options);
+  Host(const catalog::Catalog& catalog, Clock& clock, Options options);
   [[nodiscard]] std::string folder_of(std::string_view id) const;
 
   const catalog::Catalog& catalog_;
-  live::Clock& clock_;
+  Clock& clock_;
   Options options_;
   std::unique_ptr<journal::Disk> disk_;
   std::unique_ptr<journal::Journal> journal_;

@@ -43,7 +43,7 @@ struct Allowance {
 /// What all programs of a process use. Outlives them.
 struct Surroundings {
   const catalog::Catalog& catalog;
-  live::Clock& clock;
+  Clock& clock;
   Executor& executor;
   Executor& savers;  // threads that may wait for the disk
   MemoryBudget& memory;
@@ -114,6 +114,11 @@ class Program final : Executor::Task {
   /// `keep` stores the new version: it is called when its connectors are open, before it gets an event. Errors: those of start() and when_started()
   /// for that version, and those of `keep`; the version before goes on then, unless its state cannot be saved.
   [[nodiscard]] Result<std::vector<plan::StreamChange>> reload(std::shared_ptr<const plan::Plan> plan, const std::function<Result<void>()>& keep = nullptr);
+  /// Stores a version, and calls what it is given when that is done or has failed, on any thread.
+  using Keep = std::function<void(std::function<void(Result<void>)> kept)>;
+  /// The same from any thread. The program takes no event between the call of `keep` and its answer.
+  void reload(std::shared_ptr<const plan::Plan> plan, Keep keep,
+              std::function<void(Result<std::vector<plan::StreamChange>>)> done);
   /// Likewise, as are the next ones. The state as bytes, for restore(), here or elsewhere.
   [[nodiscard]] Result<std::string> snapshot();
   /// The state becomes that one. Streams that it does not know begin anew.

@@ -49,6 +49,18 @@ Result<std::vector<plan::StreamChange>> Program::reload(std::shared_ptr<const pl
   return changes;
 }
 
+void Program::reload(std::shared_ptr<const plan::Plan> plan, Keep keep,
+                     std::function<void(Result<std::vector<plan::StreamChange>>)> done) {
+  between_steps([this, plan = std::move(plan), keep = std::move(keep), done = std::move(done)] {
+    done(reload(plan, [&keep] {
+      const auto kept = std::make_shared<std::promise<Result<void>>>();
+      std::future<Result<void>> answer = kept->get_future();
+      keep([kept](Result<void> result) { kept->set_value(std::move(result)); });
+      return answer.get();
+    }));
+  });
+}
+
 Result<void> Program::prepare_change() {
   if (state_ != State::stopped && !is_resumed_) {
     if (const Result<void> resumed = resume(); !resumed) fail(resumed.error());

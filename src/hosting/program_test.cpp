@@ -6,11 +6,11 @@
 
 #include <gtest/gtest.h>
 
+#include "base/testing/folder.h"
 #include "connect/register.h"
 #include "engine/compile.h"
 #include "functions/register.h"
 #include "hosting/host.h"
-#include "live/testing/folder.h"
 #include "ops/register.h"
 
 namespace varpulis::hosting {
@@ -35,7 +35,7 @@ std::shared_ptr<const plan::Plan> plan_of(std::string_view text) {
 }
 
 /// The machine's own, for threads that wait.
-class SteadyClock final : public live::Clock {
+class SteadyClock final : public Clock {
  public:
   [[nodiscard]] std::int64_t now() override { return ++ticks_ * 100'000; }
   [[nodiscard]] std::int64_t date() override { return 1'700'000'000 * ns_per_s + now(); }
@@ -69,7 +69,7 @@ TEST(Program, answers_with_what_came_of_the_events) {
 
 TEST(Program, answers_at_once_what_it_takes_in_pieces) {
   SteadyClock clock;
-  const live::testing::Folder folder;
+  const TestFolder folder;
   const std::unique_ptr<Host> host = Host::open(extensions(), clock, {.folder = folder / "state"}).value();
   const std::shared_ptr<Program> program = host->start("owner", "a", "lengths", 1, plan_of("stream Lengths = T .emit(n: len(text))")).value();
   // One entry of the journal has a part of them only.
@@ -81,7 +81,7 @@ TEST(Program, answers_at_once_what_it_takes_in_pieces) {
 
 TEST(Program, counts_the_bad_records_of_all_pieces) {
   SteadyClock clock;
-  const live::testing::Folder folder;
+  const TestFolder folder;
   const std::unique_ptr<Host> host = Host::open(extensions(), clock, {.folder = folder / "state"}).value();
   const std::shared_ptr<Program> program = host->start("owner", "a", "lengths", 1, plan_of("stream Lengths = T .emit(n: len(text))")).value();
   std::vector<std::string> texts = {"{", "{"};
@@ -144,7 +144,7 @@ TEST(Program, answers_what_is_asked_once_it_has_ended) {
 
 TEST(Program, goes_on_where_it_was_killed) {
   SteadyClock clock;
-  const live::testing::Folder folder;
+  const TestFolder folder;
   for (int life = 1; life <= 5; ++life) {
     const std::unique_ptr<Host> host = Host::open(extensions(), clock, {.folder = folder / "state"}).value();
     const std::shared_ptr<Program> program = host->start("owner", "a", "counts", 1, plan_of(counts)).value();
@@ -160,7 +160,7 @@ TEST(Program, goes_on_where_it_was_killed) {
 
 TEST(Program, lets_another_version_take_over) {
   SteadyClock clock;
-  const live::testing::Folder folder;
+  const TestFolder folder;
   const std::unique_ptr<Host> host = Host::open(extensions(), clock, {.folder = folder / "state"}).value();
   const std::shared_ptr<Program> program = host->start("owner", "a", "counts", 1, plan_of(counts)).value();
   EXPECT_EQ(outcome(*program, {R"({"event_type": "T", "v": 1})", R"({"event_type": "T", "v": 1})"}), "");
@@ -188,7 +188,7 @@ TEST(Program, stops_where_its_state_grows_beyond_what_it_may_use) {
 
 TEST(Program, takes_from_connectors_what_is_allowed_and_the_rest_later) {
   SteadyClock clock;
-  const live::testing::Folder folder;
+  const TestFolder folder;
   std::ofstream(folder / "events.jsonl") << [] {
     std::string lines;
     for (int i = 0; i < 10; ++i) lines += fmt::format("{{\"event_type\": \"T\", \"v\": {}}}\n", i);
@@ -224,7 +224,7 @@ TEST(Program, takes_from_connectors_what_is_allowed_and_the_rest_later) {
 
 TEST(Program, ends_goes_on_and_is_removed) {
   SteadyClock clock;
-  const live::testing::Folder folder;
+  const TestFolder folder;
   const std::unique_ptr<Host> host = Host::open(extensions(), clock, {.folder = folder / "state"}).value();
   for (int life = 1; life <= 3; ++life) {
     const std::shared_ptr<Program> program = host->start("owner", "a", "counts", 1, plan_of(counts)).value();

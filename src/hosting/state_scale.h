@@ -3,8 +3,8 @@
 #include <atomic>
 #include <cstdint>
 
+#include "base/clock.h"
 #include "engine/engine.h"
-#include "live/clock.h"
 
 namespace varpulis::hosting {
 
@@ -17,7 +17,7 @@ class StateScale {
     std::uint64_t process = 0, estimate = 0;  // bytes
   };
   /// Growth of less than `least_bytes` is not looked into.
-  StateScale(live::Clock& clock, std::uint64_t least_bytes, std::uint64_t process_bytes)
+  StateScale(Clock& clock, std::uint64_t least_bytes, std::uint64_t process_bytes)
       : clock_(clock), least_bytes_(least_bytes), then_{.process = process_bytes}, lowest_(process_bytes) {}
 
   [[nodiscard]] bool is_due(const engine::Engine& engine, const Sizes& now);
@@ -28,7 +28,7 @@ class StateScale {
   [[nodiscard]] std::uint64_t bytes() const { return bytes_; }
 
  private:
-  live::Clock& clock_;
+  Clock& clock_;
   const std::uint64_t least_bytes_;
   std::atomic<std::uint64_t> bytes_ = 0;
   // Of the last weighing.

@@ -5,14 +5,13 @@
 
 #include <gtest/gtest.h>
 
+#include "base/testing/folder.h"
 #include "codec/dead_letter.h"
 #include "letters/replay.h"
-#include "live/testing/folder.h"
 
 namespace varpulis::letters {
 namespace {
 
-using live::testing::Folder;
 
 void refuse(codec::DeadLetterFile& file, std::string_view record, std::string_view connector = "Desk") {
   file.add_refused({.connector = connector, .target = "0123456789abcdef", .cause = "404", .record = record});
@@ -27,7 +26,7 @@ std::vector<std::string> records(const Letters& letters, const Filter& filter = 
 }
 
 TEST(Letters, are_those_that_a_program_wrote) {
-  const Folder folder;
+  const TestFolder folder;
   codec::DeadLetterFile file(folder / "letters.jsonl", {.date = [] { return std::int64_t{0}; }});
   file.add({.source = "T", .line = 3, .offset = 17, .cause = "no event", .raw = "\xff\x01"});
   refuse(file, "{\"v\": 1}");
@@ -43,7 +42,7 @@ TEST(Letters, are_those_that_a_program_wrote) {
 }
 
 TEST(Letters, of_messages_say_where_they_came_from) {
-  const Folder folder;
+  const TestFolder folder;
   codec::DeadLetterFile file(folder / "letters.jsonl");
   file.add({.source = "Order", .cause = "no event", .raw = "{", .origin = R"("connector": "In", "topic": "orders", "_headers": {"a": 1}, "_partition": 3, "_offset": 17)"});
   ASSERT_TRUE(file.flush(false));
@@ -55,7 +54,7 @@ TEST(Letters, of_messages_say_where_they_came_from) {
 }
 
 TEST(Letters, go_while_the_program_writes_others) {
-  const Folder folder;
+  const TestFolder folder;
   const Letters letters(folder / "letters.jsonl");
   constexpr std::uint64_t count = 2'000;
   std::thread writer([&] {
@@ -73,7 +72,7 @@ TEST(Letters, go_while_the_program_writes_others) {
 }
 
 TEST(Letters, that_are_equal_go_one_by_one) {
-  const Folder folder;
+  const TestFolder folder;
   {
     codec::DeadLetterFile file(folder / "letters.jsonl");
     for (const std::string_view record : {"a", "b", "a"}) refuse(file, record);
@@ -86,7 +85,7 @@ TEST(Letters, that_are_equal_go_one_by_one) {
 }
 
 TEST(Letters, are_told_from_a_line_that_was_not_written_to_its_end) {
-  const Folder folder;
+  const TestFolder folder;
   std::ofstream(folder / "letters.jsonl") << "{\"connector\": \"De";
   {
     codec::DeadLetterFile file(folder / "letters.jsonl");
@@ -98,7 +97,7 @@ TEST(Letters, are_told_from_a_line_that_was_not_written_to_its_end) {
 }
 
 TEST(Letters, have_room_again_once_some_are_gone) {
-  const Folder folder;
+  const TestFolder folder;
   codec::DeadLetterFile file(folder / "letters.jsonl", {.bytes_max = 1'000});
   for (int i = 0; i < 100; ++i) refuse(file, "0123456789");
   const Result<void> told = file.flush(false);
@@ -114,7 +113,7 @@ TEST(Letters, have_room_again_once_some_are_gone) {
 }
 
 TEST(Replay, takes_out_what_was_accepted_and_tries_the_others_once) {
-  const Folder folder;
+  const TestFolder folder;
   {
     codec::DeadLetterFile file(folder / "letters.jsonl");
     for (int i = 0; i < 1'200; ++i) refuse(file, fmt::format("{}", i));

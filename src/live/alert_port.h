@@ -4,8 +4,8 @@
 #include <optional>
 #include <string>
 
+#include "base/clock.h"
 #include "base/time.h"
-#include "live/clock.h"
 #include "live/port.h"
 
 namespace varpulis::live {

@@ -9,7 +9,7 @@ namespace varpulis::live {
 class ArrivalClock {
  public:
   explicit ArrivalClock(std::int64_t last = INT64_MIN) : last_(last) {}
-  /// `now` as live::Clock has it.
+  /// `now` as Clock has it.
   [[nodiscard]] std::int64_t at(std::int64_t date, std::int64_t now) {
     if (date < last_) date = last_ + std::max<std::int64_t>(now - last_now_, 0);
     last_now_ = now;

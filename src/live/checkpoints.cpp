@@ -3,8 +3,8 @@
 #include <charconv>
 #include <filesystem>
 
+#include "base/text_file.h"
 #include "live/release_0_1.h"
-#include "live/text_file.h"
 #include "state/saved_state.h"
 #include "state/snapshot.h"
 

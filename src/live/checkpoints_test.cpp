@@ -4,14 +4,13 @@
 
 #include <gtest/gtest.h>
 
-#include "live/testing/folder.h"
-#include "live/text_file.h"
+#include "base/testing/folder.h"
+#include "base/text_file.h"
 #include "state/saved_state.h"
 
 namespace varpulis::live {
 namespace {
 
-using testing::Folder;
 
 /// The state of an engine that has one blob.
 std::string state_of(std::string_view bytes) {
@@ -28,7 +27,7 @@ std::string kept_in(const Checkpoint& checkpoint) {
 }
 
 TEST(Checkpoints, gives_back_the_newest_and_keeps_three) {
-  const Folder folder;
+  const TestFolder folder;
   CheckpointFolder checkpoints(folder / "state", "test");
   std::vector<std::string> damaged;
   EXPECT_FALSE(checkpoints.latest(damaged)->has_value());
@@ -50,7 +49,7 @@ TEST(Checkpoints, gives_back_the_newest_and_keeps_three) {
 }
 
 TEST(Checkpoints, passes_over_damaged_ones_and_names_them) {
-  const Folder folder;
+  const TestFolder folder;
   CheckpointFolder checkpoints(folder / "state", "test");
   ASSERT_TRUE(checkpoints.save({.inputs = {}, .engine = state_of("good")}).ok());
   ASSERT_TRUE(checkpoints.save({.inputs = {}, .engine = state_of("bad")}).ok());

@@ -7,11 +7,11 @@
 #include <string>
 #include <vector>
 
+#include "base/clock.h"
 #include "codec/reader.h"
 #include "engine/engine.h"
 #include "engine/epoch_size.h"
 #include "live/checkpoints.h"
-#include "live/clock.h"
 #include "live/forked_work.h"
 #include "live/outlets.h"
 

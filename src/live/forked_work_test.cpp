@@ -8,14 +8,14 @@
 
 #include <gtest/gtest.h>
 
-#include "live/testing/folder.h"
-#include "live/text_file.h"
+#include "base/testing/folder.h"
+#include "base/text_file.h"
 
 namespace varpulis::live {
 namespace {
 
 TEST(ForkedWork, sees_what_was_there_when_it_began) {
-  const testing::Folder folder;
+  const TestFolder folder;
   std::string text = "before";
   const std::string path = folder / "seen", go = folder / "go";
   Result<ForkedWork> work = ForkedWork::begin([&]() -> Result<void> {
@@ -48,7 +48,7 @@ TEST(ForkedWork, tells_how_it_was_ended) {
 }
 
 TEST(TextFile, what_ended_processes_have_left_is_removed) {
-  const testing::Folder folder;
+  const TestFolder folder;
   // No process has this number.
   ASSERT_TRUE(write_file(folder / "checkpoint-7.99999999-0.new", "half").ok());
   ASSERT_TRUE(write_file(folder / fmt::format("checkpoint-8.{}-0.new", ::getpid()), "half").ok());

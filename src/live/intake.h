@@ -11,13 +11,13 @@
 #include <unordered_map>
 #include <vector>
 
+#include "base/clock.h"
 #include "catalog/catalog.h"
 #include "codec/reader.h"
 #include "codec/text_decoder.h"
 #include "journal/journal.h"
 #include "journal/sync_thread.h"
 #include "live/arrival_clock.h"
-#include "live/clock.h"
 #include "live/message_batch.h"
 #include "live/message_reading.h"
 #include "live/receipts.h"

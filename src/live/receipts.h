@@ -10,9 +10,9 @@
 #include <optional>
 #include <string>
 
+#include "base/clock.h"
 #include "catalog/sink.h"
 #include "journal/journal.h"
-#include "live/clock.h"
 
 namespace varpulis::live {
 

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
+#include "base/clock.h"
 #include "base/time.h"
 #include "catalog/catalog.h"
-#include "live/clock.h"
 #include "live/outlets.h"
 #include "live/port.h"
 #include "live/receipts.h"

@@ -8,10 +8,10 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include "base/text_file.h"
 #include "codec/bad_record.h"
 #include "live/message_batch.h"
 #include "live/message_lines.h"
-#include "live/text_file.h"
 
 namespace varpulis::live {
 namespace {

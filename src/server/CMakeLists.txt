@@ -2,6 +2,3 @@ varpulis_library(server DEPS hosting letters tenancy identity net report telemet
 include(examples.cmake)
 playground_examples_source(examples)
 target_sources(varpulis_server PRIVATE ${examples})
-if(TARGET varpulis_server_test)
-  target_sources(varpulis_server_test PRIVATE ${PROJECT_SOURCE_DIR}/src/live/testing/folder.cpp)
-endif()

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "live/clock.h"
+#include "base/clock.h"
 #include "server/work_queue.h"
 #include "tenancy/audit.h"
 
@@ -22,7 +22,7 @@ class Audit {
   static constexpr std::size_t keys_max = 10'000;               // whose denials are counted apart from those of others
 
   /// Both outlive it.
-  Audit(WorkQueue& work, live::Clock& clock) : work_(work), clock_(clock) {}
+  Audit(WorkQueue& work, Clock& clock) : work_(work), clock_(clock) {}
 
   /// Before the first entry: they are kept in files of this folder, not in memory.
   [[nodiscard]] Result<void> keep_in(const std::string& folder);
@@ -51,7 +51,7 @@ class Audit {
   [[nodiscard]] Result<tenancy::AuditPage> read_memory(const tenancy::AuditFilter& filter, std::size_t entries_max, std::string_view from) const;
 
   WorkQueue& work_;
-  live::Clock& clock_;
+  Clock& clock_;
 
   std::mutex writing_;  // held by who writes or reads entries; taken before mutex_
   std::unique_ptr<journal::Disk> disk_;

@@ -2,9 +2,9 @@
 
 #include <gtest/gtest.h>
 
+#include "base/testing/folder.h"
 #include "base/time.h"
 #include "live/testing/clock.h"
-#include "live/testing/folder.h"
 
 namespace varpulis::server {
 namespace {
@@ -22,7 +22,7 @@ std::vector<std::string> targets(Audit& audit, const tenancy::AuditFilter& filte
 
 TEST(Audit, gives_the_newest_entries_first_from_memory_and_from_files) {
   live::testing::TestClock clock;
-  const live::testing::Folder folder;
+  const TestFolder folder;
   for (const bool is_kept : {false, true}) {
     WorkQueue work(2);
     Audit audit(work, clock);

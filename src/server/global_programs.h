@@ -14,7 +14,7 @@ namespace varpulis::server {
 class GlobalPrograms {
  public:
   /// All outlive it.
-  GlobalPrograms(tenancy::Directory& directory, hosting::Host& host, live::Clock& clock, Programs& programs, tenancy::Chance chance)
+  GlobalPrograms(tenancy::Directory& directory, hosting::Host& host, Clock& clock, Programs& programs, tenancy::Chance chance)
       : directory_(directory), host_(host), clock_(clock), programs_(programs), chance_(std::move(chance)) {}
 
   using ProgramPtr = std::shared_ptr<const tenancy::Program>;
@@ -41,7 +41,7 @@ class GlobalPrograms {
 
   tenancy::Directory& directory_;
   hosting::Host& host_;
-  live::Clock& clock_;
+  Clock& clock_;
   Programs& programs_;
   tenancy::Chance chance_;
 

@@ -20,7 +20,7 @@ class KnownNumbers {
   static constexpr std::int64_t patience_ns = 200 * ns_per_ms;  // for all programs together
 
   /// `clock` outlives this and the programs.
-  explicit KnownNumbers(live::Clock& clock) : clock_(clock), shared_(std::make_shared<Shared>()) {}
+  explicit KnownNumbers(Clock& clock) : clock_(clock), shared_(std::make_shared<Shared>()) {}
 
   struct Known {
     std::shared_ptr<const hosting::Program::Numbers> numbers;  // null: it has not told any yet
@@ -56,7 +56,7 @@ class KnownNumbers {
   static void take(Entry& entry, hosting::Program::Numbers numbers, std::int64_t now, std::int64_t date);
   [[nodiscard]] static Known known(const Entry& entry, std::int64_t now);
 
-  live::Clock& clock_;
+  Clock& clock_;
   std::shared_ptr<Shared> shared_;
 };
 

@@ -14,7 +14,7 @@ namespace varpulis::server {
 namespace {
 
 /// Time passes when the test says so.
-class ManualClock final : public live::Clock {
+class ManualClock final : public Clock {
  public:
   [[nodiscard]] std::int64_t now() override { return ns_; }
   [[nodiscard]] std::int64_t date() override { return 1'700'000'000 * ns_per_s + ns_; }

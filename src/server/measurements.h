@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "live/clock.h"
+#include "base/clock.h"
 #include "telemetry/process_numbers.h"
 #include "telemetry/program_numbers.h"
 

@@ -9,7 +9,7 @@
 
 namespace varpulis::server {
 
-/// A date of live::Clock, to the millisecond.
+/// A date of Clock, to the millisecond.
 [[nodiscard]] std::string date_text(std::int64_t date);
 /// The shape `Sums`.
 [[nodiscard]] JsonObject json_of(const Sums& sums);

@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/clock.h"
 #include "base/result.h"
-#include "live/clock.h"
 #include "server/work_queue.h"
 
 namespace varpulis::server {
@@ -16,8 +16,8 @@ class Playground {
   static constexpr std::size_t program_bytes_max = 50'000, events_max = 10'000, waiting_max = 20;
   static constexpr std::int64_t time_max = 10'000'000'000;  // ns
 
-  /// `program` with `argument` answers a request as apps/varpulis/trial.h says. `clock` outlives it.
-  Playground(std::string program, std::string argument, live::Clock& clock) : program_(std::move(program)), argument_(std::move(argument)), clock_(clock) {}
+  /// `program` with `argument` answers a request as apps/varpulis/server/trial.h says. `clock` outlives it.
+  Playground(std::string program, std::string argument, Clock& clock) : program_(std::move(program)), argument_(std::move(argument)), clock_(clock) {}
 
   /// Calls `done` with the answer, on another thread. False: too many wait already, and it does not. Errors: `cancelled`, it took too long; else it was too
   /// much for that process.
@@ -27,7 +27,7 @@ class Playground {
 
  private:
   const std::string program_, argument_;
-  live::Clock& clock_;
+  Clock& clock_;
   std::atomic<std::size_t> waiting_ = 0;
   std::atomic<bool> ends_ = false;
   WorkQueue runs_{2};

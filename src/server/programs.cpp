@@ -20,7 +20,7 @@ void write_line(telemetry::Log* log, const tenancy::Program& program, std::strin
 
 }  // namespace
 
-Programs::Programs(tenancy::Directory& directory, hosting::Host& host, live::Clock& clock, WorkQueue& work, tenancy::Chance chance)
+Programs::Programs(tenancy::Directory& directory, hosting::Host& host, Clock& clock, WorkQueue& work, tenancy::Chance chance)
     : directory_(directory), host_(host), clock_(clock), work_(work), chance_(std::move(chance)) {}
 
 Programs::Compiled Programs::compile(const std::string& tenant, const std::string& name, const std::string& source) const {

@@ -23,7 +23,7 @@ struct Mistakes {
 class Programs {
  public:
   /// All outlive this.
-  Programs(tenancy::Directory& directory, hosting::Host& host, live::Clock& clock, WorkQueue& work, tenancy::Chance chance);
+  Programs(tenancy::Directory& directory, hosting::Host& host, Clock& clock, WorkQueue& work, tenancy::Chance chance);
 
   /// Starts what ran when the server ended, or when the tenant was closed; an empty one: of all. Errors stop a program, not the server: they are among
   /// the troubles.
@@ -86,7 +86,7 @@ class Programs {
 
   tenancy::Directory& directory_;
   hosting::Host& host_;
-  live::Clock& clock_;
+  Clock& clock_;
   WorkQueue& work_;
   tenancy::Chance chance_;
   telemetry::Log* log_ = nullptr;

@@ -29,7 +29,7 @@ void CurrentTiers::change(tenancy::Tiers tiers) {
   tiers_ = std::move(tiers);
 }
 
-Quotas::Quotas(tenancy::Directory& directory, live::Clock& clock, tenancy::Tiers given_tiers)
+Quotas::Quotas(tenancy::Directory& directory, Clock& clock, tenancy::Tiers given_tiers)
     : tiers(std::move(given_tiers)), directory_(directory), clock_(clock), meter_(directory) {}
 
 Quotas::Answer Quotas::take(std::string_view tenant, std::uint64_t events) {

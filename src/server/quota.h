@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/clock.h"
 #include "hosting/program.h"
-#include "live/clock.h"
 #include "server/call.h"
 #include "tenancy/meter.h"
 #include "tenancy/tiers.h"
@@ -29,7 +29,7 @@ class CurrentTiers {
 class Quotas {
  public:
   /// Both outlive it.
-  Quotas(tenancy::Directory& directory, live::Clock& clock, tenancy::Tiers given_tiers = {});
+  Quotas(tenancy::Directory& directory, Clock& clock, tenancy::Tiers given_tiers = {});
 
   struct Refusal {
     std::string_view code;  // `rate_limited`, `usage_limit_exceeded`
@@ -57,7 +57,7 @@ class Quotas {
   [[nodiscard]] tenancy::Moment moment() const { return {.now = clock_.now(), .date = clock_.date()}; }
 
   tenancy::Directory& directory_;
-  live::Clock& clock_;
+  Clock& clock_;
   tenancy::Meter meter_;
 };
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "live/clock.h"
+#include "base/clock.h"
 #include "net/http_server.h"
 #include "telemetry/log.h"
 #include "telemetry/request_counts.h"
@@ -29,7 +29,7 @@ class RequestReports {
   };
 
   /// `clock` outlives it. `prefix` tells the ids of this process from those of others.
-  RequestReports(live::Clock& clock, std::string prefix) : clock_(clock), prefix_(std::move(prefix)) {}
+  RequestReports(Clock& clock, std::string prefix) : clock_(clock), prefix_(std::move(prefix)) {}
   /// Who hears of requests. Both outlive the last one. Before the first.
   void tell(telemetry::Log* log, telemetry::Tracer* tracer);
 
@@ -44,7 +44,7 @@ class RequestReports {
   [[nodiscard]] std::string id_of(const net::HttpRequest& request, const telemetry::TraceContext* trace);
   [[nodiscard]] std::string next_id() { return fmt::format("{}-{}", prefix_, ++last_); }
 
-  live::Clock& clock_;
+  Clock& clock_;
   const std::string prefix_;
   std::atomic<std::uint64_t> last_ = 0;
   telemetry::Log* log_ = nullptr;

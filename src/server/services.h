@@ -25,7 +25,7 @@ class Playground;
 class Services {
  public:
   /// All outlive this.
-  Services(tenancy::Directory& given_directory, hosting::Host& given_host, live::Clock& given_clock, Quotas& given_quotas, const tenancy::Chance& given_chance)
+  Services(tenancy::Directory& given_directory, hosting::Host& given_host, Clock& given_clock, Quotas& given_quotas, const tenancy::Chance& given_chance)
       : directory(given_directory),
         host(given_host),
         clock(given_clock),
@@ -46,7 +46,7 @@ class Services {
 
   tenancy::Directory& directory;
   hosting::Host& host;
-  live::Clock& clock;
+  Clock& clock;
   Quotas& quotas;
   const tenancy::Chance chance;
   WorkQueue work{2};

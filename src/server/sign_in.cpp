@@ -43,10 +43,10 @@ identity::RandomBytes random_bytes_by(const tenancy::Chance& chance) {
   };
 }
 
-SignIn::SignIn(tenancy::Directory& directory, live::Clock& clock, const tenancy::Chance& chance, identity::TokenSigner signer, identity::Sessions sessions, Settings settings)
+SignIn::SignIn(tenancy::Directory& directory, Clock& clock, const tenancy::Chance& chance, identity::TokenSigner signer, identity::Sessions sessions, Settings settings)
     : directory_(directory), clock_(clock), chance_(chance), random_(random_bytes_by(chance)), signer_(std::move(signer)), settings_(std::move(settings)), sessions_(std::move(sessions)) {}
 
-Result<std::unique_ptr<SignIn>> SignIn::open(tenancy::Directory& directory, live::Clock& clock, const tenancy::Chance& chance, identity::Sessions sessions, Settings settings) {
+Result<std::unique_ptr<SignIn>> SignIn::open(tenancy::Directory& directory, Clock& clock, const tenancy::Chance& chance, identity::Sessions sessions, Settings settings) {
   VARPULIS_TRY(identity::TokenSigner signer, identity::TokenSigner::with(settings.secret));
   return std::unique_ptr<SignIn>(new SignIn(directory, clock, chance, std::move(signer), std::move(sessions), std::move(settings)));
 }

@@ -6,11 +6,11 @@
 #include <string>
 #include <string_view>
 
+#include "base/clock.h"
 #include "identity/password.h"
 #include "identity/sessions.h"
 #include "identity/sign_in.h"
 #include "identity/token.h"
-#include "live/clock.h"
 #include "server/sign_in_attempts.h"
 #include "tenancy/directory.h"
 #include "tenancy/tiers.h"
@@ -38,7 +38,7 @@ class SignIn {
     std::function<tenancy::Quota(std::string_view tier)> quota_of = nullptr;  // for tenants of those who register
   };
   /// `directory` and `clock` outlive it; `sessions` are open already. Errors: a secret that is too short.
-  [[nodiscard]] static Result<std::unique_ptr<SignIn>> open(tenancy::Directory& directory, live::Clock& clock, const tenancy::Chance& chance, identity::Sessions sessions, Settings settings);
+  [[nodiscard]] static Result<std::unique_ptr<SignIn>> open(tenancy::Directory& directory, Clock& clock, const tenancy::Chance& chance, identity::Sessions sessions, Settings settings);
 
   struct SignedIn {
     UserPtr user;
@@ -89,7 +89,7 @@ class SignIn {
   [[nodiscard]] std::string look_after(bool at_once = false);
 
  private:
-  SignIn(tenancy::Directory& directory, live::Clock& clock, const tenancy::Chance& chance, identity::TokenSigner signer, identity::Sessions sessions, Settings settings);
+  SignIn(tenancy::Directory& directory, Clock& clock, const tenancy::Chance& chance, identity::TokenSigner signer, identity::Sessions sessions, Settings settings);
   [[nodiscard]] std::chrono::sys_seconds date() const;
   [[nodiscard]] bool is_open(const tenancy::User& user) const;
   [[nodiscard]] Result<std::string> stored(std::string_view password) const { return identity::stored_password(password, random_); }
@@ -100,7 +100,7 @@ class SignIn {
   void keep();
 
   tenancy::Directory& directory_;
-  live::Clock& clock_;
+  Clock& clock_;
   const tenancy::Chance chance_;
   const identity::RandomBytes random_;
   const identity::TokenSigner signer_;

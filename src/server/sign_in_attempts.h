@@ -12,7 +12,7 @@ namespace varpulis::server {
 /// costs a fifth of a second. Any thread.
 class SignInAttempts {
  public:
-  /// Zero: try it. Else try again after that time. `now` is that of live::Clock.
+  /// Zero: try it. Else try again after that time. `now` is that of Clock.
   [[nodiscard]] std::chrono::seconds take(std::string_view address, std::string_view name, std::int64_t now);
 
  private:

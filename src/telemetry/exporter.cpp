@@ -20,7 +20,7 @@ struct Exporter::Work {
   enum Kind : std::size_t { traces, logs, metrics, kinds };
   static constexpr std::array<std::string_view, kinds> kind_names = {"traces", "logs", "metrics"};
 
-  Work(net::Loop& network, const OtlpSettings& settings, std::string_view version, live::Clock& time, std::function<void(std::string_view)> teller)
+  Work(net::Loop& network, const OtlpSettings& settings, std::string_view version, Clock& time, std::function<void(std::string_view)> teller)
       : loop(network), clock(time), tell(std::move(teller)), resource(settings.resource, version), begun(time.date()) {
     loop.post([this, settings, release = std::string(version)] {
       const std::array<std::function<OtlpMessage(bool)>, kinds> sources = {
@@ -88,7 +88,7 @@ struct Exporter::Work {
   }
 
   net::Loop& loop;
-  live::Clock& clock;
+  Clock& clock;
   std::function<void(std::string_view)> tell;
   const OtlpResource resource;
   const std::int64_t begun;  // ns since 1970
@@ -104,7 +104,7 @@ struct Exporter::Work {
   bool is_idle = false;  // nothing is left
 };
 
-Exporter::Exporter(net::Loop& loop, const OtlpSettings& settings, std::string_view version, live::Clock& clock,
+Exporter::Exporter(net::Loop& loop, const OtlpSettings& settings, std::string_view version, Clock& clock,
                    std::function<void(std::string_view)> tell)
     : work_(std::make_unique<Work>(loop, settings, version, clock, std::move(tell))) {}
 

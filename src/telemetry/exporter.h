@@ -6,7 +6,7 @@
 #include <span>
 #include <string_view>
 
-#include "live/clock.h"
+#include "base/clock.h"
 #include "net/loop.h"
 #include "telemetry/otlp_settings.h"
 #include "telemetry/process_numbers.h"
@@ -22,7 +22,7 @@ class Exporter final : public RecordSink {
 
   /// `clock` is asked on all threads; `tell` is called on the network thread, with a sentence about trouble or its end. All but the settings outlive
   /// the exporter.
-  Exporter(net::Loop& loop, const OtlpSettings& settings, std::string_view version, live::Clock& clock, std::function<void(std::string_view)> tell);
+  Exporter(net::Loop& loop, const OtlpSettings& settings, std::string_view version, Clock& clock, std::function<void(std::string_view)> tell);
   /// Not on the network thread. What was not sent is lost: finish() comes first.
   ~Exporter();
   Exporter(const Exporter&) = delete;

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <variant>
 
-#include "live/clock.h"
+#include "base/clock.h"
 #include "telemetry/log_filter.h"
 #include "telemetry/record.h"
 
@@ -36,7 +36,7 @@ class Log {
     RecordSink* also = nullptr;                        // gets the same lines as records; null: nobody does
   };
   /// `clock` is asked on all threads. It and Options::also outlive the log.
-  Log(live::Clock& clock, Options options) : clock_(clock), options_(std::move(options)) {}
+  Log(Clock& clock, Options options) : clock_(clock), options_(std::move(options)) {}
   Log(const Log&) = delete;
   Log& operator=(const Log&) = delete;
 
@@ -49,7 +49,7 @@ class Log {
   void write(LogLevel level, std::string_view target, std::string_view message, Fields fields = {}, const TraceContext* trace = nullptr);
 
  private:
-  live::Clock& clock_;
+  Clock& clock_;
   Options options_;
   mutable std::shared_mutex filtering_;
   std::mutex writing_;

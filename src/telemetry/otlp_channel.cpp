@@ -35,7 +35,7 @@ std::size_t rejected(std::string_view answer) {
 
 }  // namespace
 
-OtlpChannel::OtlpChannel(net::Loop& loop, const OtlpSettings& settings, std::string_view version, live::Clock& clock, Counts& counts, Options options)
+OtlpChannel::OtlpChannel(net::Loop& loop, const OtlpSettings& settings, std::string_view version, Clock& clock, Counts& counts, Options options)
     : clock_(clock),
       counts_(counts),
       options_(std::move(options)),

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "live/clock.h"
+#include "base/clock.h"
 #include "net/backoff.h"
 #include "net/http_client.h"
 #include "net/timer.h"
@@ -27,7 +27,7 @@ class OtlpChannel final : net::HttpClient::Events {
     std::function<void(std::string_view)> tell;    // a sentence about trouble, and about its end
   };
   /// All arguments outlive it.
-  OtlpChannel(net::Loop& loop, const OtlpSettings& settings, std::string_view version, live::Clock& clock, Counts& counts, Options options);
+  OtlpChannel(net::Loop& loop, const OtlpSettings& settings, std::string_view version, Clock& clock, Counts& counts, Options options);
 
   /// There is something; more may follow soon.
   void call();
@@ -51,7 +51,7 @@ class OtlpChannel final : net::HttpClient::Events {
   void answered(const net::HttpResponse& response) override;
   void failed(const std::string& cause) override;
 
-  live::Clock& clock_;
+  Clock& clock_;
   Counts& counts_;
   Options options_;
   std::string address_, head_;  // of all requests

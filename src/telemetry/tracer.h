@@ -6,7 +6,7 @@
 #include <optional>
 #include <string_view>
 
-#include "live/clock.h"
+#include "base/clock.h"
 #include "telemetry/record.h"
 #include "telemetry/sampler.h"
 
@@ -54,7 +54,7 @@ class Tracer {
   /// Tells nobody: spans have the context of their parent.
   Tracer() = default;
   /// `seed` is random. `clock` is asked on all threads. Both it and `sink` outlive the Tracer.
-  Tracer(RecordSink& sink, live::Clock& clock, Sampler sampler, std::array<std::uint64_t, 2> seed)
+  Tracer(RecordSink& sink, Clock& clock, Sampler sampler, std::array<std::uint64_t, 2> seed)
       : sink_(&sink), clock_(&clock), sampler_(sampler), seed_(seed) {}
   Tracer(const Tracer&) = delete;
   Tracer& operator=(const Tracer&) = delete;
@@ -68,7 +68,7 @@ class Tracer {
   std::array<std::uint8_t, Size> next_id();
 
   RecordSink* sink_ = nullptr;
-  live::Clock* clock_ = nullptr;
+  Clock* clock_ = nullptr;
   Sampler sampler_;
   std::array<std::uint64_t, 2> seed_{};
   std::atomic<std::uint64_t> numbers_ = 0;

@@ -15,7 +15,7 @@ namespace {
 
 using namespace varpulis;
 
-class SystemClock final : public live::Clock {
+class SystemClock final : public Clock {
  public:
   std::int64_t now() override { return std::chrono::steady_clock::now().time_since_epoch() / std::chrono::nanoseconds(1); }
   std::int64_t date() override { return std::chrono::system_clock::now().time_since_epoch() / std::chrono::nanoseconds(1); }

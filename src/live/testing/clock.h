@@ -1,7 +1,7 @@
 #pragma once
 #include <algorithm>
 
-#include "live/clock.h"
+#include "base/clock.h"
 
 namespace varpulis::live::testing {
 

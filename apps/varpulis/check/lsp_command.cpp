@@ -1,0 +1,68 @@
+#include <cerrno>
+
+#include <poll.h>
+#include <unistd.h>
+
+#include <nlohmann/json.hpp>
+
+#include "apps/varpulis/cli/commands.h"
+#include "apps/varpulis/cli/inner_command.h"
+#include "apps/varpulis/cli/version.h"
+#include "apps/varpulis/input/program_file.h"
+#include "lsp/frames.h"
+#include "lsp/language_server.h"
+
+namespace varpulis::app {
+namespace {
+
+std::string events_beside(const std::string& program) {
+  for (const std::string_view extension : {".evt", ".jsonl", ".csv"}) {
+    const std::string path = program.substr(0, program.rfind('.')) + std::string(extension);
+    if (::access(path.c_str(), R_OK) == 0) return path;
+  }
+  return {};
+}
+
+bool has_input(int descriptor) {
+  pollfd waited{.fd = descriptor, .events = POLLIN, .revents = 0};
+  return ::poll(&waited, 1, 0) > 0;
+}
+
+int run(const Invocation& /*invocation*/, Session& session) {
+  lsp::LanguageServer server({.catalog = session.catalog, .read_file = read_program, .run = [&](const std::vector<std::string>& arguments) { return print_of(arguments, session); }, .events_of = events_beside},
+                             std::string(version()),
+                             [&](const lsp::Json& message) { session.out.write(lsp::Frames::framed(message.dump(-1, ' ', false, lsp::Json::error_handler_t::replace))); });
+  lsp::Frames frames;
+  std::string bytes(64U << 10U, '\0');
+  while (!session.interrupted) {
+    const ssize_t count = ::read(session.input_descriptor, bytes.data(), bytes.size());
+    if (count < 0 && errno == EINTR) continue;
+    if (count <= 0) return exit_fine;  // the editor has gone
+    frames.add(std::string_view(bytes).substr(0, static_cast<std::size_t>(count)));
+    for (;;) {
+      Result<std::optional<std::string>> message = frames.next();
+      if (!message) return fail(session, message.error());
+      if (!*message) break;
+      server.take(**message);
+      if (const std::optional<int> ended = server.ended()) return *ended;
+    }
+    if (!has_input(session.input_descriptor)) server.tell_findings();
+    session.out.flush();
+  }
+  return exit_fine;
+}
+
+}  // namespace
+
+Command lsp_command() {
+  return {.name = "lsp",
+          .summary = "Help an editor with programs, by the Language Server Protocol",
+          .description = "Editors start it and speak to it by standard input and output: findings while you write, with their remedies, completion, what a name means and "
+                         "where it is used, renaming, layout. The manual's page about editors says how to set up Neovim, Helix and Emacs.",
+          .examples = {{"what an editor starts", "varpulis lsp"}},
+          .options = {{.name = "stdio", .summary = "What editors say that can speak otherwise; it is the only way here"}},
+          .failure = "the other side does not speak the protocol",
+          .run = &run};
+}
+
+}  // namespace varpulis::app

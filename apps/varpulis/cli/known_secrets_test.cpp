@@ -1,0 +1,29 @@
+#include "apps/varpulis/cli/known_secrets.h"
+
+#include <gtest/gtest.h>
+
+namespace varpulis::app {
+namespace {
+
+TEST(KnownSecrets, hides_them_as_they_are_and_in_base64) {
+  KnownSecrets secrets;
+  EXPECT_TRUE(secrets.empty());
+  secrets.add("geheim");
+  secrets.add("abc");  // too short
+  EXPECT_EQ(secrets.hidden("geheim, geheim and abc"), "***, *** and abc");
+  EXPECT_EQ(secrets.hidden("is Z2VoZWlt wrong?"), "is *** wrong?");
+  // a:geheim, me:geheim, rules:geheim!
+  for (const char* text : {"YTpnZWhlaW0=", "bWU6Z2VoZWlt", "cnVsZXM6Z2VoZWltIQ=="})
+    EXPECT_EQ(secrets.hidden(fmt::format("Basic {}, refused", text)), "Basic ***, refused") << text;
+  EXPECT_EQ(secrets.hidden("aGFybWxlc3M= stays"), "aGFybWxlc3M= stays");
+}
+
+TEST(KnownSecrets, hides_base64_of_addresses) {
+  KnownSecrets secrets;
+  secrets.add("?\?>>?\?");
+  EXPECT_EQ(secrets.hidden("t=Pz8-Pj8_&n=1"), "t=***&n=1");
+  EXPECT_EQ(secrets.hidden("t: Pz8+Pj8/"), "t: ***");
+}
+
+}  // namespace
+}  // namespace varpulis::app

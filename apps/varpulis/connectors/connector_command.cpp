@@ -1,0 +1,148 @@
+#include "apps/varpulis/cli/commands.h"
+#include "apps/varpulis/cli/session.h"
+#include "apps/varpulis/cli/version.h"
+#include "apps/varpulis/connectors/credentials.h"
+#include "apps/varpulis/input/program_file.h"
+#include "apps/varpulis/manual/connector_reference.h"
+#include "apps/varpulis/text/text_table.h"
+#include "connect/reach.h"
+#include "data/text.h"
+#include "plan/plan.h"
+
+namespace varpulis::app {
+namespace {
+
+using namespace catalog;
+
+int info(const std::string& name, Session& session) {
+  const ConnectorDescriptor* const type = session.catalog.connector(name);
+  if (type == nullptr)
+    return fail(session,
+                fmt::format("there is no connector type {}; `{} connector list` shows all", name, program_name));
+  std::vector<std::string_view> uses;
+  if (type->sources != nullptr) uses.emplace_back(".from");
+  if (type->sinks != nullptr) uses.emplace_back(".to");
+  if (type->lookups != nullptr) uses.emplace_back(".enrich");
+  session.out.write(fmt::format(
+      "{}\n\n  {}\n\nIt can be used in: {}\n\n", type->summary, type->example,
+      uses.empty() ? fmt::format("no program yet: {}", type->unavailable) : fmt::format("{}", fmt::join(uses, ", "))));
+  TableColumn names{.heading = "parameter", .cells = {}}, kinds{.heading = "value", .cells = {}},
+      where{.heading = "stands in", .cells = {}}, summaries{.heading = "meaning", .cells = {}};
+  for (const ConnectorParameter& parameter : type->parameters) {
+    names.cells.emplace_back(parameter.name);
+    kinds.cells.emplace_back(words(parameter.kind));
+    where.cells.push_back(places(parameter));
+    summaries.cells.push_back(fmt::format("{}{}", parameter.required ? "Required. " : "", parameter.summary));
+  }
+  if (!type->parameters.empty())
+    session.out.write(text_table({std::move(names), std::move(kinds), std::move(where), std::move(summaries)}));
+  return exit_fine;
+}
+
+/// Something that a program opens.
+struct Wanted {
+  ConnectorSettings settings;
+  ConnectorUse use;
+};
+
+std::vector<Wanted> wanted_by(const plan::Plan& plan) {
+  std::vector<Wanted> all;
+  const auto add = [&](const std::string& connector, const std::string& type, const auto& parameters,
+                       ConnectorUse use) {
+    // Topics are no reason to ask twice.
+    const auto is_same = [&](const Wanted& each) {
+      const auto differ = [&](const auto& parameter) {
+        const data::Value* const value = each.settings.find(parameter.first);
+        return parameter.first != "topic" &&
+               (value == nullptr || data::display(*value) != data::display(parameter.second));
+      };
+      return each.settings.connector == connector && each.use == use && std::ranges::none_of(parameters, differ);
+    };
+    if (std::ranges::none_of(all, is_same))
+      all.push_back({.settings = {.connector = connector, .type = type, .parameters = parameters}, .use = use});
+  };
+  for (const sema::BoundSource& source : plan.sources)
+    add(source.connector, source.type, source.parameters, ConnectorUse::source);
+  for (const sema::BoundSink& sink : plan.sinks) add(sink.connector, sink.type, sink.parameters, ConnectorUse::sink);
+  for (const auto& lookup : plan.lookups)
+    add(lookup->settings.connector, lookup->settings.type, lookup->settings.parameters, ConnectorUse::lookup);
+  return all;
+}
+
+std::string_view words(ConnectorUse use) {
+  return use == ConnectorUse::source ? ".from" : use == ConnectorUse::sink ? ".to" : ".enrich";
+}
+
+int test(const std::string& file, const std::string& name, Session& session) {
+  const Result<std::string> text = read_program(file);
+  if (!text) return fail(session, text.error());
+  const auto plan = load({.name = file, .text = *text}, sema::Purpose::run, session);
+  if (!plan) return exit_failed;
+  std::vector<Wanted> wanted = wanted_by(*plan);
+  if (!name.empty()) std::erase_if(wanted, [&](const Wanted& each) { return each.settings.connector != name; });
+  if (wanted.empty()) {
+    if (!name.empty()) return fail(session, fmt::format("no stream of {} uses a connector {}", file, name));
+    session.out.write("The program uses no connectors.\n");
+    return exit_fine;
+  }
+  int code = exit_fine;
+  for (const Wanted& each : wanted) {
+    const ConnectorDescriptor* const type = session.catalog.connector(each.settings.type);
+    const Result<std::string> reached = type != nullptr && type->test != nullptr
+                                            ? type->test(each.settings, each.use)
+                                            : connect::reach_url(each.settings, each.use);
+    const std::string line = fmt::format("{} {}: {}", each.settings.connector, words(each.use),
+                                         reached ? *reached : "failed: " + reached.error().message());
+    session.out.write(session.out.shown(session.secrets == nullptr ? line : session.secrets->hidden(line)) + "\n");
+    session.out.flush();
+    if (!reached) code = exit_failed;
+  }
+  return code;
+}
+
+int run(const Invocation& invocation, Session& session) {
+  const std::string& action = invocation.positionals[0];
+  const auto argument = [&](std::size_t i) {
+    return invocation.positionals.size() > i ? invocation.positionals[i] : std::string();
+  };
+  if (action == "list" ? !argument(1).empty() : argument(1).empty() || (action == "info" && !argument(2).empty())) {
+    session.error.write(fmt::format("Error: {}\n", action == "list" ? "connector list takes no further argument"
+                                                   : action == "info"
+                                                       ? "connector info takes a type: connector info mqtt"
+                                                       : "connector test takes a program: connector test rules.vpl"));
+    return exit_usage;
+  }
+  if (action == "info") return info(argument(1), session);
+  if (action == "test") return test(argument(1), argument(2), session);
+  Invocation all;
+  all.positionals = {"connectors"};
+  return list_command().run(all, session);
+}
+
+}  // namespace
+
+Command connector_command() {
+  return {
+      .name = "connector",
+      .summary = "List connector types, describe one, or test the connectors of a program",
+      .description =
+          "test reaches the other side of all connectors that the program uses, as a run would, or of the one that is "
+          "named. It sends no row and takes "
+          "no event, and a program that is running keeps its connection.",
+      .examples = {{"does the program reach its broker, its files, its databases", "varpulis connector test rules.vpl"},
+                   {"the parameters of a type", "varpulis connector info mqtt"}},
+      .positionals = {{.name = "ACTION",
+                       .kind = ValueKind::choice,
+                       .summary = "What to do",
+                       .required = true,
+                       .choices = {"list", "info", "test"}},
+                      {.name = "TYPE|PROGRAM",
+                       .kind = ValueKind::file,
+                       .summary = "A type, for info; a program, for test"},
+                      {.name = "NAME", .kind = ValueKind::text, .summary = "Test only this connector"}},
+      .options = {credentials_option()},
+      .failure = "there is no such type, the program is invalid, or a connector does not reach its other side",
+      .run = &run};
+}
+
+}  // namespace varpulis::app

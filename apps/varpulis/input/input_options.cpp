@@ -1,0 +1,139 @@
+#include "apps/varpulis/input/input_options.h"
+
+#include <chrono>
+
+namespace varpulis::app {
+
+std::vector<Option> input_options(std::string_view format_name) {
+  return {
+      {.name = format_name,
+       .kind = ValueKind::choice,
+       .value_name = "FORMAT",
+       .default_value = "guess",
+       .summary = "Format of the events; guessed from the name, else from the content",
+       .choices = {"guess", "evt", "jsonl", "csv", "lines", "syslog", "logfmt", "cef", "clf"}},
+      {.name = "event-type",
+       .kind = ValueKind::text,
+       .value_name = "NAME",
+       .summary = "Type of records that name none (CSV rows, JSON objects without event_type)"},
+      {.name = "time-field",
+       .kind = ValueKind::text,
+       .value_name = "FIELD",
+       .summary = "What holds the event time: a field, a path (payload.ts_ms), or two fields (Date,Time); without it timestamp, else the field whose "
+                  "values are times in order; none looks for no such field"},
+      {.name = "time-format",
+       .kind = ValueKind::text,
+       .value_name = "FORMAT",
+       .summary = "How times are written, as for strptime: '%d/%m/%Y %H:%M:%S', %f for a fraction of a second; excel for the days of spreadsheets"},
+      {.name = "time-zone",
+       .kind = ValueKind::text,
+       .value_name = "ZONE",
+       .summary = "Zone of times that name none, such as Europe/Copenhagen; without it UTC"},
+      {.name = "time-unit",
+       .kind = ValueKind::choice,
+       .value_name = "UNIT",
+       .default_value = "auto",
+       .summary = "Unit of times given as numbers; auto goes by magnitude",
+       .choices = {"auto", "s", "ms", "us", "ns"}},
+      {.name = "records",
+       .kind = ValueKind::text,
+       .value_name = "PATH",
+       .summary = "The list in a JSON document whose elements are the events: Records[], or resourceLogs[].scopeLogs[].logRecords[]; the fields "
+                  "around it are in _parent"},
+      {.name = "columns",
+       .kind = ValueKind::text,
+       .value_name = "NAME:TYPE,...",
+       .summary = "Types of CSV columns: int, float, str, bool or timestamp; others follow the declared event, else the "
+                  "first 1,000 rows"},
+      {.name = "decimal",
+       .kind = ValueKind::choice,
+       .value_name = "MARK",
+       .default_value = "auto",
+       .summary = "What 1,234 and 1.234 are in a CSV whose cells leave it open: comma or point is the decimal mark",
+       .choices = {"auto", "comma", "point"}},
+      {.name = "header-line",
+       .kind = ValueKind::integer,
+       .value_name = "N",
+       .summary = "The line of a CSV that names the columns; found by itself where lines stand above the table",
+       .minimum = 1},
+      {.name = "encoding",
+       .kind = ValueKind::text,
+       .value_name = "NAME",
+       .summary = "Encoding of the input, such as windows-1252 or shift_jis; without it UTF-8 and UTF-16 are told apart, and "
+                  "what is neither is read as Windows-1252"},
+      {.name = "dead-letter",
+       .kind = ValueKind::file,
+       .value_name = "FILE",
+       .default_value = "varpulis-dlq.jsonl",
+       .summary = "Append bad records to this file, as JSON Lines with line, cause and text; made when the first one comes. "
+                  "none: only count them"},
+      {.name = "strict",
+       .summary = "Stop at the first record that is bad or misread; otherwise they are counted, and the first is told"},
+  };
+}
+
+Option equal_times_option() {
+  return {.name = "equal-times",
+          .kind = ValueKind::choice,
+          .value_name = "ORDER",
+          .default_value = "auto",
+          .summary = "In which order sorting leaves events of equal times: that of the input, or reversed; auto reverses them where the input "
+                     "runs backwards, newest first",
+          .choices = {"auto", "keep", "reverse"}};
+}
+
+bool keeps_bad_records(const Invocation& invocation) { return invocation.text("dead-letter") != "none"; }
+
+namespace {
+
+/// "zip:str,v:float" as pairs; a part without a colon has no type, which the reader refuses.
+std::vector<std::pair<std::string, std::string>> column_types(std::string_view list) {
+  std::vector<std::pair<std::string, std::string>> types;
+  while (!list.empty()) {
+    const std::string_view part = list.substr(0, list.find(','));
+    const std::size_t colon = std::min(part.rfind(':'), part.size());
+    types.emplace_back(part.substr(0, colon), part.substr(std::min(colon + 1, part.size())));
+    list.remove_prefix(std::min(part.size() + 1, list.size()));
+  }
+  return types;
+}
+
+}  // namespace
+
+codec::ReaderOptions reader_options(const Invocation& invocation, const std::string& path, std::string_view format_name) {
+  codec::ReaderOptions options;
+  options.csv.column_types = column_types(invocation.text("columns"));
+  options.path = path;
+  const std::string format = invocation.text(format_name), unit = invocation.text("time-unit");
+  if (format == "evt") options.format = codec::Format::evt;
+  if (format == "jsonl") options.format = codec::Format::json_lines;
+  if (format == "csv") options.format = codec::Format::csv;
+  if (format == "lines") options.format = codec::Format::lines;
+  if (format == "syslog") options.format = codec::Format::syslog;
+  if (format == "logfmt") options.format = codec::Format::logfmt;
+  if (format == "cef") options.format = codec::Format::cef;
+  if (format == "clf") options.format = codec::Format::clf;
+  options.decode.event_type = invocation.text("event-type");
+  options.times = {{.event = {},
+                    .field = invocation.text("time-field"),
+                    .format = invocation.text("time-format"),
+                    .zone = invocation.text("time-zone")}};
+  options.records = invocation.text("records");
+  options.now = EventTime{std::chrono::nanoseconds(std::chrono::system_clock::now().time_since_epoch()).count()};
+  if (unit == "s") options.decode.time_unit = codec::TimeUnit::seconds;
+  if (unit == "ms") options.decode.time_unit = codec::TimeUnit::milliseconds;
+  if (unit == "us") options.decode.time_unit = codec::TimeUnit::microseconds;
+  if (unit == "ns") options.decode.time_unit = codec::TimeUnit::nanoseconds;
+  const std::string decimal = invocation.text("decimal");
+  if (decimal == "comma") options.csv.decimal = codec::DecimalMark::comma;
+  if (decimal == "point") options.csv.decimal = codec::DecimalMark::point;
+  if (invocation.has("header-line")) options.csv.header_line = static_cast<std::uint64_t>(invocation.integer("header-line"));
+  const std::string equal_times = invocation.text("equal-times");
+  if (equal_times == "keep") options.equal_times = codec::EqualTimes::keep;
+  if (equal_times == "reverse") options.equal_times = codec::EqualTimes::reverse;
+  options.encoding = invocation.text("encoding");
+  options.strict = invocation.has("strict");
+  return options;
+}
+
+}  // namespace varpulis::app

@@ -1,0 +1,120 @@
+#include <cerrno>
+
+#include <poll.h>
+#include <unistd.h>
+
+#include <nlohmann/json.hpp>
+
+#include "apps/varpulis/cli/commands.h"
+#include "apps/varpulis/cli/run_clock.h"
+#include "apps/varpulis/interactive/interactive_shell.h"
+#include "apps/varpulis/interactive/line_editor.h"
+
+namespace varpulis::app {
+namespace {
+
+/// Waits for input, or until the session has something to do. False: the input has ended.
+bool read_some(Session& session, Clock& clock, const InteractiveSession& work, std::string& bytes) {
+  const std::optional<std::int64_t> wakes = work.wakes_at();
+  constexpr std::int64_t wait_max = 1000 * ns_per_ms;
+  const std::int64_t wait = wakes ? std::clamp<std::int64_t>(*wakes - clock.now(), 0, wait_max) : wait_max;
+  pollfd waited{.fd = session.input_descriptor, .events = POLLIN, .revents = 0};
+  if (::poll(&waited, 1, static_cast<int>((wait + ns_per_ms - 1) / ns_per_ms)) <= 0) return true;
+  char block[4096];
+  const ssize_t count = ::read(session.input_descriptor, block, sizeof block);
+  if (count < 0 && errno == EINTR) return true;
+  if (count <= 0) return false;
+  bytes.append(block, static_cast<std::size_t>(count));
+  return true;
+}
+
+/// Gives each whole line, and at the end what is left.
+template <typename Take>
+void take_lines(std::string& bytes, bool has_ended, const Take& take) {
+  std::size_t begin = 0;
+  for (std::size_t end = bytes.find('\n'); end != std::string::npos; end = bytes.find('\n', begin)) {
+    take(std::string_view(bytes).substr(begin, end - begin));
+    begin = end + 1;
+  }
+  bytes.erase(0, begin);
+  if (has_ended && !bytes.empty()) take(std::exchange(bytes, {}));
+}
+
+int run_json(Session& session, Clock& clock) {
+  InteractiveSession work(session, clock, {}, [&](const InteractiveSession::Json& response) {
+    session.out.write(response.dump(-1, ' ', false, InteractiveSession::Json::error_handler_t::replace) + "\n");
+  });
+  std::string bytes;
+  for (bool is_open = true; is_open && !work.has_ended() && !session.interrupted && session.out.is_open();) {
+    session.out.flush();
+    is_open = read_some(session, clock, work, bytes);
+    take_lines(bytes, !is_open, [&](std::string_view line) {
+      if (!work.has_ended() && line.find_first_not_of(" \t\r") != std::string_view::npos) work.take(InteractiveSession::Json::parse(line, nullptr, false));
+    });
+    if (!work.has_ended()) work.go_on();
+  }
+  return exit_fine;
+}
+
+int run_lines(Session& session, Clock& clock) {
+  InteractiveShell shell(session, clock);
+  std::string bytes;
+  for (bool is_open = true; is_open && !shell.work().has_ended() && !session.interrupted && session.out.is_open();) {
+    session.out.flush();
+    is_open = read_some(session, clock, shell.work(), bytes);
+    take_lines(bytes, !is_open, [&](std::string_view line) {
+      if (!shell.work().has_ended()) shell.take(line);
+    });
+    if (!shell.work().has_ended()) shell.work().go_on();
+  }
+  shell.end();
+  return exit_fine;
+}
+
+int run_terminal(Session& session, Clock& clock) {
+  const KeyMode keys(session.input_descriptor);
+  InteractiveShell shell(session, clock);
+  LineEditor editor(session.out, [&](std::string_view line) { return shell.completions(line); });
+  editor.ask(shell.prompt());
+  std::string bytes;
+  while (!shell.work().has_ended() && !editor.ended() && !session.interrupted) {
+    if (!read_some(session, clock, shell.work(), bytes)) break;
+    for (const char byte : std::exchange(bytes, {})) {
+      const std::optional<std::string> line = editor.take(byte);
+      if (!line) continue;
+      shell.take(*line);
+      if (shell.work().has_ended()) return exit_fine;
+      editor.ask(shell.prompt());
+    }
+    const std::optional<std::int64_t> wakes = shell.work().wakes_at();
+    if (!wakes || *wakes > clock.now()) continue;
+    editor.step_aside();
+    shell.work().go_on();
+    editor.come_back();
+  }
+  session.out.write("\n");
+  return exit_fine;
+}
+
+int run(const Invocation& invocation, Session& session) {
+  RunClock clock(session.interrupted);
+  if (invocation.has("json")) return run_json(session, clock);
+  const bool is_terminal = session.out.is_terminal() && ::isatty(session.input_descriptor) == 1;
+  return is_terminal ? run_terminal(session, clock) : run_lines(session, clock);
+}
+
+}  // namespace
+
+Command interactive_command() {
+  return {.name = "interactive",
+          .summary = "Write a program while its events come",
+          .description = "Type statements of VPL and events, and see at once what comes of them. A statement with a name that is there already takes its place, and streams "
+                         "keep what they have seen as far as it still has a meaning. `:help` shows what else can be typed; `:save` writes the program, with its events and "
+                         "results as a scenario beside it.\n\nOn a terminal the program does this when it is started without a command. `--json` is for other programs: a command on "
+                         "each line, and what comes of it as JSON Lines.",
+          .examples = {{"try the language", "varpulis interactive"}, {"from another program", "varpulis interactive --json"}},
+          .options = {{.name = "json", .summary = "Commands and answers are JSON Lines"}},
+          .run = &run};
+}
+
+}  // namespace varpulis::app

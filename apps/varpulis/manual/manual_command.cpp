@@ -1,0 +1,83 @@
+#include "apps/varpulis/cli/commands.h"
+#include "apps/varpulis/cli/help.h"
+#include "apps/varpulis/cli/session.h"
+#include "apps/varpulis/cli/version.h"
+#include "apps/varpulis/manual/connector_reference.h"
+#include "apps/varpulis/manual/language_reference.h"
+#include "apps/varpulis/manual/operator_reference.h"
+#include "apps/varpulis/manual/routes_reference.h"
+#include "telemetry/metrics.h"
+
+namespace varpulis::app {
+namespace {
+
+int run(const Invocation& invocation, Session& session) {
+  if (invocation.text("format") == "markdown") {
+    if (!invocation.positionals.empty())
+      return fail(session, "the Markdown page is about all commands: leave out the command");
+    session.out.write(markdown_reference());
+    return exit_fine;
+  }
+  if (invocation.text("format") == "metrics") {
+    if (!invocation.positionals.empty()) return fail(session, "the page about metrics is about no command: leave it out");
+    session.out.write(telemetry::metrics_page());
+    return exit_fine;
+  }
+  if (invocation.text("format") == "routes") {
+    if (!invocation.positionals.empty()) return fail(session, "the page about the server's interface is about no command: leave it out");
+    const Result<std::string> page = routes_reference();
+    if (!page) return fail(session, page.error());
+    session.out.write(*page);
+    return exit_fine;
+  }
+  if (invocation.text("format") == "connector") {
+    const catalog::ConnectorDescriptor* const type = invocation.positionals.empty() ? nullptr : session.catalog.connector(invocation.positionals[0]);
+    if (type == nullptr) return fail(session, fmt::format("name a type of connector; `{} connector list` shows all", program_name));
+    const Result<std::string> page = connector_reference(*type, session.catalog);
+    if (!page) return fail(session, fmt::format("the page needs files of the repository; run this in its root: {}", page.error().message()));
+    session.out.write(*page);
+    return exit_fine;
+  }
+  const bool is_about_operators = invocation.text("format") == "operators";
+  if (is_about_operators || invocation.text("format") == "language") {
+    if (!invocation.positionals.empty()) return fail(session, "the page about the language is about no command: leave it out");
+    if (!is_about_operators) {
+      session.out.write(language_reference(session.catalog));
+      return exit_fine;
+    }
+    const Result<std::string> page = operator_reference(session.catalog);
+    if (!page) return fail(session, fmt::format("an example cannot run here; run this in the root of the repository: {}", page.error().message()));
+    session.out.write(*page);
+    return exit_fine;
+  }
+  const Command* about = nullptr;
+  if (!invocation.positionals.empty()) {
+    about = find_command(invocation.positionals[0]);
+    if (about == nullptr) return fail(session, fmt::format("there is no command '{}'", invocation.positionals[0]));
+  }
+  session.out.write(manual_page(about));
+  return exit_fine;
+}
+
+}  // namespace
+
+Command manual_command() {
+  return {.name = "manual",
+          .aliases = {"man"},
+          .summary = "Print a manual page",
+          .examples = {{"read the page of a command", "varpulis manual simulate | man -l -"},
+                       {"install the page of the program", "varpulis manual > /usr/local/share/man/man1/varpulis.1"}},
+          .positionals = {{.name = "COMMAND",
+                           .kind = ValueKind::text,
+                           .summary = "The command; without it, the page of the program. With `--format connector` the type"}},
+          .options = {{.name = "format",
+                       .kind = ValueKind::choice,
+                       .value_name = "FORMAT",
+                       .default_value = "man",
+                       .summary = "Manual page; or a Markdown page about all commands, the language, its operators with examples, the metrics of a run, the interface of the server, or a type of connector",
+                       .choices = {"man", "markdown", "language", "operators", "metrics", "routes", "connector"}}},
+          .failure = "there is no such command",
+          .run = &run};
+}
+
+}  // namespace varpulis::app

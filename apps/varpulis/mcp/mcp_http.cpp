@@ -1,0 +1,128 @@
+#include "apps/varpulis/mcp/mcp_http.h"
+
+#include <condition_variable>
+#include <deque>
+#include <mutex>
+
+#include "apps/varpulis/cli/listen_address.h"
+#include "apps/varpulis/cli/random_text.h"
+#include "apps/varpulis/cli/version.h"
+#include "apps/varpulis/server/server_settings.h"
+#include "data/text.h"
+#include "net/credentials.h"
+#include "net/http_server.h"
+#include "net/listener.h"
+#include "server/origin.h"
+
+namespace varpulis::app {
+namespace {
+
+constexpr std::string_view mcp_path = "/mcp";
+constexpr std::size_t connections_max = 64, waiting_max = 64;
+constexpr std::chrono::milliseconds look_interval{200};  // at whether this program is to end
+
+struct Request {
+  std::uint64_t number = 0;
+  std::string body, origin;
+  McpServer::Headers headers;
+};
+
+/// What is wrong with a request before anybody has read its message.
+net::HttpAnswer refusal(int status, std::string_view why, std::string headers = {}) {
+  std::string body = R"({"jsonrpc": "2.0", "id": null, "error": {"code": -32000, "message": )";
+  data::append_json_text(body, why);
+  return {.status = status, .body = body + "}}\n", .headers = std::move(headers)};
+}
+
+/// Requests come on the network thread, and wait for the one that answers them.
+class Requests final : public net::HttpHandler {
+ public:
+  Requests(std::string key, bool is_for_this_machine) : key_(std::move(key)), is_for_this_machine_(is_for_this_machine) {}
+
+  /// The next one; none: there was none for a while.
+  [[nodiscard]] std::optional<Request> next() {
+    std::unique_lock lock(mutex_);
+    if (!came_.wait_for(lock, look_interval, [this] { return !waiting_.empty(); })) return std::nullopt;
+    Request request = std::move(waiting_.front());
+    waiting_.pop_front();
+    return request;
+  }
+  /// Of an answer to a page that may ask.
+  [[nodiscard]] std::string headers_for(std::string_view origin) const { return origins_.headers(origin); }
+
+ private:
+  std::optional<net::HttpAnswer> check(const net::HttpRequest& request) override {
+    // A page that somebody opens could call us under a name of its own that leads to this machine.
+    if (is_for_this_machine_ && !server::is_local_host(request.headers["Host"])) return refusal(403, "this server is for its own machine: call it by 127.0.0.1 or localhost");
+    const std::string_view origin = request.headers["Origin"];
+    if (!origins_.allows(origin)) return refusal(403, "pages of other machines may not call this server");
+    if (request.path != mcp_path) return refusal(404, "the protocol is spoken at /mcp");
+    if (request.method == "OPTIONS") {
+      return net::HttpAnswer{.status = 204, .body = {}, .headers = origins_.headers(origin) + "Access-Control-Allow-Methods: POST\r\nAccess-Control-Allow-Headers: authorization, content-type, mcp-method, mcp-name, mcp-protocol-version, mcp-session-id\r\n"};
+    }
+    if (request.method != "POST") return refusal(405, "messages are sent by POST; there is no stream of events, and no session to end", "Allow: POST\r\n" + origins_.headers(origin));
+    if (!has_key(request.headers["Authorization"])) return refusal(401, "the key is missing or wrong: send the header `Authorization: Bearer KEY`", "WWW-Authenticate: Bearer\r\n" + origins_.headers(origin));
+    const std::lock_guard lock(mutex_);
+    if (waiting_.size() >= waiting_max) return refusal(503, fmt::format("{} requests wait already", waiting_max), "Retry-After: 1\r\n");
+    return std::nullopt;
+  }
+  void handle(std::uint64_t number, net::HttpRequest&& request) override {
+    const auto text = [&](std::string_view name) { return std::string(request.headers[name]); };
+    Request taken{.number = number, .body = {}, .origin = text("Origin"), .headers = {.version = text("MCP-Protocol-Version"), .method = text("Mcp-Method"), .name = text("Mcp-Name")}};
+    taken.body = std::move(request.body);
+    const std::lock_guard lock(mutex_);
+    waiting_.push_back(std::move(taken));
+    came_.notify_one();
+  }
+  [[nodiscard]] bool has_key(std::string_view authorization) const {
+    constexpr std::size_t scheme_length = std::string_view("Bearer ").size();
+    const std::string_view scheme = authorization.substr(0, scheme_length);
+    return (scheme == "Bearer " || scheme == "bearer ") && net::is_same_secret(authorization.substr(scheme_length), key_);
+  }
+
+  const std::string key_;
+  const bool is_for_this_machine_;
+  const server::Origins origins_;  // pages of this machine
+  std::mutex mutex_;
+  std::condition_variable came_;
+  std::deque<Request> waiting_;
+};
+
+}  // namespace
+
+int serve_mcp_by_http(const Invocation& invocation, Session& session, McpServer& server) {
+  Result<net::Address> address = listen_address("http", invocation.text("http"));
+  if (!address) return fail(session, address.error());
+  Result<std::optional<net::Tls>> tls = tls_of(invocation);
+  if (!tls) return fail(session, tls.error());
+  const Result<bool> is_local = net::is_loopback(address->host);
+  if (!is_local) return fail(session, is_local.error());
+  const std::string given = invocation.has("key") ? invocation.text("key") : std::string(), key = given.empty() ? random_text() : given;
+  if (session.secrets != nullptr) session.secrets->add(key);
+  if (!*is_local && !*tls) session.error.write("note: without --tls-cert the key, and all that is said, can be read on its way\n");
+  address->tls = std::move(*tls);
+
+  net::Loop loop;
+  Requests requests(key, *is_local);
+  net::HttpServer::Options options{.address = *address};
+  options.connections_max = connections_max;
+  Result<std::unique_ptr<net::HttpServer>> opened = net::HttpServer::open(loop, std::move(options), requests);
+  if (!opened) return fail(session, opened.error());
+  net::HttpServer& http = **opened;
+  address->port = http.port();
+  http.start();
+  session.out.write(fmt::format("varpulis {} speaks the Model Context Protocol at {}://{}{}\n", version(), address->tls ? "https" : "http", address->text(), mcp_path));
+  session.out.write(given.empty() ? fmt::format("  key: {}   (made up for this time; --key sets one)\n", key) : std::string("  key: the one that was given\n"));
+  session.out.flush();
+  while (!session.interrupted) {
+    const std::optional<Request> request = requests.next();
+    if (!request) continue;
+    const std::optional<McpServer::Answer> answer = server.take(request->body, &request->headers);
+    constexpr int accepted = 202;
+    net::HttpAnswer reply{.status = answer ? answer->status : accepted, .body = answer ? answer->text : std::string(), .headers = requests.headers_for(request->origin)};
+    loop.post([&http, number = request->number, reply = std::move(reply)] { http.answer(number, reply); });
+  }
+  return exit_fine;
+}
+
+}  // namespace varpulis::app

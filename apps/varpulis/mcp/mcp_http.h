@@ -1,0 +1,11 @@
+#pragma once
+// The Model Context Protocol over HTTP ("streamable HTTP"): a request for each message, and its answer as JSON.
+#include "apps/varpulis/cli/command_line.h"
+#include "apps/varpulis/mcp/mcp_server.h"
+
+namespace varpulis::app {
+
+/// Serves until somebody stops the program, and gives the exit code. Whoever asks needs a key; one is made up where none is given.
+[[nodiscard]] int serve_mcp_by_http(const Invocation& invocation, Session& session, McpServer& server);
+
+}  // namespace varpulis::app

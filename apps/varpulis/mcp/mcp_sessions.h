@@ -1,0 +1,51 @@
+#pragma once
+// Sessions in which assistants write programs while their events come.
+#include <deque>
+#include <map>
+#include <memory>
+#include <string>
+
+#include <nlohmann/json.hpp>
+
+#include "apps/varpulis/interactive/interactive_session.h"
+
+namespace varpulis::app {
+
+class McpSessions {
+ public:
+  using Json = nlohmann::ordered_json;
+  static constexpr std::size_t sessions_max = 16;
+  static constexpr std::size_t kept_max = 10'000;  // outputs that nobody has fetched, and as many other responses
+  static constexpr std::int64_t idle_max = 10 * 60 * ns_per_s;
+
+  /// What a session has said, the oldest first.
+  struct Kept {
+    std::deque<Json> all;
+    std::uint64_t dropped = 0;  // since this was last told
+    void add(const Json& response);
+    /// Up to `count` of them.
+    [[nodiscard]] Json take(std::size_t count);
+  };
+  struct Writing {
+    std::unique_ptr<InteractiveSession> session;
+    Kept outputs, responses;
+    std::int64_t used = 0;  // by the clock
+  };
+
+  /// Both outlive this.
+  McpSessions(const Session& session, Clock& clock) : session_(session), clock_(clock) {}
+
+  /// The id is by chance: who does not know it has no part in the session. Errors: there are too many.
+  [[nodiscard]] Result<std::pair<std::string, Writing*>> begin();
+  /// Errors: there is none.
+  [[nodiscard]] Result<Writing*> find(const std::string& id);
+  /// Those that were idle for too long, and such as somebody has ended.
+  void remove_ended();
+
+ private:
+  const Session& session_;
+  Clock& clock_;
+  std::map<std::string, std::unique_ptr<Writing>> open_;
+};
+
+}  // namespace varpulis::app

@@ -1,0 +1,36 @@
+#include "apps/varpulis/cli/commands.h"
+#include "apps/varpulis/remote/remote_file.h"
+#include "apps/varpulis/remote/remote_options.h"
+
+namespace varpulis::app {
+namespace {
+
+Result<void> write(const Invocation& invocation, Session& session) {
+  const RemoteFile file{.url = invocation.text("server"), .key = invocation.text("api-key"), .program = invocation.text("name")};
+  // Whether they can be what they are meant to be. Nothing is sent.
+  VARPULIS_CHECK(RemoteServer::open({.url = file.url, .key = file.key, .origin = "--api-key"}, session.interrupted));
+  return write_remote_file(std::string(remote_file_name), file);
+}
+
+int run(const Invocation& invocation, Session& session) {
+  if (const Result<void> written = write(invocation, session); !written) return fail(session, written.error());
+  session.out.write(fmt::format("Created {}\n", remote_file_name));
+  return exit_fine;
+}
+
+}  // namespace
+
+Command init_command() {
+  return {.name = "init",
+          .summary = "Remember a server for the commands in this folder",
+          .description = "Writes .varpulis.toml, which deploy, pipelines, undeploy, status, logs and deploy-rules read, also in the folders below. Nobody else may read it. With a "
+                         "key in it, it does not belong into a repository.",
+          .examples = {{"the server of this machine", "varpulis init"}, {"another one, in a new folder", "mkdir plant && cd plant && varpulis init --server https://plant:9000"}},
+          .options = {{.name = "server", .kind = ValueKind::text, .value_name = "URL", .default_value = local_server, .summary = "The server"},
+                      {.name = "api-key", .kind = ValueKind::text, .value_name = "KEY", .summary = "The key of a tenant there"},
+                      {.name = "name", .letter = 'n', .kind = ValueKind::text, .value_name = "NAME", .summary = "The name that deploy gives to programs of this folder"}},
+          .failure = "there is such a file already, or it cannot be written",
+          .run = &run};
+}
+
+}  // namespace varpulis::app

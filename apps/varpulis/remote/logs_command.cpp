@@ -1,0 +1,107 @@
+#include "apps/varpulis/cli/commands.h"
+#include "apps/varpulis/remote/remote_options.h"
+#include "apps/varpulis/remote/remote_programs.h"
+#include "apps/varpulis/remote/remote_results.h"
+
+namespace varpulis::app {
+namespace {
+
+/// How long nothing may come before the server is asked whether the program is there at all.
+constexpr std::chrono::seconds silence{15};
+
+class Following {
+ public:
+  Following(Remote remote, std::unique_ptr<RemoteServer> second, std::string wanted, bool is_for_people, Session& session)
+      : remote_(std::move(remote)), second_(std::move(second)), wanted_(std::move(wanted)), session_(session), results_(is_for_people, session) {}
+
+  /// Until somebody ends it, over all interruptions. Errors: there is no such program, or no such server.
+  Result<void> go() {
+    while (!session_.interrupted) {
+      const Result<void> ended = follow();
+      if (session_.interrupted) break;
+      if (!ended && (!has_begun_ || ended.error().code() != ErrorCode::unavailable)) return ended;
+      if (!std::exchange(is_lost_, true)) note(fmt::format("{}; waiting for it to come back", ended ? fmt::format("{} has stopped", remote_.server->url()) : ended.error().message()));
+      if (!remote_.server->wait_for_retry()) break;
+    }
+    return {};
+  }
+
+ private:
+  Result<void> follow() {
+    VARPULIS_TRY(const RemoteProgram program, find());
+    results_.restart();
+    bool is_there = true;
+    VARPULIS_TRY(const RemoteServer::Answer answer, remote_.server->follow(program.path("/logs"), silence, [&](std::string_view text) {
+      greet(program);
+      results_.take(text);
+      is_there = !text.empty() || is_still_there(program);
+      return is_there && session_.out.is_open();
+    }));
+    if (!session_.out.is_open()) return Error(ErrorCode::cancelled, "nobody reads the results any more");
+    if (!is_there) return Error(ErrorCode::not_found, fmt::format("{} does not run on the server any more", program.name));
+    if (answer.is_refusal()) return answer.refusal();
+    return {};
+  }
+  /// By name each time: a server without a folder for its state comes back empty, and somebody deploys the program anew.
+  Result<RemoteProgram> find() {
+    VARPULIS_TRY(const std::vector<RemoteProgram> programs, remote_programs(*remote_.server));
+    if (!wanted_.empty()) return choose_program(programs, wanted_);
+    if (programs.size() != 1) return Error(ErrorCode::invalid_argument, fmt::format("{} programs run there: name one; `varpulis pipelines` lists them", programs.size()));
+    wanted_ = programs.front().name;
+    return programs.front();
+  }
+  /// A server that does not answer is noticed by the connection itself.
+  bool is_still_there(const RemoteProgram& program) {
+    const Result<RemoteServer::Answer> answer = second_->call("GET", program.path());
+    return !answer || !answer->is_refusal() || answer->refusal().code() != ErrorCode::not_found;
+  }
+  void greet(const RemoteProgram& program) {
+    if (!std::exchange(has_begun_, true)) note(fmt::format("what {} gives out from now on; Ctrl-C ends this", one_line(program.name)));
+    else if (is_lost_) note("connected again; what came out meanwhile is not shown");
+    is_lost_ = false;
+  }
+  void note(std::string_view text) {
+    session_.error.write(fmt::format("note: {}\n", text));
+    session_.error.flush();
+  }
+
+  Remote remote_;
+  std::unique_ptr<RemoteServer> second_;  // for questions while the first one follows
+  std::string wanted_;                    // empty: the only one that there is
+  Session& session_;
+  RemoteResults results_;
+  bool has_begun_ = false;  // it was followed at least once
+  bool is_lost_ = false;
+};
+
+Result<void> follow(const Invocation& invocation, Session& session) {
+  VARPULIS_TRY(Remote remote, open_remote(invocation, session));
+  VARPULIS_TRY(std::unique_ptr<RemoteServer> second, remote.server->another());
+  std::string wanted = invocation.has("pipeline-id") ? invocation.text("pipeline-id") : invocation.positionals.empty() ? remote.program : invocation.positionals[0];
+  return Following(std::move(remote), std::move(second), std::move(wanted), session.out.is_terminal() && !invocation.has("json"), session).go();
+}
+
+int run(const Invocation& invocation, Session& session) {
+  if (invocation.has("pipeline-id") && !invocation.positionals.empty()) {
+    session.error.write("Error: logs follows one program: name it as an argument or by --pipeline-id\n");
+    return exit_usage;
+  }
+  const Result<void> ended = follow(invocation, session);
+  return ended || ended.error().code() == ErrorCode::cancelled ? exit_fine : fail(session, ended.error());
+}
+
+}  // namespace
+
+Command logs_command() {
+  return {.name = "logs",
+          .summary = "Show what a program on a server gives out, as it comes",
+          .description = "Outputs and alerts from now on, until Ctrl-C. When the server stops, this waits for it to come back.",
+          .examples = {{"watch a program", "varpulis logs rules"}, {"its results for another program", "varpulis logs rules | jq ."}},
+          .positionals = {{.name = "PROGRAM", .kind = ValueKind::text, .summary = "Its name or id; not needed where there is only one"}},
+          .options = with_remote_options({{.name = "pipeline-id", .aliases = {"id"}, .kind = ValueKind::text, .value_name = "ID", .summary = "The same as the argument"},
+                                          {.name = "json", .summary = "Print JSON Lines on a terminal too"}}),
+          .failure = "the server has no such program, or none any more",
+          .run = &run};
+}
+
+}  // namespace varpulis::app

@@ -1,0 +1,67 @@
+#include "apps/varpulis/cli/commands.h"
+#include "apps/varpulis/remote/remote_options.h"
+#include "apps/varpulis/remote/remote_programs.h"
+#include "apps/varpulis/text/text_table.h"
+#include "data/text.h"
+
+namespace varpulis::app {
+namespace {
+
+std::string plain_listing(const std::vector<RemoteProgram>& programs) {
+  std::string out = fmt::format("Pipelines ({} total):\n", programs.size());
+  for (const RemoteProgram& each : programs) out += fmt::format("  {} | {} | {}\n", one_line(each.id), one_line(each.name), one_line(each.status));
+  return programs.empty() ? out + "  (none)\n" : out;
+}
+
+std::string table(const std::vector<RemoteProgram>& programs) {
+  if (programs.empty()) return "no programs yet: `varpulis deploy rules.vpl` brings one\n";
+  TableColumn names{.heading = "name", .cells = {}}, states{.heading = "status", .cells = {}}, ages{.heading = "deployed", .cells = {}}, ids{.heading = "id", .cells = {}};
+  for (const RemoteProgram& each : programs) {
+    names.cells.push_back(one_line(each.name));
+    states.cells.push_back(one_line(each.status));
+    ages.cells.push_back(fmt::format("{} ago", data::format_duration(static_cast<std::uint64_t>(std::max<std::int64_t>(each.uptime, 0) * ns_per_s))));
+    ids.cells.push_back(one_line(each.id));
+  }
+  return text_table({std::move(names), std::move(states), std::move(ages), std::move(ids)});
+}
+
+std::string json_lines(const std::vector<RemoteProgram>& programs) {
+  std::string out;
+  data::JsonLosses losses;
+  for (const RemoteProgram& each : programs) {
+    data::append_json(out, data::Value::map(each.all), losses);
+    out += '\n';
+  }
+  return out;
+}
+
+Result<std::vector<RemoteProgram>> programs_of(const Invocation& invocation, Session& session) {
+  VARPULIS_TRY(const Remote remote, open_remote(invocation, session));
+  return remote_programs(*remote.server);
+}
+
+int run(const Invocation& invocation, Session& session) {
+  if (invocation.has("plain") && invocation.has("json")) {
+    session.error.write("Error: --plain and --json exclude each other\n");
+    return exit_usage;
+  }
+  const Result<std::vector<RemoteProgram>> programs = programs_of(invocation, session);
+  if (!programs) return fail(session, programs.error());
+  if (invocation.has("json")) session.out.write(json_lines(*programs));
+  else session.out.write(invocation.has("plain") || !session.out.is_terminal() ? plain_listing(*programs) : table(*programs));
+  return exit_fine;
+}
+
+}  // namespace
+
+Command pipelines_command() {
+  return {.name = "pipelines",
+          .summary = "List the programs on a server",
+          .examples = {{"what runs there", "varpulis pipelines"}, {"for scripts", "varpulis pipelines --json | jq -r .name"}},
+          .options = with_remote_options({{.name = "plain", .summary = "A line `id | name | status` for each, as when the output is no terminal"},
+                                          {.name = "json", .summary = "A JSON object a line, with the text of the program"}}),
+          .failure = "the server cannot be asked",
+          .run = &run};
+}
+
+}  // namespace varpulis::app

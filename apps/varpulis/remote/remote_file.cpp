@@ -1,0 +1,96 @@
+#include "apps/varpulis/remote/remote_file.h"
+
+#include <cerrno>
+#include <filesystem>
+
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <toml++/toml.h>
+#include <unistd.h>
+
+#include "base/text_file.h"
+#include "data/text.h"
+
+namespace varpulis::app {
+namespace {
+
+struct Member {
+  std::string_view section, name;
+  std::string RemoteFile::*place;
+};
+constexpr Member members[] = {{"remote", "url", &RemoteFile::url}, {"remote", "api_key", &RemoteFile::key}, {"deploy", "name", &RemoteFile::program}};
+
+Result<void> read_section(const toml::table& section, std::string_view name, RemoteFile& file) {
+  for (const auto& [key, node] : section) {
+    const std::string_view given(key);
+    const auto* const member = std::ranges::find_if(members, [&](const Member& each) { return each.section == name && each.name == given; });
+    if (member == std::end(members)) return Error(ErrorCode::invalid_data, fmt::format("there is no `{}` in [{}]; it has {}", given, name, name == "remote" ? "url and api_key" : "name"));
+    const auto text = node.value<std::string>();
+    if (!text) return Error(ErrorCode::invalid_data, fmt::format("`{}` in [{}] is a text: \"...\"", given, name));
+    file.*member->place = *text;
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<RemoteFile> RemoteFile::parse(std::string_view text) {
+  try {
+    const toml::table root = toml::parse(text);
+    RemoteFile file;
+    for (const std::string_view name : {"remote", "deploy"}) {
+      if (const toml::table* const section = root[name].as_table(); section != nullptr) VARPULIS_CHECK(read_section(*section, name, file));
+    }
+    return file;
+  } catch (const toml::parse_error& error) {
+    return Error(ErrorCode::invalid_data, fmt::format("not TOML: line {}: {}", error.source().begin.line, error.description()));
+  }
+}
+
+std::string RemoteFile::text() const {
+  std::string text = "[remote]\nurl = ";
+  data::append_json_text(text, url);
+  if (!key.empty()) {
+    text += "\napi_key = ";
+    data::append_json_text(text, key);
+  }
+  text += "\n";
+  if (!program.empty()) {
+    text += "\n[deploy]\nname = ";
+    data::append_json_text(text, program);
+    text += "\n";
+  }
+  return text;
+}
+
+Result<std::optional<RemoteFile>> find_remote_file(const std::string& folder, std::vector<std::string>& notes) {
+  for (std::filesystem::path place = folder; !place.empty(); place = place.parent_path()) {
+    const std::string path = (place / remote_file_name).string();
+    struct stat status{};
+    if (::stat(path.c_str(), &status) == 0 && S_ISREG(status.st_mode)) {
+      // Whoever may write to a folder above could otherwise have programs and keys sent to a server of theirs.
+      if (status.st_uid == ::geteuid() || status.st_uid == 0) {
+        VARPULIS_TRY(const std::string text, read_file(path));
+        Result<RemoteFile> file = RemoteFile::parse(text);
+        if (!file) return Error(file.error().code(), fmt::format("{}: {}", path, file.error().message()));
+        if (!file->key.empty() && (status.st_mode & 077) != 0) notes.push_back(fmt::format("others may read {}, which holds a key: `chmod 600 {}`", path, path));
+        file->path = path;
+        return std::optional(std::move(*file));
+      }
+      notes.push_back(fmt::format("{} is passed over, as it belongs to another user", path));
+    }
+    if (place == place.root_path()) break;
+  }
+  return std::optional<RemoteFile>();
+}
+
+Result<void> write_remote_file(const std::string& path, const RemoteFile& file) {
+  const int descriptor = ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+  if (descriptor < 0 && errno == EEXIST) return Error(ErrorCode::already_exists, fmt::format("{} is there already: change it, or remove it first", path));
+  if (descriptor < 0) return Error(ErrorCode::io, fmt::format("cannot write {}: {}", path, std::strerror(errno)));
+  ::close(descriptor);
+  // It takes after the file that is there.
+  return write_file(path, file.text());
+}
+
+}  // namespace varpulis::app

@@ -1,0 +1,61 @@
+#include "apps/varpulis/remote/remote_options.h"
+
+#include <filesystem>
+
+#include "apps/varpulis/remote/remote_file.h"
+
+namespace varpulis::app {
+namespace {
+
+constexpr std::string_view key_variable = "VARPULIS_API_KEY";
+
+void note(Session& session, std::string_view text) { session.error.write(fmt::format("note: {}\n", text)); }
+
+/// Nobody has named a server.
+Result<Remote> open_local(std::string program, bool has_key, Session& session) {
+  const std::string ways = fmt::format("no server is named: say --server URL, set VARPULIS_SERVER, or let `varpulis init` write it to {}", remote_file_name);
+  // A key goes only to where somebody has sent it.
+  if (has_key) return Error(ErrorCode::invalid_argument, fmt::format("{}; on this machine it is mostly {}", ways, local_server));
+  VARPULIS_TRY(std::unique_ptr<RemoteServer> server, RemoteServer::open({.url = std::string(local_server)}, session.interrupted));
+  if (const Result<data::Map> answer = server->ask("GET", "/api/v1/pipelines?limit=1"); !answer) {
+    return Error(answer.error().code(), fmt::format("{}. The one of this machine cannot be taken: {}", ways, answer.error().message()));
+  }
+  note(session, fmt::format("no server is named, so this is about {} (`varpulis init` remembers it)", local_server));
+  return Remote{.server = std::move(server), .program = std::move(program)};
+}
+
+}  // namespace
+
+std::vector<Option> with_remote_options(std::vector<Option> own) {
+  own.push_back({.name = "server",
+                 .kind = ValueKind::text,
+                 .value_name = "URL",
+                 .environment = "VARPULIS_SERVER",
+                 .summary = "The server, such as https://host:9000; else the one that the nearest .varpulis.toml names, see init"});
+  own.push_back({.name = "api-key", .kind = ValueKind::text, .value_name = "KEY", .environment = key_variable, .summary = "The key of a tenant of that server"});
+  return own;
+}
+
+Result<Remote> open_remote(const Invocation& invocation, Session& session) {
+  std::error_code error;
+  const std::string folder = std::filesystem::current_path(error).string();
+  std::vector<std::string> notes;
+  VARPULIS_TRY(const std::optional<RemoteFile> found, find_remote_file(folder, notes));
+  for (const std::string& each : notes) note(session, each);
+  const RemoteFile file = found.value_or(RemoteFile());
+  RemotePlace place{.url = invocation.text("server")};
+  if (invocation.has("api-key")) {
+    place.key = invocation.text("api-key");
+    place.origin = session.environment(key_variable) == place.key ? key_variable : "--api-key";
+  } else if (place.url.empty() || place.url == file.url) {  // the key of the file is for the server of the file
+    place.key = file.key;
+    place.origin = file.path;
+  }
+  if (place.url.empty()) place.url = file.url;
+  if (session.secrets != nullptr) session.secrets->add(place.key);
+  if (place.url.empty()) return open_local(file.program, !place.key.empty(), session);
+  VARPULIS_TRY(std::unique_ptr<RemoteServer> server, RemoteServer::open(std::move(place), session.interrupted));
+  return Remote{.server = std::move(server), .program = file.program};
+}
+
+}  // namespace varpulis::app

@@ -1,0 +1,26 @@
+#pragma once
+// Which server a command talks to, and with which key.
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "apps/varpulis/cli/command.h"
+#include "apps/varpulis/cli/session.h"
+#include "apps/varpulis/remote/remote_server.h"
+
+namespace varpulis::app {
+
+/// What listens when `varpulis server` is started without options.
+inline constexpr std::string_view local_server = "http://127.0.0.1:9000";
+
+/// `--server` and `--api-key`, behind options of a command's own.
+[[nodiscard]] std::vector<Option> with_remote_options(std::vector<Option> own);
+
+struct Remote {
+  std::unique_ptr<RemoteServer> server;
+  std::string program;  // the name that `.varpulis.toml` gives to programs; empty: none
+};
+/// By the options, the environment, the nearest `.varpulis.toml`, else the server of this machine if it wants no key. Errors tell all these ways.
+[[nodiscard]] Result<Remote> open_remote(const Invocation& invocation, Session& session);
+
+}  // namespace varpulis::app

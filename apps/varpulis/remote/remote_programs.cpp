@@ -1,0 +1,86 @@
+#include "apps/varpulis/remote/remote_programs.h"
+
+#include "data/text.h"
+
+namespace varpulis::app {
+namespace {
+
+constexpr std::string_view programs_path = "/api/v1/pipelines";
+constexpr std::size_t page_size = 100;  // each comes with its text
+
+std::string text_of(const data::Map& map, std::string_view name) {
+  const data::Value* const value = map.find(name);
+  return value != nullptr && value->kind() == data::Kind::text ? std::string(value->as_text()) : std::string();
+}
+
+RemoteProgram program_of(const data::Map& map) {
+  const data::Value* const uptime = map.find("uptime_secs");
+  return {.id = text_of(map, "id"), .name = text_of(map, "name"), .status = text_of(map, "status"), .uptime = uptime != nullptr && uptime->kind() == data::Kind::integer ? uptime->as_integer() : 0, .all = map};
+}
+
+/// All that was found, if the server found something.
+Error refused(const RemoteServer::Answer& answer, const RemoteText& text, Session& session) {
+  const data::Value* const diagnostics = answer.body.find("diagnostics");
+  if (diagnostics == nullptr || diagnostics->kind() != data::Kind::array) return answer.refusal();
+  const std::string findings = text.findings(diagnostics->as_array(), session.error.is_colored());
+  if (findings.empty()) return answer.refusal();
+  session.error.write(findings);
+  return {ErrorCode::invalid_data, fmt::format("{} is not valid, and nothing has changed on the server", text.path())};
+}
+
+}  // namespace
+
+std::string RemoteProgram::path(std::string_view below) const { return fmt::format("{}/{}{}", programs_path, id, below); }
+
+Result<std::vector<RemoteProgram>> remote_programs(RemoteServer& server) {
+  std::vector<RemoteProgram> programs;
+  for (;;) {
+    VARPULIS_TRY(const data::Map page, server.ask("GET", fmt::format("{}?limit={}&offset={}", programs_path, page_size, programs.size())));
+    const data::Value* const list = page.find("pipelines");
+    if (list == nullptr || list->kind() != data::Kind::array) return server.stranger();
+    for (const data::Value& each : list->as_array()) {
+      if (each.kind() == data::Kind::map) programs.push_back(program_of(each.as_map()));
+    }
+    if (list->as_array().size() < page_size) return programs;
+  }
+}
+
+Result<RemoteProgram> choose_program(const std::vector<RemoteProgram>& programs, const std::string& wanted) {
+  std::vector<std::string> ids;
+  const RemoteProgram* found = nullptr;
+  for (const RemoteProgram& each : programs) {
+    if (each.id == wanted) return each;
+    if (each.name != wanted) continue;
+    found = &each;
+    ids.push_back(each.id);
+  }
+  if (ids.size() == 1) return *found;
+  if (!ids.empty()) return Error(ErrorCode::invalid_argument, fmt::format("{} programs are called {}: name one by its id, {}", ids.size(), wanted, fmt::join(ids, " or ")));
+  return Error(ErrorCode::not_found, fmt::format("no program has the name or id {}; `varpulis pipelines` lists them", wanted));
+}
+
+Result<Deployed> deploy_text(RemoteServer& server, const std::string& name, const RemoteText& text, const RemoteProgram* former, Session& session) {
+  if (former != nullptr && !former->is_running()) {
+    return Error(ErrorCode::unavailable, fmt::format("{} is there and does not run ({}), so no other version can take over: `varpulis undeploy {}` removes it and its state", name,
+                                                     one_line(former->status), former->id));
+  }
+  std::string body = "{\"name\": ";
+  data::append_json_text(body, name);
+  body += ", \"source\": ";
+  data::append_json_text(body, text.text());
+  body += "}";
+  VARPULIS_TRY(const RemoteServer::Answer answer, server.call("POST", former == nullptr ? std::string(programs_path) : former->path("/reload"), body));
+  if (answer.is_refusal()) return refused(answer, text, session);
+  session.error.write(text.warnings(session.error.is_colored()));
+  if (former != nullptr) return Deployed{.program = *former, .is_reloaded = true};
+  RemoteProgram program = program_of(answer.body);
+  if (program.id.empty()) return server.stranger();
+  return Deployed{.program = std::move(program)};
+}
+
+Result<void> remove_program(RemoteServer& server, const RemoteProgram& program) {
+  VARPULIS_CHECK(server.ask("DELETE", program.path()));
+  return {};
+}
+
+}  // namespace varpulis::app

@@ -1,0 +1,217 @@
+#include "apps/varpulis/remote/remote_server.h"
+
+#include <algorithm>
+#include <condition_variable>
+#include <future>
+#include <mutex>
+
+#include "apps/varpulis/cli/version.h"
+#include "base/display_width.h"
+#include "connect/json_answer.h"
+#include "net/backoff.h"
+#include "net/http_client.h"
+
+namespace varpulis::app {
+namespace {
+
+constexpr std::chrono::seconds answer_limit{60};  // a program may have connectors that take a while to open
+constexpr std::size_t answer_bytes_max = std::size_t{256} << 20U;
+constexpr std::size_t unread_bytes_max = std::size_t{4} << 20U;  // of an answer that goes on; the server waits meanwhile
+constexpr std::chrono::milliseconds look_interval{50};           // at whether this program is to end
+constexpr std::chrono::milliseconds retry_first{250}, retry_last{15'000};
+constexpr int fine = 200, redirects = 300, refusals = 400, unauthorized = 401;
+
+bool can_be_key(std::string_view text) {
+  return std::ranges::all_of(text, [](char c) { return c > 0x20 && c < 0x7f; });
+}
+
+Error ended() { return {ErrorCode::cancelled, "ended before the answer came"}; }
+
+/// The server wants a key, or another one. Says where the one that it got is from, and never what it is.
+Error wrong_key(const RemotePlace& place) {
+  if (place.key.empty()) {
+    return {ErrorCode::permission_denied,
+            fmt::format("API error ({}): {} wants a key: set VARPULIS_API_KEY, say --api-key, or let `varpulis init` write it to a file", unauthorized, place.url)};
+  }
+  return {ErrorCode::permission_denied, fmt::format("API error ({}): {} does not accept the key of {}: check it, and that it is for this server", unauthorized, place.url, place.origin)};
+}
+
+}  // namespace
+
+struct RemoteServer::Work final : net::HttpClient::Events {
+  /// What came, as the network thread leaves it.
+  struct Reply {
+    int status = 0;  // 0: there is no answer
+    std::string reason, location, body;
+    std::string failure;  // why there is none
+  };
+
+  Work(RemotePlace where, net::HttpUrl address, const std::atomic<bool>& stops) : place(std::move(where)), url(std::move(address)), interrupted(stops) {}
+  ~Work() { hang_up(); }
+
+  /// Afterwards the network thread has nothing to do with this.
+  void hang_up() {
+    std::promise<void> gone;
+    loop.post([&] {
+      client.reset();
+      gone.set_value();
+    });
+    gone.get_future().wait();
+  }
+  void send(std::string_view method, std::string_view path, std::string_view body, bool goes_on) {
+    std::string request = fmt::format("{} {}{} HTTP/1.1\r\nHost: {}\r\nUser-Agent: {}/{}\r\n", method, url.target, path, url.host, program_name, version());
+    request += fmt::format("Accept: {}\r\n", goes_on ? "text/event-stream, application/json" : "application/json");
+    if (!place.key.empty()) request += fmt::format("x-api-key: {}\r\n", place.key);
+    if (!body.empty()) request += "Content-Type: application/json\r\n";
+    if (!body.empty() || method != "GET") request += fmt::format("Content-Length: {}\r\n", body.size());
+    request += "\r\n";
+    request += body;
+    follows = goes_on;
+    reply.reset();
+    stream.clear();
+    loop.post([this, request = std::move(request)] {
+      if (!client) client = std::make_unique<net::HttpClient>(loop, url.server, answer_limit, *this);
+      client->send(request);
+    });
+  }
+  /// Waits until there is an answer or more of it, for `limit` at most. False: this program is to end.
+  bool wait(std::unique_lock<std::mutex>& lock, std::chrono::milliseconds limit) {
+    const auto end = std::chrono::steady_clock::now() + limit;
+    while (!reply && stream.empty() && !interrupted && std::chrono::steady_clock::now() < end) came.wait_for(lock, look_interval);
+    return !interrupted;
+  }
+
+  [[nodiscard]] Error stranger(std::string_view detail) const {
+    return {ErrorCode::invalid_data, fmt::format("what answers at {} is no server of Varpulis{}: check the address", place.url, detail.empty() ? std::string() : fmt::format(" ({})", detail))};
+  }
+  /// `reply`, if it is one of a server of programs.
+  [[nodiscard]] Result<Answer> understood() const {
+    if (reply->status == 0) return Error(ErrorCode::unavailable, reply->failure);
+    const std::string line = one_line(fmt::format("{} {}", reply->status, reply->reason));
+    if (reply->status >= redirects && reply->status < refusals) return stranger(fmt::format("{}; it leads to {}", line, one_line(reply->location)));
+    Result<data::Map> body = connect::read_answer(reply->body);
+    if (!body) return stranger(line);
+    if (reply->status >= refusals) {
+      const data::Value* const error = body->find("error");
+      if (error == nullptr || error->kind() != data::Kind::text) return stranger(line);
+    }
+    if (reply->status == unauthorized) return wrong_key(place);
+    return Answer{.status = reply->status, .body = std::move(*body)};
+  }
+
+  void progressed(const net::HttpResponse& response, std::string& body) override {
+    if (follows && response.status == fine) {
+      client->wait_for_ever();
+      const std::lock_guard lock(mutex);
+      stream += std::exchange(body, {});
+      if (stream.size() > unread_bytes_max) client->set_reading(false);
+      came.notify_one();
+    } else if (body.size() > answer_bytes_max) {
+      client->give_up(fmt::format("{} answers with more than {} MiB", url.server.text(), answer_bytes_max >> 20U));
+    }
+  }
+  void answered(const net::HttpResponse& response) override {
+    tell({.status = response.status, .reason = std::string(response.reason), .location = std::string(response.headers["Location"]), .body = std::string(response.body), .failure = {}});
+  }
+  void failed(const std::string& cause) override { tell({.status = 0, .reason = {}, .location = {}, .body = {}, .failure = cause}); }
+  void tell(Reply what) {
+    const std::lock_guard lock(mutex);
+    reply = std::move(what);
+    came.notify_one();
+  }
+
+  const RemotePlace place;
+  const net::HttpUrl url;
+  const std::atomic<bool>& interrupted;
+  net::Backoff backoff{retry_first, retry_last};
+  std::atomic<bool> follows = false;  // the answer goes on
+
+  std::mutex mutex;
+  std::condition_variable came;
+  std::string stream;  // what came of an answer that goes on, and was not taken yet
+  std::optional<Reply> reply;
+
+  net::Loop loop;
+  std::unique_ptr<net::HttpClient> client;  // of the network thread
+};
+
+Result<std::unique_ptr<RemoteServer>> RemoteServer::open(RemotePlace place, const std::atomic<bool>& interrupted) {
+  while (place.url.ends_with('/')) place.url.pop_back();
+  // Before anything quotes it.
+  if (place.url.find('@') != std::string::npos) return Error(ErrorCode::invalid_argument, "the address of a server holds no user and no password: it wants a key (--api-key)");
+  VARPULIS_TRY(net::HttpUrl url, net::HttpUrl::parse(place.url));
+  if (url.target.find('?') != std::string::npos || place.url.find('#') != std::string::npos) {
+    return Error(ErrorCode::invalid_argument, fmt::format("`{}` is no address of a server: leave out what follows the `{}`", place.url, url.target.find('?') == std::string::npos ? '#' : '?'));
+  }
+  if (url.target == "/") url.target.clear();
+  if (!can_be_key(place.key)) return Error(ErrorCode::invalid_argument, fmt::format("the key of {} cannot be one: it has a space, a line end or another character that keys do not have", place.origin));
+  return std::unique_ptr<RemoteServer>(new RemoteServer(std::make_unique<Work>(std::move(place), std::move(url), interrupted)));
+}
+
+RemoteServer::RemoteServer(std::unique_ptr<Work> work) : work_(std::move(work)) {}
+RemoteServer::~RemoteServer() = default;
+
+Result<std::unique_ptr<RemoteServer>> RemoteServer::another() const { return open(work_->place, work_->interrupted); }
+
+const std::string& RemoteServer::url() const { return work_->place.url; }
+
+Error RemoteServer::stranger(std::string_view detail) const { return work_->stranger(detail); }
+
+bool RemoteServer::Answer::is_refusal() const { return status >= refusals; }
+
+Error RemoteServer::Answer::refusal() const {
+  static constexpr int not_found = 404, server_errors = 500;
+  const ErrorCode code = status == not_found ? ErrorCode::not_found : status >= server_errors ? ErrorCode::unavailable : ErrorCode::invalid_argument;
+  return {code, fmt::format("API error ({}): {}", status, one_line(body.find("error")->as_text()))};
+}
+
+Result<RemoteServer::Answer> RemoteServer::call(std::string_view method, std::string_view path, std::string_view body) {
+  work_->send(method, path, body, false);
+  std::unique_lock lock(work_->mutex);
+  while (!work_->reply) {
+    if (work_->wait(lock, answer_limit)) continue;
+    lock.unlock();
+    work_->hang_up();
+    return ended();
+  }
+  return work_->understood();
+}
+
+Result<data::Map> RemoteServer::ask(std::string_view method, std::string_view path, std::string_view body) {
+  VARPULIS_TRY(Answer answer, call(method, path, body));
+  if (answer.is_refusal()) return answer.refusal();
+  return std::move(answer.body);
+}
+
+Result<RemoteServer::Answer> RemoteServer::follow(std::string_view path, std::chrono::milliseconds pause, const std::function<bool(std::string_view text)>& take) {
+  work_->send("GET", path, {}, true);
+  std::unique_lock lock(work_->mutex);
+  for (bool has_begun = false;;) {
+    const bool goes_on = work_->wait(lock, pause);
+    const std::string text = std::exchange(work_->stream, {});
+    if (goes_on && text.empty() && work_->reply) break;
+    lock.unlock();
+    if (!text.empty() && !std::exchange(has_begun, true)) work_->backoff.succeeded();
+    if (text.size() > unread_bytes_max) {
+      work_->loop.post([work = work_.get()] {
+        if (work->client) work->client->set_reading(true);
+      });
+    }
+    if (!goes_on || (has_begun && !take(text))) {
+      work_->hang_up();
+      return goes_on ? Result<Answer>(Answer{.status = fine, .body = {}}) : ended();
+    }
+    lock.lock();
+  }
+  if (work_->reply->status == fine) return Answer{.status = fine, .body = {}};
+  return work_->understood();
+}
+
+bool RemoteServer::wait_for_retry() {
+  const auto end = std::chrono::steady_clock::now() + work_->backoff.next();
+  std::unique_lock lock(work_->mutex);
+  while (!work_->interrupted && std::chrono::steady_clock::now() < end) work_->came.wait_for(lock, look_interval);
+  return !work_->interrupted;
+}
+
+}  // namespace varpulis::app

@@ -1,0 +1,140 @@
+#include "apps/varpulis/remote/remote_text.h"
+
+#include "sema/secret_places.h"
+#include "vpl/render_text.h"
+
+namespace varpulis::app {
+namespace {
+
+bool is_about_import(const Diagnostic& diagnostic) { return diagnostic.code == "E190" || diagnostic.code == "E191" || diagnostic.code == "E192"; }
+
+std::string text_of(const data::Map& map, std::string_view name) {
+  const data::Value* const value = map.find(name);
+  return value != nullptr && value->kind() == data::Kind::text ? std::string(value->as_text()) : std::string();
+}
+
+std::int64_t number_of(const data::Map& map, std::string_view name) {
+  const data::Value* const value = map.find(name);
+  return value != nullptr && value->kind() == data::Kind::integer ? value->as_integer() : 1;
+}
+
+template <typename Use>
+void for_each_object(const data::Map& map, std::string_view name, Use use) {
+  const data::Value* const list = map.find(name);
+  if (list == nullptr || list->kind() != data::Kind::array) return;
+  for (const data::Value& each : list->as_array()) {
+    if (each.kind() == data::Kind::map) use(each.as_map());
+  }
+}
+
+vpl::TextStyle style(bool is_colored) { return {.layout = vpl::TextLayout::check, .color = is_colored}; }
+
+}  // namespace
+
+Result<RemoteText> RemoteText::read(const std::string& path, Session& session) {
+  VARPULIS_TRY(std::string text, read_program(path));
+  engine::Compilation compilation = compile({.name = path, .text = std::move(text)}, sema::Purpose::check, session);
+  Diagnostics imports;
+  for (const Diagnostic& each : compilation.diagnostics.all()) {
+    if (is_about_import(each)) imports.add(each);
+  }
+  if (imports.has_errors()) {
+    session.error.write(vpl::render_text(imports, compilation.sources, style(session.error.is_colored())));
+    return Error(ErrorCode::invalid_data, fmt::format("{} in {}", counted(imports.count(Severity::error), "error"), path));
+  }
+  sema::hide_secrets(compilation.sources, session.catalog);
+  return RemoteText(path, std::move(compilation));
+}
+
+RemoteText::RemoteText(std::string path, engine::Compilation compilation) : path_(std::move(path)), compilation_(std::move(compilation)) {
+  // As the compiler does it: what is imported stands before the file that imports it.
+  std::vector<std::uint32_t> files;
+  for (const vpl::Statement& statement : compilation_.program.statements) {
+    if (std::ranges::find(files, statement.at.file) == files.end()) files.push_back(statement.at.file);
+  }
+  if (files.empty()) files.push_back(0);
+  std::uint32_t line = 1;
+  for (const std::uint32_t file : files) {
+    std::string text = without_imports(file);
+    if (files.size() > 1) {
+      text_ += fmt::format("# {}\n", one_line(compilation_.sources.name(file)));
+      ++line;
+      if (!text.ends_with('\n')) text += '\n';
+    }
+    parts_.push_back({.file = file, .first_line = line});
+    line += static_cast<std::uint32_t>(std::ranges::count(text, '\n'));
+    text_ += text;
+  }
+}
+
+/// With blanks in their place, so that all else stays where it is.
+std::string RemoteText::without_imports(std::uint32_t file) const {
+  std::string text(compilation_.sources.text(file));
+  for (const vpl::Statement& statement : compilation_.program.statements) {
+    if (statement.at.file != file || !std::holds_alternative<vpl::ImportStatement>(statement.node)) continue;
+    for (std::uint32_t i = statement.at.begin; i < statement.at.end; ++i) {
+      if (text[i] != '\n') text[i] = ' ';
+    }
+  }
+  return text;
+}
+
+bool RemoteText::has_streams() const {
+  return !compilation_.plan || !compilation_.plan->stages.empty();
+}
+
+std::string RemoteText::findings(const data::Array& diagnostics, bool is_colored) const {
+  Diagnostics all;
+  for (const data::Value& value : diagnostics) {
+    if (value.kind() != data::Kind::map) continue;
+    const data::Map& given = value.as_map();
+    const std::string severity = text_of(given, "severity");
+    Diagnostic diagnostic{.code = text_of(given, "code"),
+                          .severity = severity == "error" ? Severity::error : severity == "warning" ? Severity::warning : Severity::note,
+                          .message = text_of(given, "message"),
+                          .at = span_of(given),
+                          .label = text_of(given, "label"),
+                          .labels = {},
+                          .help = text_of(given, "help"),
+                          .fixes = {}};
+    for_each_object(given, "labels", [&](const data::Map& label) { diagnostic.labels.push_back({.at = span_of(label), .message = text_of(label, "message")}); });
+    for_each_object(given, "fixes", [&](const data::Map& fix) {
+      diagnostic.fixes.push_back({.at = span_of(fix), .replacement = text_of(fix, "replacement"), .title = text_of(fix, "title")});
+    });
+    all.add(std::move(diagnostic));
+  }
+  return vpl::render_text(all, compilation_.sources, style(is_colored));
+}
+
+std::string RemoteText::warnings(bool is_colored) const {
+  Diagnostics warnings;
+  for (const Diagnostic& each : compilation_.diagnostics.all()) {
+    if (each.severity == Severity::warning) warnings.add(each);
+  }
+  return vpl::render_text(warnings, compilation_.sources, style(is_colored));
+}
+
+SourceSpan RemoteText::span_of(const data::Map& place) const {
+  const std::int64_t line = number_of(place, "line");
+  // The last part that begins before it; a place beyond the text is at its end.
+  const Part* part = &parts_.front();
+  for (const Part& each : parts_) {
+    if (each.first_line <= line) part = &each;
+  }
+  const std::uint32_t begin = offset_of(*part, line, number_of(place, "column"));
+  return {.file = part->file, .begin = begin, .end = std::max(begin, offset_of(*part, number_of(place, "end_line"), number_of(place, "end_column")))};
+}
+
+std::uint32_t RemoteText::offset_of(const Part& part, std::int64_t line, std::int64_t column) const {
+  const std::string_view text = compilation_.sources.text(part.file);
+  const std::int64_t last = std::ranges::count(text, '\n') + 1;
+  std::size_t at = compilation_.sources.line_begin(part.file, static_cast<std::uint32_t>(std::clamp<std::int64_t>(line - part.first_line + 1, 1, last)));
+  // Columns count characters.
+  for (std::int64_t i = 1; i < column && at < text.size() && text[at] != '\n'; ++i) {
+    do ++at;
+    while (at < text.size() && (static_cast<unsigned char>(text[at]) & 0xc0U) == 0x80U);
+  }
+  return static_cast<std::uint32_t>(at);
+}
+
+}  // namespace varpulis::app

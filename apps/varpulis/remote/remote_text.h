@@ -1,0 +1,43 @@
+#pragma once
+// Programs as servers take them: one text, with all that they import.
+#include <string>
+#include <vector>
+
+#include "apps/varpulis/input/program_file.h"
+#include "base/diagnostic.h"
+#include "data/value.h"
+
+namespace varpulis::app {
+
+class RemoteText {
+ public:
+  /// Reads the program and what it imports. Mistakes are left to the server, which may know another release of the language; only imports that cannot be
+  /// followed are an error here, and are printed.
+  [[nodiscard]] static Result<RemoteText> read(const std::string& path, Session& session);
+
+  [[nodiscard]] const std::string& text() const { return text_; }
+  [[nodiscard]] const std::string& path() const { return path_; }
+  /// Whether there is anything in it that runs; files that only others import have constants and functions alone.
+  [[nodiscard]] bool has_streams() const;
+
+  /// What a server found wrong, `{code, severity, message, line, column, ...}` each, as `check` shows it: with the lines of the files.
+  [[nodiscard]] std::string findings(const data::Array& diagnostics, bool is_colored) const;
+  /// What may be wrong, as far as it can be told here.
+  [[nodiscard]] std::string warnings(bool is_colored) const;
+
+ private:
+  /// From this line on the text is that of a file.
+  struct Part {
+    std::uint32_t file = 0, first_line = 1;
+  };
+  RemoteText(std::string path, engine::Compilation compilation);
+  [[nodiscard]] std::string without_imports(std::uint32_t file) const;
+  [[nodiscard]] SourceSpan span_of(const data::Map& place) const;
+  [[nodiscard]] std::uint32_t offset_of(const Part& part, std::int64_t line, std::int64_t column) const;
+
+  std::string path_, text_;
+  engine::Compilation compilation_;
+  std::vector<Part> parts_;
+};
+
+}  // namespace varpulis::app

@@ -1,0 +1,56 @@
+#include "apps/varpulis/cli/commands.h"
+#include "apps/varpulis/remote/remote_options.h"
+#include "data/text.h"
+
+namespace varpulis::app {
+namespace {
+
+using data::Value;
+
+std::string shown(const Value* value) { return value == nullptr || value->is_absent() ? std::string("?") : one_line(data::display(*value)); }
+/// 0 stands for none.
+std::string limit(const Value* value) { return value != nullptr && value->is_number() && value->as_double() == 0 ? std::string("no limit") : shown(value); }
+
+std::string text_of(const data::Map& usage) {
+  std::string out = fmt::format("Tenant: {}\n  Events processed:      {}\n  Output events emitted: {}\n  Active pipelines:      {}\n", shown(usage.find("tenant_id")),
+                                shown(usage.find("events_processed")), shown(usage.find("output_events_emitted")), shown(usage.find("active_pipelines")));
+  const Value* const found = usage.find("quota");
+  if (found == nullptr || found->kind() != data::Kind::map) return out;
+  const data::Map& quota = found->as_map();
+  return out + fmt::format("Quota:\n  Max pipelines:            {}\n  Max events per second:    {}\n  Max streams per pipeline: {}\n", limit(quota.find("max_pipelines")),
+                           limit(quota.find("max_events_per_second")), limit(quota.find("max_streams_per_pipeline")));
+}
+
+Result<data::Map> usage_of(const Invocation& invocation, Session& session) {
+  VARPULIS_TRY(const Remote remote, open_remote(invocation, session));
+  VARPULIS_TRY(data::Map usage, remote.server->ask("GET", "/api/v1/usage"));
+  if (usage.find("tenant_id") == nullptr) return remote.server->stranger();
+  return usage;
+}
+
+int run(const Invocation& invocation, Session& session) {
+  const Result<data::Map> usage = usage_of(invocation, session);
+  if (!usage) return fail(session, usage.error());
+  if (!invocation.has("json")) {
+    session.out.write(text_of(*usage));
+    return exit_fine;
+  }
+  std::string out;
+  data::JsonLosses losses;
+  data::append_json(out, Value::map(*usage), losses);
+  session.out.write(out + "\n");
+  return exit_fine;
+}
+
+}  // namespace
+
+Command status_command() {
+  return {.name = "status",
+          .summary = "Say what a tenant uses of a server, and what it may",
+          .examples = {{"how much is used", "varpulis status"}},
+          .options = with_remote_options({{.name = "json", .summary = "Print one JSON object"}}),
+          .failure = "the server cannot be asked",
+          .run = &run};
+}
+
+}  // namespace varpulis::app

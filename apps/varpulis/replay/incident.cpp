@@ -1,0 +1,187 @@
+#include "apps/varpulis/replay/incident.h"
+
+#include "apps/varpulis/cli/run_clock.h"
+#include "apps/varpulis/input/input_options.h"
+#include "apps/varpulis/replay/archive.h"
+#include "apps/varpulis/replay/pseudonyms.h"
+#include "apps/varpulis/run/run_options.h"
+#include "apps/varpulis/text/listing.h"
+#include "live/message_batch.h"
+
+namespace varpulis::app {
+namespace {
+
+constexpr std::uint32_t event_program = 1;
+
+/// The recorded answers, to questions and with values that are masked.
+class MaskedAnswers final : public catalog::RecordedAnswers {
+ public:
+  MaskedAnswers(std::shared_ptr<const catalog::RecordedAnswers> answers, Pseudonyms& names) : answers_(std::move(answers)), names_(names) {}
+  [[nodiscard]] catalog::LookupAnswer find(std::size_t lookup, std::uint64_t position, const data::Value& key) const override {
+    const std::lock_guard lock(mutex_);
+    catalog::LookupAnswer answer = answers_->find(lookup, position, names_.original(key));
+    answer.fields = names_.masked(data::Value::map(std::move(answer.fields))).as_map();
+    if (!answer.cause.empty()) answer.cause = "there was no answer";  // the message may name the key
+    return answer;
+  }
+
+ private:
+  std::shared_ptr<const catalog::RecordedAnswers> answers_;
+  Pseudonyms& names_;
+  mutable std::mutex mutex_;
+};
+
+/// Takes what comes out of a run that is made for its state.
+class Nowhere final : public engine::OutputSink {
+ public:
+  void output(const data::Rows&, std::size_t, std::size_t) override {}
+  void print(std::string_view) override {}
+  void log(catalog::LogLevel, std::string_view, std::string_view) override {}
+  void alert(std::string_view, std::string_view, std::string_view) override {}
+  void warning(std::string_view, std::string_view) override {}
+  void write(std::size_t, const data::Rows&, std::size_t, std::size_t) override {}
+};
+
+struct Copied {
+  std::uint64_t messages = 0;
+  bool has_all = true;  // to the end of the recording
+};
+
+/// Copies what came after `from` and not after `until`.
+Result<Copied> copy(journal::Journal& from, journal::Journal& to, const IncidentOptions& options, Pseudonyms* names) {
+  Copied copied;
+  if (from.next_number(event_program) <= 1) return copied;
+  VARPULIS_TRY(journal::Journal::Reader reader, from.read(event_program, 1));
+  bool has_begun = !options.from;
+  std::string left_out;  // belongs to the entry behind it
+  for (;;) {
+    VARPULIS_TRY(const std::optional<journal::Entry> entry, reader.next());
+    if (!entry) return copied;
+    std::string bytes(entry->bytes);
+    std::uint8_t kind = entry->kind;
+    if (live::has_messages(kind)) {
+      live::MessageBatchView batch = live::MessageBatchView::of(kind, entry->bytes);
+      if (options.until && batch.arrival > *options.until) {
+        copied.has_all = false;
+        return copied;
+      }
+      has_begun = has_begun || batch.arrival > *options.from;
+      std::vector<std::string> payloads, members;
+      std::vector<catalog::SourceMessage> messages;
+      for (catalog::SourceMessage message; batch.next(message);) {
+        copied.messages += has_begun ? 1 : 0;
+        if (names == nullptr) continue;
+        payloads.push_back(names->masked(message.payload));
+        members.push_back(message.members.empty() ? std::string() : names->masked(fmt::format("{{{}}}", message.members)));
+        messages.push_back(message);
+      }
+      for (std::size_t i = 0; i < messages.size(); ++i) {
+        messages[i].payload = payloads[i];
+        if (!members[i].empty()) messages[i].members = std::string_view(members[i]).substr(1, members[i].size() - 2);
+      }
+      if (names != nullptr) {
+        live::MessageBatch masked;
+        masked.encode(batch.connector, batch.arrival, {.part = std::string(batch.part), .text = std::string(batch.place)}, messages);
+        kind = masked.kind;
+        bytes = std::move(masked.bytes);
+      }
+    }
+    const auto append = [&](std::uint8_t entry_kind, std::string_view text) -> Result<void> {
+      VARPULIS_TRY(const auto appended, to.append(event_program, entry_kind, std::span(&text, 1)));
+      if (!appended) return Error(ErrorCode::io, "there is no room for a copy of the recording in the folder for temporary files; TMPDIR names another one");
+      return {};
+    };
+    if (entry->kind == live::left_out_entry && !has_begun) {
+      left_out = std::move(bytes);
+      continue;
+    }
+    if (has_begun && !left_out.empty()) VARPULIS_CHECK(append(live::left_out_entry, left_out));
+    left_out.clear();
+    if (has_begun) VARPULIS_CHECK(append(kind, bytes));
+  }
+}
+
+/// Runs the program over a journal, from a state, as far as `until`, and lets somebody look at what it is then.
+template <typename Use>
+Result<void> run_over(journal::Journal& journal, live::CheckpointStore* start, const std::shared_ptr<const plan::Plan>& plan, std::optional<std::int64_t> until,
+                      const Invocation& invocation, Session& session, const Use& use) {
+  RunClock clock(session.interrupted);
+  live::Intake::Options input{.input = reader_options(invocation, ""), .journal = &journal, .is_replay = true, .until = until};
+  use_declarations(input.input, *plan);
+  VARPULIS_TRY(const std::unique_ptr<live::Intake> intake, live::Intake::open(*plan, session.catalog, clock, std::move(input)));
+  Nowhere nowhere;
+  live::Deployment::Options options = deployment_options_of(invocation, *plan);
+  options.checkpoint_interval = INT64_MAX / 2;
+  live::Deployment deployment(std::make_unique<engine::Engine>(plan, engine_options_of(invocation), nowhere), {.clock = &clock, .outlets = nullptr, .checkpoints = start}, std::move(options));
+  if (start != nullptr) {
+    VARPULIS_TRY([[maybe_unused]] const bool has_resumed, deployment.resume(*intake));
+  }
+  for (auto step = live::Deployment::Step::went_on; step == live::Deployment::Step::went_on;) {
+    if (session.interrupted) return Error(ErrorCode::unavailable, "interrupted: nothing was written");
+    VARPULIS_TRY(step, deployment.step(*intake));
+  }
+  deployment.drain();
+  return use(deployment, *intake);
+}
+
+Result<std::shared_ptr<const plan::Plan>> plan_of(const ProgramText& program, Session& session) {
+  std::shared_ptr<const plan::Plan> plan = load(program, sema::Purpose::simulate, session);
+  if (!plan) return Error(ErrorCode::invalid_data, "the recorded program has mistakes for this release");
+  return plan;
+}
+
+}  // namespace
+
+Result<void> export_incident(Recording& recording, const IncidentOptions& options, const Invocation& invocation, Session& session) {
+  const bool masks = !options.masked.empty();
+  if (masks && recording.first_position() > 0) {
+    return Error(ErrorCode::unsupported, "--mask needs a recording that begins with the program: this one begins with a state, in which values of earlier events stand as they are");
+  }
+  VARPULIS_TRY(const TemporaryFolder folder, TemporaryFolder::make(session));
+  Pseudonyms names(options.masked);
+  const bool has_answers = recording.answers() != nullptr;
+  const std::shared_ptr<const catalog::RecordedAnswers> answers =
+      masks && has_answers ? std::make_shared<MaskedAnswers>(recording.answers(), names) : std::shared_ptr<const catalog::RecordedAnswers>(recording.answers());
+  const ProgramText program = recording.program_with(answers);
+  VARPULIS_TRY(const std::shared_ptr<const plan::Plan> plan, plan_of(program, session));
+
+  Copied copied;
+  {
+    VARPULIS_TRY(const std::unique_ptr<Recording> incident, Recording::begin(folder.path() + "/incident", program, invocation, session));
+    // What came before has to be masked too, for the state that it leaves.
+    std::unique_ptr<journal::Disk> disk = journal::system_disk();
+    std::unique_ptr<journal::Journal> masked;
+    if (masks && options.from) {
+      VARPULIS_TRY(masked, journal::Journal::open(*disk, folder.path() + "/masked", {}));
+      IncidentOptions all = options;
+      all.from.reset();
+      VARPULIS_TRY([[maybe_unused]] const Copied before, copy(recording.journal(), *masked, all, &names));
+    }
+    journal::Journal& events = masked ? *masked : recording.journal();
+    VARPULIS_TRY(copied, copy(events, incident->journal(), options, masked || !masks ? nullptr : &names));
+    if (copied.messages == 0) return Error(ErrorCode::not_found, "no message came in that time");
+    const auto keep_start = [&](const live::Deployment& deployment, const live::Intake& intake) { return incident->keep_start(deployment, intake); };
+    if (options.from) {
+      VARPULIS_CHECK(run_over(events, &recording.start(), plan, options.from, invocation, session, keep_start));
+    } else {
+      std::vector<std::string> damaged;
+      VARPULIS_TRY(const std::optional<live::Checkpoint> start, recording.start().latest(damaged));
+      if (start) VARPULIS_CHECK(live::CheckpointFolder(folder.path() + "/incident", "start").save(*start));
+    }
+    if (has_answers && !plan->lookups.empty()) {
+      // A run over what is left asks for the answers that are needed.
+      incident->listen(*plan);
+      live::CheckpointFolder start(folder.path() + "/incident", "start");
+      VARPULIS_CHECK(run_over(incident->journal(), &start, plan, std::nullopt, invocation, session, [](const auto&, const auto&) { return Result<void>(); }));
+    }
+    VARPULIS_CHECK(incident->journal().sync());
+  }
+  if (const std::vector<std::string> unmet = names.unmet(); !unmet.empty()) {
+    return Error(ErrorCode::not_found, fmt::format("no event has a field {}, so nothing was written: is it called otherwise?", fmt::join(unmet, ", ")));
+  }
+  VARPULIS_CHECK(pack(folder.path() + "/incident", "incident", options.path));
+  session.error.write(fmt::format("{}: {} messages, with the program and the state in which it began; `varpulis replay {}` runs it\n", options.path, grouped(copied.messages), options.path));
+  return {};
+}
+
+}  // namespace varpulis::app

@@ -1,0 +1,136 @@
+#include "apps/varpulis/replay/recording.h"
+
+#include <filesystem>
+
+#include "apps/varpulis/input/input_options.h"
+#include "apps/varpulis/input/program_files.h"
+#include "apps/varpulis/replay/archive.h"
+#include "apps/varpulis/run/run_options.h"
+#include "apps/varpulis/state/stored_states.h"
+#include "base/assert.h"
+#include "base/text_file.h"
+
+namespace varpulis::app {
+namespace {
+
+constexpr std::string_view start_name = "start";
+
+/// Options on which results depend, beside the program: how events are read, and the limits of the engine.
+std::vector<Option> recorded_options() {
+  std::vector<Option> options = input_options();
+  for (Option& each : plain_engine_options()) options.push_back(std::move(each));
+  std::erase_if(options, [](const Option& option) { return option.name == "dead-letter" || option.name == "batch-size" || option.name == "workers"; });
+  return options;
+}
+
+/// A folder of checkpoints that is read, and left as it is.
+class OnlyRead final : public live::CheckpointStore {
+ public:
+  explicit OnlyRead(const std::string& folder) : checkpoints_(folder, start_name) {}
+  [[nodiscard]] Result<void> save(const live::Checkpoint& /*checkpoint*/) override { return {}; }
+  [[nodiscard]] Result<std::optional<live::Checkpoint>> latest(std::vector<std::string>& damaged) override { return checkpoints_.latest(damaged); }
+
+ private:
+  live::CheckpointFolder checkpoints_;
+};
+
+std::string file_of(const std::string& folder, std::size_t number) { return fmt::format("{}/program/{}.vpl", folder, number); }
+
+}  // namespace
+
+Recording::~Recording() {
+  if (recorder_ == nullptr) return;
+  if (const Result<void> kept = recorder_->outcome(); !kept) told_->write(fmt::format("warning: the recording lacks answers of lookups: {}\n", kept.error().message()));
+}
+
+Result<std::unique_ptr<Recording>> Recording::begin(const std::string& folder, const ProgramText& program, const Invocation& options, Session& session) {
+  std::error_code error;
+  if (std::filesystem::exists(folder + "/program", error)) {
+    return Error(ErrorCode::invalid_argument, fmt::format("{} has a recording already; give each its own folder", folder));
+  }
+  std::filesystem::create_directories(folder + "/program", error);
+  if (error) return Error(ErrorCode::io, fmt::format("cannot make the folder {}: {}", folder, error.message()));
+  std::unique_ptr<Recording> recording(new Recording);
+  recording->folder_ = folder;
+  VARPULIS_TRY(const ProgramFiles kept, ProgramFiles::of(program, session));
+  std::string names;
+  for (std::size_t i = 0; i < kept.files.size(); ++i) {
+    VARPULIS_CHECK(write_file(file_of(folder, i), kept.files[i].text));
+    names += kept.files[i].name + '\n';
+  }
+  VARPULIS_CHECK(write_file(folder + "/program/files", names));
+  std::string given;
+  for (const Option& option : recorded_options()) {
+    if (options.gave(option.name)) given += fmt::format("{} {}\n", option.name, options.text(option.name));
+  }
+  VARPULIS_CHECK(write_file(folder + "/program/options", given));
+  recording->disk_ = journal::system_disk();
+  VARPULIS_TRY(recording->journal_, journal::Journal::open(*recording->disk_, folder + "/journal", {}));
+  VARPULIS_CHECK(AnswerRecorder::begin(*recording->journal_));
+  const auto cleaned = [secrets = session.secrets](std::string_view text) { return secrets == nullptr ? std::string(text) : secrets->hidden(text); };
+  recording->recorder_ = std::make_unique<AnswerRecorder>(*recording->journal_, cleaned);
+  recording->told_ = &session.error;
+  return recording;
+}
+
+void Recording::listen(const plan::Plan& plan) {
+  for (const std::shared_ptr<const catalog::BoundLookup>& lookup : plan.lookups) lookup->listener = recorder_.get();
+}
+
+Result<void> Recording::keep_start(const live::Deployment& deployment, const live::Intake& intake) {
+  live::Checkpoint start{.inputs = intake.places(), .engine = deployment.engine().save()};
+  VARPULIS_ASSERT(!start.inputs.empty());
+  // The first entry is the one of which lines are left, if there are any.
+  codec::InputPlace& place = start.inputs.front();
+  place.events = place.bytes > 0 ? 1 : 0;
+  live::CheckpointFolder checkpoints(folder_, start_name);
+  return checkpoints.save(start);
+}
+
+Result<std::unique_ptr<Recording>> Recording::open(const std::string& path, const Session& session) {
+  std::unique_ptr<Recording> recording(new Recording);
+  std::string folder = path;
+  if (std::error_code error; std::filesystem::is_regular_file(path, error)) {
+    VARPULIS_TRY(recording->unpacked_, TemporaryFolder::make(session));
+    folder = recording->unpacked_->path();
+    VARPULIS_CHECK(unpack(path, folder));
+  }
+  recording->folder_ = folder;
+  const Result<std::string> names = read_file(folder + "/program/files");
+  if (!names) return Error(ErrorCode::not_found, fmt::format("there is no recording in {}; `varpulis run rules.vpl --record {}` makes one", path, path));
+  ProgramFiles kept;
+  for (std::string_view rest = *names; !rest.empty();) {
+    const std::string_view name = rest.substr(0, rest.find('\n'));
+    rest.remove_prefix(std::min(rest.size(), name.size() + 1));
+    VARPULIS_TRY(std::string text, read_file(file_of(folder, kept.files.size())));
+    kept.files.push_back({.name = std::string(name), .text = std::move(text)});
+  }
+  if (kept.files.empty()) return Error(ErrorCode::invalid_data, fmt::format("the recording in {} has no program", path));
+  recording->program_ = kept.program();
+  VARPULIS_TRY(const std::string options, read_file(folder + "/program/options"));
+  for (std::string_view rest = options; !rest.empty();) {
+    const std::string_view line = rest.substr(0, rest.find('\n'));
+    rest.remove_prefix(std::min(rest.size(), line.size() + 1));
+    const std::size_t end = std::min(line.find(' '), line.size());
+    recording->options_[std::string(line.substr(0, end))] = line.substr(std::min(end + 1, line.size()));
+  }
+  recording->disk_ = journal::system_disk();
+  VARPULIS_TRY(recording->journal_, journal::Journal::open(*recording->disk_, folder + "/journal", {}));
+  recording->start_ = std::make_unique<OnlyRead>(folder);
+  VARPULIS_TRY(recording->answers_, AnswerPlayer::open(*recording->journal_));
+  recording->program_.answers = recording->answers_;
+  if (const Result<std::vector<StoredState>> start = stored_states(fmt::format("{}/{}", folder, start_name)); start && !start->empty()) recording->first_position_ = start->front().position;
+  return recording;
+}
+
+ProgramText Recording::program_with(std::shared_ptr<const catalog::RecordedAnswers> answers) const {
+  ProgramText program = program_;
+  program.answers = std::move(answers);
+  return program;
+}
+
+void Recording::set_options(Invocation& invocation) const {
+  for (const auto& [name, value] : options_) invocation.set(name, value);
+}
+
+}  // namespace varpulis::app

@@ -1,0 +1,220 @@
+#include "apps/varpulis/cli/commands.h"
+#include "apps/varpulis/cli/run_clock.h"
+#include "apps/varpulis/input/input_options.h"
+#include "apps/varpulis/replay/incident.h"
+#include "apps/varpulis/replay/recording.h"
+#include "apps/varpulis/replay/replay_control.h"
+#include "apps/varpulis/run/run_options.h"
+#include "apps/varpulis/run/run_outlets.h"
+#include "apps/varpulis/run/trace_printer.h"
+#include "base/time.h"
+#include "sema/secret_places.h"
+
+namespace varpulis::app {
+namespace {
+
+/// The recorded events as JSON Lines, for other commands.
+int print_events(live::Intake& intake, Session& session) {
+  const data::Projection everything = data::Projection::all();
+  data::EpochBuilder builder(everything);
+  const std::unique_ptr<codec::OutputWriter> writer = codec::make_json_lines_writer();
+  std::string lines;
+  for (bool more = true; more && !session.interrupted && session.out.is_open();) {
+    const Result<bool> read = intake.read(builder, 1);
+    if (!read) return fail(session, read.error());
+    more = *read;
+    for (const data::Rows& rows : builder.finish().types) {
+      if (!rows.empty()) writer->write(rows, 0, rows.size(), lines);
+    }
+    session.out.write(std::exchange(lines, {}));
+  }
+  return exit_fine;
+}
+
+/// A time that an option names; none where it is not given. False: it is no time, which was told.
+bool read_time(const Invocation& invocation, std::string_view option, std::optional<std::int64_t>& to, Session& session) {
+  if (!invocation.has(option)) return true;
+  const std::optional<EventTime> time = parse_time(invocation.text(option));
+  if (time) to = time->ns;
+  else session.error.write(fmt::format("Error: --{} needs a time such as 2026-03-02T09:00:00Z, found {}\n", option, invocation.text(option)));
+  return time.has_value();
+}
+
+std::vector<std::string> fields_of(const Invocation& invocation) {
+  std::vector<std::string> fields;
+  for (const std::string& list : invocation.all("mask")) {
+    for (std::size_t begin = 0; begin <= list.size();) {
+      const std::size_t end = std::min(list.find(',', begin), list.size());
+      if (end > begin) fields.push_back(list.substr(begin, end - begin));
+      begin = end + 1;
+    }
+  }
+  return fields;
+}
+
+/// What does not go together.
+std::string_view misuse(const Invocation& invocation) {
+  const bool exports = invocation.has("export"), until_match = invocation.text("until") == "match";
+  if (!exports && (invocation.has("from") || invocation.has("mask"))) return "--from and --mask belong to --export";
+  if (exports && (invocation.has("events") || invocation.has("step") || until_match)) return "--export writes a file and goes with --from, --until TIME and --mask alone";
+  if (invocation.has("events") && (invocation.has("step") || until_match)) return "--events does not run the program, so there is no match and no step";
+  if (invocation.has("step") && until_match) return "--step and --until match exclude each other: `m` goes up to the next result";
+  const bool is_whole_run = !exports && !invocation.has("events") && !invocation.has("step") && !until_match;
+  if (invocation.has("html") && !is_whole_run) return "--html is about a whole run";
+  if (invocation.has("report") && !is_whole_run) return "--report is about a whole run";
+  return title_misuse(invocation);
+}
+
+int replay(const Invocation& given, Session& session) {
+  Invocation invocation = given;
+  if (const std::string_view wrong = misuse(given); !wrong.empty()) {
+    session.error.write(fmt::format("Error: {}\n", wrong));
+    return exit_usage;
+  }
+  const bool steps = invocation.has("step"), until_match = invocation.text("until") == "match";
+  std::optional<std::int64_t> from, until;
+  if (!read_time(invocation, "from", from, session) || (!until_match && !read_time(invocation, "until", until, session))) return exit_usage;
+  const Result<std::unique_ptr<Recording>> recording = Recording::open(invocation.positionals.front(), session);
+  if (!recording) return fail(session, recording.error());
+  (*recording)->set_options(invocation);
+  if (invocation.has("export")) {
+    const Result<void> exported = export_incident(**recording, {.path = invocation.text("export"), .from = from, .until = until, .masked = fields_of(invocation)}, invocation, session);
+    return exported ? exit_fine : fail(session, exported.error());
+  }
+  const ProgramText& program = (*recording)->program();
+  std::string diagnostics;
+  const auto plan = load(program, sema::Purpose::simulate, session, &diagnostics, wants_matches(invocation) || steps || until_match);
+  if (!plan) return exit_failed;
+  if (const Result<void> checked = check_drawings(invocation, *plan, session); !checked) return fail(session, checked.error());
+  RunClock clock(session.interrupted);
+  const auto open_intake = [&](const plan::Plan& of) {
+    live::Intake::Options options{.input = reader_options(invocation, ""), .journal = &(*recording)->journal(), .is_replay = true, .until = until};
+    use_declarations(options.input, of);
+    return live::Intake::open(of, session.catalog, clock, std::move(options));
+  };
+  const Result<std::unique_ptr<live::Intake>> intake = open_intake(*plan);
+  if (!intake) return fail(session, intake.error());
+  if (invocation.has("events")) return print_events(**intake, session);
+
+  TracePrinter trace(session.out, std::nullopt);
+  const std::string style = invocation.text("output");
+  ResultSink::Options shown{.style = steps ? OutputStyle::none : style == "timeline" ? OutputStyle::timeline : style == "text" ? OutputStyle::readable : OutputStyle::json_lines,
+                            .shows_origins = invocation.has("provenance"),
+                            .drawings_max = drawings_max_of(invocation)};
+  if (steps) shown.before_output = [&](const data::Rows& rows, std::size_t begin, std::size_t count) { trace.emitted(rows, begin, count); };
+  ResultSink sink(shown, *plan, session);
+  ResultWatch results(sink, steps ? session.out : session.error);
+  RunOutlets outlets(sink, nullptr, nullptr, session);
+  engine::EngineOptions engine_options = engine_options_of(invocation);
+  live::Deployment::Options options = deployment_options_of(invocation, *plan);
+  std::optional<RunReport> report;
+  if (invocation.has("report")) {
+    report.emplace(invocation.text("report"),
+                   report::RunFacts{.command = "replay",
+                                    .title = invocation.text("title"),
+                                    .program_name = program.name,
+                                    .program_text = sema::without_secrets(program.text, session.catalog),
+                                    .inputs = invocation.positionals,
+                                    .diagnostics = diagnostics},
+                   *plan, sink, false);
+  }
+  engine::OutputSink& reported = report ? report->sink() : sink;
+  std::optional<AlertReport> alerts;
+  if (invocation.has("html")) {
+    alerts.emplace(invocation.text("html"), *plan, reported, nullptr);
+    engine_options.stage_observer = alerts->observer();
+  }
+  if (report || alerts) {
+    options.before_epoch = [&](const data::Epoch& epoch) {
+      if (report) report->look_at(epoch);
+      if (alerts) alerts->look_at(epoch);
+    };
+  }
+  if (steps || until_match) options.epoch_size = engine::EpochSize::fixed(1);
+  if (steps) {
+    options.reads_everything = true;
+    engine_options.stage_observer = &trace;
+    options.before_epoch = [&](const data::Epoch& epoch) {
+      if (epoch.ticks == 0) trace.event(epoch);
+      else session.out.write(fmt::format("CLOCK {}, while nothing came\n", format_time(EventTime{epoch.clock[0]})));
+    };
+  }
+  engine::OutputSink& first = steps || until_match ? static_cast<engine::OutputSink&>(results) : alerts ? alerts->sink() : reported;
+  live::Deployment deployment(std::make_unique<engine::Engine>(plan, engine_options, first),
+                              {.clock = &clock, .outlets = &outlets, .checkpoints = &(*recording)->start()}, std::move(options));
+  StepQuestions questions(session);
+  AskingReader reader(**intake, [&] { return steps ? questions.goes_on(results.take()) : !until_match || !results.take(); });
+  const auto start = std::chrono::steady_clock::now();
+  const Result<LoopResult> result = run_loop(deployment, reader, {.stays_open = [&] { return reader.has_stopped() || !(*intake)->has_seen_end(); }}, session);
+  if (until_match && result) {
+    session.error.write(reader.has_stopped() ? fmt::format("note: stopped at {}, the first event with a result\n", format_time(deployment.engine().clock())) : std::string("note: there is no result in the recording\n"));
+  }
+  InputFindings findings;
+  const whynot::Case again{.name = program.name,
+                           .text = program.text,
+                           .read_file = [&](const std::string& path) { return program.read_import(path); },
+                           .open_events = [&](const plan::Plan& of) -> Result<std::unique_ptr<codec::EventReader>> {
+                             VARPULIS_TRY(std::unique_ptr<live::Intake> opened, open_intake(of));
+                             return std::unique_ptr<codec::EventReader>(std::move(opened));
+                           },
+                           .catalog = session.catalog,
+                           .outside = {.answers = counted_from((*recording)->first_position(), (*recording)->answers())}};
+  return finish_run({.invocation = invocation,
+                     .deployment = deployment,
+                     .reader = reader,
+                     .findings = findings,
+                     .sink = sink,
+                     .report = report ? &*report : nullptr,
+                     .alerts = alerts ? &*alerts : nullptr,
+                     .again = alerts ? &again : nullptr,
+                     .plan = *plan,
+                     .inputs = invocation.positionals,
+                     .seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count(),
+                     .title = program.name},
+                    result, session);
+}
+
+}  // namespace
+
+Command replay_command() {
+  std::vector<Option> options = {
+      {.name = "until",
+       .kind = ValueKind::text,
+       .value_name = "TIME|match",
+       .summary = "Stop before the first message that came after this time; match: stop at the first event with a result, and draw the match"},
+      {.name = "step", .summary = "Show event by event what each sets off. A line of standard input is the next event, a number so many, m up to the next result, q the end"},
+      {.name = "export",
+       .kind = ValueKind::file,
+       .value_name = "FILE",
+       .summary = "Write the recording to one file, for somebody else: `varpulis replay incident.tar.gz`. Secrets of the program are not in it"},
+      {.name = "from", .kind = ValueKind::text, .value_name = "TIME", .summary = "With --export: leave out what came before, but for the state that the program had then"},
+      {.name = "mask",
+       .kind = ValueKind::text,
+       .value_name = "FIELDS",
+       .summary = "With --export: other values for these fields, as in user,card, the same one for equal values",
+       .repeated = true},
+      {.name = "events", .summary = "Print the recorded events as JSON Lines, for simulate and other commands, and do not run the program"},
+      {.name = "output",
+       .letter = 'o',
+       .kind = ValueKind::choice,
+       .value_name = "STYLE",
+       .default_value = "json",
+       .summary = "How outputs are shown: JSON Lines, a row a line for people, or the timelines of matches",
+       .choices = {"json", "text", "timeline"}},
+  };
+  std::vector<Option> all = with_run_options(std::move(options));
+  std::erase_if(all, [](const Option& option) { return option.name == "credentials"; });  // nothing is opened
+  return {.name = "replay",
+          .summary = "Run a recorded live program again, with the same results",
+          .description = "`run --record FOLDER` keeps the program, the state in which it began, and all that its connectors gave. A replay needs none of them: "
+                         "it can be made on another machine, and gives the same outputs. Nothing is sent anywhere.",
+          .examples = {{"what the program found, with the events that each match is made of", "varpulis replay recording -o timeline"},
+                       {"ten minutes for a colleague, without names", "varpulis replay recording --export incident.tar.gz --from 2026-03-02T09:00:00Z --until 2026-03-02T09:10:00Z --mask user,card"},
+                       {"why a rule did not find anything", "varpulis whynot recording --rule Guessed"}},
+          .positionals = {{.name = "RECORDING", .kind = ValueKind::file, .summary = "The folder of the recording, or a file that --export wrote", .required = true}},
+          .options = std::move(all),
+          .failure = "there is no recording, or it is damaged",
+          .run = &replay};
+}
+
+}  // namespace varpulis::app

@@ -1,0 +1,119 @@
+#include "apps/varpulis/run/event_loop.h"
+
+#include "apps/varpulis/input/absent_types.h"
+#include "apps/varpulis/text/listing.h"
+#include "apps/varpulis/text/program_changes.h"
+#include "codec/utf8.h"
+
+namespace varpulis::app {
+namespace {
+
+constexpr std::chrono::milliseconds redraw_interval{100};
+constexpr std::chrono::seconds first_draw_after{1};
+
+Result<void> restore(live::Deployment& deployment, codec::EventReader& reader, const LoopOptions& options, Session& session) {
+  const live::Deployment::Resumed& resumed = deployment.resumed();
+  std::size_t damaged_told = 0;
+  for (bool is_done = false; !is_done && !session.interrupted;) {
+    const Result<bool> step = deployment.resume(reader);
+    for (; damaged_told < resumed.damaged.size(); ++damaged_told) {
+      session.error.write(fmt::format("warning: the checkpoint {} is damaged and was passed over\n", resumed.damaged[damaged_told]));
+    }
+    if (!step) return step.error();
+    is_done = *step;
+  }
+  for (const std::string& name : resumed.inputs.other_inputs) {
+    session.error.write(fmt::format("note: {} is not the input that the checkpoint in {} has seen: all its events are taken, and the state goes on\n", name,
+                                    options.checkpoints->path()));
+  }
+  if (const std::string changes = changes_text(resumed.changes, false); !changes.empty()) {
+    session.error.write(fmt::format("note: the program has changed since the checkpoint:\n{}", changes));
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<LoopResult> run_loop(live::Deployment& deployment, codec::EventReader& reader, const LoopOptions& options, Session& session) {
+  VARPULIS_CHECK(restore(deployment, reader, options, session));
+  if (options.after_resume) options.after_resume();
+  // What was told so far is to be read while the program runs, and if it crashes.
+  if (options.between_steps) session.error.flush();
+  ProgressLine own_line(session.error);
+  ProgressLine& progress = options.line == nullptr ? own_line : *options.line;
+  using Step = live::Deployment::Step;
+  Step step = Step::went_on;
+  WarningReader warning_reader(reader, session);
+  while (step == Step::went_on && !session.interrupted && session.out.is_open()) {
+    const Result<Step> taken = deployment.step(warning_reader);
+    if (!taken) {
+      progress.clear();
+      return taken.error();
+    }
+    step = *taken;
+    if (options.status) progress.update(options.status);
+    else if (options.draws_progress) progress.update(deployment.events(), reader.progress());
+    if (options.findings != nullptr) options.findings->tell(reader, session, false);
+    if (options.between_steps && step == Step::went_on) options.between_steps();
+  }
+  progress.clear();
+  deployment.drain();
+  // Whoever interrupts a pipe often closes it at the same moment: the interrupt counts.
+  const bool reached_end = step == Step::input_ended && !session.interrupted;
+  LoopResult result{.events = deployment.events(), .resumed_after = deployment.resumed().after, .passed_over = deployment.resumed().inputs.passed_over};
+  if (reached_end && result.resumed_after == 0 && options.tells_absent_types) {
+    for (const std::string& sentence : absent_types(deployment.engine().projection(), deployment.types_occurred()))
+      session.error.write(fmt::format("note: {}\n", session.error.shown(sentence)));
+  }
+  result.interrupted = session.interrupted && !reached_end;
+  result.finished = (reached_end && !(options.stays_open && options.stays_open())) || (result.interrupted && options.checkpoints == nullptr);
+  VARPULIS_CHECK(deployment.end(reader, result.finished));
+  return result;
+}
+
+ProgressLine::ProgressLine(Output& output) : output_(output), next_(start_ + first_draw_after) {}
+
+std::string progress_text(std::uint64_t events, double seconds, std::optional<double> share) {
+  constexpr std::size_t bar_width = 30;
+  std::string out;
+  if (share) {
+    const auto filled = static_cast<std::size_t>(*share * bar_width);
+    out +=
+        fmt::format("[{}{}] {:.0f} %  ", std::string(filled, '#'), std::string(bar_width - filled, ' '), *share * 100);
+  }
+  return out + fmt::format("{} events, {} a second", grouped(events),
+                           grouped(static_cast<std::uint64_t>(static_cast<double>(events) / seconds)));
+}
+
+void ProgressLine::update(std::uint64_t events, std::optional<double> share) {
+  update([&] { return progress_text(events, std::chrono::duration<double>(Clock::now() - start_).count(), share); });
+}
+
+void ProgressLine::update(const std::function<std::string()>& make) {
+  if (!output_.is_terminal()) return;
+  const auto now = Clock::now();
+  if (now < next_) return;
+  next_ = now + redraw_interval;
+  // One that is too long would move everything up each time.
+  const std::size_t columns_max = std::max<std::size_t>(output_.columns(), 2) - 1;
+  constexpr std::size_t character_bytes_max = 4;
+  std::string text = make();
+  text = one_line(codec::utf8_prefix(text, columns_max * character_bytes_max));
+  while (display_columns(text, 1, 0) > columns_max) text = codec::utf8_prefix(text, text.size() - 1);
+  if (text == drawn_) return;
+  const std::size_t columns = display_columns(text, 1, 0);
+  // Blanks instead of a control sequence: the plainest terminals know none.
+  output_.write(fmt::format("\r{}{:{}}", text, "", drawn_columns_ - std::min(drawn_columns_, columns)));
+  output_.flush();
+  drawn_columns_ = columns;
+  drawn_ = std::move(text);
+}
+
+void ProgressLine::clear() {
+  if (drawn_columns_ == 0) return;
+  output_.write(fmt::format("\r{:{}}\r", "", std::exchange(drawn_columns_, 0)));
+  drawn_.clear();
+  output_.flush();
+}
+
+}  // namespace varpulis::app

@@ -1,0 +1,60 @@
+#pragma once
+// Drives a deployed program until its input ends, Ctrl-C, or nobody reads the output any more.
+#include <chrono>
+#include <functional>
+
+#include "apps/varpulis/cli/session.h"
+#include "apps/varpulis/input/input_findings.h"
+#include "live/deployment.h"
+
+namespace varpulis::app {
+
+class ProgressLine;
+
+struct LoopOptions {
+  const live::CheckpointFolder* checkpoints = nullptr;  // of the deployment
+  InputFindings* findings = nullptr;                    // told while a live input goes on
+  std::function<void()> between_steps = nullptr;        // when nothing is on its way in: a changed program may take over
+  std::function<void()> after_resume = nullptr;         // before anything is read
+  std::function<bool()> stays_open = nullptr;           // at the end of the input: more was to come, and what is open is not closed
+  bool tells_absent_types = true;                       // that the program reads and the input does not have
+  bool draws_progress = true;                           // false: somebody types on that terminal
+  ProgressLine* line = nullptr;                         // where progress is drawn; null: one of its own
+  std::function<std::string()> status = nullptr;        // what stands there; null: how many events were read
+};
+
+struct LoopResult {
+  std::uint64_t events = 0;         // fed by this run; those before a restored checkpoint do not count
+  std::uint64_t resumed_after = 0;  // events, of all runs before, in the checkpoint from which this one went on
+  std::uint64_t passed_over = 0;    // events of the input that the checkpoint had seen
+  bool interrupted = false;         // by Ctrl-C
+  bool finished = false;            // the end-of-input step ran
+};
+
+/// Goes on from the newest checkpoint, if there is a folder; of an input that it does not know all events are taken, which is told. Ctrl-C is the
+/// end of the input unless there is a folder: then what is open stays open for the run that goes on from there. The last checkpoint is saved by
+/// live::Deployment::close().
+[[nodiscard]] Result<LoopResult> run_loop(live::Deployment& deployment, codec::EventReader& reader, const LoopOptions& options, Session& session);
+
+/// `[#####     ] 52 %  1,234,567 events, 2,345,678 a second`; without a share only the numbers.
+[[nodiscard]] std::string progress_text(std::uint64_t events, double seconds, std::optional<double> share);
+
+/// That line on standard error while a run takes more than a second, if that is a terminal.
+class ProgressLine {
+ public:
+  explicit ProgressLine(Output& output);
+  /// Cheap; draws at most every tenth of a second. `share`: of the input, where it is known.
+  void update(std::uint64_t events, std::optional<double> share);
+  void update(const std::function<std::string()>& text);
+  void clear();
+
+ private:
+  using Clock = std::chrono::steady_clock;
+  Output& output_;
+  Clock::time_point start_ = Clock::now();
+  Clock::time_point next_;
+  std::string drawn_;              // the text that stands there
+  std::size_t drawn_columns_ = 0;
+};
+
+}  // namespace varpulis::app

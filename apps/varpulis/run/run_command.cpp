@@ -1,0 +1,135 @@
+#include <unistd.h>
+
+#include "apps/varpulis/cli/commands.h"
+#include "apps/varpulis/cli/version.h"
+#include "apps/varpulis/input/input_options.h"
+#include "apps/varpulis/run/program_run.h"
+
+namespace varpulis::app {
+namespace {
+
+int run_program_of(const Invocation& invocation, Session& terminal) {
+  const auto misused = [&](std::string_view message) {
+    terminal.error.write(fmt::format("Error: {}\n", message));
+    return exit_usage;
+  };
+  if (invocation.has("expr") && invocation.gave("file")) return misused("--file and --expr exclude each other");
+  for (const std::string_view other : {"expr", "report"}) {
+    if (invocation.has("watch") && invocation.has(other))
+      return misused(fmt::format("--watch and --{} exclude each other", other));
+  }
+  if (invocation.gave("equal-times") && invocation.text("order") != "time") return misused("--equal-times says how --order time sorts; add that");
+  if (const std::string_view wrong = title_misuse(invocation); !wrong.empty()) return misused(wrong);
+  if (invocation.has("metrics")) {
+    if (const Result<void> address = MetricsServer::check_address(invocation.text("metrics")); !address)
+      return misused(address.error().message());
+  }
+  Result<ProgramText> program = program_of(invocation);
+  if (!program) return fail(terminal, program.error());
+  std::string findings;
+  auto plan = load(*program, sema::Purpose::run, terminal, &findings, wants_matches(invocation));
+  if (!plan) return exit_failed;
+  check_division(invocation, *plan, terminal);
+  if (const Result<void> checked = check_drawings(invocation, *plan, terminal); !checked)
+    return fail(terminal, checked.error());
+  const bool has_sources = !plan->sources.empty() && invocation.positionals.empty();
+  const bool is_typed =
+      is_live(invocation) && !has_sources && terminal.input_descriptor >= 0 && ::isatty(terminal.input_descriptor) == 1;
+  if (is_typed) terminal.error.write("Reading events from the terminal, as JSON Lines or .evt text; Ctrl-D ends.\n");
+  terminal.error.flush();
+  std::optional<LiveScreen> screen;
+  // A line below would stand in what somebody types.
+  if (terminal.error.is_terminal() && !is_typed) screen.emplace(terminal);
+  return ProgramRun(invocation, std::move(*program), std::move(plan), std::move(findings),
+                    screen ? screen->session() : terminal, screen ? &*screen : nullptr)
+      .go();
+}
+
+/// `varpulis run rules.vpl events.jsonl`: the first file is the program where nothing else says which.
+int run(const Invocation& invocation, Session& session) {
+  if (invocation.has("expr") || invocation.has("file")) return run_program_of(invocation, session);
+  const std::vector<std::string>& files = invocation.positionals;
+  if (!files.empty() && files.front().ends_with(".vpl")) {
+    Invocation with_program = invocation;
+    with_program.set("file", files.front());
+    with_program.positionals.erase(with_program.positionals.begin());
+    return run_program_of(with_program, session);
+  }
+  session.error.write(
+      fmt::format("Error: Either --file or --expr must be provided: {} run -f rules.vpl {}\n", program_name,
+                  files.empty() ? std::string("events.jsonl") : fmt::format("{}", fmt::join(files, " "))));
+  return exit_usage;
+}
+
+}  // namespace
+
+Command run_command() {
+  std::vector<Option> options = {
+      {.name = "file", .letter = 'f', .kind = ValueKind::file, .value_name = "FILE", .summary = "The program"},
+      {.name = "expr",
+       .aliases = {"code"},
+       .letter = 'e',
+       .kind = ValueKind::text,
+       .value_name = "TEXT",
+       .summary = "The program itself"},
+      {.name = "output",
+       .letter = 'o',
+       .kind = ValueKind::choice,
+       .value_name = "STYLE",
+       .default_value = "auto",
+       .summary = "How outputs are shown: JSON Lines, a row a line for people, tables, OUTPUT EVENT lines, or the "
+                  "timelines of matches; auto "
+                  "is text on a terminal and json in a pipe",
+       .choices = {"auto", "json", "text", "table", "listing", "timeline"}},
+      {.name = "json", .summary = "The same as --output json"},
+      {.name = "order",
+       .kind = ValueKind::choice,
+       .value_name = "ORDER",
+       .default_value = "arrival",
+       .summary = "arrival takes events as they stand in the input; time sorts them first, which waits for the end of "
+                  "the input",
+       .choices = {"arrival", "time"}},
+      equal_times_option(),
+      {.name = "watch",
+       .summary =
+           "Take the program over whenever its file changes, with all of the state that still has a meaning; see plan"},
+  };
+  options.push_back(
+      {.name = "record",
+       .kind = ValueKind::directory,
+       .value_name = "FOLDER",
+       .summary =
+           "Keep the program, its state and all that its connectors give from now on in this folder, for replay"});
+  options.push_back({.name = "metrics",
+                     .kind = ValueKind::text,
+                     .value_name = "ADDRESS",
+                     .summary = "Serve numbers of the run for Prometheus there: 9090 for this machine alone, "
+                                "0.0.0.0:9090 for all who reach it"});
+  for (Option& option : state_options()) options.push_back(std::move(option));
+  return {
+      .name = "run",
+      .summary = "Run a program over events as they arrive, from standard input or from files",
+      .description =
+          "Outputs are JSON Lines when piped and a readable listing on a terminal; a summary comes on standard error. "
+          "Events are taken in arrival order; "
+          "several files are merged by time, each in its own order. Ctrl-C is the end of the input; with "
+          "--checkpoint-dir what is "
+          "open is kept for the next run.\n\nThe connectors of .to are opened; alerts are printed.",
+      .examples = {{"filter a pipe",
+                    "cat e.jsonl | varpulis run -e 'stream Hot = Reading .where(value > 90) .emit(value: value)'"},
+                   {"a program over two files, merged by time", "varpulis run rules.vpl monday.jsonl tuesday.jsonl"},
+                   {"a CSV file, whose rows name no type",
+                    "varpulis run -f rules.vpl --event-type Reading readings.csv"},
+                   {"one program after another", "varpulis run -f clean.vpl < e.jsonl | varpulis run -f rules.vpl"}},
+      .positionals = {{.name = "EVENTS",
+                       .kind = ValueKind::file,
+                       .summary = "Files of events; without any, or for -, standard input. Without --file and --expr "
+                                  "the first one is the "
+                                  "program, if its name ends in .vpl",
+                       .repeated = true}},
+      .options = with_run_options(std::move(options)),
+      .failure = "the program is invalid, a file cannot be read or, with --strict, a record is bad",
+      .run = &run};
+}
+
+}  // namespace varpulis::app

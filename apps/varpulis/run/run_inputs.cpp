@@ -1,0 +1,76 @@
+#include "apps/varpulis/run/run_inputs.h"
+
+#include "apps/varpulis/input/input_options.h"
+#include "codec/merge.h"
+#include "codec/ordering.h"
+#include "data/text.h"
+
+namespace varpulis::app {
+namespace {
+
+constexpr int idle_wait_ms = 100;  // how soon a paused input notices Ctrl-C
+
+/// Opening an input waits for its beginning, which tells the format. False: interrupted before standard input had any.
+bool wait_for_input(const Session& session) {
+  const std::unique_ptr<codec::ByteSource> input = codec::standard_input();
+  while (!session.interrupted) {
+    if (input->ready(idle_wait_ms)) return true;
+  }
+  return false;
+}
+
+}  // namespace
+
+std::vector<std::string> event_paths(const Invocation& invocation) {
+  return invocation.positionals.empty() ? std::vector<std::string>{"-"} : invocation.positionals;
+}
+
+bool is_live(const Invocation& invocation) {
+  return event_paths(invocation) == std::vector<std::string>{"-"} && invocation.text("order") != "time";
+}
+
+Result<std::unique_ptr<codec::EventReader>> open_files(const Invocation& invocation, const plan::Plan& plan,
+                                                       codec::BadRecords* bad_records, const Session& session) {
+  std::vector<codec::ReaderOptions> inputs;
+  for (const std::string& path : event_paths(invocation)) {
+    inputs.push_back(reader_options(invocation, path));
+    use_declarations(inputs.back(), plan);
+    inputs.back().bad_records = bad_records;
+    if (path != "-") {
+      // A program that takes over while files are read may read other fields of what was decoded ahead.
+      inputs.back().decodes_in_two = invocation.integer("workers") > 1 && !invocation.has("watch");
+      continue;
+    }
+    inputs.back().idle_wait_ms = idle_wait_ms;
+    if (!wait_for_input(session)) inputs.back().text = "";
+  }
+  if (invocation.text("order") == "time") {
+    codec::OrderingOptions ordering;
+    ordering.temporary_directory = session.environment("TMPDIR").value_or("/tmp");
+    return codec::open_ordered_reader(std::span<const codec::ReaderOptions>(inputs), ordering);
+  }
+  if (inputs.size() == 1) return codec::open_reader(inputs[0]);
+  return codec::open_merged_reader(inputs);
+}
+
+Result<std::unique_ptr<live::Intake>> open_connectors(const Invocation& invocation, const plan::Plan& plan,
+                                                      codec::BadRecords* bad_records, live::Intake::Options options,
+                                                      Clock& clock, const Session& session) {
+  options.input = reader_options(invocation, "");
+  use_declarations(options.input, plan);
+  options.input.bad_records = bad_records;
+  options.input.idle_wait_ms = idle_wait_ms;
+  return live::Intake::open(plan, session.catalog, clock, std::move(options));
+}
+
+std::string asked_of_connectors(const plan::Plan& plan) {
+  std::string text;
+  for (const sema::BoundSource& source : plan.sources) {
+    text += fmt::format("{} {} {}", source.event, source.connector, source.type);
+    for (const auto& [name, value] : source.parameters) text += fmt::format(" {}: {}", name, data::display(value));
+    text += '\n';
+  }
+  return text;
+}
+
+}  // namespace varpulis::app

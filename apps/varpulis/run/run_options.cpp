@@ -1,0 +1,278 @@
+#include "apps/varpulis/run/run_options.h"
+
+#include <thread>
+
+#include "apps/varpulis/connectors/credentials.h"
+#include "apps/varpulis/input/input_options.h"
+#include "apps/varpulis/text/forecast_table.h"
+#include "apps/varpulis/text/statistics_table.h"
+#include "base/text_file.h"
+#include "engine/loss_report.h"
+#include "plan/division.h"
+
+namespace varpulis::app {
+namespace {
+
+std::vector<Option> engine_options() {
+  return {
+      {.name = "batch-size",
+       .kind = ValueKind::integer,
+       .value_name = "N",
+       .summary = "Events processed together at most; unless given 8192, more in programs of many streams, fewer where much comes out; results do not depend on it",
+       .minimum = 1,
+       .maximum = 1'000'000},
+      {.name = "seed",
+       .kind = ValueKind::integer,
+       .value_name = "N",
+       .default_value = "0",
+       .summary = "Seed of uuid() and random() in the program"},
+      {.name = "fuel",
+       .kind = ValueKind::integer,
+       .value_name = "N",
+       .default_value = "10000000",
+       .summary = "Instructions that one call of a user function may take",
+       .minimum = 1},
+      {.name = "matches-max",
+       .kind = ValueKind::integer,
+       .value_name = "N",
+       .default_value = "10000",
+       .summary = "Results of one event that completes matches of a pattern; the last one before the others is marked, and they are counted",
+       .minimum = 1},
+      {.name = "state-max",
+       .kind = ValueKind::integer,
+       .value_name = "MB",
+       .summary = "Memory, about, that the unfinished matches of one pattern may need; beyond it the oldest are given up, counted and reported. "
+                  "Without it only .within bounds them",
+       .minimum = 1,
+       .maximum = 1'000'000'000},
+      credentials_option(),
+      provenance_option(),
+      {.name = "svg",
+       .kind = ValueKind::file,
+       .value_name = "FILE",
+       .summary = "Draw the first 500 matches into this file, an SVG that needs nothing else: a lane for each step over time"},
+      {.name = "html",
+       .kind = ValueKind::file,
+       .value_name = "FILE",
+       .summary = "Write a page for people on duty to this file, HTML that needs nothing else: alerts with the events that they are made of, matches that a "
+                  "condition held back, what nearly matched, other outputs"},
+      {.name = "stats",
+       .kind = ValueKind::choice,
+       .value_name = "FORMAT",
+       .bare_value = "text",
+       .summary = "Close with the time taken and, for each stream, rows in and out and the state it keeps: a table for people, "
+                  "or one JSON object as the last line of standard error, in place of the summary",
+       .choices = {"text", "json"}},
+      {.name = "report",
+       .kind = ValueKind::file,
+       .value_name = "FILE",
+       .summary = "Write a page about the run to this file, HTML that needs nothing else: findings, the latest outputs, their numbers over time, "
+                  "rates, the plan with its counters"},
+      {.name = "title",
+       .kind = ValueKind::text,
+       .value_name = "TEXT",
+       .summary = "The heading of the pages of --html and --report; without it the name of the program"},
+      {.name = "times",
+       .kind = ValueKind::choice,
+       .value_name = "FORM",
+       .default_value = "numbers",
+       .summary = "How JSON outputs show the times and durations that the program computes: nanoseconds, or texts such as 2026-03-02T09:00:00Z and 1m5s, "
+                  "which outputs for people always have",
+       .choices = {"numbers", "text"}},
+      {.name = "quiet", .letter = 'q', .summary = "Do not print outputs"},
+      {.name = "checkpoint-dir",
+       .kind = ValueKind::directory,
+       .value_name = "DIR",
+       .environment = "VARPULIS_CHECKPOINT_DIR",
+       .summary = "Save the state to this folder, and continue from the newest state in it"},
+      {.name = "checkpoint-interval",
+       .kind = ValueKind::duration,
+       .value_name = "TIME",
+       .default_value = "60s",
+       .summary = "Time between two checkpoints: 90s, 5m, or seconds"},
+      {.name = "workers",
+       .letter = 'w',
+       .kind = ValueKind::integer,
+       .value_name = "N",
+       .default_value = "1",
+       .summary = "Threads that share the work: with two or more, files are read ahead, streams that are not connected run side by side, and rows where "
+                  "`varpulis explain` says they are divided; without it one, and what `.concurrent` asks for; results never depend on it",
+       .minimum = 1,
+       .maximum = 1024},
+      {.name = "idle-timeout",
+       .kind = ValueKind::duration,
+       .value_name = "TIME",
+       .default_value = "30s",
+       .summary = "After this time without an event of its types a stream's time goes on with the others', or with the clock"},
+      {.name = "partition-by",
+       .kind = ValueKind::text,
+       .value_name = "FIELD",
+       .summary = "The field by which workers should divide events; the program decides, and a warning tells why where it is another one"},
+  };
+}
+
+}  // namespace
+
+Option provenance_option() {
+  return {.name = "provenance",
+          .summary =
+              "Add to every output that stems from a match the field _match: the match's id, the hash of its rule and the positions of its "
+              "events, counted from 0 in the order in which they were taken"};
+}
+
+std::vector<Option> plain_engine_options() {
+  static constexpr std::string_view names[] = {"batch-size", "seed", "fuel", "matches-max", "state-max", "workers", "idle-timeout"};
+  std::vector<Option> options = engine_options();
+  std::erase_if(options, [](const Option& option) { return std::ranges::find(names, option.name) == std::end(names); });
+  return options;
+}
+
+std::vector<Option> with_run_options(std::vector<Option> own) {
+  for (std::vector<Option> more : {input_options(), engine_options()}) {
+    own.insert(own.end(), std::make_move_iterator(more.begin()), std::make_move_iterator(more.end()));
+  }
+  return own;
+}
+
+bool wants_matches(const Invocation& invocation) {
+  return invocation.has("provenance") || invocation.has("svg") || invocation.has("html") || invocation.text("output") == "timeline";
+}
+
+std::size_t drawings_max_of(const Invocation& invocation) {
+  constexpr std::size_t drawings_max = 500;
+  return invocation.has("svg") ? drawings_max : 0;
+}
+
+engine::EpochSize epoch_size_of(const Invocation& invocation, std::size_t streams, std::size_t most) {
+  return invocation.has("batch-size") ? engine::EpochSize::fixed(static_cast<std::size_t>(invocation.integer("batch-size")))
+                                      : engine::EpochSize::for_streams(streams).at_most(most);
+}
+
+live::Deployment::Options deployment_options_of(const Invocation& invocation, const plan::Plan& plan) {
+  return {.epoch_size = epoch_size_of(invocation, plan.stages.size(), engine::epoch_events_max(plan)),
+          .checkpoint_interval = invocation.duration_ns("checkpoint-interval"),
+          .saves_aside = true};
+}
+
+std::unique_ptr<live::CheckpointFolder> checkpoints_of(const Invocation& invocation, std::string_view name) {
+  if (!invocation.has("checkpoint-dir")) return nullptr;
+  return std::make_unique<live::CheckpointFolder>(invocation.text("checkpoint-dir"), name);
+}
+
+engine::EngineOptions engine_options_of(const Invocation& invocation) {
+  engine::EngineOptions options;
+  options.seed = static_cast<std::uint64_t>(invocation.integer("seed"));
+  options.idle_timeout = invocation.duration_ns("idle-timeout");
+  options.workers = static_cast<std::size_t>(invocation.integer("workers"));
+  if (!invocation.has("workers")) options.cores = std::thread::hardware_concurrency();
+  options.matches_max = static_cast<std::uint64_t>(invocation.integer("matches-max"));
+  if (invocation.has("state-max")) options.state_max = static_cast<std::uint64_t>(invocation.integer("state-max")) * 1'000'000;
+  options.function_limits.fuel = static_cast<std::uint64_t>(invocation.integer("fuel"));
+  return options;
+}
+
+std::string_view title_misuse(const Invocation& invocation) {
+  if (!invocation.has("title")) return {};
+  if (!invocation.has("html") && !invocation.has("report")) return "--title is the heading of a page: add --html FILE or --report FILE";
+  return invocation.text("title").find_first_not_of(" \t\r\n") == std::string::npos ? "--title needs a text, found nothing" : "";
+}
+
+void check_division(const Invocation& invocation, const plan::Plan& plan, Session& session) {
+  if (!invocation.has("partition-by")) return;
+  const std::string field = invocation.text("partition-by"), why = plan::obstacle_to_division_by(plan, field);
+  if (why.empty()) return;
+  session.error.write(fmt::format("warning: --partition-by {} has no effect: {}; `varpulis explain` shows how rows are divided\n", field, why));
+}
+
+Result<void> check_drawings(const Invocation& invocation, const plan::Plan& plan, Session& session) {
+  for (const std::string_view name : {"svg", "html", "report"}) {
+    if (invocation.has(name)) VARPULIS_CHECK(check_writable(invocation.text(name)));
+  }
+  const bool draws = invocation.has("svg") || invocation.text("output") == "timeline";
+  const auto has_pattern = [](const plan::Stage& stage) {
+    return std::ranges::any_of(stage.operators, [](const catalog::BoundOperator& each) { return each.spec->pattern() != nullptr; });
+  };
+  if (draws && std::ranges::none_of(plan.stages, has_pattern)) {
+    session.error.write("warning: there are no matches to draw, because no stream of the program has a pattern; --output json shows the outputs\n");
+  }
+  return {};
+}
+
+int finish_run(const EndedRun& run, const Result<LoopResult>& outcome, Session& session) {
+  // Both go into pages, too.
+  const auto without_secrets = [&](const std::string& text) { return session.secrets == nullptr ? text : session.secrets->hidden(text); };
+  const Result<LoopResult> result = outcome ? outcome : Error(outcome.error().code(), without_secrets(outcome.error().message()));
+  run.sink.flush();
+  session.out.flush();
+  const Result<void> flushed = run.connectors == nullptr ? Result<void>() : run.connectors->pass_on(true);
+  const Result<void> delivered = run.connectors == nullptr || !flushed ? Result<void>() : run.connectors->deliver();
+  // How old the newest checkpoint is shows before the last one is saved.
+  const std::optional<LiveStatistics> live = run.live && run.invocation.has("stats") ? std::optional(run.live()) : std::nullopt;
+  const Result<bool> saved = result && flushed && delivered ? run.deployment.close() : Result<bool>(true);
+  if (saved && !*saved) session.error.write("note: the output went nowhere, so the state is not saved: the next run gives it out again\n");
+  if (run.connectors != nullptr) {
+    run.connectors->give_up(saved && *saved && run.deployment.keeps_state());
+    run.connectors->hand_over_refused(run.dead_letters);
+  }
+  const Result<void> dead_letters = run.dead_letters == nullptr ? Result<void>() : run.dead_letters->close();
+  if (result && saved && *saved && result->interrupted) {
+    session.error.write(result->finished ? "Interrupted: the input ends here, and what was open was closed\n"
+                                         : "Interrupted: what is open is in the checkpoint, and the next run with its folder goes on\n");
+  }
+  run.findings.tell(run.reader, session);
+  const engine::Statistics statistics = run.deployment.engine().statistics();
+  RunSummary summary;
+  summary.events = statistics.events;
+  summary.outputs = statistics.outputs;
+  summary.read = run.reader.counts();
+  summary.could_be_sorted = run.could_be_sorted;
+  if (result) {
+    summary.resumed_after = result->resumed_after;
+    summary.passed_over = result->passed_over;
+  }
+  if (run.dead_letters != nullptr && run.dead_letters->written() > 0)
+    summary.dead_letter_file = run.dead_letters->path();
+  summary.losses = engine::loss_report(statistics);
+  for (std::string& line : run.sink.losses()) summary.losses.push_back(std::move(line));
+  for (std::string& line : summary.losses) line = without_secrets(line);
+  if (session.error.is_terminal() || run.invocation.has("stats")) summary.seconds = run.seconds;
+  Result<void> reported;
+  if (run.report != nullptr) {
+    run.report->set_outcome(result, run.seconds, summary.read.bad_records, summary.losses);
+    reported = run.report->write(statistics);
+  }
+  Result<void> drawn;
+  if (run.invocation.has("svg")) {
+    report::MatchDrawings drawings = run.sink.drawings();
+    drawings.title = run.title;
+    drawn = write_file(run.invocation.text("svg"), report::matches_svg(drawings));
+    if (drawings.left_out > 0) summary.losses.push_back(fmt::format("{} matches were not drawn: {} are enough for a page", drawings.left_out, drawings.matches.size()));
+  }
+  if (drawn && run.alerts != nullptr) {
+    report::AlertPageFacts facts{.title = run.invocation.text("title"), .program_name = run.title, .inputs = run.inputs, .events = statistics.events, .failure = {}, .why_not = {}, .why_not_note = {}, .stop_reasons = {}};
+    if (!result) facts.failure = result.error().message();
+    const bool is_whole = result && result->finished && !result->interrupted && result->resumed_after == 0;
+    drawn = run.alerts->write(std::move(facts), run.plan, is_whole ? run.again : nullptr);
+    const std::uint64_t alerts = run.alerts->log().alert_count();
+    if (alerts > report::AlertLog::alerts_max) summary.losses.push_back(fmt::format("{} of {} alerts are not on the page, which holds {}", alerts - report::AlertLog::alerts_max, alerts, report::AlertLog::alerts_max));
+  }
+  if (run.invocation.text("stats") == "json") {
+    std::string object = summary_json(summary, statistics);
+    if (live) object.replace(object.size() - 1, 1, fmt::format(R"(, "live": {}}})", live_statistics_json(*live)));
+    session.error.write(object + "\n");
+  } else {
+    session.error.write(summary_text(summary));
+    const std::string forecasts = forecast_table(statistics);
+    if (!forecasts.empty()) session.error.write("\n" + forecasts);
+    if (run.invocation.has("stats")) session.error.write("\n" + statistics_table(statistics));
+    if (live) session.error.write("\n" + live_statistics_text(*live));
+  }
+  for (const Error* error : {result ? nullptr : &result.error(), flushed ? nullptr : &flushed.error(), delivered ? nullptr : &delivered.error(),
+                             saved ? nullptr : &saved.error(), dead_letters ? nullptr : &dead_letters.error(),
+                             reported ? nullptr : &reported.error(), drawn ? nullptr : &drawn.error()}) {
+    if (error != nullptr) return fail(session, *error);
+  }
+  return exit_fine;
+}
+
+}  // namespace varpulis::app

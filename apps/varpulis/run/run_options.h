@@ -1,0 +1,62 @@
+#pragma once
+// The options that `run` and `simulate` share, and what follows from them.
+#include <memory>
+#include <vector>
+
+#include "apps/varpulis/run/alert_report.h"
+#include "apps/varpulis/run/event_loop.h"
+#include "apps/varpulis/run/live_statistics.h"
+#include "apps/varpulis/run/result_sink.h"
+#include "apps/varpulis/run/run_report.h"
+#include "apps/varpulis/run/run_summary.h"
+#include "codec/dead_letter.h"
+
+namespace varpulis::app {
+
+/// A command's own options with those about its input and its engine behind them.
+[[nodiscard]] std::vector<Option> with_run_options(std::vector<Option> own);
+/// Those about the engine alone, in that order: batch-size, seed, fuel, workers, idle-timeout.
+[[nodiscard]] std::vector<Option> plain_engine_options();
+[[nodiscard]] Option provenance_option();
+[[nodiscard]] engine::EngineOptions engine_options_of(const Invocation& invocation);
+/// What is wanted of matches beside outputs: `--provenance`, `--svg`, `--html`, `-o timeline`. The program has to be compiled for it.
+[[nodiscard]] bool wants_matches(const Invocation& invocation);
+/// Matches that are kept for `--svg`.
+[[nodiscard]] std::size_t drawings_max_of(const Invocation& invocation);
+/// --batch-size, or what suits programs of so many streams together; `most`: engine::epoch_events_max().
+[[nodiscard]] engine::EpochSize epoch_size_of(const Invocation& invocation, std::size_t streams, std::size_t most);
+[[nodiscard]] live::Deployment::Options deployment_options_of(const Invocation& invocation, const plan::Plan& plan);
+/// The checkpoints of that name in --checkpoint-dir; null: there is none.
+[[nodiscard]] std::unique_ptr<live::CheckpointFolder> checkpoints_of(const Invocation& invocation, std::string_view name);
+
+/// What is wrong with --title; empty: nothing.
+[[nodiscard]] std::string_view title_misuse(const Invocation& invocation);
+/// Warns where --partition-by names a field by which the program does not divide rows.
+void check_division(const Invocation& invocation, const plan::Plan& plan, Session& session);
+/// Errors: a file that is written after the run cannot be. Warns where matches are to be drawn and the program has no patterns.
+[[nodiscard]] Result<void> check_drawings(const Invocation& invocation, const plan::Plan& plan, Session& session);
+
+/// A run that is over, but for its closing summary.
+struct EndedRun {
+  const Invocation& invocation;
+  live::Deployment& deployment;
+  const codec::EventReader& reader;
+  InputFindings& findings;  // of that reader
+  ResultSink& sink;
+  live::SinkPorts* connectors = nullptr;         // null: none were opened
+  codec::DeadLetterFile* dead_letters = nullptr;  // null: none was asked for
+  RunReport* report = nullptr;                   // null: none was asked for
+  AlertReport* alerts = nullptr;                 // likewise
+  const whynot::Case* again = nullptr;           // the same run once more; null: its input can be read only once
+  const plan::Plan& plan;                        // that ran last
+  std::vector<std::string> inputs;               // as the user named them
+  double seconds = 0;
+  std::string title;  // of drawings: what the program is called
+  bool could_be_sorted = false;  // the order of arrival was asked for, or nothing
+  std::function<LiveStatistics()> live = nullptr;  // of a run whose events come from connectors
+};
+
+/// Writes what is held back, saves the last checkpoint, prints the summary and writes the report; the command has failed when the run did, or when something could not be written.
+[[nodiscard]] int finish_run(const EndedRun& run, const Result<LoopResult>& result, Session& session);
+
+}  // namespace varpulis::app

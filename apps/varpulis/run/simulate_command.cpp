@@ -1,0 +1,314 @@
+#include <filesystem>
+#include <thread>
+
+#include "apps/varpulis/cli/commands.h"
+#include "apps/varpulis/cli/run_clock.h"
+#include "apps/varpulis/input/input_options.h"
+#include "apps/varpulis/input/program_file.h"
+#include "apps/varpulis/input/reading_ahead.h"
+#include "apps/varpulis/run/run_options.h"
+#include "apps/varpulis/run/run_outlets.h"
+#include "apps/varpulis/run/trace_printer.h"
+#include "apps/varpulis/text/listing.h"
+#include "codec/ordering.h"
+#include "sema/secret_places.h"
+
+namespace varpulis::app {
+namespace {
+
+std::string mode_name(const Invocation& invocation) {
+  if (invocation.has("timed")) return "timed (real-time replay)";
+  return invocation.has("streaming") ? "streaming" : "preload";
+}
+
+/// Several of the original's ways to say how fast. Pacing is the only one with an effect; results are the same in all
+/// of them.
+std::optional<std::string> contradiction(const Invocation& invocation) {
+  for (const std::string_view other : {"immediate", "preload", "streaming"}) {
+    if (invocation.gave("timed") && invocation.gave(other))
+      return fmt::format("--timed and --{} exclude each other", other);
+  }
+  if (invocation.gave("json") && invocation.gave("output") && invocation.text("output") != "json")
+    return "--json and --output exclude each other";
+  if (invocation.gave("json") && (invocation.gave("verbose") || invocation.gave("quiet")))
+    return "--json excludes --verbose and --quiet";
+  if (invocation.gave("trace") && invocation.gave("checkpoint-dir"))
+    return "--trace and --checkpoint-dir exclude each other";
+  if (const std::string_view wrong = title_misuse(invocation); !wrong.empty()) return std::string(wrong);
+  return std::nullopt;
+}
+
+OutputStyle output_style(const Invocation& invocation) {
+  if (invocation.has("json") || invocation.text("output") == "json") return OutputStyle::json_lines;
+  if (invocation.text("output") == "timeline") return OutputStyle::timeline;
+  if (invocation.has("quiet")) return OutputStyle::none;
+  return invocation.has("verbose") ? OutputStyle::listing_verbose : OutputStyle::listing;
+}
+
+void write_header(const Invocation& invocation, Session& session) {
+  std::string out = "Varpulis Event Simulation\n============================\n";
+  out += fmt::format("Program: {}\nEvents:  {}\nMode:    {}\nWorkers: {}\n", invocation.text("program"),
+                     invocation.text("events"), mode_name(invocation), invocation.integer("workers"));
+  if (invocation.has("partition-by")) out += fmt::format("Partition: {}\n", invocation.text("partition-by"));
+  session.out.write(out + "\n");
+}
+
+/// The lines of --verbose about the input: each event when paced, else each batch.
+class InputListing {
+ public:
+  InputListing(bool paced, Session& session) : paced_(paced), session_(session) {}
+  void show(const data::Epoch& epoch) {
+    if (!paced_) {
+      total_ += epoch.positions;
+      session_.out.write(
+          fmt::format("  [batch {}] processing {} events (total read: {})\n", ++count_, epoch.positions, total_));
+      return;
+    }
+    const auto elapsed =
+        std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::steady_clock::now() - start_).count();
+    for (const data::Rows& rows : epoch.types) {
+      if (rows.empty()) continue;
+      std::string line = fmt::format("  [{:>3}] @ {:>5}ms {} ", ++count_, elapsed, rows.type_of(0));
+      append_debug_fields(line, rows, 0);
+      session_.out.write(line + "\n");
+    }
+  }
+
+ private:
+  bool paced_;
+  Session& session_;
+  std::uint64_t count_ = 0, total_ = 0;
+  std::chrono::steady_clock::time_point start_ = std::chrono::steady_clock::now();
+};
+
+/// The number of events in a file; nothing for what can be read only once.
+std::optional<std::uint64_t> count_events(const Invocation& invocation) {
+  if (invocation.text("events") == "-") return std::nullopt;
+  const Result<std::unique_ptr<codec::EventReader>> reader =
+      codec::open_reader(reader_options(invocation, invocation.text("events")));
+  if (!reader) return std::nullopt;
+  const data::Projection nothing;
+  data::EpochBuilder builder(nothing);
+  std::uint64_t count = 0;
+  for (;;) {
+    const Result<bool> more = (*reader)->read(builder, 8192);
+    count += builder.finish().positions;
+    if (!more) return std::nullopt;
+    if (!*more) return count;
+  }
+}
+
+int simulate(const Invocation& invocation, Session& session) {
+  const bool as_text = !invocation.has("json") && invocation.text("output") == "listing";
+  const Result<std::string> text = read_program(invocation.text("program"));
+  if (!text) return fail(session, text.error());
+  if (as_text) write_header(invocation, session);
+  std::string findings;
+  const auto plan =
+      load({.name = invocation.text("program"), .text = *text}, sema::Purpose::simulate, session, &findings, wants_matches(invocation));
+  if (!plan) return exit_failed;
+  check_division(invocation, *plan, session);
+  if (const Result<void> checked = check_drawings(invocation, *plan, session); !checked) return fail(session, checked.error());
+
+  codec::OrderingOptions ordering;
+  ordering.temporary_directory = session.environment("TMPDIR").value_or("/tmp");
+  ordering.note = [&](std::string_view note) { session.error.write(fmt::format("note: {}\n", note)); };
+  codec::ReaderOptions input = reader_options(invocation, invocation.text("events"));
+  use_declarations(input, *plan);
+  std::optional<codec::DeadLetterFile> dead_letters;
+  if (keeps_bad_records(invocation)) dead_letters.emplace(invocation.text("dead-letter"));
+  const bool is_ahead = can_read_ahead(invocation, std::span(&input.path, 1)) && !invocation.has("timed");
+  input.decodes_in_two = is_ahead;
+  const auto open = [&](codec::BadRecords* to) {
+    input.bad_records = to;
+    return codec::open_ordered_reader(input, ordering);
+  };
+  Result<std::unique_ptr<codec::EventReader>> reader = open_input(open, dead_letters ? &*dead_letters : nullptr, is_ahead);
+  if (!reader) return fail(session, reader.error());
+
+  const bool verbose = as_text && invocation.has("verbose"), timed = invocation.has("timed"),
+             traced = invocation.has("trace");
+  engine::EngineOptions engine_options = engine_options_of(invocation);
+  ResultSink::Options sink_options{.style = output_style(invocation), .shows_origins = invocation.has("provenance"), .drawings_max = drawings_max_of(invocation), .has_readable_times = invocation.text("times") == "text"};
+  TracePrinter trace(as_text ? session.out : session.error, traced ? count_events(invocation) : std::nullopt);
+  if (traced) {
+    engine_options.stage_observer = &trace;
+    sink_options.before_output = [&](const data::Rows& rows, std::size_t begin, std::size_t count) {
+      trace.emitted(rows, begin, count);
+    };
+  }
+  ResultSink sink(sink_options, *plan, session);
+  std::optional<RunReport> report;
+  if (invocation.has("report")) {
+    report.emplace(invocation.text("report"),
+                   report::RunFacts{.command = "simulate",
+                                    .title = invocation.text("title"),
+                                    .program_name = invocation.text("program"),
+                                    .program_text = sema::without_secrets(*text, session.catalog),
+                                    .inputs = {invocation.text("events")},
+                                    .diagnostics = findings},
+                   *plan, sink, false);
+  }
+  std::optional<AlertReport> alerts;
+  if (invocation.has("html")) {
+    alerts.emplace(invocation.text("html"), *plan, report ? report->sink() : sink, engine_options.stage_observer);
+    engine_options.stage_observer = alerts->observer();
+  }
+  const std::unique_ptr<live::CheckpointFolder> checkpoints = checkpoints_of(invocation, "varpulis-simulate");
+  if (checkpoints && as_text) {
+    session.out.write(fmt::format("Checkpointing: {} (every {})\n", invocation.text("checkpoint-dir"), invocation.text("checkpoint-interval")));
+  }
+  if (as_text)
+    session.out.write(fmt::format("Program loaded: {} streams\n\nStarting simulation...\n\n", plan->stages.size()));
+  InputListing listing(timed, session);
+  live::Deployment::Options options = deployment_options_of(invocation, *plan);
+  if (traced) options.epoch_size = engine::EpochSize::fixed(1);
+  options.is_paced = timed;
+  if (is_ahead) leave_thread_to_reader(engine_options, options, *plan);
+  options.reads_everything = traced || (verbose && timed);
+  if (verbose || traced || report || alerts) {
+    options.before_epoch = [&](const data::Epoch& epoch) {
+      if (report) report->look_at(epoch);
+      if (alerts) alerts->look_at(epoch);
+      if (traced) trace.event(epoch);
+      else if (verbose) listing.show(epoch);
+    };
+  }
+  RunClock clock(session.interrupted);
+  RunOutlets outlets(sink, nullptr, dead_letters ? &*dead_letters : nullptr, session);
+  live::Deployment deployment(std::make_unique<engine::Engine>(plan, engine_options, alerts ? alerts->sink() : report ? report->sink() : sink),
+                              {.clock = &clock, .outlets = &outlets, .checkpoints = checkpoints.get()}, std::move(options));
+
+  const auto start = std::chrono::steady_clock::now();
+  InputFindings told;
+  const Result<LoopResult> result = run_loop(deployment, **reader, {.checkpoints = checkpoints.get()}, session);
+  if (traced) trace.finish();
+  const double seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
+  if (as_text && result) {
+    const engine::Statistics statistics = deployment.engine().statistics();
+    const std::size_t threads = is_ahead ? static_cast<std::size_t>(invocation.integer("workers")) : deployment.engine().threads();
+    session.out.write(
+        fmt::format("\nSimulation Complete\n======================\nDuration:         {}\nEvents processed: "
+                    "{}\nWorkers used:     {}\nOutput events emitted: {}\n"
+                    "Event rate:       {:.1f} events/sec\n",
+                    human_duration(seconds), statistics.events, threads, statistics.outputs,
+                    seconds > 0 ? static_cast<double>(result->events) / seconds : 0.0));
+    if (const Result<void> shown = sink.write_summary(); !shown) return fail(session, shown.error());
+  }
+  const whynot::Case again{.name = invocation.text("program"),
+                           .text = *text,
+                           .read_file = [](const std::string& imported) { return read_program(imported); },
+                           .open_events =
+                               [&](const plan::Plan& of) {
+                                 codec::ReaderOptions once_more = reader_options(invocation, invocation.text("events"));
+                                 use_declarations(once_more, of);
+                                 codec::OrderingOptions quiet = ordering;
+                                 quiet.note = nullptr;
+                                 return codec::open_ordered_reader(once_more, quiet);
+                               },
+                           .catalog = session.catalog};
+  const bool runs_again = alerts && can_run_again({invocation.text("events")}, *plan);
+  return finish_run({.invocation = invocation,
+                     .deployment = deployment,
+                     .reader = **reader,
+                     .findings = told,
+                     .sink = sink,
+                     .dead_letters = dead_letters ? &*dead_letters : nullptr,
+                     .report = report ? &*report : nullptr,
+                     .alerts = alerts ? &*alerts : nullptr,
+                     .again = runs_again ? &again : nullptr,
+                     .plan = *plan,
+                     .inputs = {invocation.text("events")},
+                     .seconds = seconds,
+                     .title = invocation.text("program")},
+                    result, session);
+}
+
+std::filesystem::file_time_type change_time(const std::string& path) {
+  std::error_code error;
+  return std::filesystem::last_write_time(path, error);
+}
+
+/// Runs again whenever one of the two files changes, until Ctrl-C.
+int watch(const Invocation& invocation, Session& session) {
+  const std::string program = invocation.text("program"), events = invocation.text("events");
+  int code = exit_fine;
+  while (!session.interrupted) {
+    const auto program_time = change_time(program), events_time = change_time(events);
+    code = simulate(invocation, session);
+    session.error.write(fmt::format("Watching {} and {}; Ctrl-C ends\n", program, events));
+    session.out.flush();
+    session.error.flush();
+    while (!session.interrupted && change_time(program) == program_time && change_time(events) == events_time) {
+      std::this_thread::sleep_for(std::chrono::milliseconds(100));
+    }
+  }
+  return code;
+}
+
+int run(const Invocation& invocation, Session& session) {
+  if (const auto wrong = contradiction(invocation)) {
+    session.error.write(fmt::format("Error: {}\n", *wrong));
+    return exit_usage;
+  }
+  if (!invocation.has("watch")) return simulate(invocation, session);
+  if (invocation.text("program") == "-" || invocation.text("events") == "-") {
+    session.error.write("Error: --watch needs files, not standard input\n");
+    return exit_usage;
+  }
+  return watch(invocation, session);
+}
+
+}  // namespace
+
+Command simulate_command() {
+  std::vector<Option> options = {
+      {.name = "program",
+       .letter = 'p',
+       .kind = ValueKind::file,
+       .value_name = "FILE",
+       .summary = "The program",
+       .required = true},
+      {.name = "events",
+       .letter = 'e',
+       .kind = ValueKind::file,
+       .value_name = "FILE",
+       .summary = "The events: .evt text, JSON Lines or CSV; - is standard input",
+       .required = true},
+      {.name = "output",
+       .letter = 'o',
+       .kind = ValueKind::choice,
+       .value_name = "STYLE",
+       .default_value = "listing",
+       .summary = "How results are shown: the outputs in a listing with a header and a summary, the outputs as JSON Lines alone, or the "
+                  "timelines of matches alone",
+       .choices = {"listing", "json", "timeline"}},
+      {.name = "json", .summary = "The same as --output json: print the outputs as JSON Lines and nothing else on standard output"},
+      {.name = "timed", .summary = "Replay with the delays of the events; otherwise as fast as possible"},
+      {.name = "immediate", .summary = "As fast as possible: the default, accepted for the sake of older scripts"},
+      {.name = "preload", .summary = "Like --immediate"},
+      {.name = "streaming", .summary = "Like --immediate; the mode is named in the header"},
+      {.name = "verbose", .letter = 'v', .summary = "Show events and outputs as they come"},
+      {.name = "watch", .summary = "Run again whenever one of the two files changes, until Ctrl-C"},
+      {.name = "trace", .summary = "Show for every event which streams it reaches and what their operators do with it"},
+      equal_times_option(),
+  };
+  return {
+      .name = "simulate",
+      .summary = "Run a program over a file of events, in the order of their times",
+      .description =
+          "Events are sorted by time; equal times keep their order in the file, unless it runs backwards. Time is virtual: it moves with the "
+          "events, so that a run gives the same "
+          "results every time, in every mode.\n\nNo connectors are opened: rows for .to(...) are counted, alerts are "
+          "printed. A bad record is counted and "
+          "passed over.",
+      .examples = {{"a first look", "varpulis simulate -p rules.vpl -e events.evt"},
+                   {"outputs for another program", "varpulis simulate -p rules.vpl -e events.jsonl --json | jq .value"},
+                   {"why does nothing come out", "varpulis simulate -p rules.vpl -e events.evt --trace"},
+                   {"try it out while editing", "varpulis simulate -p rules.vpl -e events.evt --watch"}},
+      .options = with_run_options(std::move(options)),
+      .failure = "the program is invalid, a file cannot be read or, with --strict, a record is bad",
+      .run = &run};
+}
+
+}  // namespace varpulis::app

@@ -1,0 +1,77 @@
+#include "apps/varpulis/server/quota_file.h"
+
+#include <charconv>
+
+#include <yaml-cpp/yaml.h>
+
+#include "base/edit_distance.h"
+#include "base/text_file.h"
+
+namespace varpulis::app {
+namespace {
+
+struct Limit {
+  std::string_view name;
+  std::uint64_t tenancy::Quota::* of;
+};
+constexpr std::array<Limit, 4> limits = {{{"max_pipelines", &tenancy::Quota::programs_max},
+                                          {"max_events_per_second", &tenancy::Quota::events_per_second_max},
+                                          {"max_streams_per_pipeline", &tenancy::Quota::streams_max},
+                                          {"max_events_per_month", &tenancy::Quota::events_per_month_max}}};
+
+Error wrong(const YAML::Mark& place, std::string_view what) { return {ErrorCode::invalid_data, fmt::format("line {}: {}", place.line + 1, what)}; }
+
+Result<void> read_limit(const std::string& name, const YAML::Node& value, const YAML::Mark& place, tenancy::Quota& quota) {
+  const auto* const limit = std::ranges::find(limits, std::string_view(name), &Limit::name);
+  if (limit == limits.end()) {
+    std::vector<std::string> names;
+    for (const Limit& each : limits) names.emplace_back(each.name);
+    const auto near = nearest_name(name, names);
+    return wrong(place, fmt::format("there is no limit `{}`{}: use {}", name, near ? fmt::format(", did you mean `{}`", *near) : "", fmt::join(names, ", ")));
+  }
+  const std::string text = value.IsScalar() ? value.Scalar() : std::string();
+  const char* const end = text.data() + text.size();
+  std::int64_t number = -1;
+  const auto [behind, failure] = std::from_chars(text.data(), end, number);
+  if (failure != std::errc() || behind != end || number < 0) return wrong(place, fmt::format("`{}` needs a whole number such as 1000; 0 is no limit", name));
+  quota.*(limit->of) = static_cast<std::uint64_t>(number);
+  return {};
+}
+
+Result<tenancy::Tiers> tiers_in(const YAML::Node& root) {
+  tenancy::Tiers tiers;
+  if (root.IsNull()) return tiers;
+  if (!root.IsMap()) return wrong(root.Mark(), "expected `tiers:`, with the names of tiers below it");
+  for (const auto& section : root) {
+    if (section.first.as<std::string>() != "tiers") return wrong(section.first.Mark(), fmt::format("there is no section `{}`: write `tiers:`", section.first.as<std::string>()));
+    if (section.second.IsNull()) continue;
+    if (!section.second.IsMap()) return wrong(section.second.Mark(), "expected the names of tiers, such as `free:`, with their limits below them");
+    for (const auto& tier : section.second) {
+      const std::string name = tier.first.as<std::string>();
+      tenancy::Quota quota = tiers.quota_of(name);
+      if (!tier.second.IsMap()) return wrong(tier.first.Mark(), fmt::format("`{}` needs limits below it, such as `max_pipelines: 10`", name));
+      for (const auto& limit : tier.second) VARPULIS_CHECK(read_limit(limit.first.as<std::string>(), limit.second, limit.first.Mark(), quota));
+      (name == "default" ? tiers.others : tiers.by_name[name]) = quota;
+    }
+  }
+  return tiers;
+}
+
+}  // namespace
+
+Result<tenancy::Tiers> parse_quotas(const std::string& text) {
+  try {
+    return tiers_in(YAML::Load(text));
+  } catch (const YAML::Exception& exception) {
+    return wrong(exception.mark, fmt::format("this is no YAML: {}", exception.msg));
+  }
+}
+
+Result<tenancy::Tiers> read_quotas(const std::string& path) {
+  VARPULIS_TRY(const std::string text, read_file(path));
+  Result<tenancy::Tiers> tiers = parse_quotas(text);
+  if (!tiers) return Error(ErrorCode::invalid_data, fmt::format("{}: {}", path, tiers.error().message()));
+  return tiers;
+}
+
+}  // namespace varpulis::app

@@ -1,0 +1,85 @@
+#include "apps/varpulis/server/server_limits.h"
+
+#include <sys/resource.h>
+
+#include <algorithm>
+
+#include "apps/varpulis/server/server_machine.h"
+#include "server/connection_shares.h"
+
+namespace varpulis::app {
+namespace {
+
+/// Raises the limit of open files as far as the system allows, and gives it.
+std::size_t files_max() {
+  constexpr std::size_t usual = 1'024;
+  rlimit files{};
+  if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return usual;
+  const rlimit all{.rlim_cur = files.rlim_max, .rlim_max = files.rlim_max};
+  if (files.rlim_cur < files.rlim_max && ::setrlimit(RLIMIT_NOFILE, &all) == 0) files = all;
+  return files.rlim_cur;
+}
+
+std::uint64_t number_or(const Invocation& invocation, std::string_view option, std::uint64_t otherwise) {
+  return invocation.has(option) ? static_cast<std::uint64_t>(invocation.integer(option)) : otherwise;
+}
+
+Option limit(std::string_view name, std::string_view value_name, std::string_view variable, std::int64_t least,
+             std::string_view summary) {
+  constexpr std::int64_t most = 100'000'000;
+  return {.name = name,
+          .kind = ValueKind::integer,
+          .value_name = value_name,
+          .environment = variable,
+          .summary = summary,
+          .minimum = least,
+          .maximum = most};
+}
+
+}  // namespace
+
+std::vector<Option> limit_options() {
+  return {
+      limit("max-memory", "MB", "VARPULIS_MAX_MEMORY", 32, "Of the whole server, which stops the largest programs before it gets there; without it what its cgroup or the machine has"),
+      limit("max-tenant-memory", "MB", "VARPULIS_MAX_TENANT_MEMORY", 1, "Of the states of all programs of one tenant; without it half of --max-memory"),
+      limit("max-program-memory", "MB", "VARPULIS_MAX_PROGRAM_MEMORY", 1, "Of the state of one program; without it a sixth of --max-memory, 1024 at most"),
+      limit("max-connections", "N", "VARPULIS_MAX_CONNECTIONS", 16,
+            "Connections at a time, an eighth of them for probes and the administration; without it half of the files "
+            "that it may open, 16384 at most"),
+      limit(
+          "max-connections-per-key", "N", "VARPULIS_MAX_CONNECTIONS_PER_KEY", 1,
+          "Requests under way with one key, and twice as many of one tenant; without it a quarter of all connections"),
+      limit("max-connections-per-address", "N", "VARPULIS_MAX_CONNECTIONS_PER_ADDRESS", 1,
+            "Requests under way from one address; without it three quarters of all connections"),
+  };
+}
+
+hosting::MemoryLimits memory_limits_of(const Invocation& invocation) {
+  const auto bytes_or = [&](std::string_view option, std::uint64_t otherwise) { return invocation.has(option) ? number_or(invocation, option, 0) << 20U : otherwise; };
+  hosting::MemoryLimits limits{.server = bytes_or("max-memory", memory_of_machine())};
+  limits.tenant = bytes_or("max-tenant-memory", limits.server / 2);
+  // Saving, loading and reloading a state take a multiple of it.
+  limits.program = bytes_or("max-program-memory", std::min(limits.server / 6, limits.program));
+  return limits;
+}
+
+Result<server::ConnectionShares::Limits> connection_limits_of(const Invocation& invocation) {
+  constexpr std::size_t usual_max = 16'384;
+  // Programs need the other half: for connectors, journal and checkpoints.
+  const std::size_t possible = std::max<std::size_t>(files_max() / 2, 4);
+  server::ConnectionShares::Limits limits{.all =
+                                              number_or(invocation, "max-connections", std::min(possible, usual_max))};
+  if (limits.all > possible) {
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("--max-connections: the system lets the server open files for {} connections: choose "
+                             "fewer, or raise `ulimit -Hn` (LimitNOFILE of a service) to {}",
+                             possible, 2 * limits.all));
+  }
+  limits.of_key = number_or(invocation, "max-connections-per-key", limits.of_key);
+  limits.of_address = number_or(invocation, "max-connections-per-address", limits.of_address);
+  // A body is in memory several times while it is read.
+  limits.body_bytes = memory_limits_of(invocation).server / 16;
+  return limits;
+}
+
+}  // namespace varpulis::app

@@ -1,0 +1,311 @@
+#include "apps/varpulis/server/server_run.h"
+
+#include <cstdlib>
+#include <filesystem>
+#include <random>
+
+#include <unistd.h>
+
+#include "apps/varpulis/cli/version.h"
+#include "apps/varpulis/server/quota_file.h"
+#include "apps/varpulis/server/server_limits.h"
+#include "apps/varpulis/server/server_sign_in.h"
+#include "apps/varpulis/server/trial.h"
+#include "hosting/crash_watch.h"
+#include "net/egress.h"
+#include "net/listener.h"
+
+namespace varpulis::app {
+namespace {
+
+constexpr std::string_view default_key = "--api-key";
+constexpr std::int64_t look_interval = 200 * ns_per_ms, start_interval = 10 * ns_per_ms;
+constexpr std::int64_t answering_share = 3;  // of --drain-timeout; the rest is for the last checkpoints of all programs
+
+void fill_by_chance(std::span<std::uint8_t> bytes) {
+  std::random_device chance;
+  for (std::uint8_t& byte : bytes) byte = static_cast<std::uint8_t>(chance());
+}
+
+/// Of the programs that are deployed.
+Result<catalog::PermissionsPtr> permissions_of(const Invocation& invocation, bool may_reach_this_machine) {
+  std::vector<std::string> networks = listed(invocation, "allow-network");
+  if (may_reach_this_machine) networks.insert(networks.end(), {"127.0.0.0/8", "::1"});
+  Result<net::Egress> egress = net::Egress::allowing(networks);
+  if (!egress) return Error(ErrorCode::invalid_argument, fmt::format("--allow-network: {}", egress.error().message()));
+  return std::make_shared<const catalog::Permissions>(
+      catalog::Permissions{.egress = std::make_shared<const net::Egress>(std::move(*egress)), .may_listen = invocation.has("allow-listen")});
+}
+
+}  // namespace
+
+ServerRun::ServerRun(const Invocation& invocation, Session& session)
+    : invocation_(invocation), session_(session), administrator_key_(invocation.has("api-key") ? invocation.text("api-key") : std::string()), clock_(session.interrupted), program_clock_(never_) {}
+
+int ServerRun::go() {
+  if (const Result<void> opened = open(); !opened) {
+    if (telemetry_) telemetry_->flush();
+    return fail(session_, opened.error());
+  }
+  server_->start();
+  if (probes_) probes_->start();
+  greet();
+  tell_start();
+  for (const std::string& news : host_->look_after()) tell(news);
+  services_->programs.take_up();
+  // Events for a program that still recovers wait behind its backlog; those of other programs need not.
+  services_->is_ready = true;
+  do {
+    if (!services_->has_started && has_recovered()) {
+      const std::vector<std::shared_ptr<hosting::Program>> programs = host_->programs();
+      const auto stopped = std::ranges::count(programs, hosting::Program::State::stopped, &hosting::Program::state);
+      tell(fmt::format("started: {} programs run, {} have stopped", std::ssize(programs) - stopped, stopped), telemetry::LogLevel::info);
+      services_->has_started = true;
+    }
+    look_after();
+  } while (clock_.wait_until(clock_.now() + (services_->has_started ? look_interval : start_interval)));
+  drain();
+  return close();
+}
+
+bool ServerRun::has_recovered() const {
+  return std::ranges::none_of(host_->programs(), [](const std::shared_ptr<hosting::Program>& program) { return program->is_taking_up(); });
+}
+
+void ServerRun::look_after() {
+  for (const std::string& news : services_->look_after()) tell(news);
+  for (const std::string& news : clock_news()) tell(news);
+  server_->end_outdated();
+  if (const std::string trouble = sign_in_->look_after(); !trouble.empty()) tell(trouble);
+  if (settings_watch_->is_due()) renew_settings();
+  if (questioned_ != nullptr && questioned_->exchange(false)) tell_health();
+  telemetry_->look_after(*services_);
+}
+
+void ServerRun::tell_health() {
+  using server::Condition;
+  const server::HealthReport report = services_->health.renew(*services_);
+  const auto counted = [](const server::HealthReport::Counts& counts) {
+    return fmt::format("{} up, {} degraded, {} down", counts[static_cast<std::size_t>(Condition::up)], counts[static_cast<std::size_t>(Condition::degraded)], counts[static_cast<std::size_t>(Condition::down)]);
+  };
+  tell(fmt::format("programs: {}; connectors: {}", counted(report.pipelines), counted(report.connectors)), telemetry::LogLevel::info);
+  for (const server::Trouble& trouble : report.troubles) {
+    telemetry_->log().write(telemetry::LogLevel::warn, "server", fmt::format("the {} {} is {}: {}", trouble.type, trouble.name, name(trouble.condition), trouble.detail),
+                            {{"pipeline", trouble.pipeline}, {"tenant_id", trouble.tenant_id}});
+  }
+}
+
+/// What is wrong stays as it was.
+void ServerRun::renew_settings() {
+  std::vector<std::string> troubles;
+  const auto check = [&troubles](std::string_view what, const Result<void>& changed) {
+    if (!changed) troubles.push_back(fmt::format("{} as before: {}", what, changed.error().message()));
+  };
+  check("the certificate stays", server_->renew_certificate());
+  const Result<Invocation> again = read_again(invocation_);
+  if (!again) {
+    troubles.push_back(fmt::format("the settings stay as before: {}", again.error().message()));
+  } else {
+    if (Result<server::Server::Settings> settings = settings_of(*again)) server_->change(std::move(*settings));
+    else troubles.push_back(fmt::format("limits and origins stay as before: {}", settings.error().message()));
+    check("the log stays", telemetry_->change(*again));
+    Result<tenancy::Tiers> tiers = again->has("quotas") ? read_quotas(again->text("quotas")) : Result<tenancy::Tiers>(tenancy::Tiers());
+    if (tiers) quotas_->tiers.change(std::move(*tiers));
+    else troubles.push_back(fmt::format("quotas stay as before: {}", tiers.error().message()));
+    if (const std::vector<std::string> later = changed_for_later(invocation_, *again); !later.empty()) troubles.push_back(fmt::format("{} will count after a restart", fmt::join(later, ", ")));
+  }
+  for (const std::string& trouble : troubles) tell(trouble);
+  tell(troubles.empty() ? "the settings were read again" : "the other settings were read again", telemetry::LogLevel::info);
+}
+
+Result<void> ServerRun::open() {
+  VARPULIS_TRY(const std::optional<net::Tls> tls, tls_of(invocation_));
+  VARPULIS_TRY(server::Server::Settings settings, settings_of(invocation_));
+  loop_ = std::make_unique<net::Loop>();
+  VARPULIS_TRY(telemetry_, ServerTelemetry::open(invocation_, session_, program_clock_, *loop_, &fill_by_chance));
+  const std::string bind = invocation_.text("bind");
+  VARPULIS_TRY(const bool is_local, net::is_loopback(bind));
+  if (!is_local && administrator_key_.empty() && !invocation_.has("allow-anonymous") && !lets_people_sign_in(invocation_)) {
+    return Error(ErrorCode::permission_denied,
+                 fmt::format("everybody who reaches {} could deploy programs: set --api-key (or VARPULIS_API_KEY) or --admin-password, listen on 127.0.0.1, or say --allow-anonymous", bind));
+  }
+  tenancy::Tiers tiers;
+  if (invocation_.has("quotas")) { VARPULIS_TRY(tiers, read_quotas(invocation_.text("quotas"))); }
+  VARPULIS_CHECK(open_directory());
+  // Everybody who can deploy programs then works on this machine, and reaches it anyway.
+  VARPULIS_TRY(catalog::PermissionsPtr permissions, permissions_of(invocation_, is_local && administrator_key_.empty()));
+  quotas_ = std::make_unique<server::Quotas>(*directory_, program_clock_, std::move(tiers));
+  const std::string folder = invocation_.has("state-dir") ? invocation_.text("state-dir") : std::string();
+  VARPULIS_TRY(host_, hosting::Host::open(session_.catalog, program_clock_,
+                                          {.folder = folder,
+                                           .threads = std::thread::hardware_concurrency(),
+                                           .checkpoint_interval = invocation_.duration_ns("checkpoint-interval"),
+                                           .memory = memory_limits_of(invocation_),
+                                           .tenant_of = [](const std::string& tenant) { return std::string(tenancy::family_of(tenant)); },
+                                           .stopped = [this](const std::string& id, const Error& cause) { tell_stop(id, cause); },
+                                           .allow = [this](const std::string& tenant, std::uint64_t events) { return quotas_->allow(tenant, events); },
+                                           .permissions = std::move(permissions),
+                                           .release = std::string(version())}));
+  if (!folder.empty()) hosting::watch_crashes();
+  services_ = std::make_unique<server::Services>(*directory_, *host_, program_clock_, *quotas_, &fill_by_chance);
+  if (!folder.empty()) VARPULIS_CHECK(services_->audit.keep_in(folder + "/audit"));
+  services_->version = version();
+  telemetry_->watch(*services_);
+  if (invocation_.has("playground")) {
+    playground_ = std::make_unique<server::Playground>("/proc/self/exe", std::string(trial_argument), program_clock_);
+    services_->playground = playground_.get();
+  }
+  services_->files = invocation_.has("workdir") ? invocation_.text("workdir") : ".";
+  services_->files_are_shared = invocation_.has("workdir");
+  if (!folder.empty()) services_->state = std::filesystem::canonical(folder);
+  VARPULIS_CHECK(find_default_tenant());
+  VARPULIS_CHECK(let_people_sign_in());
+  services_->is_for_this_machine = is_local && !services_->anonymous_tenant.empty();
+  server::Server::Options options{.http = {}, .administrator_key = administrator_key_, .settings = std::move(settings), .is_for_this_machine = services_->is_for_this_machine};
+  options.http.address = {.host = bind, .port = static_cast<std::uint16_t>(invocation_.integer("port")), .tls = tls};
+  VARPULIS_TRY(options.connections, connection_limits_of(invocation_));
+  VARPULIS_TRY(server_, server::Server::open(*loop_, *services_, std::move(options)));
+  const std::string own_address = fmt::format("{}://localhost:{}", tls ? "https" : "http", server_->port());
+  VARPULIS_TRY(providers_, open_providers(invocation_, *services_, is_local ? own_address : std::string(), &fill_by_chance, *loop_));
+  services_->providers = providers_.get();
+  settings_watch_.emplace(invocation_, session_);
+  if (session_.catch_question != nullptr) questioned_ = &session_.catch_question();
+  return open_probes();
+}
+
+Result<void> ServerRun::open_probes() {
+  if (!invocation_.has("metrics") && !invocation_.gave("metrics-port") && !invocation_.gave("metrics-bind")) return {};
+  const std::string bind = invocation_.text("metrics-bind");
+  VARPULIS_TRY(const bool is_local, net::is_loopback(bind));
+  server::Server::Options options{.http = {}, .is_for_this_machine = is_local, .has_probes_alone = true};
+  options.http.address = {.host = bind, .port = static_cast<std::uint16_t>(invocation_.integer("metrics-port"))};
+  VARPULIS_TRY(probes_, server::Server::open(*loop_, *services_, std::move(options)));
+  return {};
+}
+
+Result<void> ServerRun::open_directory() {
+  std::string path;
+  if (invocation_.has("state-dir")) {
+    const std::string folder = invocation_.text("state-dir");
+    std::error_code error;
+    std::filesystem::create_directories(folder, error);
+    if (error) return Error(ErrorCode::io, fmt::format("cannot make the folder {}: {}: choose another one for the state", folder, error.message()));
+    path = folder + "/tenancy.db";
+  }
+  VARPULIS_TRY(directory_, tenancy::Directory::open(path));
+  return {};
+}
+
+/// The tenant of --api-key; without one, that of everybody who reaches the server.
+Result<void> ServerRun::find_default_tenant() {
+  const std::int64_t now = program_clock_.date();
+  std::shared_ptr<const tenancy::Tenant> tenant;
+  for (const std::shared_ptr<const tenancy::Tenant>& each : directory_->tenants()) {
+    if (each->name == tenancy::own_tenant_name) tenant = each;
+  }
+  if (!tenant) {
+    const tenancy::Made made = tenancy::make_tenant(std::string(tenancy::own_tenant_name), "enterprise", quotas_->tiers.quota_of("enterprise"), now, &fill_by_chance, administrator_key_);
+    VARPULIS_CHECK(directory_->apply(made.command));
+    tenant = directory_->tenant(made.id);
+  }
+  services_->own_tenant = tenant->id;
+  if (administrator_key_.empty()) {
+    services_->anonymous_tenant = tenant->id;
+    return {};
+  }
+  if (const auto caller = directory_->caller_of(administrator_key_, now); caller && caller->tenant == tenant->id) {
+    services_->own_key = caller->key_id;
+    return {};
+  }
+  // It has another one since the last start.
+  for (const std::shared_ptr<const tenancy::Key>& key : directory_->keys(tenant->id)) {
+    if (key->prefix.empty() && key->revoked_at == 0) VARPULIS_CHECK(directory_->apply(tenancy::RevokeKey{.id = key->id, .revoked_at = now}));
+  }
+  VARPULIS_CHECK(directory_->apply(tenancy::make_key({.tenant = tenant->id, .name = std::string(default_key), .rights = tenancy::Rights::all()}, now, &fill_by_chance, administrator_key_).command));
+  if (const auto caller = directory_->caller_of(administrator_key_, now)) services_->own_key = caller->key_id;
+  return {};
+}
+
+Result<void> ServerRun::let_people_sign_in() {
+  VARPULIS_TRY(sign_in_, open_sign_in(invocation_, session_, *services_, &fill_by_chance));
+  services_->sign_in = sign_in_.get();
+  // Where somebody has a name, nobody is served without one.
+  const bool has_users = lets_people_sign_in(invocation_) || !directory_->users({}).empty();
+  if (has_users && !invocation_.has("allow-anonymous")) services_->anonymous_tenant.clear();
+  return {};
+}
+
+void ServerRun::greet() {
+  const std::string address = fmt::format("{}:{}", invocation_.text("bind"), server_->port());
+  session_.out.write(fmt::format("varpulis {} serves at {}://{}\n", version(), invocation_.has("tls-cert") ? "https" : "http", address));
+  session_.out.write(services_->anonymous_tenant.empty() ? "  keys:   needed (x-api-key)\n" : "  keys:   none: whoever works on this machine may deploy programs\n");
+  session_.out.write(fmt::format("  people: {}\n", who_can_sign_in(invocation_, *directory_)));
+  session_.out.write(invocation_.has("state-dir") ? fmt::format("  state:  {}\n", invocation_.text("state-dir")) : std::string("  state:  in memory: --state-dir keeps programs and what they know\n"));
+  if (probes_) session_.out.write(fmt::format("  metrics: http://{}:{}/metrics\n", invocation_.text("metrics-bind"), probes_->port()));
+  session_.out.flush();
+}
+
+void ServerRun::tell_start() {
+  const hosting::MemoryLimits& memory = host_->memory().limits();
+  const auto megabytes = [](std::uint64_t bytes) { return static_cast<std::int64_t>(bytes >> 20U); };
+  telemetry_->log().write(telemetry::LogLevel::info, "server", fmt::format("varpulis {} starts", version()),
+                          {{"pid", std::int64_t{::getpid()}},
+                           {"address", fmt::format("{}:{}", invocation_.text("bind"), server_->port())},
+                           {"state", services_->state},
+                           {"max_memory", megabytes(memory.server)},
+                           {"max_tenant_memory", megabytes(memory.tenant)},
+                           {"max_program_memory", megabytes(memory.program)},
+                           {"max_connections", static_cast<std::int64_t>(services_->connections.most.load())}});
+  if (const std::uint64_t cut = host_->journal() == nullptr ? 0 : host_->journal()->opened().cut_bytes; cut > 0) {
+    tell(fmt::format("the last {} bytes of the journal were not written whole and are cut: none of them was acknowledged", cut));
+  }
+}
+
+/// Others learn that this server goes before it does.
+void ServerRun::drain() {
+  services_->is_ready = false;
+  const std::int64_t delay = invocation_.duration_ns("drain-delay"), end = program_clock_.now() + delay;
+  if (delay <= 0) return;
+  tell("stopping soon: /ready says so, and requests are still taken; once more ends at once", telemetry::LogLevel::info);
+  while (program_clock_.now() < end && program_clock_.wait_until(std::min(end, program_clock_.now() + look_interval))) look_after();
+}
+
+int ServerRun::close() {
+  tell("stopping: requests are answered, and programs save their state; once more ends at once", telemetry::LogLevel::info);
+  const std::int64_t limit = invocation_.duration_ns("drain-timeout"), end = program_clock_.now() + limit;
+  for (const std::shared_ptr<hosting::Program>& program : host_->programs()) program->prepare_close();
+  const bool are_answered = server_->finish(std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::nanoseconds(limit / answering_share)));
+  std::vector<std::string> errors;
+  const bool are_saved = host_->close(std::max<std::int64_t>(end - program_clock_.now(), 0), errors);
+  for (const std::string& error : errors) tell(error);
+  for (const std::shared_ptr<hosting::Program>& program : host_->programs()) {
+    for (const std::string& rows : program->undelivered()) tell(fmt::format("{}: {}", program->who().name, rows));
+  }
+  if (const Result<void> saved = quotas_->save(); !saved) tell(fmt::format("what tenants have used since the last time is not saved: {}", saved.error().message()));
+  if (const std::string trouble = sign_in_->look_after(true); !trouble.empty()) tell(trouble);
+  if (!are_answered) tell("some requests were not answered");
+  if (!are_saved) leave_programs();
+  providers_->clear();
+  probes_.reset();
+  server_.reset();
+  tell(errors.empty() ? "stopped" : "stopped, with the errors above", telemetry::LogLevel::info);
+  return errors.empty() ? exit_fine : exit_failed;
+}
+
+/// Whatever is taken apart while they run would wait for them.
+void ServerRun::leave_programs() {
+  tell("some programs took too long: they go on from an older checkpoint, and nothing that was accepted is lost");
+  telemetry_->finish();
+  session_.out.flush();
+  std::_Exit(exit_failed);
+}
+
+void ServerRun::tell(std::string_view text, telemetry::LogLevel level) { telemetry_->log().write(level, "server", text); }
+
+void ServerRun::tell_stop(const std::string& id, const Error& cause) {
+  const std::shared_ptr<const tenancy::Program> program = directory_->program(id);
+  telemetry_->log().write(telemetry::LogLevel::error, "programs", fmt::format("{} has stopped: {}", program ? program->name : id, cause.message()),
+                          {{"pipeline_id", id}, {"tenant_id", program ? std::string_view(program->tenant) : std::string_view()}});
+}
+
+}  // namespace varpulis::app

@@ -1,0 +1,69 @@
+#pragma once
+// One `varpulis server`, from its address to its last checkpoint.
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "apps/varpulis/cli/command.h"
+#include "apps/varpulis/cli/run_clock.h"
+#include "apps/varpulis/cli/session.h"
+#include "apps/varpulis/server/server_settings.h"
+#include "apps/varpulis/server/server_telemetry.h"
+#include "hosting/host.h"
+#include "net/loop.h"
+#include "server/playground.h"
+#include "server/server.h"
+#include "tenancy/directory.h"
+
+namespace varpulis::app {
+
+class ServerRun {
+ public:
+  /// Both outlive the run.
+  ServerRun(const Invocation& invocation, Session& session);
+  /// Serves until somebody stops it, and gives the exit code.
+  [[nodiscard]] int go();
+
+ private:
+  [[nodiscard]] Result<void> open();
+  [[nodiscard]] Result<void> open_directory();
+  [[nodiscard]] Result<void> find_default_tenant();
+  [[nodiscard]] Result<void> let_people_sign_in();
+  /// For those who look after it alone.
+  [[nodiscard]] Result<void> open_probes();
+  void greet();
+  void tell_start();
+  [[nodiscard]] bool has_recovered() const;
+  void look_after();
+  void renew_settings();
+  /// Somebody has sent SIGUSR1.
+  void tell_health();
+  void drain();
+  [[nodiscard]] int close();
+  [[noreturn]] void leave_programs();
+  void tell(std::string_view text, telemetry::LogLevel level = telemetry::LogLevel::warn);
+  /// A program has, by itself.
+  void tell_stop(const std::string& id, const Error& cause);
+
+  const Invocation& invocation_;
+  Session& session_;
+  std::string administrator_key_;
+  RunClock clock_;        // for waiting until somebody stops the server
+  std::atomic<bool> never_ = false;
+  RunClock program_clock_;  // for programs, which save their last checkpoints after that
+  // Outlive all that speaks through them.
+  std::unique_ptr<net::Loop> loop_;
+  std::unique_ptr<ServerTelemetry> telemetry_;
+  std::optional<SettingsWatch> settings_watch_;
+  std::atomic<bool>* questioned_ = nullptr;  // null: nobody can ask so
+  std::unique_ptr<tenancy::Directory> directory_;
+  std::unique_ptr<server::Quotas> quotas_;  // which programs ask as long as they run
+  std::unique_ptr<hosting::Host> host_;
+  std::unique_ptr<server::Services> services_;
+  std::unique_ptr<server::SignIn> sign_in_;
+  std::unique_ptr<server::Playground> playground_;
+  std::unique_ptr<server::SignInProviders> providers_;
+  std::unique_ptr<server::Server> server_, probes_;  // the latter is null without --metrics
+};
+
+}  // namespace varpulis::app

@@ -1,0 +1,110 @@
+#include "apps/varpulis/server/server_settings.h"
+
+#include <algorithm>
+#include <array>
+
+#include <unistd.h>
+
+#include "apps/varpulis/cli/config_file.h"
+#include "net/ip_address.h"
+
+namespace varpulis::app {
+namespace {
+
+constexpr std::array<std::string_view, 7> changeable = {"cors-origins", "log-level", "max-websockets", "quotas", "rate-limit", "rate-limit-burst", "trusted-proxies"};
+
+Error wrong(std::string message) { return Error(ErrorCode::invalid_argument, std::move(message)); }
+
+std::vector<std::string> files_of_settings(const Invocation& invocation) {
+  std::vector<std::string> files;
+  for (const std::string_view option : {"config", "quotas", "tls-cert", "tls-key", "tls-ca-cert"}) {
+    if (invocation.has(option)) files.push_back(invocation.text(option));
+  }
+  return files;
+}
+
+}  // namespace
+
+std::vector<Option> settings_options() {
+  return {
+      {.name = "tls-cert", .kind = ValueKind::file, .value_name = "FILE", .environment = "VARPULIS_TLS_CERT", .summary = "Speak HTTPS with this certificate (PEM, with those that vouch for it)"},
+      {.name = "tls-key", .kind = ValueKind::file, .value_name = "FILE", .environment = "VARPULIS_TLS_KEY", .summary = "Its key (PEM)"},
+      {.name = "tls-ca-cert", .kind = ValueKind::file, .value_name = "FILE", .environment = "VARPULIS_TLS_CA_CERT", .summary = "Let in only clients with a certificate of one of these authorities (PEM)"},
+      {.name = "rate-limit", .kind = ValueKind::integer, .value_name = "N", .default_value = "0", .environment = "VARPULIS_RATE_LIMIT", .summary = "Requests in a second from one address, and with one key; 0 is no limit", .minimum = 0, .maximum = 1'000'000},
+      {.name = "rate-limit-burst", .kind = ValueKind::integer, .value_name = "N", .environment = "VARPULIS_RATE_LIMIT_BURST", .summary = "How many of them may come at once; without it twice as many as in a second", .minimum = 1, .maximum = 10'000'000},
+      {.name = "trusted-proxies", .kind = ValueKind::text, .value_name = "LIST", .environment = "VARPULIS_TRUSTED_PROXIES", .summary = "Networks, such as 10.1.0.0/16, whose X-Forwarded-For says who asks"},
+      {.name = "max-websockets", .kind = ValueKind::integer, .value_name = "N", .default_value = "1024", .summary = "Clients with a WebSocket at a time", .minimum = 0, .maximum = 1'000'000},
+  };
+}
+
+std::vector<std::string> listed(const Invocation& invocation, std::string_view option) {
+  std::vector<std::string> items;
+  if (!invocation.has(option)) return items;
+  const std::string given = invocation.text(option);
+  for (std::string_view rest = given; !rest.empty();) {
+    const std::string_view one = rest.substr(0, rest.find(','));
+    rest.remove_prefix(std::min(rest.size(), one.size() + 1));
+    if (const std::size_t begin = one.find_first_not_of(' '); begin != std::string_view::npos) items.emplace_back(one.substr(begin, one.find_last_not_of(' ') + 1 - begin));
+  }
+  return items;
+}
+
+Result<std::optional<net::Tls>> tls_of(const Invocation& invocation) {
+  const bool has_certificate = invocation.has("tls-cert"), has_key = invocation.has("tls-key");
+  if (has_certificate != has_key) return wrong("--tls-cert and --tls-key belong together: name both files");
+  if (!has_certificate && invocation.has("tls-ca-cert")) return wrong("--tls-ca-cert asks clients for certificates, which needs TLS: name --tls-cert and --tls-key too");
+  if (!has_certificate) return std::optional<net::Tls>();
+  return std::optional(net::Tls{.ca_file = invocation.has("tls-ca-cert") ? invocation.text("tls-ca-cert") : std::string(), .certificate_file = invocation.text("tls-cert"), .key_file = invocation.text("tls-key")});
+}
+
+Result<server::Server::Settings> settings_of(const Invocation& invocation) {
+  server::Server::Settings settings{.origins = server::Origins(listed(invocation, "cors-origins")), .sockets_max = static_cast<std::size_t>(invocation.integer("max-websockets"))};
+  const auto per_second = static_cast<double>(invocation.integer("rate-limit"));
+  if (per_second > 0) settings.rate = net::RateLimit::Options{.per_second = per_second, .burst = invocation.has("rate-limit-burst") ? static_cast<double>(invocation.integer("rate-limit-burst")) : 2 * per_second};
+  else if (invocation.has("rate-limit-burst")) return wrong("--rate-limit-burst belongs to --rate-limit, which sets no limit");
+  for (const std::string& text : listed(invocation, "trusted-proxies")) {
+    const Result<net::IpNetwork> network = net::IpNetwork::parse(text);
+    if (!network) return wrong(fmt::format("--trusted-proxies: {}", network.error().message()));
+    settings.proxies.push_back(*network);
+  }
+  return settings;
+}
+
+Result<Invocation> read_again(const Invocation& before) {
+  std::vector<std::string> arguments = {std::string(before.command->name)};
+  const auto repeat = [&](const Option& option) {
+    if (!before.gave(option.name)) return;
+    if (option.kind == ValueKind::none) return arguments.push_back(fmt::format("--{}", option.name));
+    for (const std::string& value : before.all(option.name)) arguments.push_back(fmt::format("--{}={}", option.name, value));
+  };
+  std::ranges::for_each(global_options(), repeat);
+  std::ranges::for_each(before.command->options, repeat);
+  // What variables say is among the arguments.
+  const auto no_variables = [](std::string_view /*name*/) { return std::optional<std::string>(); };
+  return parse_command_line(arguments, no_variables, [](const std::string& path, std::string_view command) -> Result<std::vector<std::pair<std::string, std::string>>> {
+    VARPULIS_TRY(const std::vector<ConfigEntry> entries, read_config(path));
+    return options_of_config(command, entries);
+  });
+}
+
+std::vector<std::string> changed_for_later(const Invocation& before, const Invocation& now) {
+  std::vector<std::string> names;
+  for (const Option& option : before.command->options) {
+    if (std::ranges::find(changeable, option.name) != changeable.end()) continue;
+    if (before.has(option.name) != now.has(option.name) || before.all(option.name) != now.all(option.name)) names.push_back(fmt::format("--{}", option.name));
+  }
+  return names;
+}
+
+SettingsWatch::SettingsWatch(const Invocation& invocation, const Session& session) : files_(files_of_settings(invocation)) {
+  // Where a terminal is, the signal means that it was closed.
+  const bool is_service = ::isatty(STDIN_FILENO) == 0 && !session.out.is_terminal() && !session.error.is_terminal();
+  if (is_service && session.catch_hangup != nullptr) hung_up_ = &session.catch_hangup();
+}
+
+bool SettingsWatch::is_due() {
+  const bool was_asked = hung_up_ != nullptr && hung_up_->exchange(false);
+  return files_.has_changed() || was_asked;
+}
+
+}  // namespace varpulis::app

@@ -1,0 +1,40 @@
+#pragma once
+// How a server is reached, and by how many: what may change while it serves.
+#include <atomic>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "apps/varpulis/cli/command.h"
+#include "apps/varpulis/cli/command_line.h"
+#include "apps/varpulis/cli/session.h"
+#include "apps/varpulis/input/program_watch.h"
+#include "net/address.h"
+#include "server/server.h"
+
+namespace varpulis::app {
+
+[[nodiscard]] std::vector<Option> settings_options();
+
+/// What stands between commas.
+[[nodiscard]] std::vector<std::string> listed(const Invocation& invocation, std::string_view option);
+/// None: the server speaks in the clear. Errors: a certificate without its key, or authorities without a certificate.
+[[nodiscard]] Result<std::optional<net::Tls>> tls_of(const Invocation& invocation);
+[[nodiscard]] Result<server::Server::Settings> settings_of(const Invocation& invocation);
+/// The same command with the file of --config as it is now.
+[[nodiscard]] Result<Invocation> read_again(const Invocation& before);
+/// Options that another file of --config changes, and that count with the next start.
+[[nodiscard]] std::vector<std::string> changed_for_later(const Invocation& before, const Invocation& now);
+
+/// Notices that the settings are to be read again: one of their files has changed, or somebody has sent SIGHUP.
+class SettingsWatch {
+ public:
+  SettingsWatch(const Invocation& invocation, const Session& session);
+  [[nodiscard]] bool is_due();
+
+ private:
+  ProgramWatch files_;
+  std::atomic<bool>* hung_up_ = nullptr;  // null: the signal means what it always does
+};
+
+}  // namespace varpulis::app

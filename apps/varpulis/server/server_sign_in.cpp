@@ -1,0 +1,181 @@
+#include "apps/varpulis/server/server_sign_in.h"
+
+#include <cerrno>
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#include "base/text_file.h"
+#include "identity/github.h"
+#include "identity/oidc.h"
+#include "server/sign_in_providers.h"
+
+namespace varpulis::app {
+namespace {
+
+constexpr std::size_t secret_digits = 64;
+
+/// Writes a new file that nobody else can read.
+Result<void> write_private_file(const std::string& path, std::string_view text) {
+  ::unlink(path.c_str());
+  const int file = ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+  const bool is_written = file >= 0 && ::write(file, text.data(), text.size()) == static_cast<ssize_t>(text.size()) && ::fsync(file) == 0;
+  const int error = errno;
+  if (file >= 0) ::close(file);
+  if (is_written) return {};
+  return Error(ErrorCode::io, fmt::format("cannot write {}: {}", path, std::strerror(error)));
+}
+
+/// What signs tokens: that of the options, else one that the state folder keeps, else a new one.
+Result<std::string> token_secret(const Invocation& invocation, const tenancy::Chance& chance) {
+  if (invocation.has("jwt-secret")) return invocation.text("jwt-secret");
+  const std::string path = invocation.has("state-dir") ? invocation.text("state-dir") + "/token-secret" : std::string();
+  if (!path.empty()) {
+    Result<std::string> kept = read_file(path);
+    if (kept && kept->size() == secret_digits) return kept;
+    if (!kept && kept.error().code() != ErrorCode::not_found) return kept;
+  }
+  std::array<std::uint8_t, secret_digits / 2> bytes{};
+  chance(bytes);
+  std::string secret = fmt::format("{:02x}", fmt::join(bytes, ""));
+  if (!path.empty()) VARPULIS_CHECK(write_private_file(path, secret));
+  return secret;
+}
+
+/// Who was signed in when the server ended.
+identity::Sessions kept_sessions(const std::string& path, const identity::SessionLimits& limits, Clock& clock, Session& session) {
+  const Result<std::string> text = read_file(path);
+  if (!text && text.error().code() == ErrorCode::not_found) return identity::Sessions(limits);
+  Result<identity::Sessions> sessions = text ? identity::Sessions::read(*text, std::chrono::sys_seconds(std::chrono::seconds(clock.date() / ns_per_s)), limits) : Result<identity::Sessions>(text.error());
+  if (sessions) return std::move(sessions).value();
+  session.error.write(fmt::format("note: everybody has to sign in again: {}\n", sessions.error().message()));
+  return identity::Sessions(limits);
+}
+
+std::chrono::seconds seconds_of(const Invocation& invocation, std::string_view option) {
+  return std::max(std::chrono::seconds(1), std::chrono::duration_cast<std::chrono::seconds>(std::chrono::nanoseconds(invocation.duration_ns(option))));
+}
+
+/// `operators=operator,*=viewer`
+Result<identity::RoleRules> roles_of(const Invocation& invocation, std::string_view option) {
+  identity::RoleRules roles;
+  const std::string text = invocation.text(option);
+  for (std::string_view rest = text; !rest.empty();) {
+    const std::string_view rule = rest.substr(0, rest.find(','));
+    rest.remove_prefix(std::min(rest.size(), rule.size() + 1));
+    const std::size_t equals = std::min(rule.rfind('='), rule.size());
+    const std::string group(rule.substr(0, equals)), role(rule.substr(std::min(equals + 1, rule.size())));
+    if (group.empty() || !tenancy::role_named(role)) {
+      return Error(ErrorCode::invalid_argument, fmt::format("--{}: `{}` is no rule such as operators=operator; the roles are viewer, operator and admin", option, rule));
+    }
+    if (group == "*") roles.otherwise = role;
+    else roles.rules.push_back({.group = group, .role = role});
+  }
+  if (roles.rules.empty() && roles.otherwise.empty()) return Error(ErrorCode::invalid_argument, fmt::format("nobody could sign in: --{} says who may, such as operators=operator,*=viewer", option));
+  return roles;
+}
+
+void hide(const Invocation& invocation, Session& session) {
+  if (session.secrets == nullptr) return;
+  for (const std::string_view option : {"admin-password", "jwt-secret", "oidc-client-secret", "github-client-secret"}) {
+    if (invocation.has(option)) session.secrets->add(invocation.text(option));
+  }
+}
+
+/// The address without a slash at its end.
+Result<std::string> public_url_of(const Invocation& invocation) {
+  std::string url = invocation.text("public-url");
+  while (url.ends_with('/')) url.pop_back();
+  const std::size_t scheme = url.find("://");
+  if ((url.starts_with("http://") || url.starts_with("https://")) && url.size() > scheme + 3 && url.find('/', scheme + 3) == std::string::npos) return url;
+  return Error(ErrorCode::invalid_argument, fmt::format("--public-url: `{}` is no address such as https://cep.example.org", url));
+}
+
+}  // namespace
+
+std::vector<Option> sign_in_options() {
+  return {
+      {.name = "admin-password", .kind = ValueKind::text, .value_name = "TEXT", .environment = "VARPULIS_ADMIN_PASSWORD", .summary = "There is a user `admin` with this password, who may do everything"},
+      {.name = "allow-registration", .environment = "VARPULIS_ALLOW_REGISTRATION", .summary = "Whoever reaches the server may become a user, with a tenant of the tier `free`"},
+      {.name = "session-idle-timeout", .kind = ValueKind::duration, .value_name = "TIME", .default_value = "30m", .summary = "Who has done nothing for so long signs in again"},
+      {.name = "session-absolute-timeout", .kind = ValueKind::duration, .value_name = "TIME", .default_value = "24h", .summary = "Everybody signs in again after this time"},
+      {.name = "max-sessions", .kind = ValueKind::integer, .value_name = "N", .default_value = "5", .summary = "Of one user at a time: the next one ends the oldest", .minimum = 1, .maximum = 1000},
+      {.name = "jwt-secret", .kind = ValueKind::text, .value_name = "TEXT", .environment = "JWT_SECRET", .summary = "Signs the tokens of those who have signed in: 32 characters or more; without it one is made, and kept in --state-dir"},
+      {.name = "public-url", .kind = ValueKind::text, .value_name = "URL", .environment = "SERVER_URL", .summary = "How browsers reach the server, such as https://cep.example.org; needed behind a proxy, and for providers"},
+      {.name = "oidc-issuer", .kind = ValueKind::text, .value_name = "URL", .environment = "OIDC_ISSUER_URL", .summary = "People may sign in with this provider of OpenID Connect, at /auth/oidc"},
+      {.name = "oidc-client-id", .kind = ValueKind::text, .value_name = "TEXT", .environment = "OIDC_CLIENT_ID", .summary = "By which it knows the server"},
+      {.name = "oidc-client-secret", .kind = ValueKind::text, .value_name = "TEXT", .environment = "OIDC_CLIENT_SECRET", .summary = "The secret for that, if there is one"},
+      {.name = "oidc-scope", .kind = ValueKind::text, .value_name = "LIST", .default_value = "openid profile email", .environment = "OIDC_SCOPE", .summary = "What the provider is asked for; some tell groups only for a scope of their own"},
+      {.name = "oidc-roles", .kind = ValueKind::text, .value_name = "LIST", .environment = "OIDC_ROLES", .summary = "Roles by groups, such as ops=operator,*=viewer: the first that fits counts, * is everybody else"},
+      {.name = "github-client-id", .kind = ValueKind::text, .value_name = "TEXT", .environment = "GITHUB_CLIENT_ID", .summary = "People may sign in with GitHub, at /auth/github, which knows the server by this"},
+      {.name = "github-client-secret", .kind = ValueKind::text, .value_name = "TEXT", .environment = "GITHUB_CLIENT_SECRET", .summary = "The secret for that"},
+      {.name = "github-url", .kind = ValueKind::text, .value_name = "URL", .summary = "A GitHub of your own (Enterprise Server)"},
+      {.name = "github-roles", .kind = ValueKind::text, .value_name = "LIST", .environment = "GITHUB_ROLES", .summary = "Roles by login, or by the number behind it, such as octocat=admin,id:583231=operator"},
+  };
+}
+
+bool lets_people_sign_in(const Invocation& invocation) { return invocation.has("admin-password") || invocation.has("oidc-issuer") || invocation.has("github-client-id"); }
+
+Result<std::unique_ptr<server::SignIn>> open_sign_in(const Invocation& invocation, Session& session, const server::Services& services, const tenancy::Chance& chance) {
+  hide(invocation, session);
+  server::SignIn::Settings settings;
+  VARPULIS_TRY(settings.secret, token_secret(invocation, chance));
+  settings.limits = {.idle = seconds_of(invocation, "session-idle-timeout"),
+                     .absolute = seconds_of(invocation, "session-absolute-timeout"),
+                     .per_user_max = static_cast<std::size_t>(invocation.integer("max-sessions"))};
+  settings.own_tenant = services.own_tenant;
+  settings.quota_of = [&tiers = services.quotas.tiers](std::string_view tier) { return tiers.quota_of(tier); };
+  settings.allows_registration = invocation.has("allow-registration");
+  identity::Sessions sessions(settings.limits);
+  if (invocation.has("state-dir")) {
+    const std::string path = invocation.text("state-dir") + "/sessions";
+    sessions = kept_sessions(path, settings.limits, services.clock, session);
+    settings.keep = [path](const std::string& text) { return write_file(path, text); };
+  }
+  VARPULIS_TRY(std::unique_ptr<server::SignIn> sign_in, server::SignIn::open(services.directory, services.clock, chance, std::move(sessions), std::move(settings)));
+  if (invocation.has("admin-password")) {
+    if (Result<void> kept = sign_in->keep_administrator(invocation.text("admin-password")); !kept) return std::move(kept).error().during("--admin-password is applied");
+  }
+  return sign_in;
+}
+
+Result<std::unique_ptr<server::SignInProviders>> open_providers(const Invocation& invocation, server::Services& services, const std::string& address,
+                                                                const tenancy::Chance& chance, net::Loop& loop) {
+  services.public_url = address;
+  if (invocation.has("public-url")) { VARPULIS_TRY(services.public_url, public_url_of(invocation)); }
+  auto providers = std::make_unique<server::SignInProviders>(loop);
+  const bool has_oidc = invocation.has("oidc-issuer"), has_github = invocation.has("github-client-id");
+  if (!has_oidc && !has_github) return providers;
+  if (services.public_url.empty()) return Error(ErrorCode::invalid_argument, "a provider has to send browsers back: --public-url says where they reach this server");
+  const identity::Surroundings surroundings{.date = [&clock = services.clock] { return std::chrono::sys_seconds(std::chrono::seconds(clock.date() / ns_per_s)); }, .random = server::random_bytes_by(chance)};
+  if (has_oidc) {
+    identity::OidcSettings settings{.issuer = invocation.text("oidc-issuer"),
+                                    .client = {.client_id = invocation.text("oidc-client-id"), .client_secret = invocation.text("oidc-client-secret"), .callback = services.public_url + "/auth/oidc/callback"},
+                                    .scope = invocation.text("oidc-scope")};
+    VARPULIS_TRY(settings.roles, roles_of(invocation, "oidc-roles"));
+    VARPULIS_CHECK(providers->add("oidc", [&](net::Loop& there) -> Result<std::unique_ptr<identity::SignInProvider>> {
+      VARPULIS_TRY(std::unique_ptr<identity::SignInProvider> provider, identity::OidcProvider::open(there, settings, surroundings));
+      return provider;
+    }));
+  }
+  if (has_github) {
+    identity::GithubSettings settings{.client = {.client_id = invocation.text("github-client-id"), .client_secret = invocation.text("github-client-secret"), .callback = services.public_url + "/auth/github/callback"}};
+    VARPULIS_TRY(settings.roles, roles_of(invocation, "github-roles"));
+    if (invocation.has("github-url")) {
+      settings.site = invocation.text("github-url");
+      settings.api = settings.site + "/api/v3";
+    }
+    VARPULIS_CHECK(providers->add("github", [&](net::Loop& there) -> Result<std::unique_ptr<identity::SignInProvider>> {
+      VARPULIS_TRY(std::unique_ptr<identity::SignInProvider> provider, identity::GithubProvider::open(there, settings, surroundings));
+      return provider;
+    }));
+  }
+  return providers;
+}
+
+std::string who_can_sign_in(const Invocation& invocation, const tenancy::Directory& directory) {
+  if (lets_people_sign_in(invocation) || directory.user_named(server::SignIn::administrator)) return "sign in at /auth/login, or with a provider";
+  return "nobody can sign in: --admin-password makes a user `admin`";
+}
+
+}  // namespace varpulis::app

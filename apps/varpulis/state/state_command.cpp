@@ -1,0 +1,136 @@
+#include <filesystem>
+
+#include "apps/varpulis/cli/commands.h"
+#include "apps/varpulis/cli/session.h"
+#include "apps/varpulis/run/run_state.h"
+#include "apps/varpulis/state/journal_repair.h"
+#include "apps/varpulis/state/stored_states.h"
+#include "apps/varpulis/text/listing.h"
+#include "apps/varpulis/text/text_table.h"
+
+namespace varpulis::app {
+namespace {
+
+std::string show(const StoredState& stored) {
+  if (stored.is_of_release_0_1) {
+    return fmt::format("{}: {} bytes, stored by release 0.1, which did not name the parts; a run that goes on from it stores them by name\n", stored.path,
+                       grouped(stored.bytes));
+  }
+  std::string text = fmt::format("{}: {} bytes, after {} events\n", stored.path, grouped(stored.bytes), grouped(stored.position));
+  TableColumn streams{.heading = "stream", .cells = {}}, parts{.heading = "part", .cells = {}}, bytes{.heading = "bytes", .cells = {}, .is_number = true},
+      versions{.heading = "version", .cells = {}, .is_number = true}, classes{.heading = "keys", .cells = {}, .is_optional = true}, keys{.heading = "goes on with", .cells = {}};
+  for (const StoredState::Part& part : stored.parts) {
+    streams.cells.push_back(part.name.stream.empty() ? "-" : part.name.stream);
+    parts.cells.push_back(part.name.part);
+    bytes.cells.push_back(grouped(part.bytes));
+    versions.cells.push_back(fmt::format("{}", part.name.version));
+    classes.cells.push_back(part.name.end_class == 0 ? "" : fmt::format("{} to {}", part.name.first_class, part.name.end_class - 1));
+    keys.cells.push_back(part.name.key);
+  }
+  return text + text_table({std::move(streams), std::move(parts), std::move(bytes), std::move(versions), std::move(classes), std::move(keys)});
+}
+
+int show_folder(const std::string& folder, Session& session) {
+  const Result<std::vector<StoredState>> states = stored_states(folder);
+  const Result<std::optional<StoredJournal>> journal = stored_journal(folder);
+  const bool has_journal = !journal || journal->has_value();
+  if (!states && !has_journal) return fail(session, states.error());
+  if (states) {
+    for (const StoredState& stored : *states) session.out.write(show(stored));
+  }
+  if (!has_journal) return exit_fine;
+  if (!journal) return fail(session, journal.error());
+  session.out.write(journal_text(**journal));
+  if (!(*journal)->is_broken()) return states || states.error().code() == ErrorCode::not_found ? exit_fine : fail(session, states.error());
+  for (const std::string& loss : (*journal)->losses()) session.out.write(fmt::format("  {}\n", loss));
+  return fail(session, fmt::format("no run goes on from here. Put back a copy of {}; or `varpulis state repair {} --accept-loss`, and the program goes on with the rest", folder, folder));
+}
+
+/// Nobody else changes the folder as long as the result lives.
+Result<std::unique_ptr<journal::Lock>> lock(journal::Disk& disk, const std::string& folder) {
+  const std::string journal = folder + std::string(journal_folder);
+  std::error_code error;
+  if (!std::filesystem::exists(journal, error)) return std::unique_ptr<journal::Lock>();
+  VARPULIS_TRY(journal::Disk::Locked locked, disk.lock(journal + "/journal-lock"));
+  if (!locked.lock) return Error(ErrorCode::unavailable, fmt::format("{} is in use by process {}: stop that first", folder, locked.holder));
+  return std::move(locked.lock);
+}
+
+int repair(const std::string& folder, bool accepts_loss, Session& session) {
+  if (const Result<void> finished = finish_repair(folder); !finished) return fail(session, finished.error());
+  const std::unique_ptr<journal::Disk> disk = journal::system_disk();
+  const Result<std::unique_ptr<journal::Lock>> locked = lock(*disk, folder);
+  if (!locked) return fail(session, locked.error());
+  const Result<std::optional<StoredJournal>> found = stored_journal(folder);
+  if (!found) return fail(session, found.error());
+  if (!*found) return fail(session, fmt::format("there is no journal in {}", folder));
+  const StoredJournal& stored = **found;
+  if (!stored.is_broken()) {
+    session.out.write("Nothing is missing: a run goes on from here.\n");
+    return exit_fine;
+  }
+  for (const std::string& loss : stored.losses()) session.out.write(fmt::format("lost: {}\n", loss));
+  const std::string kept = fmt::format("{} entries with {} messages", grouped(stored.seen > 0 ? stored.entries_behind : stored.entries),
+                                       grouped(stored.seen > 0 ? stored.messages_behind : stored.messages));
+  if (!accepts_loss) return fail(session, fmt::format("nothing is changed yet. With --accept-loss the program goes on {}", stored.seen > 0 ? "from its newest checkpoint, with " + kept : "with " + kept));
+  const Result<std::string> old = repair_journal(folder, stored);
+  if (!old) return fail(session, old.error());
+  session.out.write(fmt::format("kept: {}{}\n", stored.seen > 0 ? "the newest checkpoint and " : "", kept));
+  session.out.write("Results that were written stay; those of the entries that are kept may come once more.\n");
+  if (!old->empty()) session.out.write(fmt::format("The old journal is in {} until you remove it.\n", *old));
+  return exit_fine;
+}
+
+int skip(const std::string& folder, Session& session) {
+  const std::unique_ptr<journal::Disk> disk = journal::system_disk();
+  const Result<std::unique_ptr<journal::Lock>> locked = lock(*disk, folder);
+  if (!locked) return fail(session, locked.error());
+  const std::optional<live::StopNote> note = live::read_stop_note(folder);
+  if (!note) return fail(session, fmt::format("there is nothing to skip: no program has ended at a record of {}", folder));
+  if (!note->is_alone) return fail(session, "it is not known yet which record it was. Start the program once more: it takes them one by one and finds out");
+  Result<live::GivenUp> given_up = live::read_given_up(folder);
+  if (!given_up) return fail(session, given_up.error());
+  given_up->records.push_back({.entry = note->first, .left = note->left});
+  if (const Result<void> written = live::write_given_up(folder, *given_up); !written) return fail(session, written.error());
+  const std::string record = record_excerpt(folder, note->first, note->left);
+  live::remove_stop_note(folder);
+  session.out.write(fmt::format("{} becomes a bad record with the next start, and the program goes on behind it.\n",
+                                record.empty() ? fmt::format("Entry {} of the journal", note->first) : fmt::format("`{}`", record)));
+  return exit_fine;
+}
+
+int run(const Invocation& invocation, Session& session) {
+  const std::string &action = invocation.positionals[0], &folder = invocation.positionals[1];
+  if (action != "repair" && invocation.has("accept-loss")) {
+    session.error.write(fmt::format("Error: --accept-loss belongs to `state repair`, and `state {}` loses nothing\n", action));
+    return exit_usage;
+  }
+  // A repair knows the journal of one program; that of a server has the entries of all.
+  if (std::error_code error; std::filesystem::exists(folder + "/tenancy.db", error) && action == "repair") {
+    return fail(session, fmt::format("{} is the folder of a server, and a repair would keep the events of one program alone: nothing is changed. Put back a backup", folder));
+  }
+  if (action == "skip") return skip(folder, session);
+  if (action == "repair") return repair(folder, invocation.has("accept-loss"), session);
+  return show_folder(folder, session);
+}
+
+}  // namespace
+
+Command state_command() {
+  return {.name = "state",
+          .summary = "Show what a run has stored in its --state-dir, and let it go on where something is wrong with that",
+          .description = "show: the parts of the newest checkpoint: whose they are, how large, and which definition can go on with them; `keys` are the classes of "
+                         "keys of a part that was divided among threads. Of live programs also the journal: what came when, how far each source was read, what is "
+                         "missing. It may be asked while the program runs.\n\n"
+                         "skip: the record at which the program crashed or stopped becomes a bad record, and the program goes on behind it.\n\n"
+                         "repair: says what a damaged journal has lost; with --accept-loss the program goes on with the rest.",
+          .examples = {{"what is kept, and how much of it", "varpulis state show state/"},
+                       {"go on with what is left after damage", "varpulis state repair state/ --accept-loss"}},
+          .positionals = {{.name = "ACTION", .kind = ValueKind::choice, .summary = "What to do", .required = true, .choices = {"show", "skip", "repair"}},
+                          {.name = "FOLDER", .kind = ValueKind::file, .summary = "A --state-dir or --checkpoint-dir; for show also one checkpoint", .required = true}},
+          .options = {{.name = "accept-loss", .summary = "repair: go on without what is lost"}},
+          .failure = "there is no checkpoint, something is damaged or missing, or there is nothing to skip",
+          .run = &run};
+}
+
+}  // namespace varpulis::app

@@ -1,0 +1,62 @@
+#include "apps/varpulis/text/program_changes.h"
+
+#include "apps/varpulis/text/text_table.h"
+#include "data/text.h"
+
+namespace varpulis::app {
+namespace {
+
+using Fate = plan::StreamChange::Fate;
+
+std::string_view in_words(Fate fate) {
+  switch (fate) {
+    case Fate::unchanged: return "unchanged";
+    case Fate::goes_on: return "changed; goes on with its state";
+    case Fate::begins_anew: return "begins anew";
+    case Fate::is_new: return "new";
+    case Fate::is_gone: return "gone, with its state";
+  }
+  return "";
+}
+
+std::string_view for_machines(Fate fate) {
+  switch (fate) {
+    case Fate::unchanged: return "unchanged";
+    case Fate::goes_on: return "goes_on";
+    case Fate::begins_anew: return "begins_anew";
+    case Fate::is_new: return "new";
+    case Fate::is_gone: return "gone";
+  }
+  return "";
+}
+
+}  // namespace
+
+std::string changes_text(std::span<const plan::StreamChange> changes, bool tells_all) {
+  TableColumn streams{.heading = "stream", .cells = {}}, states{.heading = "state", .cells = {}};
+  for (const plan::StreamChange& change : changes) {
+    if (change.fate == Fate::unchanged && !tells_all) continue;
+    streams.cells.push_back(change.stream);
+    const std::string reasons = change.reasons.empty() ? "" : fmt::format(": {}", fmt::join(change.reasons, "; "));
+    states.cells.push_back(fmt::format("{}{}", in_words(change.fate), reasons));
+  }
+  if (streams.cells.empty()) return {};
+  return text_table({std::move(streams), std::move(states)});
+}
+
+std::string changes_json(std::span<const plan::StreamChange> changes) {
+  std::string out = "[";
+  for (const plan::StreamChange& change : changes) {
+    out += out.size() == 1 ? "{\"stream\": " : ", {\"stream\": ";
+    data::append_json_text(out, change.stream);
+    out += fmt::format(", \"state\": \"{}\", \"reasons\": [", for_machines(change.fate));
+    for (std::size_t i = 0; i < change.reasons.size(); ++i) {
+      if (i > 0) out += ", ";
+      data::append_json_text(out, change.reasons[i]);
+    }
+    out += "]}";
+  }
+  return out + "]";
+}
+
+}  // namespace varpulis::app

@@ -1,0 +1,267 @@
+#include "clients/kafka/kafka_client.h"
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <charconv>
+
+#include <sys/socket.h>
+
+#include <nlohmann/json.hpp>
+
+namespace varpulis::clients::kafka {
+namespace {
+
+using Names = std::pair<std::string_view, std::string_view>;
+
+/// Parameters whose names are not those of librdkafka with `_` for `.`.
+constexpr std::array renamed = {Names{"brokers", "bootstrap.servers"},  Names{"username", "sasl.username"},
+                                Names{"password", "sasl.password"},     Names{"ca_file", "ssl.ca.location"},
+                                Names{"certificate_file", "ssl.certificate.location"}, Names{"key_file", "ssl.key.location"}};
+/// Parameters that librdkafka is not told of, or by whoever uses it.
+constexpr std::array<std::string_view, 10> ours = {"accept_loss", "auto_offset_reset", "event_type", "exactly_once", "format", "group_id", "key", "partition", "topic", "transactional_id"};
+/// The others that belong to every program. What librdkafka knows beyond them reads files, loads code and starts commands.
+constexpr std::array<std::string_view, 6> of_everybody = {"batch_size", "compression_type", "linger_ms", "message_timeout_ms", "sasl_mechanism", "security_protocol"};
+/// What we decide, so that nothing is lost.
+constexpr std::array<std::string_view, 6> decided = {"auto.offset.reset", "enable.auto.commit", "enable.auto.offset.store", "group.id", "offset.store.method", "transactional.id"};
+
+template <typename List>
+bool contains(const List& list, std::string_view name) {
+  return std::find(list.begin(), list.end(), name) != list.end();
+}
+
+std::string option_of(std::string_view parameter) {
+  const auto known = std::find_if(renamed.begin(), renamed.end(), [&](const Names& names) { return names.first == parameter; });
+  std::string option(known == renamed.end() ? parameter : known->second);
+  std::replace(option.begin(), option.end(), '_', '.');
+  return option;
+}
+
+std::string in_small_letters(std::string text) {
+  for (char& c : text) {
+    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c + 32);
+  }
+  return text;
+}
+
+/// What librdkafka says of a value may repeat it.
+bool is_secret(std::string_view option) {
+  return option.find("password") != std::string_view::npos || option.find("secret") != std::string_view::npos || option.find("pem") != std::string_view::npos || option.find("oauthbearer") != std::string_view::npos;
+}
+
+bool set(rd_kafka_conf_t& configuration, std::string_view parameter, const std::string& option, const std::string& value, std::string& cause) {
+  std::array<char, 512> said{};
+  const rd_kafka_conf_res_t result = rd_kafka_conf_set(&configuration, option.c_str(), value.c_str(), said.data(), said.size());
+  if (result == RD_KAFKA_CONF_OK) return true;
+  cause = "`" + std::string(parameter) + "` ";
+  if (result == RD_KAFKA_CONF_UNKNOWN) cause += std::string("is no parameter of connectors of type kafka, and librdkafka ") + rd_kafka_version_str() + " has no option `" + option + "`";
+  else cause += is_secret(option) ? "cannot have this value" : "cannot have this value: " + std::string(said.data());
+  return false;
+}
+
+/// Whether credentials would be sent at all, and how.
+bool add_sign_in(rd_kafka_conf_t& configuration, const Settings& settings, std::string& cause) {
+  const std::string protocol = in_small_letters(settings.get("security_protocol", "plaintext"));
+  if (!set(configuration, "security_protocol", "security.protocol", protocol, cause)) return false;
+  const bool has_user = !settings.get("username").empty() || !settings.get("sasl_username").empty();
+  if (!protocol.starts_with("sasl")) {
+    if (has_user) cause = "the user name is for nothing while `security_protocol` is " + protocol + ": write sasl_ssl, or sasl_plaintext where nobody listens";
+    return !has_user;
+  }
+  return set(configuration, "sasl_mechanism", "sasl.mechanism", settings.get("sasl_mechanism", has_user ? "PLAIN" : "GSSAPI"), cause);
+}
+
+bool is_allowed(const Settings& settings, std::string& cause) {
+  for (const auto& [parameter, value] : settings.all()) {
+    const bool is_known = contains(ours, parameter) || contains(of_everybody, parameter) ||
+                          std::any_of(renamed.begin(), renamed.end(), [&](const Names& names) { return names.first == parameter; });
+    if (!is_known) {
+      cause = "this program may not set `" + parameter + "`";
+      return false;
+    }
+  }
+  const std::string mechanism = settings.get("sasl_mechanism", "PLAIN");
+  if (mechanism == "PLAIN" || mechanism.starts_with("SCRAM-")) return true;
+  cause = "this program may use the mechanisms PLAIN and SCRAM-SHA-256 or -512 alone, which need no files of this machine";
+  return false;
+}
+
+bool add_settings(rd_kafka_conf_t& configuration, const Settings& settings, Client::Use use, std::string& cause) {
+  Client::Fixed standard = {{"reconnect.backoff.max.ms", "1000"}, {"socket.keepalive.enable", "true"}};
+  if (use == Client::Use::sink) {
+    standard.insert(standard.end(), {{"compression.type", "lz4"}, {"linger.ms", "5"}, {"batch.size", "65536"}, {"message.timeout.ms", "30000"}});
+    if (settings.get("acks").empty() && settings.get("enable_idempotence").empty()) standard.emplace_back("enable.idempotence", "true");
+  } else {
+    // Beyond either limit it would stop asking for a second, while the program reads on.
+    standard.insert(standard.end(), {{"queued.min.messages", "10000000"}, {"queued.max.messages.kbytes", "65536"}});
+  }
+  for (const auto& [option, value] : standard) {
+    if (!set(configuration, option, option, value, cause)) return false;
+  }
+  for (const auto& [parameter, value] : settings.all()) {
+    if (contains(ours, parameter) || parameter == "security_protocol" || parameter == "sasl_mechanism") continue;
+    const std::string option = option_of(parameter);
+    if (contains(decided, option)) {
+      cause = "`" + parameter + "` is not for programs to decide: it would make them lose messages";
+      return false;
+    }
+    if (!set(configuration, parameter, option, value, cause)) return false;
+  }
+  return add_sign_in(configuration, settings, cause);
+}
+
+/// Without what changes from one attempt to the next: the same trouble has the same text.
+std::string_view without_times(std::string_view reason) { return reason.substr(0, reason.find(" (after ")); }
+
+}  // namespace
+
+std::unique_ptr<Client> Client::open(const Settings& settings, const Host& host, Use use, const Fixed& fixed, std::string& cause,
+                                     Reports reports) {
+  if (host.egress.is_limited() && !is_allowed(settings, cause)) return nullptr;
+  if (settings.get("brokers").empty()) {
+    cause = "add `brokers: \"...\"`: the address of one, with its port";
+    return nullptr;
+  }
+  Owned<rd_kafka_conf_t> configuration(rd_kafka_conf_new());
+  if (!set(*configuration, "client_id", "client.id", "varpulis-" + host.connector, cause)) return nullptr;
+  if (!add_settings(*configuration, settings, use, cause)) return nullptr;
+  for (const auto& [option, value] : fixed) {
+    if (!set(*configuration, option, option, value, cause)) return nullptr;
+  }
+  std::unique_ptr<Client> client(new Client(host));
+  rd_kafka_conf_set_opaque(configuration.get(), client.get());
+  rd_kafka_conf_set_error_cb(configuration.get(), [](rd_kafka_t*, int error, const char* reason, void* self) {
+    static_cast<Client*>(self)->note(static_cast<rd_kafka_resp_err_t>(error), reason);
+  });
+  // It would write to the terminal what error_cb gets too.
+  if (settings.get("debug").empty()) rd_kafka_conf_set_log_cb(configuration.get(), [](const rd_kafka_t*, int, const char*, const char*) {});
+  if (host.egress.is_limited()) rd_kafka_conf_set_connect_cb(configuration.get(), &connect);
+  if (reports != nullptr) rd_kafka_conf_set_dr_msg_cb(configuration.get(), reports);
+  std::array<char, 512> said{};
+  client->client_ = rd_kafka_new(use == Use::sink ? RD_KAFKA_PRODUCER : RD_KAFKA_CONSUMER, configuration.get(), said.data(), said.size());
+  if (client->client_ == nullptr) {
+    cause = said.data();
+    return nullptr;
+  }
+  static_cast<void>(configuration.release());
+  return client;
+}
+
+Client::~Client() {
+  if (client_ == nullptr) return;
+  if (rd_kafka_type(client_) == RD_KAFKA_PRODUCER) rd_kafka_purge(client_, RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT);
+  rd_kafka_destroy_flags(client_, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
+}
+
+int Client::connect(int socket, const sockaddr* address, int size, const char* broker, void* self) {
+  Client& client = *static_cast<Client*>(self);
+  const std::string_view name(broker);
+  std::string cause;
+  if (!client.host_.egress.allows(name.substr(0, name.rfind(':')), address, static_cast<socklen_t>(size), cause)) {
+    const std::lock_guard lock(client.mutex_);
+    client.refusal_ = cause;
+    return EACCES;
+  }
+  return ::connect(socket, address, static_cast<socklen_t>(size)) == 0 || errno == EINPROGRESS ? 0 : errno;
+}
+
+void Client::note(rd_kafka_resp_err_t error, std::string_view reason) {
+  const std::lock_guard lock(mutex_);
+  if (error == RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN) is_cut_off_ = true;
+  else trouble_ = without_times(reason);
+  // Up to 2.6.0 the library repeats a nonce, which brokers from 4.0 on do not let pass.
+  constexpr int first_right = 0x02060100;
+  if (trouble_.ends_with("mechanism SCRAM-SHA-256") || trouble_.ends_with("mechanism SCRAM-SHA-512")) {
+    if (rd_kafka_version() < first_right) trouble_ += std::string(". If they are right: librdkafka ") + rd_kafka_version_str() + " cannot sign in by SCRAM at Kafka 4.0 or newer, 2.6.1 can";
+  }
+}
+
+bool Client::was_cut_off() {
+  rd_kafka_poll(client_, 0);
+  const std::lock_guard lock(mutex_);
+  return std::exchange(is_cut_off_, false);
+}
+
+std::string Client::why(rd_kafka_resp_err_t error) {
+  rd_kafka_poll(client_, 0);
+  std::array<char, 512> fatal{};
+  if (rd_kafka_fatal_error(client_, fatal.data(), fatal.size()) != RD_KAFKA_RESP_ERR_NO_ERROR) return std::string(without_times(fatal.data()));
+  const std::lock_guard lock(mutex_);
+  if (!refusal_.empty()) return refusal_;
+  // That nobody answers has a reason, which came before.
+  const bool is_silence = error == RD_KAFKA_RESP_ERR__TRANSPORT || error == RD_KAFKA_RESP_ERR__TIMED_OUT || error == RD_KAFKA_RESP_ERR__MSG_TIMED_OUT || error == RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN ||
+                          error == RD_KAFKA_RESP_ERR__WAIT_COORD;
+  return is_silence && !trouble_.empty() ? trouble_ : rd_kafka_err2str(error);
+}
+
+std::string Client::why(const rd_kafka_error_t& error) {
+  const rd_kafka_resp_err_t code = rd_kafka_error_code(&error);
+  std::string known = why(code);
+  return known == rd_kafka_err2str(code) ? std::string(without_times(rd_kafka_error_string(&error))) : known;
+}
+
+void Client::forget_trouble() {
+  const std::lock_guard lock(mutex_);
+  trouble_.clear();
+  refusal_.clear();
+  is_cut_off_ = false;
+}
+
+Owned<const rd_kafka_metadata_t> look_up(Client& client, std::string& cause) {
+  const rd_kafka_metadata_t* found = nullptr;
+  const rd_kafka_resp_err_t error = rd_kafka_metadata(client.get(), 0, nullptr, &found, answer_ms);
+  if (error != RD_KAFKA_RESP_ERR_NO_ERROR) cause = client.why(error);
+  return Owned<const rd_kafka_metadata_t>(found);
+}
+
+void append_json(std::string& to, std::string_view text) {
+  const bool is_plain = std::all_of(text.begin(), text.end(), [](char c) { return c >= ' ' && c != '"' && c != '\\' && c != 0x7f; });
+  if (!is_plain) {
+    to += nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+    return;
+  }
+  to += '"';
+  to += text;
+  to += '"';
+}
+
+namespace {
+
+void append_number(std::string& to, std::int64_t number) {
+  std::array<char, 24> digits{};
+  to.append(digits.data(), std::to_chars(digits.data(), digits.data() + digits.size(), number).ptr);
+}
+
+/// One that comes several times has a list.
+void append_headers(std::string& to, const rd_kafka_headers_t& headers) {
+  nlohmann::ordered_json all = nlohmann::ordered_json::object();
+  const char* name = nullptr;
+  const void* value = nullptr;
+  std::size_t size = 0;
+  for (std::size_t i = 0; rd_kafka_header_get_all(&headers, i, &name, &value, &size) == RD_KAFKA_RESP_ERR_NO_ERROR; ++i) {
+    const nlohmann::ordered_json text = value == nullptr ? nlohmann::ordered_json() : nlohmann::ordered_json(std::string(static_cast<const char*>(value), size));
+    if (!all.contains(name)) all[name] = text;
+    else if (all[name].is_array()) all[name].push_back(text);
+    else all[name] = nlohmann::ordered_json::array({all[name], text});
+  }
+  to += all.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+}
+
+}  // namespace
+
+void append_members(std::string& to, std::string_view place, const rd_kafka_message_t& message) {
+  if (message.key != nullptr) {
+    to += "\"_key\": ";
+    append_json(to, {static_cast<const char*>(message.key), message.key_len});
+    to += ", ";
+  }
+  if (rd_kafka_headers_t* headers = nullptr; rd_kafka_message_headers(&message, &headers) == RD_KAFKA_RESP_ERR_NO_ERROR) {
+    to += "\"_headers\": ";
+    append_headers(to, *headers);
+    to += ", ";
+  }
+  to += place;
+  append_number(to, message.offset);
+}
+
+}  // namespace varpulis::clients::kafka

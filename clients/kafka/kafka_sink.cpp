@@ -1,0 +1,132 @@
+#include "clients/kafka/kafka_sink.h"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <chrono>
+
+namespace varpulis::clients::kafka {
+namespace {
+
+using Clock = std::chrono::steady_clock;
+
+constexpr std::chrono::seconds patience(2);  // since the last answer
+
+}  // namespace
+
+bool is_refusal(rd_kafka_resp_err_t error) {
+  return error == RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE || error == RD_KAFKA_RESP_ERR_RECORD_LIST_TOO_LARGE || error == RD_KAFKA_RESP_ERR_INVALID_RECORD || error == RD_KAFKA_RESP_ERR_INVALID_MSG;
+}
+
+std::string refusal(rd_kafka_resp_err_t error, const varpulis_record& record) {
+  if (error == RD_KAFKA_RESP_ERR_INVALID_RECORD || error == RD_KAFKA_RESP_ERR_INVALID_MSG) return rd_kafka_err2str(error);
+  return "a row of " + std::to_string(record.payload.size) + " bytes is more than `message_max_bytes` here or `max.message.bytes` of the topic allow";
+}
+
+rd_kafka_resp_err_t produce(Client& client, const varpulis_record& record, std::int32_t partition, void* mark) {
+  const std::string topic(view(record.topic));
+  const std::array<rd_kafka_vu_t, 6> parts = {{
+      {.vtype = RD_KAFKA_VTYPE_TOPIC, .u = {.cstr = topic.c_str()}},
+      {.vtype = RD_KAFKA_VTYPE_PARTITION, .u = {.i32 = partition}},
+      {.vtype = RD_KAFKA_VTYPE_VALUE, .u = {.mem = {.ptr = const_cast<char*>(record.payload.data), .size = record.payload.size}}},
+      {.vtype = RD_KAFKA_VTYPE_KEY, .u = {.mem = {.ptr = record.key.size == 0 ? nullptr : const_cast<char*>(record.key.data), .size = record.key.size}}},
+      {.vtype = RD_KAFKA_VTYPE_MSGFLAGS, .u = {.i = RD_KAFKA_MSG_F_COPY}},
+      {.vtype = RD_KAFKA_VTYPE_OPAQUE, .u = {.ptr = mark}},
+  }};
+  const Owned<rd_kafka_error_t> error(rd_kafka_produceva(client.get(), parts.data(), parts.size()));
+  return error == nullptr ? RD_KAFKA_RESP_ERR_NO_ERROR : rd_kafka_error_code(error.get());
+}
+
+std::string why_silent(Client& client, std::string_view topic) {
+  std::string cause;
+  const Owned<const rd_kafka_metadata_t> known = look_up(client, cause);
+  if (known == nullptr) return cause;
+  for (const rd_kafka_metadata_topic& each : std::span(known->topics, static_cast<std::size_t>(known->topic_cnt))) {
+    if (each.topic != topic || each.err == RD_KAFKA_RESP_ERR_NO_ERROR) continue;
+    return each.err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART ? "there is no topic " + std::string(topic) : "the topic " + std::string(topic) + " takes nothing: " + rd_kafka_err2str(each.err);
+  }
+  return "the broker has not stored all rows yet";
+}
+
+bool read_sink_settings(const Settings& settings, std::int32_t& partition, std::string& cause) {
+  if (settings.get("topic").empty()) cause = "add `topic: \"...\"`: the name of the topic that gets the rows";
+  const std::string text = settings.get("partition");
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), partition);
+  if (!text.empty() && (error != std::errc() || end != text.data() + text.size() || partition < 0)) cause = "`partition` has to be the number of one, from 0 on";
+  return cause.empty();
+}
+
+std::unique_ptr<Sink> Sink::open(const Settings& settings, const Host& host, std::string& cause) {
+  std::unique_ptr<Sink> sink(new Sink(settings, host));
+  if (!read_sink_settings(settings, sink->partition_, cause)) return nullptr;
+  sink->client_ = Client::open(settings, host, Client::Use::sink, {}, cause, &note);
+  return sink->client_ == nullptr ? nullptr : std::move(sink);
+}
+
+void Sink::note(rd_kafka_t* /*client*/, const rd_kafka_message_t* record, void* /*unused*/) {
+  Fate& fate = *static_cast<Fate*>(record->_private);
+  fate = {.is_sent = false, .is_done = record->err == RD_KAFKA_RESP_ERR_NO_ERROR, .error = record->err};
+}
+
+std::size_t Sink::done() const {
+  return static_cast<std::size_t>(std::find_if(fates_.begin(), fates_.end(), [](const Fate& each) { return !each.is_done; }) - fates_.begin());
+}
+
+bool Sink::try_all(std::span<const varpulis_record> records) {
+  Clock::time_point end = Clock::now() + patience;
+  for (std::size_t i = 0; i < records.size(); ++i) {
+    if (i == fates_.size()) fates_.emplace_back();
+    Fate& fate = fates_[i];
+    if (fate.is_done || fate.is_sent) continue;
+    fate = {.is_sent = true};
+    rd_kafka_resp_err_t error = produce(*client_, records[i], partition_, &fate);
+    while (error == RD_KAFKA_RESP_ERR__QUEUE_FULL && Clock::now() < end) {
+      rd_kafka_poll(client_->get(), 10);
+      error = produce(*client_, records[i], partition_, &fate);
+    }
+    if (error != RD_KAFKA_RESP_ERR_NO_ERROR) fate = {.error = error};
+  }
+  const auto count_waiting = [&] { return static_cast<std::size_t>(std::count_if(fates_.begin(), fates_.end(), [](const Fate& each) { return each.is_sent; })); };
+  for (std::size_t waiting = count_waiting(); waiting > 0;) {
+    // It gives all answers that there are, and waits only for the first.
+    rd_kafka_poll(client_->get(), 50);
+    const std::size_t left = count_waiting();
+    if (left < waiting) end = Clock::now() + patience;
+    else if (Clock::now() > end) return false;
+    waiting = left;
+  }
+  return true;
+}
+
+Outcome Sink::send(std::span<const varpulis_record> records, std::uint64_t first, std::size_t& taken) {
+  if (client_ == nullptr) {
+    std::string cause;
+    client_ = Client::open(settings_, host_, Client::Use::sink, {}, cause, &note);
+    if (client_ == nullptr) return not_now(cause);
+  }
+  for (; first_ < first && !fates_.empty(); ++first_) fates_.pop_front();
+  first_ = first;
+  const bool is_answered = try_all(records);
+  taken = std::min(done(), records.size());
+  if (taken == records.size()) {
+    client_->forget_trouble();
+    return {};
+  }
+  if (!is_answered) return not_now(why_silent(*client_, view(records[taken].topic)));
+  // Others that went with it in one batch are refused with it.
+  while (taken < records.size() && is_refusal(fates_[taken].error)) {
+    if (!try_all(records.subspan(0, taken + 1))) return not_now(why_silent(*client_, view(records[taken].topic)));
+    if (!fates_[taken].is_done) return is_refusal(fates_[taken].error) ? Outcome{.text = refusal(fates_[taken].error, records[taken])} : not_now(client_->why(fates_[taken].error));
+    taken = std::min(done(), records.size());
+  }
+  if (taken == records.size()) return {};
+  Outcome outcome = not_now(client_->why(fates_[taken].error));
+  // After some errors a producer takes nothing any more.
+  if (rd_kafka_fatal_error(client_->get(), nullptr, 0) != RD_KAFKA_RESP_ERR_NO_ERROR) {
+    client_ = nullptr;
+    for (Fate& each : fates_) each.is_sent = false;
+  }
+  return outcome;
+}
+
+}  // namespace varpulis::clients::kafka

@@ -1,0 +1,391 @@
+#include "clients/kafka/kafka_source.h"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <utility>
+
+namespace varpulis::clients::kafka {
+namespace {
+
+constexpr std::size_t messages_max = 8'192;  // in one poll()
+constexpr std::chrono::seconds missing_interval(2), note_interval(1);
+constexpr std::chrono::seconds renewal_interval_max(30);  // brokers keep places for a minute at least
+
+/// Parameters in which `.from` of one connector may differ.
+constexpr std::array<std::string_view, 5> of_subscription = {"accept_loss", "auto_offset_reset", "event_type", "partition", "topic"};
+
+bool read_number(std::string_view text, std::int64_t& number) {
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  return error == std::errc() && end == text.data() + text.size() && number >= 0;
+}
+
+std::string count_of(std::int64_t count, std::string_view thing) { return std::to_string(count) + " " + std::string(thing) + (count == 1 ? "" : "s"); }
+
+}  // namespace
+
+std::unique_ptr<Source> Source::open(const std::vector<Settings>& subscriptions, const Host& host, const std::vector<Place>& places, std::string& cause) {
+  const auto shared = [](const Settings& subscription) {
+    std::map<std::string, std::string> all = subscription.all();
+    for (const std::string_view name : of_subscription) all.erase(std::string(name));
+    return all;
+  };
+  const Settings& first = subscriptions.front();
+  for (const Settings& each : subscriptions) {
+    if (shared(each) == shared(first)) continue;
+    cause = "`.from` of one connector share a connection and a group, and may differ in `topic`, `partition`, `auto_offset_reset` and `accept_loss` alone: declare another connector";
+    return nullptr;
+  }
+  std::unique_ptr<Source> source(new Source);
+  source->group_ = first.get("group_id", "varpulis-" + host.connector);
+  source->has_state_ = !host.identity.empty();
+  source->client_ = Client::open(first, host, Client::Use::source,
+                                 {{"group.id", source->group_}, {"enable.auto.commit", "false"}, {"enable.auto.offset.store", "false"}, {"auto.offset.reset", "error"},
+                                  {"enable.partition.eof", "true"}}, cause);
+  if (source->client_ == nullptr) return nullptr;
+  if (std::int64_t interval = 0; read_number(first.get("topic_metadata_refresh_interval_ms"), interval)) source->look_interval_ = std::chrono::milliseconds(interval);
+  for (const Settings& each : subscriptions) {
+    if (!source->add(each, cause)) return nullptr;
+  }
+  for (const Place& place : places) {
+    std::int64_t offset = 0;
+    if (!read_number(place.place, offset)) {
+      cause = "the checkpoint says `" + place.place + "` of " + place.part + ", which is no offset";
+      return nullptr;
+    }
+    source->places_[place.part] = offset;
+    for (const std::unique_ptr<Topic>& topic : source->topics_) topic->is_known = topic->is_known || place.part.starts_with(topic->name + "/");
+  }
+  source->messages_.reset(rd_kafka_queue_get_consumer(source->client_->get()));
+  source->commits_.reset(rd_kafka_queue_new(source->client_->get()));
+  source->batch_.resize(messages_max);
+  return source;
+}
+
+bool Source::add(const Settings& subscription, std::string& cause) {
+  auto topic = std::make_unique<Topic>(Topic{.name = subscription.get("topic"), .handle = nullptr});
+  if (topic->name.empty()) {
+    cause = "add `topic: \"...\"`: the name of the topic to be read";
+    return false;
+  }
+  if (const std::string text = subscription.get("partition"); !text.empty()) {
+    std::int64_t number = 0;
+    if (!read_number(text, number) || number > INT32_MAX) {
+      cause = "`partition` has to be the number of one, from 0 on";
+      return false;
+    }
+    topic->only = static_cast<std::int32_t>(number);
+  }
+  const std::string reset = subscription.get("auto_offset_reset", "latest");
+  if (reset != "latest" && reset != "earliest") {
+    cause = "`auto_offset_reset` has to be latest or earliest";
+    return false;
+  }
+  topic->begins_at_end = reset == "latest";
+  topic->accepts_loss = subscription.get("accept_loss") == "true";
+  const auto known = std::find_if(topics_.begin(), topics_.end(), [&](const std::unique_ptr<Topic>& each) { return each->name == topic->name; });
+  if (known != topics_.end()) {
+    if ((*known)->only == topic->only && (*known)->begins_at_end == topic->begins_at_end && (*known)->accepts_loss == topic->accepts_loss) return true;
+    cause = "the topic " + topic->name + " is read by two `.from` of this connector with other parameters: declare another connector for one of them";
+    return false;
+  }
+  topic->handle.reset(rd_kafka_topic_new(client_->get(), topic->name.c_str(), nullptr));
+  if (topic->handle == nullptr) {
+    cause = topic->name + " is no name of a topic";
+    return false;
+  }
+  topics_.push_back(std::move(topic));
+  return true;
+}
+
+Source::~Source() {
+  if (messages_ == nullptr) return;
+  note_commits(nullptr, answer_ms);
+  commit();
+  note_commits(nullptr, answer_ms);
+}
+
+Outcome Source::poll(std::int64_t wait_ms, const Taker& taker) {
+  const Time now = std::chrono::steady_clock::now();
+  if (client_->was_cut_off() || has_to_look_ || now >= next_look_) {
+    has_to_look_ = true;
+    if (Outcome found = find_partitions(taker); found.result != varpulis_fine) return found;
+    has_to_look_ = false;
+  }
+  if (now >= next_note_) {
+    next_note_ = now + note_interval;
+    for (const auto& [key, partition] : partitions_) {
+      std::int64_t begin = 0, end = 0;
+      if (rd_kafka_get_watermark_offsets(client_->get(), partition.topic->name.c_str(), partition.id, &begin, &end) == RD_KAFKA_RESP_ERR_NO_ERROR) tell_behind(partition, end, taker);
+    }
+    note_commits(&taker, 0);
+    commit();
+  }
+  // The call for many waits until it has as many as were asked for.
+  batch_[0] = rd_kafka_consume_queue(messages_.get(), static_cast<int>(wait_ms));
+  if (batch_[0] == nullptr) return {};
+  const ssize_t more = rd_kafka_consume_batch_queue(messages_.get(), 0, batch_.data() + 1, batch_.size() - 1);
+  const std::span<rd_kafka_message_t* const> messages(batch_.data(), 1 + static_cast<std::size_t>(std::max<ssize_t>(more, 0)));
+  Outcome outcome = hand_over(messages, taker);
+  for (rd_kafka_message_t* const message : messages) rd_kafka_message_destroy(message);
+  return outcome;
+}
+
+Outcome Source::find_partitions(const Taker& taker) {
+  std::string cause;
+  const Owned<const rd_kafka_metadata_t> known = look_up(*client_, cause);
+  if (known == nullptr) return not_now(cause);
+  client_->forget_trouble();
+  next_look_ = std::chrono::steady_clock::now() + look_interval_;
+  const std::span<const rd_kafka_metadata_topic> answers(known->topics, static_cast<std::size_t>(known->topic_cnt));
+  std::vector<Partition> found;
+  std::string missing;
+  for (const std::unique_ptr<Topic>& topic : topics_) {
+    const auto answer = std::find_if(answers.begin(), answers.end(), [&](const rd_kafka_metadata_topic& each) { return topic->name == each.topic; });
+    const rd_kafka_resp_err_t error = answer == answers.end() ? RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART : answer->err;
+    const int count = error == RD_KAFKA_RESP_ERR_NO_ERROR ? answer->partition_cnt : 0;
+    std::string trouble;
+    if (error == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART) trouble = "there is no topic " + topic->name;
+    else if (count == 0) trouble = "the topic " + topic->name + " cannot be read: " + rd_kafka_err2str(error);
+    else if (topic->only >= count) trouble = "the topic " + topic->name + " has " + count_of(count, "partition") + ", and none with the number " + std::to_string(topic->only);
+    if (!trouble.empty()) {
+      // What it will have is new.
+      topic->is_known = topic->is_known || error == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART;
+      next_look_ = std::chrono::steady_clock::now() + missing_interval;
+      missing = trouble;
+      if (!partitions_.empty() && topic->trouble != trouble) taker.tell(trouble);
+      topic->was_missing = topic->was_missing || (error == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART && !partitions_.empty());
+      topic->trouble = trouble;
+      continue;
+    }
+    topic->trouble.clear();
+    for (std::int32_t id = 0; id < count; ++id) {
+      if ((topic->only != RD_KAFKA_PARTITION_UA && topic->only != id) || partitions_.contains({topic.get(), id})) continue;
+      found.push_back({.topic = topic.get(), .id = id, .name = topic->name + "/" + std::to_string(id), .next = RD_KAFKA_OFFSET_INVALID, .confirmed = RD_KAFKA_OFFSET_INVALID, .committed = RD_KAFKA_OFFSET_INVALID});
+    }
+  }
+  if (found.empty()) return partitions_.empty() ? not_now(missing) : Outcome();
+  const bool is_first = partitions_.empty();
+  const std::string reads = (is_first ? "connected to " + std::string(known->orig_broker_name) + ", reads " : "reads ") + count_of(static_cast<std::int64_t>(found.size()), is_first ? "partition" : "more partition");
+  Outcome begun = begin(found, taker);
+  if (begun.result == varpulis_fine) taker.tell(reads);
+  return begun;
+}
+
+Outcome Source::begin(std::vector<Partition>& found, const Taker& taker) {
+  for (Partition& each : found) {
+    if (const auto place = places_.find(each.name); place != places_.end()) each.next = place->second;
+  }
+  if (Outcome outcome = find_begin(found, taker); outcome.result != varpulis_fine) return outcome;
+  for (Partition& each : found) {
+    if (Outcome outcome = assign(each); outcome.result != varpulis_fine) return outcome;
+    each.topic->is_known = true;
+    each.confirmed = each.next;  // a program without a state goes on from there, even if nothing comes before it
+    partitions_.emplace(std::pair(each.topic, each.id), std::move(each));
+  }
+  return {};
+}
+
+/// Of partitions that no earlier run has read: what the group has read, or else as `auto_offset_reset` says. New ones of a topic that was read before
+/// begin at their beginning.
+Outcome Source::find_begin(std::vector<Partition>& found, const Taker& taker) {
+  const auto listed = [&](auto&& is_wanted) {
+    Owned<rd_kafka_topic_partition_list_t> list(rd_kafka_topic_partition_list_new(static_cast<int>(found.size())));
+    for (const Partition& each : found) {
+      if (each.next < 0 && is_wanted(each)) rd_kafka_topic_partition_list_add(list.get(), each.topic->name.c_str(), each.id);
+    }
+    return list;
+  };
+  const auto partition_at = [&](const rd_kafka_topic_partition_t& at) {
+    return std::find_if(found.begin(), found.end(), [&](const Partition& each) { return each.id == at.partition && each.topic->name == at.topic; });
+  };
+  std::vector<const Partition*> asked;
+  const Owned<rd_kafka_topic_partition_list_t> by_group = listed([](const Partition& each) { return !each.topic->is_known; });
+  if (by_group->cnt > 0) {
+    const rd_kafka_resp_err_t error = rd_kafka_committed(client_->get(), by_group.get(), 2 * answer_ms);
+    if (error == RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED) taker.tell("the broker does not let this user into the group " + group_ + ", where others could see how far it has read");
+    else if (error != RD_KAFKA_RESP_ERR_NO_ERROR) return not_now(client_->why(error));
+    for (int i = 0; i < by_group->cnt && error == RD_KAFKA_RESP_ERR_NO_ERROR; ++i) {
+      if (by_group->elems[i].offset >= 0) partition_at(by_group->elems[i])->next = by_group->elems[i].offset;
+    }
+  }
+  const Owned<rd_kafka_topic_partition_list_t> by_end = listed([](const Partition&) { return true; });
+  if (by_end->cnt > 0) {
+    std::int64_t at_end = 0;
+    // The protocol has the same numbers for the ends in place of a time.
+    for (int i = 0; i < by_end->cnt; ++i) {
+      const Topic& topic = *partition_at(by_end->elems[i])->topic;
+      by_end->elems[i].offset = topic.begins_at_end && !topic.is_known ? RD_KAFKA_OFFSET_END : RD_KAFKA_OFFSET_BEGINNING;
+    }
+    if (const rd_kafka_resp_err_t error = rd_kafka_offsets_for_times(client_->get(), by_end.get(), 2 * answer_ms); error != RD_KAFKA_RESP_ERR_NO_ERROR) return not_now(client_->why(error));
+    for (int i = 0; i < by_end->cnt; ++i) {
+      if (by_end->elems[i].err != RD_KAFKA_RESP_ERR_NO_ERROR || by_end->elems[i].offset < 0) return not_now(client_->why(by_end->elems[i].err));
+      Partition& partition = *partition_at(by_end->elems[i]);
+      partition.next = by_end->elems[i].offset;
+      if (partition.topic->begins_at_end && !partition.topic->is_known && partition.next > 0) ++at_end;
+    }
+    // A place that has expired looks like none.
+    if (at_end > 0 && !has_state_) {
+      taker.tell("the group " + group_ + " has no place in " + count_of(at_end, "partition") + " with earlier messages, which are passed over: it is new, or no program has read for "
+                 "`offsets.retention.minutes` of the broker. `auto_offset_reset: \"earliest\"` with a new `group_id` takes them");
+    }
+  }
+  // A later run goes on from there, even if nothing comes before it.
+  for (const Partition& each : found) {
+    if (!places_.contains(each.name)) taker.take({}, each.name, std::to_string(each.next));
+    places_[each.name] = each.next;
+  }
+  return {};
+}
+
+Outcome Source::assign(const Partition& partition) {
+  const Owned<rd_kafka_topic_partition_list_t> list(rd_kafka_topic_partition_list_new(1));
+  rd_kafka_topic_partition_list_add(list.get(), partition.topic->name.c_str(), partition.id)->offset = partition.next;
+  const Owned<rd_kafka_error_t> error(rd_kafka_incremental_assign(client_->get(), list.get()));
+  return error == nullptr ? Outcome() : not_now(client_->why(*error));
+}
+
+Source::Partition* Source::partition_of(const rd_kafka_message_t& message) {
+  const std::string_view name = message.rkt == nullptr ? "" : rd_kafka_topic_name(message.rkt);
+  const auto topic = std::find_if(topics_.begin(), topics_.end(), [&](const std::unique_ptr<Topic>& each) { return each->name == name; });
+  const auto partition = topic == topics_.end() ? partitions_.end() : partitions_.find({topic->get(), message.partition});
+  return partition == partitions_.end() ? nullptr : &partition->second;
+}
+
+Outcome Source::hand_over(std::span<rd_kafka_message_t* const> messages, const Taker& taker) {
+  while (!messages.empty()) {
+    const rd_kafka_message_t& first = *messages.front();
+    if (first.err != RD_KAFKA_RESP_ERR_NO_ERROR) {
+      if (Outcome outcome = look_into(first, taker); outcome.result != varpulis_fine) return outcome;
+      messages = messages.subspan(1);
+      continue;
+    }
+    const auto end = std::find_if(messages.begin(), messages.end(), [&](const rd_kafka_message_t* each) {
+      return each->err != RD_KAFKA_RESP_ERR_NO_ERROR || each->rkt != first.rkt || each->partition != first.partition;
+    });
+    const auto count = static_cast<std::size_t>(end - messages.begin());
+    if (Partition* const partition = partition_of(first)) take(*partition, messages.first(count), taker);
+    messages = messages.subspan(count);
+  }
+  return {};
+}
+
+void Source::take(Partition& partition, std::span<rd_kafka_message_t* const> messages, const Taker& taker) {
+  given_.clear();
+  members_.clear();
+  ends_.clear();
+  const std::string place = "\"_partition\": " + std::to_string(partition.id) + ", \"_offset\": ";
+  for (const rd_kafka_message_t* const message : messages) {
+    // After a broker has come back, the client may ask for messages that it has given already.
+    if (message->offset < partition.next) continue;
+    partition.next = message->offset + 1;
+    rd_kafka_timestamp_type_t type = RD_KAFKA_TIMESTAMP_NOT_AVAILABLE;
+    const std::int64_t time = rd_kafka_message_timestamp(message, &type);
+    append_members(members_, place, *message);
+    ends_.push_back(members_.size());
+    // What has a key and no payload says that there is nothing under this key any more.
+    const std::string_view payload = message->payload == nullptr ? std::string_view("null") : std::string_view(static_cast<const char*>(message->payload), message->len);
+    given_.push_back({.payload = text(payload), .topic = text(partition.topic->name), .time = type == RD_KAFKA_TIMESTAMP_NOT_AVAILABLE ? varpulis_no_time : time * 1'000'000, .members = {}});
+  }
+  if (given_.empty()) return;
+  std::size_t begin = 0;
+  for (std::size_t i = 0; i < given_.size(); begin = ends_[i++]) given_[i].members = text(std::string_view(members_).substr(begin, ends_[i] - begin));
+  count_ += given_.size();
+  taken_.push_back({.last = count_, .partition = &partition, .next = partition.next});
+  taker.take(given_, partition.name, std::to_string(partition.next));
+}
+
+Outcome Source::look_into(const rd_kafka_message_t& failure, const Taker& taker) {
+  Partition* const partition = partition_of(failure);
+  if (failure.err == RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET && partition != nullptr) return go_on_behind_loss(*partition, taker);
+  if (failure.err == RD_KAFKA_RESP_ERR__PARTITION_EOF) {
+    if (partition != nullptr) partition->end = failure.offset;
+    return {};
+  }
+  // A topic that was deleted, or is forbidden from now on: the next look tells more.
+  has_to_look_ = true;
+  const std::string why = failure.payload == nullptr ? rd_kafka_err2str(failure.err) : std::string(static_cast<const char*>(failure.payload), failure.len);
+  return not_now(partition == nullptr ? client_->why(failure.err) : partition->name + ": " + why);
+}
+
+/// What comes next in this partition is not there any more.
+Outcome Source::go_on_behind_loss(Partition& partition, const Taker& taker) {
+  const Owned<rd_kafka_topic_partition_list_t> ends(rd_kafka_topic_partition_list_new(1));
+  rd_kafka_topic_partition_list_add(ends.get(), partition.topic->name.c_str(), partition.id)->offset = RD_KAFKA_OFFSET_BEGINNING;
+  rd_kafka_resp_err_t error = rd_kafka_offsets_for_times(client_->get(), ends.get(), 2 * answer_ms);
+  if (error == RD_KAFKA_RESP_ERR_NO_ERROR) error = ends->elems[0].err;
+  const std::int64_t begin = ends->elems[0].offset;
+  const std::string where = "partition " + std::to_string(partition.id) + " of the topic " + partition.topic->name;
+  const std::string next = std::to_string(partition.next);
+  if (error != RD_KAFKA_RESP_ERR_NO_ERROR) return never(where + " does not have the offset " + next + ", from which the program goes on: " + client_->why(error));
+  const std::string what = begin > partition.next ? where + " begins at offset " + std::to_string(begin) + " now, and the program goes on from " + next + ": " + count_of(begin - partition.next, "message") + " in between " +
+                                                        (begin - partition.next == 1 ? "was" : "were") + " deleted before it could read them"
+                                                  : where + " does not reach to offset " + next + " any more, from which the program goes on: the topic was made anew, or its broker has lost messages";
+  // Whoever deletes a topic before the eyes of the program means it.
+  const bool is_new = partition.topic->was_missing && begin <= partition.next;
+  if (!partition.topic->accepts_loss && !is_new) return never(what + ". Let the broker keep messages longer (`retention.ms`); with `accept_loss: true` in `.from` the program goes on with what is left");
+  taker.tell(is_new ? where + " was made anew, and is read from its beginning" : what + "; it goes on with what is left");
+  const Owned<rd_kafka_error_t> released(rd_kafka_incremental_unassign(client_->get(), ends.get()));
+  if (released != nullptr) return not_now(client_->why(*released));
+  partition.next = partition.confirmed = begin;
+  return assign(partition);
+}
+
+void Source::tell_behind(const Partition& partition, std::int64_t end, const Taker& taker) const {
+  if (end >= 0) taker.behind(partition.name, static_cast<std::uint64_t>(std::max<std::int64_t>(end - std::max(partition.next, partition.end), 0)));
+}
+
+/// Nothing is fetched now, so the client does not know how much there is.
+void Source::look(const Taker& taker) {
+  note_commits(&taker, 0);
+  commit();
+  const Owned<rd_kafka_topic_partition_list_t> ends(rd_kafka_topic_partition_list_new(static_cast<int>(partitions_.size())));
+  for (const auto& [key, partition] : partitions_) rd_kafka_topic_partition_list_add(ends.get(), partition.topic->name.c_str(), partition.id)->offset = RD_KAFKA_OFFSET_END;
+  if (ends->cnt == 0 || rd_kafka_offsets_for_times(client_->get(), ends.get(), answer_ms) != RD_KAFKA_RESP_ERR_NO_ERROR) return;
+  for (const auto& [key, partition] : partitions_) {
+    const rd_kafka_topic_partition_t* const end = rd_kafka_topic_partition_list_find(ends.get(), partition.topic->name.c_str(), partition.id);
+    if (end != nullptr && end->err == RD_KAFKA_RESP_ERR_NO_ERROR) tell_behind(partition, end->offset, taker);
+  }
+}
+
+void Source::confirm(std::uint64_t number) {
+  for (; !taken_.empty() && taken_.front().last <= number; taken_.pop_front()) taken_.front().partition->confirmed = taken_.front().next;
+}
+
+/// For people who look there how far it is, and for a program that keeps no state. One request at a time, so that the answers come in their order.
+void Source::commit() {
+  if (is_committing_) return;
+  // The program is no member of the group, so the broker forgets each place `offsets.retention.minutes` after its last commit.
+  const Time now = std::chrono::steady_clock::now();
+  const bool renews = now >= next_renewal_;
+  if (renews) next_renewal_ = now + std::min<std::chrono::milliseconds>(look_interval_, renewal_interval_max);
+  const Owned<rd_kafka_topic_partition_list_t> list(rd_kafka_topic_partition_list_new(static_cast<int>(partitions_.size())));
+  for (const auto& [key, partition] : partitions_) {
+    if ((partition.confirmed == partition.committed && !renews) || !partition.topic->trouble.empty()) continue;
+    rd_kafka_topic_partition_list_add(list.get(), partition.topic->name.c_str(), partition.id)->offset = partition.confirmed;
+  }
+  is_committing_ = list->cnt > 0 && rd_kafka_commit_queue(client_->get(), list.get(), commits_.get(), nullptr, nullptr) == RD_KAFKA_RESP_ERR_NO_ERROR;
+}
+
+/// What the broker has not taken goes out again with the next commit().
+void Source::note_commits(const Taker* taker, int wait_ms) {
+  if (!is_committing_) return;
+  const Owned<rd_kafka_event_t> answer(rd_kafka_queue_poll(commits_.get(), wait_ms));
+  if (answer == nullptr) return;
+  is_committing_ = false;
+  const rd_kafka_resp_err_t of_all = rd_kafka_event_error(answer.get());
+  rd_kafka_resp_err_t error = of_all;
+  const rd_kafka_topic_partition_list_t* const list = rd_kafka_event_topic_partition_list(answer.get());
+  for (auto& [key, partition] : partitions_) {
+    const rd_kafka_topic_partition_t* const told = list == nullptr ? nullptr : rd_kafka_topic_partition_list_find(list, partition.topic->name.c_str(), partition.id);
+    if (told == nullptr) continue;
+    if (told->err != RD_KAFKA_RESP_ERR_NO_ERROR) error = told->err;
+    partition.committed = of_all == RD_KAFKA_RESP_ERR_NO_ERROR && told->err == RD_KAFKA_RESP_ERR_NO_ERROR ? told->offset : RD_KAFKA_OFFSET_INVALID;
+  }
+  if (error == RD_KAFKA_RESP_ERR_NO_ERROR) return commit_trouble_.clear();
+  const std::string trouble = "the group " + group_ + " is not told how far the program has read: " + rd_kafka_err2str(error) +
+                              (error == RD_KAFKA_RESP_ERR_UNKNOWN_MEMBER_ID ? "; other consumers are in this group: give the program a `group_id` of its own" : "");
+  if (taker != nullptr && std::exchange(commit_trouble_, trouble) != trouble) taker->tell(trouble);
+}
+
+}  // namespace varpulis::clients::kafka

@@ -1,0 +1,348 @@
+// Streams of JetStream, asked for messages in portions. Without a durable consumer the program knows how far it has read; with one, the server does.
+#include <algorithm>
+#include <chrono>
+#include <cstdlib>
+#include <utility>
+
+#include "client/nats_subject.h"
+
+#include "clients/nats/nats_connectors.h"
+#include "clients/nats/nats_message.h"
+#include "clients/nats/nats_stream_sink.h"
+
+namespace varpulis::clients {
+namespace {
+
+using Clock = std::chrono::steady_clock;
+using JetStream = std::unique_ptr<jsCtx, NatsDestroy<&jsCtx_Destroy>>;
+
+constexpr std::int64_t ns_per_second = 1'000'000'000;
+constexpr std::chrono::seconds request_life{5}, patience{3};
+constexpr std::int64_t portion_first = 64, portion_max = 2000, portion_bytes = 16 << 20;
+constexpr int inactive_threshold_excess = 10'153;  // an error of servers since 2.10, for which the library has no name yet
+
+class StreamSource {
+ public:
+  static std::unique_ptr<StreamSource> open(const std::vector<Settings>& subscriptions, const Host& host, const std::vector<Place>& places, std::string& cause) {
+    std::unique_ptr<StreamSource> source(new StreamSource(subscriptions.front(), host));
+    cause = source->connection_.wrong();
+    for (const Settings& each : subscriptions) {
+      Consumer consumer{.stream = each.get("stream"), .filter = each.get("topic", ">"), .durable = each.get("durable"), .begins_at_end = each.get("begin") == "end"};
+      if (consumer.stream.empty()) cause = "some of its `.from` name no `stream`: declare a connector of its own for them";
+      if ((consumer.stream + consumer.durable).find_first_of(". *>\t") != std::string::npos) cause = "names of streams and durable consumers have no points, spaces, `*` and `>`";
+      if (const auto place = std::ranges::find(places, consumer.part(), &Place::part); place != places.end()) consumer.last = std::strtoull(place->place.c_str(), nullptr, 10);
+      consumer.is_new = consumer.last == 0;
+      source->consumers_.push_back(std::move(consumer));
+    }
+    return cause.empty() ? std::move(source) : nullptr;
+  }
+  ~StreamSource() {
+    for (const Consumer& each : consumers_) {
+      if (connection_.is_open() && each.durable.empty() && !each.name.empty()) js_DeleteConsumer(streams_.get(), each.stream.c_str(), each.name.c_str(), nullptr, nullptr);
+    }
+  }
+  StreamSource(const StreamSource&) = delete;
+  StreamSource& operator=(const StreamSource&) = delete;
+
+  Outcome poll(std::int64_t wait_ms, const Taker& taker) {
+    if (!connection_.is_open()) {
+      if (Outcome outcome = begin(taker); outcome.result != varpulis_fine) return outcome;
+      if (!std::exchange(was_connected_, true)) taker.tell("connected to " + connection_.place());
+    }
+    // Each consumer has a queue of its own, and only one can be waited for.
+    constexpr std::int64_t slice_ms = 5;
+    const std::int64_t slice = consumers_.size() == 1 ? wait_ms : std::min(wait_ms, slice_ms);
+    const std::uint64_t before = taken_;
+    for (std::int64_t waited = 0; taken_ == before && waited <= wait_ms; waited += std::max<std::int64_t>(slice, 1)) {
+      for (Consumer& each : consumers_) {
+        if (Outcome outcome = take(each, taken_ == before ? slice : 0, taker); outcome.result != varpulis_fine) return outcome;
+      }
+    }
+    return {};
+  }
+
+  void confirm(std::uint64_t number) {
+    for (; !unconfirmed_.empty() && unconfirmed_.front().number <= number; unconfirmed_.pop_front()) safe_.push_back(std::move(unconfirmed_.front().reply));
+    static_cast<void>(acknowledge());
+  }
+
+ private:
+  struct Consumer {
+    std::string stream, filter, durable;
+    bool begins_at_end = false, is_new = true;
+    std::uint64_t last = 0;  // sequence in the stream that was taken
+    std::string name = {};   // that the server knows it by
+    std::string inbox_name = {};
+    NatsSubscription inbox = nullptr;
+    std::uint64_t last_of_consumer = 0;
+    std::int64_t wanted = 0;  // messages that were asked for and have not come
+    std::int64_t portion = portion_first;
+    // What the server allows in one request: `max_batch` and `max_expires` of the consumer, which has the server's `max_request_batch` without them.
+    std::int64_t portion_allowed = portion_max;
+    std::chrono::nanoseconds life = request_life;
+    bool is_pushed = false;    // it sends by itself, and cannot be asked
+    std::string trouble = {};  // that was told
+    bool takes_all = false;    // of the stream: its sequence has gaps only where messages were removed
+    std::uint64_t first = 0;   // sequence in the stream, when it was last asked
+    Clock::time_point may_look = {};
+    Clock::time_point asked = {}, may_ask = {};
+
+    [[nodiscard]] std::string part() const { return stream + " " + filter; }
+  };
+  struct Unconfirmed {
+    std::uint64_t number, sequence;
+    const Consumer* consumer;
+    std::string reply;
+  };
+
+  StreamSource(const Settings& settings, const Host& host) : connection_(settings, host) {}
+
+  /// On each new connection.
+  Outcome begin(const Taker& taker) {
+    if (Outcome outcome = connection_.open(); outcome.result != varpulis_fine) return outcome;
+    jsCtx* made = nullptr;
+    const natsStatus status = natsConnection_JetStream(&made, connection_.get(), nullptr);
+    streams_.reset(made);
+    if (status != NATS_OK || !acknowledge()) return lost(status);
+    for (Consumer& each : consumers_) {
+      if (Outcome outcome = begin(each, taker); outcome.result != varpulis_fine) return outcome;
+    }
+    return {};
+  }
+
+  Outcome begin(Consumer& consumer, const Taker& taker) {
+    consumer.wanted = 0;
+    consumer.last_of_consumer = 0;
+    consumer.may_ask = {};
+    jsErrCode error = static_cast<jsErrCode>(0);
+    jsStreamInfo* info = nullptr;
+    if (const natsStatus status = js_GetStreamInfo(&info, streams_.get(), consumer.stream.c_str(), nullptr, &error); status != NATS_OK) return refused(consumer, status, error);
+    const std::uint64_t first = info->State.FirstSeq, last = info->State.LastSeq;
+    const jsStreamConfig& config = *info->Config;
+    consumer.takes_all = consumer.filter == ">" || (config.SubjectsLen == 1 && consumer.filter == config.Subjects[0]);
+    consumer.first = first;
+    jsStreamInfo_Destroy(info);
+    if (consumer.durable.empty()) find_place(consumer, first, last, taker);
+    if (const natsStatus status = make_consumer(consumer, error); status != NATS_OK) return refused(consumer, status, error);
+    if (consumer.is_pushed) {
+      static_cast<void>(lost(NATS_OK));
+      return not_now(connection_.place() + ": the consumer " + consumer.name + " is push based: name one without a deliver subject in `durable`, or one that the program may make");
+    }
+    natsInbox* inbox = nullptr;
+    natsSubscription* made = nullptr;
+    natsStatus status = natsInbox_Create(&inbox);
+    if (status == NATS_OK) {
+      consumer.inbox_name = inbox;
+      natsInbox_Destroy(inbox);
+      status = natsConnection_SubscribeSync(&made, connection_.get(), consumer.inbox_name.c_str());
+      consumer.inbox.reset(made);
+    }
+    // It holds what was asked for and no more.
+    if (status == NATS_OK) status = natsSubscription_SetPendingLimits(made, -1, -1);
+    return status == NATS_OK ? Outcome() : lost(status);
+  }
+
+  static void find_place(Consumer& consumer, std::uint64_t first, std::uint64_t last, const Taker& taker) {
+    if (std::exchange(consumer.is_new, false)) {
+      consumer.last = consumer.begins_at_end ? last : 0;
+      taker.take({}, consumer.part(), std::to_string(consumer.last));
+    } else if (consumer.last > last) {
+      taker.tell("the stream " + consumer.stream + " ends at " + std::to_string(last) + ", and was read up to " + std::to_string(consumer.last) + ": it was made anew, and is read from its begin");
+      consumer.last = 0;
+    } else if (consumer.last > 0 && first > consumer.last + 1) {
+      tell_removed(consumer, first, taker);
+    }
+  }
+  static void tell_removed(const Consumer& consumer, std::uint64_t next, const Taker& taker) {
+    taker.tell("the limits of the stream " + consumer.stream + " removed what came between " + std::to_string(consumer.last) + " and " + std::to_string(next) + " before it was read");
+  }
+  /// Limits also overtake a program that runs and is behind. Other gaps are messages that were deleted or superseded, and there may be many of these.
+  void look_into_gap(Consumer& consumer, std::uint64_t next, const Taker& taker) {
+    if (!consumer.takes_all || next <= consumer.first || Clock::now() < consumer.may_look) return;
+    consumer.may_look = Clock::now() + std::chrono::seconds(1);
+    jsStreamInfo* info = nullptr;
+    if (js_GetStreamInfo(&info, streams_.get(), consumer.stream.c_str(), nullptr, nullptr) != NATS_OK) return;
+    consumer.first = info->State.FirstSeq;
+    jsStreamInfo_Destroy(info);
+    if (consumer.first > consumer.last + 1) tell_removed(consumer, next, taker);
+  }
+
+  natsStatus make_consumer(Consumer& consumer, jsErrCode& error) {
+    jsConsumerConfig config;
+    jsConsumerInfo* info = nullptr;
+    jsConsumerConfig_Init(&config);
+    if (consumer.filter != ">") config.FilterSubject = consumer.filter.c_str();
+    if (consumer.durable.empty()) {
+      config.DeliverPolicy = consumer.last > 0 ? js_DeliverByStartSequence : js_DeliverAll;
+      if (consumer.last > 0) config.OptStartSeq = consumer.last + 1;
+      config.AckPolicy = js_AckNone;
+      config.InactiveThreshold = 300 * ns_per_second;
+      config.MemoryStorage = true;
+      config.Replicas = 1;
+    } else {
+      consumer.name = consumer.durable;
+      // One that somebody has made stays as it is.
+      if (look_up(consumer)) return NATS_OK;
+      config.Durable = consumer.durable.c_str();
+      config.DeliverPolicy = consumer.begins_at_end ? js_DeliverNew : js_DeliverAll;
+      config.AckPolicy = js_AckExplicit;
+      config.MaxAckPending = 10 * portion_max;
+    }
+    const auto add = [&] { return js_AddConsumer(&info, streams_.get(), consumer.stream.c_str(), &config, nullptr, &error); };
+    natsStatus status = add();
+    if (status != NATS_OK && (error == JSConsumerMaxPendingAckExcessErr || static_cast<int>(error) == inactive_threshold_excess)) {
+      // Server, account or stream allow less. Without a wish of ours the server takes a value within its limits.
+      config.MaxAckPending = config.InactiveThreshold = 0;
+      status = add();
+    }
+    if (status == NATS_OK) adopt(consumer, info);
+    return status;
+  }
+
+  /// False: the server does not know it, or does not answer.
+  bool look_up(Consumer& consumer) {
+    jsConsumerInfo* info = nullptr;
+    if (js_GetConsumerInfo(&info, streams_.get(), consumer.stream.c_str(), consumer.name.c_str(), nullptr, nullptr) != NATS_OK) return false;
+    adopt(consumer, info);
+    return true;
+  }
+  static void adopt(Consumer& consumer, jsConsumerInfo* info) {
+    const std::unique_ptr<jsConsumerInfo, NatsDestroy<&jsConsumerInfo_Destroy>> owner(info);
+    const jsConsumerConfig& config = *info->Config;
+    consumer.name = info->Name;
+    consumer.is_pushed = config.DeliverSubject != nullptr && config.DeliverSubject[0] != '\0';
+    consumer.portion_allowed = config.MaxRequestBatch > 0 ? std::min(config.MaxRequestBatch, portion_max) : portion_max;
+    consumer.portion = std::min(consumer.portion, consumer.portion_allowed);
+    consumer.life = request_life;
+    if (config.MaxRequestExpires > 0) consumer.life = std::min(consumer.life, std::chrono::nanoseconds(config.MaxRequestExpires));
+  }
+
+  /// Asks early enough that the server never waits for us.
+  natsStatus ask(Consumer& consumer) {
+    const Clock::time_point now = Clock::now();
+    if (consumer.wanted > consumer.portion / 2 || now < consumer.may_ask) return NATS_OK;
+    const std::string request = "{\"batch\": " + std::to_string(consumer.portion) + ", \"expires\": " + std::to_string(consumer.life.count()) + "}";
+    const std::string subject = "$JS.API.CONSUMER.MSG.NEXT." + consumer.stream + "." + consumer.name;
+    consumer.wanted += consumer.portion;
+    consumer.asked = now;
+    return natsConnection_PublishRequestString(connection_.get(), subject.c_str(), consumer.inbox_name.c_str(), request.c_str());
+  }
+
+  Outcome take(Consumer& consumer, std::int64_t wait_ms, const Taker& taker) {
+    NatsBatch batch;
+    natsStatus status = ask(consumer);
+    Outcome outcome;
+    std::size_t largest = 1;
+    while (status == NATS_OK && outcome.result == varpulis_fine && batch.messages().size() < static_cast<std::size_t>(portion_max)) {
+      natsMsg* next = nullptr;
+      status = natsSubscription_NextMsg(&next, consumer.inbox.get(), wait_ms);
+      if (status != NATS_OK) break;
+      wait_ms = 0;
+      NatsMessage message(next);
+      const std::optional<JetStreamMark> mark = mark_of(next);
+      if (!mark) {
+        take_status(consumer, next, taker);
+        continue;
+      }
+      consumer.wanted = std::max<std::int64_t>(consumer.wanted - 1, 0);
+      if (consumer.durable.empty()) {
+        if (mark->consumer_sequence != ++consumer.last_of_consumer) outcome = not_now("messages of the stream " + consumer.stream + " are missing on the way");
+        if (outcome.result != varpulis_fine) break;
+        if (consumer.last > 0 && mark->sequence > consumer.last + 1) look_into_gap(consumer, mark->sequence, taker);
+        consumer.last = mark->sequence;
+      } else if (mark->deliveries > 1 && is_on_the_way(consumer, mark->sequence)) {
+        continue;
+      }
+      if (!is_first_match(consumer, subject_of(next))) {
+        if (!consumer.durable.empty()) safe_.emplace_back(natsMsg_GetReply(next));
+        continue;
+      }
+      ++taken_;
+      if (!consumer.durable.empty()) unconfirmed_.push_back({.number = taken_, .sequence = mark->sequence, .consumer = &consumer, .reply = natsMsg_GetReply(next)});
+      largest = std::max(largest, payload_of(next).size);
+      std::string members = "\"_sequence\": " + std::to_string(mark->sequence);
+      if (const std::string headers = headers_of(next); !headers.empty()) members += ", " + headers;
+      batch.add(std::move(message), mark->time, std::move(members));
+    }
+    if (!batch.empty()) {
+      consumer.portion = std::clamp<std::int64_t>(portion_bytes / static_cast<std::int64_t>(largest), 1, consumer.portion_allowed);
+      taker.take(batch.messages(), consumer.durable.empty() ? consumer.part() : "", consumer.durable.empty() ? std::to_string(consumer.last) : "");
+    }
+    if (outcome.result != varpulis_fine) {
+      connection_.close();
+      return outcome;
+    }
+    // The server has forgotten the consumer: it was restarted, or nobody asked for too long.
+    if (status == NATS_NO_RESPONDERS) return begin(consumer, taker);
+    if (status != NATS_OK && status != NATS_TIMEOUT) return lost(status);
+    if (batch.empty() && consumer.wanted > 0 && Clock::now() > consumer.asked + request_life + patience) return lost(NATS_TIMEOUT);
+    return {};
+  }
+
+  /// The end of a request: nothing came in its time, or the server refuses it.
+  void take_status(Consumer& consumer, natsMsg* message, const Taker& taker) {
+    constexpr std::chrono::milliseconds pause{100};
+    const char *status = nullptr, *pending = nullptr, *description = nullptr;
+    if (natsMsgHeader_Get(message, "Status", &status) != NATS_OK) return;
+    const std::int64_t missing = natsMsgHeader_Get(message, "Nats-Pending-Messages", &pending) == NATS_OK ? std::strtoll(pending, nullptr, 10) : consumer.wanted;
+    consumer.wanted = std::max<std::int64_t>(consumer.wanted - missing, 0);
+    if (std::string_view(status) == "408") {
+      consumer.trouble.clear();
+      return;
+    }
+    consumer.may_ask = Clock::now() + pause;
+    const std::string words = natsMsgHeader_Get(message, "Description", &description) == NATS_OK ? description : "";
+    // The limits of a consumer can be changed while it is read.
+    if (words.starts_with("Exceeded MaxRequest")) static_cast<void>(look_up(consumer));
+    const std::string trouble = connection_.place() + " ends a request for messages of the stream " + consumer.stream + " with " + status + " " + words + "; the program asks again";
+    if (std::exchange(consumer.trouble, trouble) != trouble) taker.tell(trouble);
+  }
+
+  /// The server sends again what takes long to be confirmed.
+  [[nodiscard]] bool is_on_the_way(const Consumer& consumer, std::uint64_t sequence) const {
+    return std::ranges::any_of(unconfirmed_, [&](const Unconfirmed& each) { return each.consumer == &consumer && each.sequence == sequence; });
+  }
+  /// Two consumers of a stream may get the same message: the first counts.
+  [[nodiscard]] bool is_first_match(const Consumer& consumer, std::string_view subject) const {
+    if (consumers_.size() == 1) return true;
+    return &*std::ranges::find_if(consumers_, [&](const Consumer& each) { return each.stream == consumer.stream && client::matches_nats_subject(each.filter, subject); }) == &consumer;
+  }
+
+  /// False: the connection broke, and it is done with the next one.
+  bool acknowledge() {
+    if (safe_.empty()) return true;
+    if (!connection_.is_open()) return false;
+    natsStatus status = NATS_OK;
+    for (std::size_t i = 0; i < safe_.size() && status == NATS_OK; ++i) status = natsConnection_PublishString(connection_.get(), safe_[i].c_str(), "+ACK");
+    if (status == NATS_OK) status = natsConnection_FlushTimeout(connection_.get(), 2000);
+    if (status == NATS_OK) safe_.clear();
+    return status == NATS_OK;
+  }
+
+  Outcome refused(const Consumer& consumer, natsStatus status, jsErrCode error) {
+    Outcome outcome = lost(status);
+    if (error == JSStreamNotFoundErr) outcome.text = connection_.place() + ": there is no stream " + consumer.stream + ": check the name, or create it";
+    if (error == JSConsumerWQRequiresExplicitAckErr || error == JSConsumerPullRequiresAckErr) outcome.text = connection_.place() + ": the stream " + consumer.stream + " wants each message acknowledged, as work queues do: name a consumer by `durable`";
+    if (error == JSNotEnabledErr || error == JSNotEnabledForAccountErr || status == NATS_NO_RESPONDERS) outcome.text = connection_.place() + ": JetStream is not switched on there: leave out `stream`, or start the server with it";
+    return outcome;
+  }
+  Outcome lost(natsStatus status) {
+    for (Consumer& each : consumers_) each.inbox.reset();
+    streams_.reset();
+    return connection_.fail(status);
+  }
+
+  NatsConnection connection_;
+  JetStream streams_;
+  std::vector<Consumer> consumers_;
+  bool was_connected_ = false;
+  std::uint64_t taken_ = 0;
+  std::deque<Unconfirmed> unconfirmed_;
+  std::vector<std::string> safe_;  // acknowledgements that the server may not have
+};
+
+}  // namespace
+
+const varpulis_connector nats_stream_connector = {.source = &source_client<StreamSource>, .sink = &sink_client<NatsStreamSink>, .reach = &reach_nats};
+
+}  // namespace varpulis::clients

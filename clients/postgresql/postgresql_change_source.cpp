@@ -1,0 +1,319 @@
+#include "clients/postgresql/postgresql_change_source.h"
+
+#include <algorithm>
+
+#include <poll.h>
+
+namespace varpulis::clients {
+namespace {
+
+constexpr std::chrono::seconds connect_patience{5};
+/// The server gives a client up that says nothing for a minute.
+constexpr std::chrono::seconds report_interval{10};
+constexpr std::size_t messages_max = 1000;
+constexpr std::string_view operations[] = {".INSERT", ".UPDATE", ".DELETE", ".TRUNCATE"};
+constexpr std::string_view part = "changes";
+
+Address address_of(const Settings& settings) {
+  Address address;
+  address.host = settings.get("host");
+  address.port = settings.get("port");
+  address.name = settings.get("dbname");
+  address.user = settings.get("user");
+  address.password = settings.get("password");
+  for (const auto& [parameter, name] : {std::pair("sslmode", "sslmode"), std::pair("ca_file", "sslrootcert")}) {
+    if (const std::string value = settings.get(parameter); !value.empty()) address.parameters.emplace_back(name, value);
+  }
+  return address;
+}
+
+PostgresConnection connection_by(const Settings& settings, const Host& host) { return {address_of(settings), host.egress, {{"replication", "database"}}}; }
+
+std::string with_remedy(std::string cause, const std::string& user) {
+  if (cause.find("walsender") != std::string::npos) cause += ": ALTER ROLE " + (user.empty() ? "..." : user) + " REPLICATION";
+  return cause;
+}
+
+/// `varpulis_<connector>` in the characters that a slot may have.
+std::string default_name(std::string_view connector) {
+  std::string name = "varpulis_";
+  for (const char c : connector) name += c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') ? c : '_';
+  return name;
+}
+
+}  // namespace
+
+std::unique_ptr<ChangeSource> ChangeSource::open(const std::vector<Settings>& subscriptions, const Host& host, const std::vector<Place>& places, std::string& cause) {
+  std::vector<Wanted> wanted;
+  std::vector<std::string> tables;
+  for (const Settings& each : subscriptions) {
+    Wanted& next = wanted.emplace_back(Wanted{.event = each.get("event_type"), .table = each.get("table")});
+    if (next.table.empty()) {
+      const auto operation = std::ranges::find_if(operations, [&](std::string_view name) { return next.event.ends_with(name); });
+      if (operation == std::end(operations)) {
+        cause = "`" + next.event + ".from(" + host.connector + ")` needs the `table` whose changes become these events; without it they are called `orders.INSERT` and so on";
+        return nullptr;
+      }
+      next.table = next.event.substr(0, next.event.size() - operation->size());
+      next.event.clear();
+    }
+    if (next.table.starts_with("public.")) next.table.erase(0, std::string_view("public.").size());
+    if (std::ranges::find(tables, next.table) == tables.end()) tables.push_back(next.table);
+  }
+  // Two `.from` of one table without a type want the same events.
+  std::ranges::sort(wanted, {}, [](const Wanted& each) { return std::pair(each.table, each.event); });
+  const auto doubled = std::ranges::unique(wanted, {}, [](const Wanted& each) { return std::pair(each.table, each.event); });
+  wanted.erase(doubled.begin(), doubled.end());
+
+  const Settings& settings = subscriptions.front();
+  const std::string name = default_name(host.connector), slot = settings.get("slot_name", name);
+  if (slot.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") != std::string::npos) {
+    cause = "`slot_name` has small letters, digits and `_`, found `" + slot + "`";
+    return nullptr;
+  }
+  std::unique_ptr<ChangeSource> source(new ChangeSource(connection_by(settings, host), PostgresConnection(address_of(settings), host.egress),
+                                                        PostgresSlot(slot, settings.get("publication", name), std::move(tables)), std::move(wanted)));
+  const auto known = std::ranges::find(places, part, &Place::part);
+  if (known == places.end()) return source;
+  const std::string_view place = known->place;
+  const std::size_t blank = std::min(place.find(' '), place.size());
+  source->knows_place_ = read_log_place(place.substr(0, blank), source->place_) && read_number(place.substr(std::min(blank + 1, place.size())), source->changes_taken_);
+  if (source->knows_place_ && source->changes_taken_ == 0) source->safe_ = source->place_;
+  if (source->knows_place_) return source;
+  cause = "the state of an earlier run holds `" + known->place + "`, which is no place in the log of a server";
+  return nullptr;
+}
+
+Outcome ChangeSource::reach(const Settings& settings, const Host& host) {
+  PostgresConnection connection = connection_by(settings, host);
+  connection.set_deadline(Clock::now() + connect_patience);
+  if (connection.connect({}) != PostgresConnection::End::fine) return not_now(with_remedy(connection.cause(), settings.get("user")));
+  std::vector<std::vector<std::string>> rows;
+  if (Outcome outcome = ask_server(connection, "SHOW wal_level", rows); outcome.result != varpulis_fine) return outcome;
+  if (rows.empty() || rows[0][0] != "logical") return not_now("the server does not keep changes for others: set `wal_level = logical` in its postgresql.conf, and start it again");
+  return {.text = "connected to " + connection.peer() + ", which tells of changes"};
+}
+
+Outcome ChangeSource::connect(const Taker& taker) {
+  connection_.set_deadline(Clock::now() + connect_patience);
+  if (connection_.connect({}) != PostgresConnection::End::fine) return not_now(with_remedy(connection_.cause(), {}));
+  reader_ = {};
+  wholes_.clear();
+  is_in_transaction_ = is_catalog_fresh_ = false;
+  bool is_new = false;
+  LogPlace begin = 0;
+  Outcome outcome = slot_.prepare(connection_, knows_place_, is_new, begin);
+  if (outcome.result == varpulis_fine && is_new) {
+    // A later run knows by it that there was a slot.
+    place_ = begin;
+    knows_place_ = true;
+    taker.take({}, part, log_place_text(place_) + " 0");
+  }
+  if (outcome.result == varpulis_fine) outcome = check_place(taker);
+  if (outcome.result == varpulis_fine) outcome = slot_.start(connection_, place_);
+  if (outcome.result != varpulis_fine) {
+    connection_.close();
+    return outcome;
+  }
+  reported_at_ = Clock::now();
+  if (!std::exchange(has_told_, true)) taker.tell("connected to " + connection_.peer());
+  return {};
+}
+
+/// Behind the end of its log the server would pass over all that comes until it has grown as long.
+Outcome ChangeSource::check_place(const Taker& taker) {
+  std::vector<std::vector<std::string>> rows;
+  Outcome outcome = ask_server(connection_, "IDENTIFY_SYSTEM", rows);
+  LogPlace end = 0;
+  if (outcome.result != varpulis_fine || rows.empty() || rows[0].size() < 3 || !read_log_place(rows[0][2], end) || end >= place_) return outcome;
+  taker.tell("the log of the server ends at " + log_place_text(end) + ", and the program has read it up to " + log_place_text(place_) + ": it was put back to an older state, or is another server; the program goes on with what it has");
+  place_ = safe_ = changes_taken_ = 0;
+  return {};
+}
+
+Outcome ChangeSource::poll(std::int64_t wait_ms, const Taker& taker) {
+  if (!connection_.is_open()) {
+    if (Outcome outcome = connect(taker); outcome.result != varpulis_fine) return outcome;
+  }
+  const Clock::time_point end = Clock::now() + std::chrono::milliseconds(wait_ms);
+  connection_.set_deadline(end);
+  while (messages_.size() < messages_max) {
+    char* bytes = nullptr;
+    const int size = PQgetCopyData(connection_.get(), &bytes, 1);
+    const std::unique_ptr<char, decltype(&PQfreemem)> owner(bytes, &PQfreemem);
+    if (size < 0) {
+      hand_over(taker);
+      return end_of_stream();
+    }
+    if (size > 0) {
+      if ((receive({bytes, static_cast<std::size_t>(size)}) && !report()) || failure_.result != varpulis_fine) break;
+      continue;
+    }
+    is_catalog_fresh_ = false;
+    // What has arrived is taken along; for more nobody waits who has something.
+    const auto left = messages_.empty() ? std::chrono::ceil<std::chrono::milliseconds>(end - Clock::now()).count() : 0;
+    pollfd socket{.fd = PQsocket(connection_.get()), .events = POLLIN, .revents = 0};
+    if (::poll(&socket, 1, static_cast<int>(std::max<std::int64_t>(left, 0))) <= 0 || PQconsumeInput(connection_.get()) == 0) break;
+  }
+  hand_over(taker);
+  if (failure_.result != varpulis_fine) {
+    connection_.close();  // the next one begins with the change that was not taken
+    return std::exchange(failure_, {});
+  }
+  const bool is_due = safe_ > reported_ || Clock::now() - reported_at_ >= report_interval;
+  if (PQstatus(connection_.get()) != CONNECTION_BAD && (!is_due || report())) return {};
+  connection_.lose();
+  return not_now(connection_.cause());
+}
+
+Outcome ChangeSource::end_of_stream() {
+  PostgresConnection::Result result(PQgetResult(connection_.get()));
+  std::string cause = result == nullptr || PQresultStatus(result.get()) != PGRES_FATAL_ERROR ? std::string() : PostgresConnection::cause_of(result.get());
+  connection_.lose();
+  if (cause.empty()) cause = connection_.cause().empty() ? "the server has ended the connection" : connection_.cause();
+  if (cause.find("publication") != std::string::npos && cause.find("does not exist") != std::string::npos) {
+    cause += " at the time of these changes: it was made later than the replication slot, which has to be dropped and made anew";
+  }
+  return not_now(cause);
+}
+
+/// True: the server wants to hear from us.
+bool ChangeSource::receive(std::string_view message) {
+  Bytes bytes(message);
+  const char kind = bytes.integer<char>();
+  if (kind == 'w') {
+    constexpr std::size_t header = 1 + 2 * sizeof(LogPlace) + sizeof(std::int64_t);
+    read(message.substr(std::min(header, message.size())));
+    return false;
+  }
+  if (kind != 'k') return false;
+  const auto reached = bytes.integer<LogPlace>();
+  bytes.take(sizeof(std::int64_t));
+  if (!is_in_transaction_ && is_all_safe()) safe_ = std::max(safe_, reached);
+  return bytes.integer<std::uint8_t>() != 0;
+}
+
+void ChangeSource::read(std::string_view change) {
+  changes_.clear();
+  switch (reader_.read(change, changes_)) {
+    case ChangeReader::Kind::begin:
+      is_in_transaction_ = true;
+      changes_seen_ = 0;
+      break;
+    case ChangeReader::Kind::changes:
+      for (const Change& each : changes_) {
+        const LogPlace place = reader_.transaction().place;
+        ++changes_seen_;
+        if (place < place_ || (place == place_ && changes_seen_ <= changes_taken_)) continue;
+        if (slot_.has_parts() && !find_wholes(each)) return;
+        place_ = place;
+        changes_taken_ = changes_seen_;
+        add(each);
+      }
+      break;
+    case ChangeReader::Kind::table: wholes_.erase(Bytes(change.substr(1)).integer<std::uint32_t>()); break;
+    case ChangeReader::Kind::end: end_transaction(); break;
+    case ChangeReader::Kind::other: break;
+  }
+}
+
+void ChangeSource::end_transaction() {
+  is_in_transaction_ = false;
+  const LogPlace end = reader_.transaction().end;
+  if (end > place_) {
+    place_ = end;
+    changes_taken_ = 0;
+  }
+  if (is_all_safe()) safe_ = std::max(safe_, end);
+  else if (const std::uint64_t last = taken_ + messages_.size(); !ended_.empty() && ended_.back().message == last) ended_.back().end = end;
+  else ended_.push_back({.message = last, .end = end});
+}
+
+/// False: the catalog cannot be read now, and failure_ says why.
+bool ChangeSource::find_wholes(const Change& change) {
+  if (wholes_.contains(change.table_id)) return true;
+  if (!is_catalog_fresh_) {
+    side_.set_deadline(Clock::now() + connect_patience);
+    failure_ = side_.connect({}) == PostgresConnection::End::fine ? catalog_.read(side_, slot_.publication()) : not_now(side_.cause());
+    side_.close();
+    if (failure_.result != varpulis_fine) return false;
+    is_catalog_fresh_ = true;
+  }
+  Wholes& wholes = wholes_[change.table_id];
+  const PostgresTables::Table* const table = catalog_.find(change.table_id);
+  if (table != nullptr) {
+    for (const PostgresTables::Table* const whole : catalog_.above(*table)) wholes.names.push_back(whole->name);
+  }
+  wholes.is_stray = wholes.names.empty() && (table == nullptr || !table->is_listed) && std::ranges::count(wanted_, change.table, &Wanted::table) == 0;
+  return true;
+}
+
+void ChangeSource::add(const Change& change) {
+  add(change, change.table);
+  const auto wholes = wholes_.find(change.table_id);
+  if (wholes == wholes_.end()) return;
+  if (wholes->second.is_stray) ++strays_[change.table];
+  for (const std::string& name : wholes->second.names) add(change, name);
+}
+
+/// As a change of `table`, which is its own or one that this is a part of.
+void ChangeSource::add(const Change& change, const std::string& table) {
+  for (const Wanted& wanted : wanted_) {
+    if (wanted.table != table) continue;
+    Json fields = {{"_table", table}, {"_op", change.operation}};
+    if (table != change.table) fields["_partition"] = change.table;
+    if (!change.old.is_null()) fields["_old"] = change.old;
+    for (const auto& [name, value] : change.fields.items()) fields[name] = value;
+    const std::string type = wanted.event.empty() ? table + "." + change.operation : wanted.event;
+    messages_.push_back({.payload = event_text(type, fields), .topic = table, .time = reader_.transaction().time});
+  }
+}
+
+void ChangeSource::tell_strays(const Taker& taker) {
+  if (strays_.empty()) return;
+  // A new table may be in the log a moment before other connections see it: the next change asks again.
+  std::erase_if(wholes_, [](const auto& each) { return each.second.is_stray; });
+  for (const auto& [table, count] : std::exchange(strays_, {})) {
+    strays_in_all_ += count;
+    taker.tell(std::to_string(count) + (count == 1 ? " change of " + table + " is" : " changes of " + table + " are") + " passed over, " + std::to_string(strays_in_all_) +
+               " since the start: the table was dropped or detached, and may have been a part of one that is read. For later ones: ALTER PUBLICATION " + slot_.publication() +
+               " SET (publish_via_partition_root = true)");
+  }
+}
+
+void ChangeSource::hand_over(const Taker& taker) {
+  tell_strays(taker);
+  if (messages_.empty()) return;
+  std::vector<varpulis_message> all;
+  all.reserve(messages_.size());
+  for (const Message& each : messages_) all.push_back({.payload = text(each.payload), .topic = text(each.topic), .time = each.time, .members = {}});
+  taken_ += messages_.size();
+  taker.take(all, part, log_place_text(place_) + " " + std::to_string(changes_taken_));
+  messages_.clear();
+  knows_place_ = true;
+}
+
+void ChangeSource::confirm(std::uint64_t number) {
+  confirmed_ = number;
+  for (; !ended_.empty() && ended_.front().message <= number; ended_.pop_front()) safe_ = std::max(safe_, ended_.front().end);
+  // Also while the program takes nothing more, and when it ends.
+  if (connection_.is_open() && safe_ > reported_) static_cast<void>(report());
+}
+
+/// Tells the server how far it can forget. False: the connection broke.
+bool ChangeSource::report() {
+  constexpr std::chrono::seconds year_2000 = std::chrono::sys_days(std::chrono::year(2000) / 1 / 1).time_since_epoch();
+  const auto now = std::chrono::duration_cast<std::chrono::microseconds>(std::chrono::system_clock::now().time_since_epoch() - year_2000).count();
+  std::string message = "r";
+  const auto append = [&](std::uint64_t number) {
+    for (int shift = 56; shift >= 0; shift -= 8) message += static_cast<char>(number >> static_cast<unsigned>(shift) & 0xffU);
+  };
+  for (int i = 0; i < 3; ++i) append(safe_);  // written, on the disk, applied
+  append(static_cast<std::uint64_t>(now));
+  message += '\0';  // no answer is needed
+  reported_ = safe_;
+  reported_at_ = Clock::now();
+  return PQputCopyData(connection_.get(), message.data(), static_cast<int>(message.size())) == 1 && PQflush(connection_.get()) >= 0;
+}
+
+}  // namespace varpulis::clients
