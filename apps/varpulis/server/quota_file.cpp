@@ -14,7 +14,7 @@ struct Limit {
   std::string_view name;
   std::uint64_t tenancy::Quota::* of;
 };
-constexpr std::array<Limit, 4> limits = {{{"max_pipelines", &tenancy::Quota::programs_max},
+constexpr std::array<Limit, 4> known_limits = {{{"max_pipelines", &tenancy::Quota::programs_max},
                                           {"max_events_per_second", &tenancy::Quota::events_per_second_max},
                                           {"max_streams_per_pipeline", &tenancy::Quota::streams_max},
                                           {"max_events_per_month", &tenancy::Quota::events_per_month_max}}};
@@ -22,10 +22,10 @@ constexpr std::array<Limit, 4> limits = {{{"max_pipelines", &tenancy::Quota::pro
 Error wrong(const YAML::Mark& place, std::string_view what) { return {ErrorCode::invalid_data, fmt::format("line {}: {}", place.line + 1, what)}; }
 
 Result<void> read_limit(const std::string& name, const YAML::Node& value, const YAML::Mark& place, tenancy::Quota& quota) {
-  const auto* const limit = std::ranges::find(limits, std::string_view(name), &Limit::name);
-  if (limit == limits.end()) {
+  const auto* const limit = std::ranges::find(known_limits, std::string_view(name), &Limit::name);
+  if (limit == known_limits.end()) {
     std::vector<std::string> names;
-    for (const Limit& each : limits) names.emplace_back(each.name);
+    for (const Limit& each : known_limits) names.emplace_back(each.name);
     const auto near = nearest_name(name, names);
     return wrong(place, fmt::format("there is no limit `{}`{}: use {}", name, near ? fmt::format(", did you mean `{}`", *near) : "", fmt::join(names, ", ")));
   }
