@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "base/base64.h"
 #include "codec/utf8.h"
-#include "net/credentials.h"
 
 namespace varpulis::connect {
 namespace {
@@ -30,7 +30,7 @@ std::string header_text(std::string_view text) {
     std::string_view piece = codec::utf8_prefix(rest, piece_max);
     if (piece.empty()) piece = rest.substr(0, piece_max);
     rest.remove_prefix(piece.size());
-    encoded += fmt::format("{}=?UTF-8?B?{}?=", encoded.empty() ? "" : "\r\n ", net::base64(piece));
+    encoded += fmt::format("{}=?UTF-8?B?{}?=", encoded.empty() ? "" : "\r\n ", to_base64(piece));
   }
   return encoded;
 }
@@ -96,7 +96,8 @@ std::string mail_text(const MailHead& head, std::span<const Note> notes) {
   std::string body;
   for (const Note& note : notes) body += fmt::format("{}{}\n{}, {}\n", body.empty() ? "" : "\n", note.text, note.subject, format_time(note.time));
   constexpr std::size_t line_bytes = 57;  // 76 characters
-  for (std::string_view rest = body; !rest.empty(); rest.remove_prefix(std::min(rest.size(), line_bytes))) mail += net::base64(rest.substr(0, line_bytes)) + "\r\n";
+  for (std::string_view rest = body; !rest.empty(); rest.remove_prefix(std::min(rest.size(), line_bytes)))
+    mail += to_base64(rest.substr(0, line_bytes)) + "\r\n";
   return mail;
 }
 

@@ -3,7 +3,7 @@
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
 
-#include "identity/base64.h"
+#include "base/base64.h"
 #include "net/credentials.h"
 
 namespace varpulis::identity {
@@ -33,9 +33,9 @@ Result<CompactToken> CompactToken::parse(std::string_view text) {
   if (text.size() > token_bytes_max) return refused(fmt::format("the token has more than {} bytes", token_bytes_max));
   const std::size_t first = text.find('.'), last = text.rfind('.');
   if (first == last || text.find('.', first + 1) != last) return refused("the token does not have three parts");
-  std::optional<std::string> header = from_base64(text.substr(0, first));
-  std::optional<std::string> payload = from_base64(text.substr(first + 1, last - first - 1));
-  std::optional<std::string> signature = from_base64(text.substr(last + 1));
+  std::optional<std::string> header = from_base64(text.substr(0, first), base64_url);
+  std::optional<std::string> payload = from_base64(text.substr(first + 1, last - first - 1), base64_url);
+  std::optional<std::string> signature = from_base64(text.substr(last + 1), base64_url);
   if (!header || !payload || !signature) return refused("the token is not written in base64url");
   const Result<JsonObject> fields = JsonObject::parse(*header);
   if (!fields) return refused(fmt::format("the token's header cannot be read: {}", fields.error().message()));
@@ -49,8 +49,9 @@ Result<CompactToken> CompactToken::parse(std::string_view text) {
 }
 
 std::string signed_token(std::string_view payload, std::string_view secret) {
-  std::string token = to_base64(json_text({{"alg", "HS256"}, {"typ", "JWT"}})) + "." + to_base64(payload);
-  const std::string signature = to_base64(hmac(token, secret));
+  std::string token =
+      to_base64(json_text({{"alg", "HS256"}, {"typ", "JWT"}}), base64_url) + "." + to_base64(payload, base64_url);
+  const std::string signature = to_base64(hmac(token, secret), base64_url);
   return token + "." + signature;
 }
 

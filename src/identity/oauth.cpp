@@ -2,7 +2,7 @@
 
 #include <openssl/sha.h>
 
-#include "identity/base64.h"
+#include "base/base64.h"
 #include "net/credentials.h"
 
 namespace varpulis::identity {
@@ -54,7 +54,7 @@ std::string form_text(FormFields fields) {
 std::string code_challenge(std::string_view verifier) {
   std::string digest(SHA256_DIGEST_LENGTH, '\0');
   ::SHA256(reinterpret_cast<const unsigned char*>(verifier.data()), verifier.size(), reinterpret_cast<unsigned char*>(digest.data()));
-  return to_base64(digest);
+  return to_base64(digest, base64_url);
 }
 
 std::string authorization_address(std::string_view endpoint, const ClientSettings& client, const PendingSignIn& attempt, std::string_view scope, FormFields more) {

@@ -5,10 +5,14 @@
 
 #include <charconv>
 
+#include "base/base64.h"
 #include "net/credentials.h"
 
 namespace varpulis::identity {
 namespace {
+
+/// Of salt and hash in a stored password.
+constexpr Base64Form stored_form = {.is_padded = false, .strictness = Base64Form::Strictness::exact};
 
 constexpr std::size_t salt_bytes = 16, hash_bytes = 32;
 constexpr std::size_t hash_bytes_max = 64;
@@ -61,8 +65,8 @@ std::optional<Stored> read(std::string_view text) {
   if (hash_at == std::string_view::npos) return std::nullopt;
   std::string_view cost = text.substr(0, salt_at);
   const std::optional<unsigned> rounds_log2 = take_number(cost, "ln="), block_size = take_number(cost, "r="), passes = take_number(cost, "p=");
-  std::optional<std::string> salt = from_base64(text.substr(salt_at + 1, hash_at - salt_at - 1), Alphabet::standard);
-  std::optional<std::string> hash = from_base64(text.substr(hash_at + 1), Alphabet::standard);
+  std::optional<std::string> salt = from_base64(text.substr(salt_at + 1, hash_at - salt_at - 1), stored_form);
+  std::optional<std::string> hash = from_base64(text.substr(hash_at + 1), stored_form);
   if (!rounds_log2 || !block_size || !passes || !cost.empty() || !salt || !hash || hash->size() < salt_bytes || hash->size() > hash_bytes_max) return std::nullopt;
   return Stored{.cost = {.rounds_log2 = *rounds_log2, .block_size = *block_size, .passes = *passes}, .salt = std::move(*salt), .hash = std::move(*hash)};
 }
@@ -78,8 +82,8 @@ Result<std::string> stored_password(std::string_view password, const RandomBytes
   if (!is_allowed(cost)) return Error(ErrorCode::invalid_argument, "passwords cannot be stored at this cost");
   const Stored with{.cost = cost, .salt = random(salt_bytes), .hash = std::string(hash_bytes, '\0')};
   VARPULIS_TRY(const std::string hash, scrypt(password, with));
-  return fmt::format("$scrypt$ln={},r={},p={}${}${}", cost.rounds_log2, cost.block_size, cost.passes, to_base64(with.salt, Alphabet::standard),
-                     to_base64(hash, Alphabet::standard));
+  return fmt::format("$scrypt$ln={},r={},p={}${}${}", cost.rounds_log2, cost.block_size, cost.passes,
+                     to_base64(with.salt, stored_form), to_base64(hash, stored_form));
 }
 
 Result<bool> is_password(std::string_view given, std::string_view stored) {

@@ -7,7 +7,7 @@
 #include <openssl/evp.h>
 #include <openssl/param_build.h>
 
-#include "identity/base64.h"
+#include "base/base64.h"
 
 namespace varpulis::identity {
 namespace {
@@ -35,7 +35,7 @@ Error wrong(std::string why) { return {ErrorCode::unsupported, std::move(why)}; 
 
 Result<std::string> bytes_of(const JsonObject& key, std::string_view name) {
   VARPULIS_TRY(const std::string text, key.text(name));
-  std::optional<std::string> bytes = from_base64(text);
+  std::optional<std::string> bytes = from_base64(text, base64_url);
   if (!bytes) return wrong(fmt::format("its `{}` is not written in base64url", name));
   return std::move(*bytes);
 }

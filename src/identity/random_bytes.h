@@ -2,7 +2,7 @@
 #include <functional>
 #include <string>
 
-#include "identity/base64.h"
+#include "base/base64.h"
 
 namespace varpulis::identity {
 
@@ -10,6 +10,8 @@ namespace varpulis::identity {
 using RandomBytes = std::function<std::string(std::size_t count)>;
 
 /// Letters, digits, `-` and `_`, 43 of them, that nobody can guess.
-[[nodiscard]] inline std::string unguessable_name(const RandomBytes& random) { return to_base64(random(32)); }
+[[nodiscard]] inline std::string unguessable_name(const RandomBytes& random) {
+  return to_base64(random(32), base64_url);
+}
 
 }  // namespace varpulis::identity

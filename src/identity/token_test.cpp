@@ -1,6 +1,6 @@
 #include "identity/token.h"
 
-#include "identity/base64.h"
+#include "base/base64.h"
 #include "identity/compact_token.h"
 
 namespace varpulis::identity {
@@ -16,7 +16,9 @@ std::string refusal(std::string_view token, std::chrono::sys_seconds at = now) {
 }
 /// A token of ours with another payload, or another header.
 std::string with_payload(std::string_view payload) { return signed_token(payload, secret); }
-std::string with_header(std::string_view header, std::string_view signature = "AAAA") { return fmt::format("{}.{}.{}", to_base64(header), to_base64("{}"), signature); }
+std::string with_header(std::string_view header, std::string_view signature = "AAAA") {
+  return fmt::format("{}.{}.{}", to_base64(header, base64_url), to_base64("{}", base64_url), signature);
+}
 
 const TokenClaims ada{.subject = "ada", .name = "Ada \"Lovelace\"", .email = "ada@example.com", .user_id = "u1", .org_id = "o1", .role = "operator", .session_id = "s1",
                       .auth_method = "local", .issued = now, .expires = now + std::chrono::hours(1)};
@@ -29,7 +31,7 @@ constexpr std::string_view example_secret = "AyM1SysPpbyDfgZld3umj1qzKObwVMkoqQ-
 
 TEST(Token, KnowsTheExampleOfTheStandard) {
   const CompactToken token = CompactToken::parse(example).value();
-  EXPECT_TRUE(check_signature(token, *from_base64(example_secret)));
+  EXPECT_TRUE(check_signature(token, *from_base64(example_secret, base64_url)));
   EXPECT_FALSE(check_signature(token, secret));
   EXPECT_EQ(JsonObject::parse(token.payload)->text("iss").value(), "joe");
 }

@@ -1,10 +1,13 @@
 #include "net/credentials.h"
 
 #include <openssl/crypto.h>
-#include <openssl/evp.h>
 #include <openssl/sha.h>
 
 #include <array>
+
+#include <fmt/format.h>
+
+#include "base/base64.h"
 
 namespace varpulis::net {
 namespace {
@@ -45,27 +48,8 @@ bool is_same_secret(std::string_view given, std::string_view expected) {
   return ::CRYPTO_memcmp(one.data(), other.data(), one.size()) == 0;
 }
 
-std::string base64(std::string_view bytes) {
-  std::string encoded((bytes.size() + 2) / 3 * 4 + 1, '\0');
-  const int size = ::EVP_EncodeBlock(reinterpret_cast<unsigned char*>(encoded.data()), reinterpret_cast<const unsigned char*>(bytes.data()),
-                                     static_cast<int>(bytes.size()));
-  encoded.resize(static_cast<std::size_t>(size));
-  return encoded;
+std::string basic_authorization(std::string_view user, std::string_view password) {
+  return "Basic " + to_base64(fmt::format("{}:{}", user, password));
 }
-
-Result<std::string> from_base64(std::string_view text) {
-  const Error wrong(ErrorCode::invalid_data, "this is no base64");
-  if (text.size() % 4 != 0) return wrong;
-  if (text.empty()) return std::string();
-  std::string bytes(text.size() / 4 * 3, '\0');
-  const int size = ::EVP_DecodeBlock(reinterpret_cast<unsigned char*>(bytes.data()), reinterpret_cast<const unsigned char*>(text.data()), static_cast<int>(text.size()));
-  if (size < 0) return wrong;
-  // It counts what stands for nothing, too.
-  const std::size_t padding = text.ends_with("==") ? 2 : text.ends_with('=') ? 1 : 0;
-  bytes.resize(static_cast<std::size_t>(size) - padding);
-  return bytes;
-}
-
-std::string basic_authorization(std::string_view user, std::string_view password) { return "Basic " + base64(fmt::format("{}:{}", user, password)); }
 
 }  // namespace varpulis::net

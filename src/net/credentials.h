@@ -3,17 +3,12 @@
 #include <string>
 #include <string_view>
 
-#include "base/result.h"
-
 namespace varpulis::net {
 
 /// Whether they are equal. Takes the same time wherever they differ, so that nobody finds a key letter by letter.
 [[nodiscard]] bool is_same_secret(std::string_view given, std::string_view expected);
 /// A name or password as it stands in an address, where `%40` is an `@`.
 [[nodiscard]] std::string without_escapes(std::string_view text);
-[[nodiscard]] std::string base64(std::string_view bytes);
-/// The reverse. Errors: it is none.
-[[nodiscard]] Result<std::string> from_base64(std::string_view text);
 /// The header `Authorization` of a user with a password.
 [[nodiscard]] std::string basic_authorization(std::string_view user, std::string_view password);
 

@@ -5,7 +5,7 @@
 
 #include <unistd.h>
 
-#include "net/credentials.h"
+#include "base/base64.h"
 
 namespace varpulis::net {
 namespace {
@@ -93,10 +93,10 @@ void MailDelivery::take(const Reply& reply) {
       if (!reply.is_fine()) return finish(reply, "");
       return connection_->secure(*server_.start_tls);
     case Step::user:
-      if (reply.is_fine()) return say(Step::password, base64(server_.user));
+      if (reply.is_fine()) return say(Step::password, to_base64(server_.user));
       break;
     case Step::password:
-      if (reply.is_fine()) return say(Step::sign_in, base64(server_.password));
+      if (reply.is_fine()) return say(Step::sign_in, to_base64(server_.password));
       break;
     case Step::sign_in:
       if (reply.is_fine()) return say(Step::sender, fmt::format("MAIL FROM:<{}>", mail_.sender));
@@ -137,7 +137,7 @@ void MailDelivery::take_hello(const Reply& reply) {
     secret += server_.user;
     secret += '\0';
     secret += server_.password;
-    return say(Step::sign_in, "AUTH PLAIN " + base64(secret));
+    return say(Step::sign_in, "AUTH PLAIN " + to_base64(secret));
   }
   if (has_word(sign_in, "LOGIN")) return say(Step::user, "AUTH LOGIN");
   finish({.kind = MailOutcome::Kind::try_again, .cause = fmt::format("{} takes no user name and password{}", server_.address.text(), is_secure_ ? "" : " without encryption")});

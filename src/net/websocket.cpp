@@ -8,8 +8,8 @@
 #include <boost/beast/http/empty_body.hpp>
 #include <boost/beast/http/parser.hpp>
 
+#include "base/base64.h"
 #include "net/connection.h"
-#include "net/credentials.h"
 #include "net/timer.h"
 #include "net/websocket_frames.h"
 #include "net/websocket_handshake.h"
@@ -27,7 +27,7 @@ struct WebSocket::Work final : Connection::Events {
       : server(std::move(address)), events(listener), timer(loop) {
     std::array<unsigned char, 16> bytes{};
     ::RAND_bytes(bytes.data(), bytes.size());
-    key = base64({reinterpret_cast<const char*>(bytes.data()), bytes.size()});
+    key = to_base64({reinterpret_cast<const char*>(bytes.data()), bytes.size()});
     out = fmt::format("GET {} HTTP/1.1\r\n{}Upgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: {}\r\n\r\n", target, headers, key);
     timer.start(timeout, [this] { fail(fmt::format("{} did not answer in time", server.text())); });
     connection = std::make_unique<Connection>(loop, server, *this);

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <array>
 
-#include "net/credentials.h"
+#include "base/base64.h"
 #include "net/http_head.h"
 
 namespace varpulis::net {
@@ -36,7 +36,7 @@ std::string websocket_accept(std::string_view key) {
   const std::string text = std::string(key) + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
   std::array<unsigned char, SHA_DIGEST_LENGTH> digest{};
   ::SHA1(reinterpret_cast<const unsigned char*>(text.data()), text.size(), digest.data());
-  return base64({reinterpret_cast<const char*>(digest.data()), digest.size()});
+  return to_base64({reinterpret_cast<const char*>(digest.data()), digest.size()});
 }
 
 bool asks_for_websocket(const HttpRequest& request) {

@@ -2,31 +2,20 @@
 
 #include <algorithm>
 
+#include "base/base64.h"
+
 namespace varpulis::app {
 namespace {
 
-constexpr std::string_view base64_digits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/", address_digits = "-_";
+using Alphabet = Base64Form::Alphabet;
 
-bool is_base64(char c) { return base64_digits.find(c) != std::string_view::npos || address_digits.find(c) != std::string_view::npos; }
+bool is_base64(char c) { return is_base64_digit(c, Alphabet::standard) || is_base64_digit(c, Alphabet::url); }
 
 /// The digits that a text sets alone, where `before` bytes of a group of three stand before it.
-std::string inner_digits(std::string_view text, std::size_t before) {
+std::string inner_digits(std::string_view text, std::size_t before, Alphabet alphabet) {
   constexpr std::size_t digit_bits = 6;
-  const auto bit = [&](std::size_t at) { return static_cast<unsigned>(static_cast<unsigned char>(text[at / 8 - before])) >> (7 - at % 8) & 1U; };
-  std::string inner;
-  for (std::size_t at = (8 * before + digit_bits - 1) / digit_bits * digit_bits; at + digit_bits <= 8 * (before + text.size()); at += digit_bits) {
-    unsigned digit = 0;
-    for (std::size_t i = 0; i < digit_bits; ++i) digit = digit << 1U | bit(at + i);
-    inner += base64_digits[digit];
-  }
-  return inner;
-}
-
-/// The same with the digits of base64 in addresses and tokens.
-std::string for_addresses(std::string text) {
-  std::ranges::replace(text, base64_digits[62], address_digits[0]);
-  std::ranges::replace(text, base64_digits[63], address_digits[1]);
-  return text;
+  const std::size_t begin = (8 * before + digit_bits - 1) / digit_bits, end = 8 * (before + text.size()) / digit_bits;
+  return to_base64(std::string(before, ' ').append(text), {.alphabet = alphabet}).substr(begin, end - begin);
 }
 
 }  // namespace
@@ -37,9 +26,10 @@ void KnownSecrets::add(std::string_view secret) {
   secrets_.emplace_back(secret);
   std::ranges::stable_sort(secrets_, std::greater{}, &std::string::size);
   for (const std::size_t before : {0U, 1U, 2U}) {
-    const std::string inner = inner_digits(secret, before);
+    const std::string inner = inner_digits(secret, before, Alphabet::standard);
     encoded_.push_back(inner);
-    if (std::string other = for_addresses(inner); other != inner) encoded_.push_back(std::move(other));
+    if (std::string other = inner_digits(secret, before, Alphabet::url); other != inner)
+      encoded_.push_back(std::move(other));
   }
 }
 

@@ -6,6 +6,8 @@
 #include <charconv>
 #include <memory>
 
+#include "base/base64.h"
+
 namespace varpulis::app {
 namespace {
 
@@ -16,23 +18,6 @@ using Cipher = std::unique_ptr<EVP_CIPHER_CTX, decltype(&EVP_CIPHER_CTX_free)>;
 
 unsigned char* bytes_of(std::string& text, std::size_t from = 0) { return reinterpret_cast<unsigned char*>(text.data() + from); }
 const unsigned char* bytes_of(std::string_view text) { return reinterpret_cast<const unsigned char*>(text.data()); }
-
-std::string in_base64(std::string_view bytes) {
-  std::string text((bytes.size() + 2) / 3 * 4 + 1, '\0');
-  text.resize(static_cast<std::size_t>(EVP_EncodeBlock(bytes_of(text), bytes_of(bytes), static_cast<int>(bytes.size()))));
-  return text;
-}
-
-/// Empty: it is no base64.
-std::string from_base64(std::string_view text) {
-  if (text.empty() || text.size() % 4 != 0) return {};
-  std::string bytes(text.size() / 4 * 3, '\0');
-  if (EVP_DecodeBlock(bytes_of(bytes), bytes_of(text), static_cast<int>(text.size())) < 0) return {};
-  bytes.resize(bytes.size() - (text.ends_with("==") ? 2 : text.ends_with('=') ? 1 : 0));
-  // The last character can have bits that stand for nothing; a changed one is refused all the same.
-  if (in_base64(bytes) != text) return {};
-  return bytes;
-}
 
 Error no_chance() { return Error(ErrorCode::unavailable, "this machine gives no random numbers"); }
 
@@ -71,14 +56,15 @@ Result<std::string> seal(std::string_view secret, const MasterKey& key) {
                        EVP_EncryptFinal_ex(cipher.get(), bytes_of(bytes, nonce_bytes + secret.size()), &size) == 1 &&
                        EVP_CIPHER_CTX_ctrl(cipher.get(), EVP_CTRL_GCM_GET_TAG, tag_bytes, bytes_of(bytes, nonce_bytes + secret.size())) == 1;
   if (!is_done) return Error(ErrorCode::unavailable, "OpenSSL does not encrypt with AES-256-GCM here");
-  return fmt::format("{}{}{}", sealed_begin, in_base64(bytes), sealed_end);
+  return fmt::format("{}{}{}", sealed_begin, to_base64(bytes), sealed_end);
 }
 
 Result<std::string> unseal(std::string_view value, const MasterKey& key) {
   if (!is_sealed(value)) return Error(ErrorCode::invalid_data, "it is not encrypted");
   value.remove_prefix(sealed_begin.size());
   value.remove_suffix(sealed_end.size());
-  std::string bytes = from_base64(value);
+  // The last character can have bits that stand for nothing; a changed one is refused all the same.
+  std::string bytes = from_base64(value, {.strictness = Base64Form::Strictness::exact}).value_or("");
   if (bytes.size() < nonce_bytes + tag_bytes) return Error(ErrorCode::invalid_data, "it is cut off, or no base64");
   std::string secret(bytes.size() - nonce_bytes - tag_bytes, '\0');
   const Cipher cipher(EVP_CIPHER_CTX_new(), &EVP_CIPHER_CTX_free);

@@ -3,7 +3,7 @@
 #include <openssl/ec.h>
 #include <openssl/evp.h>
 
-#include "identity/base64.h"
+#include "base/base64.h"
 #include "identity/json_object.h"
 
 namespace varpulis::identity::testing {
@@ -23,12 +23,17 @@ std::string ProviderKey::document() const {
   const std::size_t size = ::EVP_PKEY_get1_encoded_public_key(static_cast<EVP_PKEY*>(key_.get()), &encoded);
   const std::string point(reinterpret_cast<const char*>(encoded), size);
   ::OPENSSL_free(encoded);
-  return fmt::format(R"({{"keys": [{}]}})", json_text({{"kty", "EC"}, {"crv", "P-256"}, {"kid", id_}, {"x", to_base64(point.substr(1, coordinate_bytes))},
-                                                       {"y", to_base64(point.substr(1 + coordinate_bytes))}}));
+  return fmt::format(R"({{"keys": [{}]}})",
+                     json_text({{"kty", "EC"},
+                                {"crv", "P-256"},
+                                {"kid", id_},
+                                {"x", to_base64(point.substr(1, coordinate_bytes), base64_url)},
+                                {"y", to_base64(point.substr(1 + coordinate_bytes), base64_url)}}));
 }
 
 std::string ProviderKey::sign(std::string_view payload) const {
-  std::string token = to_base64(json_text({{"alg", "ES256"}, {"kid", id_}})) + "." + to_base64(payload);
+  std::string token =
+      to_base64(json_text({{"alg", "ES256"}, {"kid", id_}}), base64_url) + "." + to_base64(payload, base64_url);
   EVP_MD_CTX* const context = ::EVP_MD_CTX_new();
   std::string der(256, '\0');
   std::size_t size = der.size();
@@ -41,7 +46,7 @@ std::string ProviderKey::sign(std::string_view payload) const {
   ::BN_bn2binpad(::ECDSA_SIG_get0_r(both), bytes(signature), coordinate_bytes);
   ::BN_bn2binpad(::ECDSA_SIG_get0_s(both), bytes(signature) + coordinate_bytes, coordinate_bytes);
   ::ECDSA_SIG_free(both);
-  return token + "." + to_base64(signature);
+  return token + "." + to_base64(signature, base64_url);
 }
 
 }  // namespace varpulis::identity::testing

@@ -2,8 +2,8 @@
 
 #include <openssl/sha.h>
 
+#include "base/base64.h"
 #include "base/markup_text.h"
-#include "net/credentials.h"
 #include "report/alert_page.h"
 #include "report/page.h"
 
@@ -49,7 +49,7 @@ constexpr std::string_view page_body = R"(<main>
 std::string hash_of(std::string_view text) {
   std::string digest(SHA256_DIGEST_LENGTH, '\0');
   ::SHA256(reinterpret_cast<const unsigned char*>(text.data()), text.size(), reinterpret_cast<unsigned char*>(digest.data()));
-  return "'sha256-" + net::base64(digest) + "'";
+  return "'sha256-" + to_base64(digest) + "'";
 }
 
 struct Parts {

@@ -1,5 +1,5 @@
 // The state of a program as a document that clients keep, and give back here or elsewhere.
-#include "net/credentials.h"
+#include "base/base64.h"
 #include "server/body.h"
 #include "server/json_text.h"
 #include "server/routes/handlers.h"
@@ -18,7 +18,7 @@ void save_program(Services& services, const CallPtr& call) {
   running->between_steps([call, running] {
     const Result<std::string> snapshot = running->snapshot();
     if (!snapshot) return call->refuse(snapshot.error());
-    const JsonObject checkpoint = JsonObject().set("version", snapshot_version).set("state", net::base64(*snapshot));
+    const JsonObject checkpoint = JsonObject().set("version", snapshot_version).set("state", to_base64(*snapshot));
     call->answer(200, JsonObject().set("pipeline_id", running->who().id).set("checkpoint", checkpoint).set("events_processed", running->events()).text());
   });
 }
@@ -32,8 +32,9 @@ void restore_program(Services& services, const CallPtr& call) {
   const Result<std::optional<std::int64_t>> version = checkpoint->number_if_given("version");
   if (version && version->value_or(snapshot_version) > snapshot_version) return call->refuse(400, "invalid_request", "the checkpoint is of a newer release");
   const Result<std::string> text = checkpoint->text("state");
-  const Result<std::string> snapshot = text ? net::from_base64(*text) : text;
-  if (!snapshot) return call->refuse(snapshot.error());
+  if (!text) return call->refuse(text.error());
+  const std::optional<std::string> snapshot = from_base64(*text, {.strictness = Base64Form::Strictness::whole_groups});
+  if (!snapshot) return call->refuse(Error(ErrorCode::invalid_data, "this is no base64"));
   running->between_steps([call, running, snapshot = *snapshot] {
     if (const Result<void> restored = running->restore(snapshot); !restored) return call->refuse(400, "invalid_request", restored.error().message());
     call->answer(200, JsonObject().set("pipeline_id", running->who().id).set("restored", true).set("events_restored", running->numbers().engine.events).text());
