@@ -1,6 +1,6 @@
 # Loadable parts beside the program, each of which needs a library that the program itself does not (docs/adr/0009).
-# varpulis_client(<name> INCLUDES <folder>... LINKS <library>... SHARES <other>...): varpulis_<name>.so, of the folder <name>, and of
-# the folders <other>, which several parts have
+# varpulis_client(<name> INCLUDES <folder>... LINKS <library>... SHARES <other>... BASE <file>...): varpulis_<name>.so, of the folder <name>,
+# of the folders <other>, which several parts have, and of these files of src/base: a part links no library of ours
 
 # Libraries behind a part use the shared C++ run-time: with one of its own, the part could not catch what they throw.
 get_directory_property(options LINK_OPTIONS)
@@ -8,13 +8,14 @@ list(FILTER options EXCLUDE REGEX "^-static-lib")
 set_directory_properties(PROPERTIES LINK_OPTIONS "${options}")
 
 function(varpulis_client name)
-  cmake_parse_arguments(ARG "" "" "INCLUDES;LINKS;SHARES" ${ARGN})
+  cmake_parse_arguments(ARG "" "" "INCLUDES;LINKS;SHARES;BASE" ${ARGN})
   set(patterns ${name}/*.cpp)
   foreach(other ${ARG_SHARES})
     list(APPEND patterns ${other}/*.cpp)
   endforeach()
   file(GLOB sources CONFIGURE_DEPENDS ${patterns})
-  add_library(varpulis_client_${name} MODULE ${sources})
+  list(TRANSFORM ARG_BASE PREPEND ${PROJECT_SOURCE_DIR}/src/base/)
+  add_library(varpulis_client_${name} MODULE ${sources} ${ARG_BASE})
   target_include_directories(varpulis_client_${name} PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/src)
   target_include_directories(varpulis_client_${name} SYSTEM PRIVATE ${ARG_INCLUDES})
   target_link_libraries(varpulis_client_${name} PRIVATE ${ARG_LINKS})
@@ -59,7 +60,7 @@ if(VARPULIS_CURL_INCLUDE)
   string(REGEX REPLACE "[^0-9.]" "" curl_version "${curl_version}")
 endif()
 if(VARPULIS_HTTP AND VARPULIS_CURL AND curl_version VERSION_GREATER_EQUAL 7.85)
-  varpulis_client(http INCLUDES ${VARPULIS_CURL_INCLUDE} LINKS ${VARPULIS_CURL})
+  varpulis_client(http INCLUDES ${VARPULIS_CURL_INCLUDE} LINKS ${VARPULIS_CURL} BASE json_text.cpp code_point.cpp)
 else()
   message(STATUS "varpulis_http.so is left out: install libcurl4-openssl-dev, 7.85 or newer, for lookups over HTTP")
 endif()

@@ -6,6 +6,7 @@
 #include <curl/curl.h>
 #include <strings.h>
 
+#include "base/json_text.h"
 #include "clients/egress.h"
 #include "clients/settings.h"
 
@@ -62,25 +63,6 @@ struct Origin {
   }
 };
 
-void append_json_text(std::string& out, std::string_view text) {
-  out += '"';
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (c == '"' || c == '\\') {
-      out += '\\';
-      out += c;
-    } else if (byte < 0x20) {
-      constexpr std::string_view digits = "0123456789abcdef";
-      out += "\\u00";
-      out += digits[byte >> 4U];
-      out += digits[byte & 15U];
-    } else {
-      out += c;
-    }
-  }
-  out += '"';
-}
-
 class Connection {
  public:
   Connection(Settings settings, const varpulis_egress* egress) : settings_(std::move(settings)), egress_(egress), handle_(curl_easy_init()) {
@@ -101,7 +83,7 @@ class Connection {
     std::string url = url_, sent;
     if (posts_) {
       sent = "{\"key\": ";
-      if (key.kind == varpulis_key_text) append_json_text(sent, text);
+      if (key.kind == varpulis_key_text) append_json_text(sent, text, {.has_short_forms = false});
       else sent += text;
       sent += '}';
     } else {

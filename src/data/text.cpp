@@ -146,31 +146,6 @@ void append_debug(std::string& out, const Value& value) {
   }
 }
 
-void append_json_text(std::string& out, std::string_view text) {
-  static constexpr char digits[] = "0123456789abcdef";
-  out += '"';
-  std::size_t begin = 0;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const auto c = static_cast<unsigned char>(text[i]);
-    if (c >= 0x20 && c != '"' && c != '\\') continue;
-    out.append(text.substr(begin, i - begin));
-    begin = i + 1;
-    switch (c) {
-      case '"': out += "\\\""; break;
-      case '\\': out += "\\\\"; break;
-      case '\n': out += "\\n"; break;
-      case '\t': out += "\\t"; break;
-      case '\r': out += "\\r"; break;
-      default:
-        out += "\\u00";
-        out += digits[c >> 4U];
-        out += digits[c & 15U];
-    }
-  }
-  out.append(text.substr(begin));
-  out += '"';
-}
-
 void append_json_real(std::string& out, double value) {
   char buffer[number_text_bytes_max];
   out.append(buffer, write_real(buffer, value));

@@ -2,6 +2,7 @@
 // Texts of values: display (what `.print`, `to_string` and messages show), debug (`Int(5)`, the original's listings) and JSON.
 #include <string>
 
+#include "base/json_text.h"
 #include "data/value.h"
 
 namespace varpulis::data {
@@ -20,8 +21,7 @@ struct JsonLosses {
 /// JSON: ints without a point, floats with a point or an exponent (shortest round trip), timestamps and durations as integer
 /// nanoseconds, non-finite floats as null (counted), missing as null.
 void append_json(std::string& out, const Value& value, JsonLosses& losses);
-/// A quoted, escaped JSON string; `text` is UTF-8 and stays as it is apart from the escapes JSON demands.
-void append_json_text(std::string& out, std::string_view text);
+using varpulis::append_json_text;
 /// A float as JSON writes it; requires a finite value.
 void append_json_real(std::string& out, double value);
 

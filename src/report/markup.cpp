@@ -1,8 +1,11 @@
 #include "report/markup.h"
 
+#include <algorithm>
 #include <cmath>
 
-#include "data/text.h"
+#include <fmt/format.h>
+
+#include "base/json_text.h"
 
 namespace varpulis::report {
 
@@ -33,13 +36,8 @@ std::string script_text(std::string_view text) {
     clean += size == 0 ? markup_replacement : text.substr(0, size);
     text.remove_prefix(std::max<std::size_t>(size, 1));
   }
-  std::string quoted;
-  data::append_json_text(quoted, clean);
   std::string out;
-  for (const char c : quoted) {
-    if (c == '<' || c == '>' || c == '&') out += fmt::format("\\u{:04x}", static_cast<unsigned>(c));
-    else out += c;
-  }
+  append_json_text(out, clean, {.is_escaped = [](char32_t c) { return c == '<' || c == '>' || c == '&'; }});
   return out;
 }
 

@@ -3,8 +3,8 @@
 #include <nlohmann/json.hpp>
 
 #include "base/code_point.h"
+#include "base/json_text.h"
 #include "base/time.h"
-#include "data/text.h"
 
 namespace varpulis::tenancy {
 namespace {
@@ -26,15 +26,9 @@ std::string shortened(std::string_view text) {
 }
 
 void append_text(std::string& out, std::string_view text) {
-  std::string quoted;
-  data::append_json_text(quoted, text.size() > audit_text_bytes_max ? shortened(text) : text);
-  for (std::string_view rest = quoted; !rest.empty();) {
-    const CodePoint point = first_code_point(rest);
-    // A byte that is no character would make the line unreadable as JSON.
-    if (point.value == 0xfffd || acts(point.value)) fmt::format_to(std::back_inserter(out), "\\u{:04x}", static_cast<std::uint32_t>(point.value));
-    else out += rest.substr(0, point.bytes);
-    rest.remove_prefix(point.bytes);
-  }
+  // A byte that is no character would make the line unreadable as JSON.
+  constexpr JsonEscapes escapes = {.is_escaped = [](char32_t c) { return c == 0xfffd || acts(c); }};
+  append_json_text(out, text.size() > audit_text_bytes_max ? shortened(text) : text, escapes);
 }
 
 void append_member(std::string& out, std::string_view name, std::string_view text) {

@@ -1,6 +1,6 @@
 #include "vpl/render_json.h"
 
-#include "vpl/json_text.h"
+#include "base/json_text.h"
 #include "vpl/render_text.h"
 
 namespace varpulis::vpl {
@@ -22,9 +22,9 @@ class Json {
 
  private:
   void text(std::string_view key, std::string_view value) {
-    append_json(out_, key);
+    append_json_text(out_, key, {.replaces_malformed = true});
     out_ += ": ";
-    append_json(out_, value);
+    append_json_text(out_, value, {.replaces_malformed = true});
   }
 
   void place(SourceSpan at) {

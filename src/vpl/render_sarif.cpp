@@ -2,7 +2,7 @@
 
 #include <set>
 
-#include "vpl/json_text.h"
+#include "base/json_text.h"
 
 namespace varpulis::vpl {
 namespace {
@@ -40,18 +40,18 @@ class Sarif {
     for (const Diagnostic& each : diagnostics.all()) codes.insert(each.code);
     out_ =
         R"({"$schema": "https://json.schemastore.org/sarif-2.1.0.json", "version": "2.1.0", "runs": [{"tool": {"driver": {"name": "varpulis", "version": )";
-    append_json(out_, tool_.version);
+    append_json_text(out_, tool_.version, {.replaces_malformed = true});
     out_ += R"(, "rules": [)";
     bool first = true;
     for (const std::string& code : codes) {
       out_ += first ? "\n " : ",\n ";
       first = false;
       out_ += R"({"id": )";
-      append_json(out_, code);
+      append_json_text(out_, code, {.replaces_malformed = true});
       const std::string_view title = tool_.title ? tool_.title(code) : std::string_view();
       if (!title.empty()) {
         out_ += R"(, "shortDescription": {"text": )";
-        append_json(out_, title);
+        append_json_text(out_, title, {.replaces_malformed = true});
         out_ += '}';
       }
       out_ += '}';
@@ -70,7 +70,7 @@ class Sarif {
  private:
   void artifact(SourceSpan at) {
     out_ += R"("artifactLocation": {"uri": )";
-    append_json(out_, uri(sources_.name(at.file)));
+    append_json_text(out_, uri(sources_.name(at.file)), {.replaces_malformed = true});
     out_ += '}';
   }
 
@@ -89,7 +89,7 @@ class Sarif {
     out_ += '}';
     if (!message.empty()) {
       out_ += R"(, "message": {"text": )";
-      append_json(out_, message);
+      append_json_text(out_, message, {.replaces_malformed = true});
       out_ += '}';
     }
     out_ += '}';
@@ -97,9 +97,10 @@ class Sarif {
 
   void result(const Diagnostic& each) {
     out_ += R"({"ruleId": )";
-    append_json(out_, each.code);
+    append_json_text(out_, each.code, {.replaces_malformed = true});
     out_ += fmt::format(R"(, "level": "{}", "message": {{"text": )", level(each.severity));
-    append_json(out_, each.help.empty() ? each.message : fmt::format("{}\n{}", each.message, each.help));
+    append_json_text(out_, each.help.empty() ? each.message : fmt::format("{}\n{}", each.message, each.help),
+                     {.replaces_malformed = true});
     out_ += R"(}, "locations": [)";
     location(each.at, each.label);
     out_ += ']';
@@ -121,13 +122,13 @@ class Sarif {
     for (const Fix& fix : each.fixes) {
       if (&fix != each.fixes.data()) out_ += ", ";
       out_ += R"({"description": {"text": )";
-      append_json(out_, fix.title);
+      append_json_text(out_, fix.title, {.replaces_malformed = true});
       out_ += R"(}, "artifactChanges": [{)";
       artifact(fix.at);
       out_ += R"(, "replacements": [{"deletedRegion": )";
       region(fix.at);
       out_ += R"(, "insertedContent": {"text": )";
-      append_json(out_, fix.replacement);
+      append_json_text(out_, fix.replacement, {.replaces_malformed = true});
       out_ += "}}]}]}";
     }
     out_ += ']';
