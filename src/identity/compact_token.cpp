@@ -37,7 +37,7 @@ Result<CompactToken> CompactToken::parse(std::string_view text) {
   std::optional<std::string> payload = from_base64(text.substr(first + 1, last - first - 1), base64_url);
   std::optional<std::string> signature = from_base64(text.substr(last + 1), base64_url);
   if (!header || !payload || !signature) return refused("the token is not written in base64url");
-  const Result<JsonObject> fields = JsonObject::parse(*header);
+  const Result<UntrustedJson> fields = UntrustedJson::parse(*header);
   if (!fields) return refused(fmt::format("the token's header cannot be read: {}", fields.error().message()));
   CompactToken token{.algorithm = fields->text_if_any("alg"), .key_id = fields->text_if_any("kid"), .signed_part = text.substr(0, last), .payload = std::move(*payload),
                      .signature = std::move(*signature)};
@@ -61,7 +61,7 @@ Result<void> check_signature(const CompactToken& token, std::string_view secret)
   return {};
 }
 
-Result<void> check_times(const JsonObject& claims, std::chrono::sys_seconds now) {
+Result<void> check_times(const UntrustedJson& claims, std::chrono::sys_seconds now) {
   constexpr std::chrono::seconds leeway{60};
   const Result<std::chrono::sys_seconds> expires = claims.date("exp"), issued = claims.date("iat");
   const Result<std::chrono::sys_seconds> begins = claims.has("nbf") ? claims.date("nbf") : std::chrono::sys_seconds{};

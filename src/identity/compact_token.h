@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "identity/json_object.h"
+#include "identity/untrusted_json.h"
 
 namespace varpulis::identity {
 
@@ -29,6 +29,6 @@ struct CompactToken {
 [[nodiscard]] Result<void> check_signature(const CompactToken& token, std::string_view secret);
 
 /// Whether the token counts now: `exp` and `iat` have to be there, `nbf` may. Clocks may differ by a minute about when it begins.
-[[nodiscard]] Result<void> check_times(const JsonObject& claims, std::chrono::sys_seconds now);
+[[nodiscard]] Result<void> check_times(const UntrustedJson& claims, std::chrono::sys_seconds now);
 
 }  // namespace varpulis::identity

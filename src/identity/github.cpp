@@ -23,9 +23,10 @@ void GithubProvider::finish(std::string_view query, std::string_view cookie, std
   if (!callback) return done(callback.error());
   const Result<PendingSignIn> attempt = attempt_of(*callback, cookie, pending_, surroundings_.date());
   if (!attempt) return done(attempt.error());
-  web_.send(token_request(settings_.site + "/login/oauth/access_token", settings_.client, *attempt, callback->code, false),
+  web_.send(token_request(settings_.site + "/login/oauth/access_token", settings_.client, *attempt, callback->code,
+                          false),
             [this, done = std::move(done)](const Result<WebRequests::Answer>& answer) {
-              const Result<JsonObject> tokens = object_in(answer, "a token");
+              const Result<UntrustedJson> tokens = object_in(answer, "a token");
               if (!tokens) return done(tokens.error());
               web_.send({.url = settings_.api + "/user", .authorization = "Bearer " + tokens->text_if_any("access_token"), .form = {}},
                         [this, done](const Result<WebRequests::Answer>& user) { done(user_in(user)); });
@@ -33,7 +34,7 @@ void GithubProvider::finish(std::string_view query, std::string_view cookie, std
 }
 
 Result<ExternalUser> GithubProvider::user_in(const Result<WebRequests::Answer>& answer) const {
-  VARPULIS_TRY(const JsonObject document, object_in(answer, "your name"));
+  VARPULIS_TRY(const UntrustedJson document, object_in(answer, "your name"));
   const Result<std::int64_t> id = document.whole_number("id");
   const Result<std::string> login = document.text("login");
   if (!id || !login) return Error(ErrorCode::unavailable, fmt::format("GitHub's answer does not say who you are: {}", (id ? login.error() : id.error()).message()));

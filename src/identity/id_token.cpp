@@ -10,7 +10,7 @@ constexpr std::size_t subject_bytes_max = 255;
 
 Error refused(std::string why) { return {ErrorCode::permission_denied, std::move(why)}; }
 
-Result<void> check(const JsonObject& claims, const IdTokenExpectation& expected) {
+Result<void> check(const UntrustedJson& claims, const IdTokenExpectation& expected) {
   VARPULIS_TRY(const std::string issuer, claims.text("iss"));
   if (issuer != expected.issuer) return refused(fmt::format("the token is from `{}`, and not from `{}`", issuer, expected.issuer));
   VARPULIS_TRY(const std::vector<std::string> audience, claims.texts("aud"));
@@ -26,8 +26,8 @@ Result<void> check(const JsonObject& claims, const IdTokenExpectation& expected)
 
 }  // namespace
 
-Result<JsonObject> checked_id_token(std::string_view token, const KeySet& keys, const IdTokenExpectation& expected) {
-  VARPULIS_TRY(JsonObject claims, keys.payload_of(token));
+Result<UntrustedJson> checked_id_token(std::string_view token, const KeySet& keys, const IdTokenExpectation& expected) {
+  VARPULIS_TRY(UntrustedJson claims, keys.payload_of(token));
   const Result<void> checked = check(claims, expected);
   if (checked) return claims;
   const std::string& why = checked.error().message();

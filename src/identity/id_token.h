@@ -16,6 +16,7 @@ struct IdTokenExpectation {
 };
 
 /// The claims of a token that is the provider's, for us, for this attempt, and counts now. Errors as for KeySet::payload_of().
-[[nodiscard]] Result<JsonObject> checked_id_token(std::string_view token, const KeySet& keys, const IdTokenExpectation& expected);
+[[nodiscard]] Result<UntrustedJson> checked_id_token(std::string_view token, const KeySet& keys,
+                                                     const IdTokenExpectation& expected);
 
 }  // namespace varpulis::identity

@@ -13,8 +13,12 @@ std::string refusal(std::string_view that, std::string_view with) {
   static const KeySet keys = KeySet::parse(key.document()).value();
   std::string payload(right);
   payload.replace(payload.find(that), that.size(), with);
-  const Result<JsonObject> claims = checked_id_token(
-      key.sign(payload), keys, {.issuer = "https://login.example.com", .client_id = "varpulis", .nonce = "n1", .now = std::chrono::sys_seconds(std::chrono::seconds(1'800'000'010))});
+  const Result<UntrustedJson> claims =
+      checked_id_token(key.sign(payload), keys,
+                       {.issuer = "https://login.example.com",
+                        .client_id = "varpulis",
+                        .nonce = "n1",
+                        .now = std::chrono::sys_seconds(std::chrono::seconds(1'800'000'010))});
   return claims ? "" : claims.error().message();
 }
 

@@ -12,15 +12,16 @@ Error refused(std::string why) { return {ErrorCode::permission_denied, std::move
 }  // namespace
 
 Result<KeySet> KeySet::parse(std::string_view document) {
-  VARPULIS_TRY(const JsonObject object, JsonObject::parse(document));
-  VARPULIS_TRY(const std::vector<JsonObject> keys, object.objects("keys"));
+  VARPULIS_TRY(const UntrustedJson object, UntrustedJson::parse(document));
+  VARPULIS_TRY(const std::vector<UntrustedJson> keys, object.objects("keys"));
   if (keys.size() > keys_max) return Error(ErrorCode::limit_exceeded, fmt::format("it has {} keys, more than {}", keys.size(), keys_max));
   KeySet set;
-  for (const JsonObject& key : keys) set.entries_.push_back({.id = key.text_if_any("kid"), .key = PublicKey::read(key)});
+  for (const UntrustedJson& key : keys)
+    set.entries_.push_back({.id = key.text_if_any("kid"), .key = PublicKey::read(key)});
   return set;
 }
 
-Result<JsonObject> KeySet::payload_of(std::string_view text) const {
+Result<UntrustedJson> KeySet::payload_of(std::string_view text) const {
   VARPULIS_TRY(const CompactToken token, CompactToken::parse(text));
   std::vector<const Entry*> named;  // keys of different kinds may share a name
   for (const Entry& entry : entries_) {
@@ -37,7 +38,7 @@ Result<JsonObject> KeySet::payload_of(std::string_view text) const {
     } else if (!entry->key->has_signed(token.signed_part, token.signature)) {
       why = "the token was not signed by the provider, or was changed";
     } else {
-      Result<JsonObject> payload = JsonObject::parse(token.payload);
+      Result<UntrustedJson> payload = UntrustedJson::parse(token.payload);
       return payload ? std::move(payload) : refused(fmt::format("the token's payload cannot be read: {}", payload.error().message()));
     }
   }

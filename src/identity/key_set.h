@@ -16,7 +16,7 @@ class KeySet {
 
   /// The payload of a token that one of the keys has signed, with the algorithm for which that key is. Errors: not_found for the name of
   /// a key that is not among them (the provider may have new ones), permission_denied for everything else.
-  [[nodiscard]] Result<JsonObject> payload_of(std::string_view token) const;
+  [[nodiscard]] Result<UntrustedJson> payload_of(std::string_view token) const;
 
  private:
   struct Entry {

@@ -21,7 +21,7 @@ std::string curve_key(std::string_view more = "") { return fmt::format(R"({{"kty
 KeySet keys(const std::string& list) { return KeySet::parse(fmt::format(R"({{"keys": [{}]}})", list)).value(); }
 
 std::string refusal(const KeySet& set, std::string_view token) {
-  const Result<JsonObject> payload = set.payload_of(token);
+  const Result<UntrustedJson> payload = set.payload_of(token);
   return payload ? "" : payload.error().message();
 }
 /// The same, for a token whose header names this key: the signature is not reached.
@@ -53,7 +53,7 @@ TEST(KeySet, FixesTheAlgorithm) {
 TEST(KeySet, FindsTheKeyByItsName) {
   const KeySet both = keys(rsa_key(R"(, "kid": "a")") + "," + curve_key(R"(, "kid": "b")"));
   EXPECT_EQ(refusal(both, rsa_token), "the token does not name its key, and the provider has several");
-  const Result<JsonObject> unknown = both.payload_of("eyJhbGciOiJFUzI1NiIsImtpZCI6ImsifQ.e30.AAAA");
+  const Result<UntrustedJson> unknown = both.payload_of("eyJhbGciOiJFUzI1NiIsImtpZCI6ImsifQ.e30.AAAA");
   EXPECT_EQ(unknown.error().code(), ErrorCode::not_found);
   EXPECT_EQ(unknown.error().message(), "the provider has no key `k`, with which the token was signed");
 }

@@ -101,11 +101,11 @@ WebRequest token_request(std::string_view endpoint, const ClientSettings& client
   return request;
 }
 
-Result<JsonObject> object_in(const Result<WebRequests::Answer>& answer, std::string_view asked) {
+Result<UntrustedJson> object_in(const Result<WebRequests::Answer>& answer, std::string_view asked) {
   constexpr int ok = 200;
   const auto failed = [&](std::string_view why) { return Error(ErrorCode::unavailable, fmt::format("the provider did not give {}: {}", asked, why)); };
   if (!answer) return failed(answer.error().message());
-  Result<JsonObject> object = JsonObject::parse(answer->body);
+  Result<UntrustedJson> object = UntrustedJson::parse(answer->body);
   if (object && object->has("error")) return failed(with_description(object->text_if_any("error"), object->text_if_any("error_description")));
   if (answer->status != ok) return failed(fmt::format("it answered with status {}", answer->status));
   if (!object) return failed(fmt::format("its answer cannot be read: {}", object.error().message()));

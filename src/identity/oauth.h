@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "base/result.h"
-#include "identity/json_object.h"
 #include "identity/pending_sign_ins.h"
+#include "identity/untrusted_json.h"
 #include "identity/web_requests.h"
 
 namespace varpulis::identity {
@@ -49,6 +49,6 @@ struct Callback {
 [[nodiscard]] WebRequest token_request(std::string_view endpoint, const ClientSettings& client, const PendingSignIn& attempt, std::string_view code, bool in_header);
 
 /// The object in a provider's answer. `asked` is what it was asked for, in words. Errors: none came, the provider tells of an error.
-[[nodiscard]] Result<JsonObject> object_in(const Result<WebRequests::Answer>& answer, std::string_view asked);
+[[nodiscard]] Result<UntrustedJson> object_in(const Result<WebRequests::Answer>& answer, std::string_view asked);
 
 }  // namespace varpulis::identity

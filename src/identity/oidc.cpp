@@ -66,7 +66,7 @@ struct OidcProvider::Work {
              [this](const Result<WebRequests::Answer>& answer) { for_metadata.tell(read_metadata(answer)); });
   }
   Result<void> read_metadata(const Result<WebRequests::Answer>& answer) {
-    VARPULIS_TRY(const JsonObject document, object_in(answer, "its configuration"));
+    VARPULIS_TRY(const UntrustedJson document, object_in(answer, "its configuration"));
     Result<OidcMetadata> read = OidcMetadata::read(document, settings.issuer);
     if (!read) return Error(ErrorCode::unavailable, fmt::format("the provider's configuration cannot be used: {}", read.error().message()));
     metadata = std::move(read).value();
@@ -106,9 +106,10 @@ struct OidcProvider::Work {
     if (issuer.empty() ? metadata.names_itself_in_answers : issuer != settings.issuer) {
       return attempt->done(Error(ErrorCode::permission_denied, "the browser comes from another provider than it was sent to: begin again"));
     }
-    web.send(token_request(metadata.token, settings.client, attempt->pending, attempt->callback.code, metadata.takes_secret_in_header),
+    web.send(token_request(metadata.token, settings.client, attempt->pending, attempt->callback.code,
+                           metadata.takes_secret_in_header),
              [this, attempt](const Result<WebRequests::Answer>& answer) {
-               const Result<JsonObject> tokens = object_in(answer, "a token");
+               const Result<UntrustedJson> tokens = object_in(answer, "a token");
                if (!tokens) return attempt->done(tokens.error());
                attempt->id_token = tokens->text_if_any("id_token");
                attempt->access_token = tokens->text_if_any("access_token");
@@ -117,25 +118,31 @@ struct OidcProvider::Work {
              });
   }
   void check_token(const SharedAttempt& attempt) {
-    const Result<JsonObject> claims =
-        checked_id_token(attempt->id_token, keys, {.issuer = settings.issuer, .client_id = settings.client.client_id, .nonce = attempt->pending.nonce, .now = now()});
+    const Result<UntrustedJson> claims = checked_id_token(attempt->id_token, keys,
+                                                          {.issuer = settings.issuer,
+                                                           .client_id = settings.client.client_id,
+                                                           .nonce = attempt->pending.nonce,
+                                                           .now = now()});
     if (claims) return ask_for_user(attempt, *claims);
     const bool may_have_new_keys = claims.error().code() == ErrorCode::not_found && !is_newer(keys_asked, keys_pause);
     if (!may_have_new_keys) return attempt->done(claims.error());
     with_new_keys(on_success(attempt, [this, attempt] { check_token(attempt); }));
   }
   /// Many providers have only the subject in the token, and tell the rest to whoever brings the other token.
-  void ask_for_user(const SharedAttempt& attempt, const JsonObject& claims) {
+  void ask_for_user(const SharedAttempt& attempt, const UntrustedJson& claims) {
     const bool is_complete = claims.has("name") && claims.has("email") && claims.has(settings.groups_claim);
     if (is_complete || metadata.user_info.empty() || attempt->access_token.empty()) return attempt->done(user_of(claims, {}));
-    web.send({.url = metadata.user_info, .authorization = "Bearer " + attempt->access_token, .form = {}}, [this, attempt, claims](const Result<WebRequests::Answer>& answer) {
-      const Result<JsonObject> more = object_in(answer, "your name");
-      if (!more) return attempt->done(more.error());
-      if (more->text_if_any("sub") != claims.text_if_any("sub")) return attempt->done(Error(ErrorCode::permission_denied, "the provider's answers are about two people"));
-      attempt->done(user_of(claims, *more));
-    });
+    web.send(
+        {.url = metadata.user_info, .authorization = "Bearer " + attempt->access_token, .form = {}},
+        [this, attempt, claims](const Result<WebRequests::Answer>& answer) {
+          const Result<UntrustedJson> more = object_in(answer, "your name");
+          if (!more) return attempt->done(more.error());
+          if (more->text_if_any("sub") != claims.text_if_any("sub"))
+            return attempt->done(Error(ErrorCode::permission_denied, "the provider's answers are about two people"));
+          attempt->done(user_of(claims, *more));
+        });
   }
-  [[nodiscard]] Result<ExternalUser> user_of(const JsonObject& claims, const JsonObject& more) const {
+  [[nodiscard]] Result<ExternalUser> user_of(const UntrustedJson& claims, const UntrustedJson& more) const {
     const auto with = [&](std::string_view name) { return claims.has(name) ? claims : more; };
     ExternalUser user{.provider = settings.issuer,
                       .subject = claims.text_if_any("sub"),
@@ -144,7 +151,7 @@ struct OidcProvider::Work {
                       .has_verified_email = with("email").is_true("email_verified"),
                       .groups = {},
                       .role = {}};
-    if (const JsonObject groups = with(settings.groups_claim); groups.has(settings.groups_claim)) {
+    if (const UntrustedJson groups = with(settings.groups_claim); groups.has(settings.groups_claim)) {
       Result<std::vector<std::string>> named = groups.texts(settings.groups_claim);
       if (!named) return Error(ErrorCode::permission_denied, fmt::format("the provider's list of your groups cannot be read: {}", named.error().message()));
       user.groups = std::move(named).value();

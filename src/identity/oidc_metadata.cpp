@@ -5,7 +5,7 @@
 namespace varpulis::identity {
 namespace {
 
-Result<std::string> address_of(const JsonObject& document, std::string_view name, std::string_view issuer) {
+Result<std::string> address_of(const UntrustedJson& document, std::string_view name, std::string_view issuer) {
   VARPULIS_TRY(std::string address, document.text(name));
   VARPULIS_TRY(const net::HttpUrl url, protected_url(address));
   // Somebody elsewhere has no business with what listens on this machine.
@@ -20,7 +20,7 @@ std::string OidcMetadata::address(std::string_view issuer) {
   return fmt::format("{}/.well-known/openid-configuration", issuer);
 }
 
-Result<OidcMetadata> OidcMetadata::read(const JsonObject& document, std::string_view issuer) {
+Result<OidcMetadata> OidcMetadata::read(const UntrustedJson& document, std::string_view issuer) {
   VARPULIS_TRY(const std::string named, document.text("issuer"));
   if (named != issuer) return Error(ErrorCode::invalid_data, fmt::format("it calls itself `{}`, and the settings call it `{}`: write it as it does", named, issuer));
   OidcMetadata read;

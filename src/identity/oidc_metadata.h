@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-#include "identity/json_object.h"
+#include "identity/untrusted_json.h"
 
 namespace varpulis::identity {
 
@@ -18,7 +18,7 @@ struct OidcMetadata {
   /// Where the document is.
   [[nodiscard]] static std::string address(std::string_view issuer);
   /// Errors: it is about another issuer, an address is missing or in the clear.
-  [[nodiscard]] static Result<OidcMetadata> read(const JsonObject& document, std::string_view issuer);
+  [[nodiscard]] static Result<OidcMetadata> read(const UntrustedJson& document, std::string_view issuer);
 };
 
 }  // namespace varpulis::identity

@@ -9,7 +9,7 @@ constexpr std::string_view right =
 Result<OidcMetadata> read(std::string_view that, std::string_view with) {
   std::string document(right);
   document.replace(document.find(that), that.size(), with);
-  return OidcMetadata::read(JsonObject::parse(document).value(), "https://a.example");
+  return OidcMetadata::read(UntrustedJson::parse(document).value(), "https://a.example");
 }
 
 TEST(OidcMetadata, SaysHowToAsk) {

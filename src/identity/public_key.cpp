@@ -33,7 +33,7 @@ Number number(std::string_view text) { return Number(::BN_bin2bn(bytes(text), st
 
 Error wrong(std::string why) { return {ErrorCode::unsupported, std::move(why)}; }
 
-Result<std::string> bytes_of(const JsonObject& key, std::string_view name) {
+Result<std::string> bytes_of(const UntrustedJson& key, std::string_view name) {
   VARPULIS_TRY(const std::string text, key.text(name));
   std::optional<std::string> bytes = from_base64(text, base64_url);
   if (!bytes) return wrong(fmt::format("its `{}` is not written in base64url", name));
@@ -51,7 +51,7 @@ std::shared_ptr<void> made_key(const char* kind, OSSL_PARAM* parameters) {
   return {key, [](void* held) { ::EVP_PKEY_free(static_cast<EVP_PKEY*>(held)); }};
 }
 
-Result<std::shared_ptr<void>> rsa_key(const JsonObject& key) {
+Result<std::shared_ptr<void>> rsa_key(const UntrustedJson& key) {
   VARPULIS_TRY(const std::string modulus_bytes, bytes_of(key, "n"));
   VARPULIS_TRY(const std::string exponent_bytes, bytes_of(key, "e"));
   if (modulus_bytes.size() * 8 > modulus_bits_max || exponent_bytes.size() * 8 > exponent_bits_max) return wrong("it is longer than any in use");
@@ -67,7 +67,7 @@ Result<std::shared_ptr<void>> rsa_key(const JsonObject& key) {
   return made;
 }
 
-Result<std::shared_ptr<void>> curve_key(const JsonObject& key) {
+Result<std::shared_ptr<void>> curve_key(const UntrustedJson& key) {
   VARPULIS_TRY(const std::string curve, key.text("crv"));
   if (curve != "P-256") return wrong(fmt::format("it is of the curve {}, and Varpulis checks P-256", curve));
   VARPULIS_TRY(const std::string x, bytes_of(key, "x"));
@@ -97,7 +97,7 @@ std::string der_signature(std::string_view signature) {
 
 }  // namespace
 
-Result<PublicKey> PublicKey::read(const JsonObject& key) {
+Result<PublicKey> PublicKey::read(const UntrustedJson& key) {
   VARPULIS_TRY(const std::string kind, key.text("kty"));
   if (kind != "RSA" && kind != "EC") return wrong(fmt::format("it is of the kind `{}`, and Varpulis checks RSA and EC", kind));
   const std::string_view algorithm = kind == "RSA" ? rs256 : es256;

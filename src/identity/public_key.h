@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "identity/json_object.h"
+#include "identity/untrusted_json.h"
 
 namespace varpulis::identity {
 
@@ -12,7 +12,7 @@ namespace varpulis::identity {
 class PublicKey {
  public:
   /// RSA of 2,048 to 8,192 bits, or an elliptic curve, P-256. Errors: other kinds, a point that is not on the curve, numbers that are none.
-  [[nodiscard]] static Result<PublicKey> read(const JsonObject& key);
+  [[nodiscard]] static Result<PublicKey> read(const UntrustedJson& key);
 
   /// The only algorithm for which the key stands, whatever a token says: `RS256` or `ES256`.
   [[nodiscard]] std::string_view algorithm() const { return algorithm_; }

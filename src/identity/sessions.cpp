@@ -1,6 +1,6 @@
 #include "identity/sessions.h"
 
-#include "identity/json_object.h"
+#include "identity/untrusted_json.h"
 
 namespace varpulis::identity {
 namespace {
@@ -16,7 +16,7 @@ std::string in_words(std::chrono::seconds time) {
 }
 
 Result<Session> read_session(std::string_view line) {
-  VARPULIS_TRY(const JsonObject object, JsonObject::parse(line));
+  VARPULIS_TRY(const UntrustedJson object, UntrustedJson::parse(line));
   Session session;
   VARPULIS_TRY(session.id, object.text("id"));
   VARPULIS_TRY(session.user_id, object.text("user_id"));

@@ -7,7 +7,7 @@ namespace {
 
 std::int64_t seconds(std::chrono::sys_seconds date) { return date.time_since_epoch().count(); }
 
-Result<TokenClaims> read(const JsonObject& claims) {
+Result<TokenClaims> read(const UntrustedJson& claims) {
   TokenClaims read;
   const std::pair<std::string_view, std::string TokenClaims::*> texts[] = {
       {"sub", &TokenClaims::subject}, {"name", &TokenClaims::name}, {"email", &TokenClaims::email},           {"user_id", &TokenClaims::user_id},
@@ -39,7 +39,7 @@ std::string TokenSigner::sign(const TokenClaims& claims) const {
 Result<TokenClaims> TokenSigner::check(std::string_view text, std::chrono::sys_seconds now) const {
   VARPULIS_TRY(const CompactToken token, CompactToken::parse(text));
   VARPULIS_CHECK(check_signature(token, secret_));
-  Result<JsonObject> payload = JsonObject::parse(token.payload);
+  Result<UntrustedJson> payload = UntrustedJson::parse(token.payload);
   if (!payload) return Error(ErrorCode::permission_denied, fmt::format("the token's payload cannot be read: {}", payload.error().message()));
   VARPULIS_CHECK(check_times(*payload, now));
   Result<TokenClaims> claims = read(*payload);

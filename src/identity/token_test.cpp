@@ -33,7 +33,7 @@ TEST(Token, KnowsTheExampleOfTheStandard) {
   const CompactToken token = CompactToken::parse(example).value();
   EXPECT_TRUE(check_signature(token, *from_base64(example_secret, base64_url)));
   EXPECT_FALSE(check_signature(token, secret));
-  EXPECT_EQ(JsonObject::parse(token.payload)->text("iss").value(), "joe");
+  EXPECT_EQ(UntrustedJson::parse(token.payload)->text("iss").value(), "joe");
 }
 
 TEST(Token, SaysWhoSignedIn) {

@@ -9,8 +9,8 @@
 #include <fmt/format.h>
 
 #include "identity/github.h"
-#include "identity/json_object.h"
 #include "identity/oidc.h"
+#include "identity/untrusted_json.h"
 
 namespace {
 

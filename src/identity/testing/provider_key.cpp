@@ -4,7 +4,7 @@
 #include <openssl/evp.h>
 
 #include "base/base64.h"
-#include "identity/json_object.h"
+#include "identity/untrusted_json.h"
 
 namespace varpulis::identity::testing {
 namespace {

@@ -15,11 +15,11 @@
 namespace varpulis::identity {
 
 /// Copies share one document. The errors of all functions name the member.
-class JsonObject {
+class UntrustedJson {
  public:
-  JsonObject();  // without members
+  UntrustedJson();  // without members
   /// The caller bounds the length. Errors: no object, a name twice in one object (readers would differ about it), deeply nested.
-  [[nodiscard]] static Result<JsonObject> parse(std::string_view text);
+  [[nodiscard]] static Result<UntrustedJson> parse(std::string_view text);
 
   [[nodiscard]] bool has(std::string_view name) const;  // null is none
   /// Errors: missing, not a text, control characters in it, which could end a line of a log.
@@ -33,10 +33,10 @@ class JsonObject {
   [[nodiscard]] Result<std::chrono::sys_seconds> date(std::string_view name) const;
   /// Whether it is true; some write it as a text.
   [[nodiscard]] bool is_true(std::string_view name) const;
-  [[nodiscard]] Result<std::vector<JsonObject>> objects(std::string_view name) const;
+  [[nodiscard]] Result<std::vector<UntrustedJson>> objects(std::string_view name) const;
 
  private:
-  explicit JsonObject(std::shared_ptr<const nlohmann::json> json) : json_(std::move(json)) {}
+  explicit UntrustedJson(std::shared_ptr<const nlohmann::json> json) : json_(std::move(json)) {}
   [[nodiscard]] Result<const nlohmann::json*> find(std::string_view name) const;
   std::shared_ptr<const nlohmann::json> json_;
 };

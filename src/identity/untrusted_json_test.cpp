@@ -1,14 +1,14 @@
-#include "identity/json_object.h"
+#include "identity/untrusted_json.h"
 
 namespace varpulis::identity {
 namespace {
 
 std::string refusal(std::string_view text) {
-  const Result<JsonObject> object = JsonObject::parse(text);
+  const Result<UntrustedJson> object = UntrustedJson::parse(text);
   return object ? "" : object.error().message();
 }
 
-TEST(JsonObject, ReadsOnlyWhatAllReadersUnderstandAlike) {
+TEST(UntrustedJson, ReadsOnlyWhatAllReadersUnderstandAlike) {
   EXPECT_EQ(refusal(R"({"a": 1, "b": {"a": 2}, "c": [{"a": 3}, {"a": 4}]})"), "");
   EXPECT_EQ(refusal(R"({"a": 1, "b": 2, "a": 1})"), "its `a` is there twice");
   EXPECT_EQ(refusal(R"({"a": 1, "b": {"c": 2, "c": 3}})"), "its `c` is there twice");
@@ -16,11 +16,15 @@ TEST(JsonObject, ReadsOnlyWhatAllReadersUnderstandAlike) {
   EXPECT_EQ(refusal("{\"a\": \"\xff\"}"), "it is not JSON");
   EXPECT_EQ(refusal(R"({"a": 1e999})"), "it is not JSON");
   EXPECT_EQ(refusal("[1]"), "it is not a JSON object");
-  EXPECT_EQ(refusal(R"({"a": )" + std::string(100'000, '[') + std::string(100'000, ']') + "}"), "it is nested more than 16 deep");
+  EXPECT_EQ(refusal(R"({"a": )" + std::string(100'000, '[') + std::string(100'000, ']') + "}"),
+            "it is nested more than 16 deep");
 }
 
-TEST(JsonObject, NamesTheMemberThatIsWrong) {
-  const JsonObject object = JsonObject::parse(R"({"text": "x", "line": "x\ny", "number": 12.5, "late": 1e300, "many": ["a", "b"], "odd": ["a", 1], "null": null, "yes": true, "word": "true"})").value();
+TEST(UntrustedJson, NamesTheMemberThatIsWrong) {
+  const UntrustedJson object =
+      UntrustedJson::parse(
+          R"({"text": "x", "line": "x\ny", "number": 12.5, "late": 1e300, "many": ["a", "b"], "odd": ["a", 1], "null": null, "yes": true, "word": "true"})")
+          .value();
   EXPECT_EQ(object.text("text").value(), "x");
   EXPECT_EQ(object.text("none").error().message(), "its `none` is missing");
   EXPECT_EQ(object.text("null").error().message(), "its `null` is missing");
@@ -37,7 +41,7 @@ TEST(JsonObject, NamesTheMemberThatIsWrong) {
   EXPECT_FALSE(object.is_true("text") || object.is_true("none"));
 }
 
-TEST(JsonObject, WritesMembersInTheirOrder) {
+TEST(UntrustedJson, WritesMembersInTheirOrder) {
   EXPECT_EQ(json_text({{"b", "\"\n"}, {"a", std::int64_t{3}}}), R"({"b":"\"\n","a":3})");
 }
 

@@ -1,4 +1,4 @@
-#include "identity/json_object.h"
+#include "identity/untrusted_json.h"
 
 #include <cmath>
 #include <set>
@@ -13,10 +13,13 @@ using Json = nlohmann::json;
 constexpr int depth_max = 16;
 constexpr double seconds_max = 9'007'199'254'740'992;  // up to here a double knows each of them
 
-Error wrong(std::string_view name, std::string_view what) { return {ErrorCode::invalid_data, fmt::format("its `{}` {}", name, what)}; }
+Error wrong(std::string_view name, std::string_view what) {
+  return {ErrorCode::invalid_data, fmt::format("its `{}` {}", name, what)};
+}
 
 bool has_control_character(std::string_view text) {
-  return std::any_of(text.begin(), text.end(), [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; });
+  return std::any_of(text.begin(), text.end(),
+                     [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; });
 }
 
 Result<std::string> checked_text(std::string_view name, const Json& value) {
@@ -28,9 +31,9 @@ Result<std::string> checked_text(std::string_view name, const Json& value) {
 
 }  // namespace
 
-JsonObject::JsonObject() : json_(std::make_shared<const Json>(Json::object())) {}
+UntrustedJson::UntrustedJson() : json_(std::make_shared<const Json>(Json::object())) {}
 
-Result<JsonObject> JsonObject::parse(std::string_view text) {
+Result<UntrustedJson> UntrustedJson::parse(std::string_view text) {
   std::vector<std::set<std::string>> names;  // of the objects that are open
   std::optional<std::string> twice;
   bool is_deep = false;
@@ -39,7 +42,8 @@ Result<JsonObject> JsonObject::parse(std::string_view text) {
     if (is_deep) return false;  // nothing of that depth is kept, as copies and destruction would go down there
     if (event == Json::parse_event_t::object_start) names.emplace_back();
     if (event == Json::parse_event_t::object_end) names.pop_back();
-    if (event == Json::parse_event_t::key && !names.back().insert(parsed.get_ref<const std::string&>()).second) twice = parsed.get_ref<const std::string&>();
+    if (event == Json::parse_event_t::key && !names.back().insert(parsed.get_ref<const std::string&>()).second)
+      twice = parsed.get_ref<const std::string&>();
     return true;
   };
   Json json = Json::parse(text, look, false);
@@ -47,28 +51,28 @@ Result<JsonObject> JsonObject::parse(std::string_view text) {
   if (json.is_discarded()) return Error(ErrorCode::invalid_data, "it is not JSON");
   if (!json.is_object()) return Error(ErrorCode::invalid_data, "it is not a JSON object");
   if (twice) return wrong(has_control_character(*twice) ? "..." : *twice, "is there twice");
-  return JsonObject(std::make_shared<const Json>(std::move(json)));
+  return UntrustedJson(std::make_shared<const Json>(std::move(json)));
 }
 
-Result<const Json*> JsonObject::find(std::string_view name) const {
+Result<const Json*> UntrustedJson::find(std::string_view name) const {
   const auto found = json_->find(std::string(name));
   if (found == json_->end() || found->is_null()) return wrong(name, "is missing");
   return &*found;
 }
 
-bool JsonObject::has(std::string_view name) const { return find(name).ok(); }
+bool UntrustedJson::has(std::string_view name) const { return find(name).ok(); }
 
-Result<std::string> JsonObject::text(std::string_view name) const {
+Result<std::string> UntrustedJson::text(std::string_view name) const {
   VARPULIS_TRY(const Json* const value, find(name));
   return checked_text(name, *value);
 }
 
-std::string JsonObject::text_if_any(std::string_view name) const {
+std::string UntrustedJson::text_if_any(std::string_view name) const {
   Result<std::string> found = text(name);
   return found ? std::move(found).value() : std::string();
 }
 
-Result<std::vector<std::string>> JsonObject::texts(std::string_view name) const {
+Result<std::vector<std::string>> UntrustedJson::texts(std::string_view name) const {
   VARPULIS_TRY(const Json* const value, find(name));
   std::vector<std::string> all;
   if (!value->is_array()) {
@@ -83,38 +87,43 @@ Result<std::vector<std::string>> JsonObject::texts(std::string_view name) const 
   return all;
 }
 
-Result<std::int64_t> JsonObject::whole_number(std::string_view name) const {
+Result<std::int64_t> UntrustedJson::whole_number(std::string_view name) const {
   VARPULIS_TRY(const Json* const value, find(name));
-  const bool fits = value->is_number_integer() && (!value->is_number_unsigned() || value->get<std::uint64_t>() <= std::numeric_limits<std::int64_t>::max());
+  const bool fits =
+      value->is_number_integer() &&
+      (!value->is_number_unsigned() || value->get<std::uint64_t>() <= std::numeric_limits<std::int64_t>::max());
   if (!fits) return wrong(name, "has to be a whole number");
   return value->get<std::int64_t>();
 }
 
-Result<std::chrono::sys_seconds> JsonObject::date(std::string_view name) const {
+Result<std::chrono::sys_seconds> UntrustedJson::date(std::string_view name) const {
   VARPULIS_TRY(const Json* const value, find(name));
   const double seconds = value->is_number() ? value->get<double>() : -1;
   if (!(seconds >= 0 && seconds <= seconds_max)) return wrong(name, "has to be a date in seconds since 1970");
   return std::chrono::sys_seconds(std::chrono::seconds(static_cast<std::int64_t>(std::floor(seconds))));
 }
 
-bool JsonObject::is_true(std::string_view name) const {
+bool UntrustedJson::is_true(std::string_view name) const {
   const Result<const Json*> value = find(name);
   if (!value) return false;
-  return (*value)->is_boolean() ? (*value)->get<bool>() : (*value)->is_string() && (*value)->get_ref<const std::string&>() == "true";
+  return (*value)->is_boolean() ? (*value)->get<bool>()
+                                : (*value)->is_string() && (*value)->get_ref<const std::string&>() == "true";
 }
 
-Result<std::vector<JsonObject>> JsonObject::objects(std::string_view name) const {
+Result<std::vector<UntrustedJson>> UntrustedJson::objects(std::string_view name) const {
   VARPULIS_TRY(const Json* const value, find(name));
-  const bool is_list = value->is_array() && std::all_of(value->begin(), value->end(), [](const Json& element) { return element.is_object(); });
+  const bool is_list = value->is_array() && std::all_of(value->begin(), value->end(),
+                                                        [](const Json& element) { return element.is_object(); });
   if (!is_list) return wrong(name, "has to be a list of objects");
-  std::vector<JsonObject> all;
-  for (const Json& element : *value) all.push_back(JsonObject(std::make_shared<const Json>(element)));
+  std::vector<UntrustedJson> all;
+  for (const Json& element : *value) all.push_back(UntrustedJson(std::make_shared<const Json>(element)));
   return all;
 }
 
 std::string json_text(std::initializer_list<JsonMember> members) {
   nlohmann::ordered_json object = nlohmann::ordered_json::object();
-  for (const auto& [name, value] : members) std::visit([&, key = std::string(name)](const auto& one) { object[key] = one; }, value);
+  for (const auto& [name, value] : members)
+    std::visit([&, key = std::string(name)](const auto& one) { object[key] = one; }, value);
   return object.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
 }
 
