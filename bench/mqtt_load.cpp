@@ -4,10 +4,10 @@
 #include <atomic>
 #include <condition_variable>
 #include <cstdlib>
-#include <mutex>
 
 #include <fmt/format.h>
 
+#include "base/mutex.h"
 #include "mqtt/client.h"
 
 namespace {
@@ -22,7 +22,7 @@ class Counted final : public mqtt::ClientEvents {
   /// False: not within the time.
   bool wait_for(const std::atomic<std::uint64_t>& count, std::uint64_t wanted,
                 std::chrono::milliseconds time = std::chrono::hours(1)) {
-    std::unique_lock lock(mutex_);
+    MutexLock lock(mutex_);
     return changed_.wait_for(lock, time, [&] { return count >= wanted; });
   }
 
@@ -44,10 +44,10 @@ class Counted final : public mqtt::ClientEvents {
 
  private:
   void tell() {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     changed_.notify_one();
   }
-  std::mutex mutex_;
+  Mutex mutex_;
   std::condition_variable changed_;
 };
 

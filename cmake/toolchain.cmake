@@ -33,6 +33,8 @@ add_compile_options(-Wall -Wextra -Wshadow -Wconversion -Wsign-conversion -Wnon-
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   # Deprecated: clang blames us for what std::stable_sort of libstdc++ 12 does inside.
   add_compile_options(-Wno-missing-designated-field-initializers -Wno-deprecated-declarations)
+  # What a mutex guards (src/base/mutex.h). An error in every build: g++ does not check it, and the presets for sanitizers have no -Werror.
+  add_compile_options(-Wthread-safety -Werror=thread-safety)
 endif()
 # For development alone: at -O3 warnings depend on the compiler's version, and a user's first build must not fail on a false one.
 option(VARPULIS_WERROR "Treat warnings as errors" OFF)

@@ -158,7 +158,7 @@ int Client::connect(int socket, const sockaddr* address, int size, const char* b
   const std::string_view name(broker);
   std::string cause;
   if (!client.host_.egress.allows(name.substr(0, name.rfind(':')), address, static_cast<socklen_t>(size), cause)) {
-    const std::lock_guard lock(client.mutex_);
+    const MutexLock lock(client.mutex_);
     client.refusal_ = cause;
     return EACCES;
   }
@@ -166,7 +166,7 @@ int Client::connect(int socket, const sockaddr* address, int size, const char* b
 }
 
 void Client::note(rd_kafka_resp_err_t error, std::string_view reason) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (error == RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN) is_cut_off_ = true;
   else trouble_ = without_times(reason);
   // Up to 2.6.0 the library repeats a nonce, which brokers from 4.0 on do not let pass.
@@ -178,7 +178,7 @@ void Client::note(rd_kafka_resp_err_t error, std::string_view reason) {
 
 bool Client::was_cut_off() {
   rd_kafka_poll(client_, 0);
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return std::exchange(is_cut_off_, false);
 }
 
@@ -186,7 +186,7 @@ std::string Client::why(rd_kafka_resp_err_t error) {
   rd_kafka_poll(client_, 0);
   std::array<char, 512> fatal{};
   if (rd_kafka_fatal_error(client_, fatal.data(), fatal.size()) != RD_KAFKA_RESP_ERR_NO_ERROR) return std::string(without_times(fatal.data()));
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (!refusal_.empty()) return refusal_;
   // That nobody answers has a reason, which came before.
   const bool is_silence = error == RD_KAFKA_RESP_ERR__TRANSPORT || error == RD_KAFKA_RESP_ERR__TIMED_OUT || error == RD_KAFKA_RESP_ERR__MSG_TIMED_OUT || error == RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN ||
@@ -201,7 +201,7 @@ std::string Client::why(const rd_kafka_error_t& error) {
 }
 
 void Client::forget_trouble() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   trouble_.clear();
   refusal_.clear();
   is_cut_off_ = false;

@@ -2,12 +2,12 @@
 // What sources and sinks of Kafka share: a client of librdkafka, made from the settings of a connector.
 #include <cstdint>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <string_view>
 
 #include <librdkafka/rdkafka.h>
 
+#include "base/mutex.h"
 #include "clients/connector.h"
 
 namespace varpulis::clients::kafka {
@@ -58,9 +58,10 @@ class Client {
   void note(rd_kafka_resp_err_t error, std::string_view reason);
 
   const Host host_;
-  std::mutex mutex_;
-  std::string trouble_, refusal_;  // the second one: an address that this program may not reach
-  bool is_cut_off_ = false;
+  Mutex mutex_;
+  std::string trouble_ VARPULIS_GUARDED_BY(mutex_);
+  std::string refusal_ VARPULIS_GUARDED_BY(mutex_);  // an address that this program may not reach
+  bool is_cut_off_ VARPULIS_GUARDED_BY(mutex_) = false;
   rd_kafka_t* client_ = nullptr;
 };
 

@@ -1,8 +1,8 @@
 #include "clients/mysql/mysql_connection.h"
 
 #include <algorithm>
-#include <mutex>
 
+#include "base/mutex.h"
 #include "clients/database/table_cell.h"
 
 namespace varpulis::clients {
@@ -72,8 +72,8 @@ std::string MysqlConnection::quoted(std::string_view text) const {
 
 /// The first connection also sets the library up, which must not happen in two threads at once.
 std::unique_ptr<MYSQL, MysqlConnection::Close> MysqlConnection::opened() {
-  static std::mutex setting_up;
-  const std::lock_guard lock(setting_up);
+  static Mutex setting_up;
+  const MutexLock lock(setting_up);
   return std::unique_ptr<MYSQL, Close>(mysql_init(nullptr));
 }
 

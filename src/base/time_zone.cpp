@@ -6,10 +6,10 @@
 #include <fstream>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
 
 #include "base/edit_distance.h"
+#include "base/mutex.h"
 
 namespace varpulis {
 namespace {
@@ -322,9 +322,9 @@ EventTime TimeZone::to_utc(EventTime local) const {
 }
 
 Result<const TimeZone*> find_time_zone(std::string_view name) {
-  static std::mutex mutex;
-  static std::map<std::string, std::unique_ptr<const TimeZone>, std::less<>> zones;
-  const std::lock_guard lock(mutex);
+  static Mutex mutex;
+  static std::map<std::string, std::unique_ptr<const TimeZone>, std::less<>> zones VARPULIS_GUARDED_BY(mutex);
+  const MutexLock lock(mutex);
   if (const auto found = zones.find(name); found != zones.end()) return found->second.get();
   Result<TimeZone> zone = [&]() -> Result<TimeZone> {
     const auto offset = name == "UTC" || name == "Z" ? std::optional(0) : fixed_offset(name);

@@ -3,8 +3,9 @@
 #include <atomic>
 #include <condition_variable>
 #include <deque>
-#include <mutex>
 #include <thread>
+
+#include "base/mutex.h"
 
 namespace varpulis::codec {
 namespace {
@@ -116,8 +117,8 @@ class ReadAhead final : public EventReader, BadRecords {
 
   /// False: nobody wants any more.
   [[nodiscard]] bool give(Portion portion) {
-    std::unique_lock lock(mutex_);
-    changed_.wait(lock, [this] { return is_stopped_ || portions_.size() < portions_max; });
+    MutexLock lock(mutex_);
+    changed_.wait(lock, [this]() VARPULIS_REQUIRES(mutex_) { return is_stopped_ || portions_.size() < portions_max; });
     if (is_stopped_) return false;
     portions_.push_back(std::move(portion));
     changed_.notify_one();
@@ -125,8 +126,8 @@ class ReadAhead final : public EventReader, BadRecords {
   }
 
   [[nodiscard]] Portion take() {
-    std::unique_lock lock(mutex_);
-    changed_.wait(lock, [this] { return !portions_.empty(); });
+    MutexLock lock(mutex_);
+    changed_.wait(lock, [this]() VARPULIS_REQUIRES(mutex_) { return !portions_.empty(); });
     Portion portion = std::move(portions_.front());
     portions_.pop_front();
     changed_.notify_one();
@@ -136,7 +137,7 @@ class ReadAhead final : public EventReader, BadRecords {
   void stop() {
     if (!thread_.joinable()) return;
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       is_stopped_ = true;
     }
     changed_.notify_all();
@@ -153,10 +154,10 @@ class ReadAhead final : public EventReader, BadRecords {
   std::vector<KeptRecord> kept_;  // the thread's: for the next portion
   std::size_t kept_bytes_ = 0;
 
-  std::mutex mutex_;
+  Mutex mutex_;
   std::condition_variable changed_;
-  std::deque<Portion> portions_;
-  bool is_stopped_ = false;
+  std::deque<Portion> portions_ VARPULIS_GUARDED_BY(mutex_);
+  bool is_stopped_ VARPULIS_GUARDED_BY(mutex_) = false;
   std::thread thread_;
 };
 

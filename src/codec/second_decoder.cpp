@@ -23,7 +23,7 @@ SecondDecoder::SecondDecoder(const DecodeOptions& options, const data::Projectio
 
 SecondDecoder::~SecondDecoder() {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     is_stopped_ = true;
   }
   changed_.notify_all();
@@ -48,7 +48,7 @@ std::size_t SecondDecoder::begin(const Chunk& chunk, std::size_t positions_max) 
   times_ = faults_of_first_.times;
   times_.last = EventTime::min();
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     faults_->times = times_;
     faults_->counts = {};
     faults_->untimed = 0;
@@ -67,7 +67,7 @@ void SecondDecoder::wait_until(bool has_work) {
   const auto is_over = [&] { return has_work_ == has_work || is_stopped_; };
   // A virtual machine may take milliseconds to wake up a thread, and both mostly wait for less.
   for (int i = 0; i < patience && !is_over(); ++i) std::this_thread::yield();
-  std::unique_lock lock(mutex_);
+  MutexLock lock(mutex_);
   changed_.wait(lock, is_over);
 }
 
@@ -77,7 +77,7 @@ void SecondDecoder::run() {
     if (is_stopped_) return;
     used_ = decoder_->decode(chunk_, builder_, positions_max_);
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       has_work_ = false;
     }
     changed_.notify_all();

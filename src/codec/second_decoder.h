@@ -2,10 +2,10 @@
 // A thread that decodes the lines behind those that its reader is at.
 #include <atomic>
 #include <condition_variable>
-#include <mutex>
 #include <optional>
 #include <thread>
 
+#include "base/mutex.h"
 #include "codec/text_decoder.h"
 
 namespace varpulis::codec {
@@ -54,7 +54,7 @@ class SecondDecoder {
   int failures_ = 0;                  // one after the other
   bool is_waiting_ = false;
 
-  std::mutex mutex_;
+  Mutex mutex_;
   std::condition_variable changed_;
   std::atomic<bool> has_work_ = false, is_stopped_ = false;
   std::thread thread_;

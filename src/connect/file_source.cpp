@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <chrono>
 #include <condition_variable>
-#include <mutex>
 #include <thread>
 
+#include "base/mutex.h"
 #include "connect/followed_file.h"
 #include "connect/loaded_lookup.h"
 
@@ -36,7 +36,7 @@ class FileSource final : public catalog::Source {
   }
   ~FileSource() override {
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       is_stopped_ = true;
     }
     changed_.notify_all();
@@ -59,7 +59,7 @@ class FileSource final : public catalog::Source {
     return {};
   }
   void resume() override {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     has_room_ = true;
     changed_.notify_all();
   }
@@ -87,29 +87,30 @@ class FileSource final : public catalog::Source {
         wait_for_room();
         if (is_stopped()) return;
         if (!port.take(messages, {.part = file.path(), .text = file.place()})) {
-          const std::lock_guard lock(mutex_);
+          const MutexLock lock(mutex_);
           has_room_ = false;
         }
       }
       if (came) continue;
-      std::unique_lock lock(mutex_);
-      changed_.wait_for(lock, look_interval, [this] { return is_stopped_; });
+      MutexLock lock(mutex_);
+      changed_.wait_for(lock, look_interval, [this]() VARPULIS_REQUIRES(mutex_) { return is_stopped_; });
     }
   }
   [[nodiscard]] bool is_stopped() {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     return is_stopped_;
   }
   void wait_for_room() {
-    std::unique_lock lock(mutex_);
-    changed_.wait(lock, [this] { return has_room_ || is_stopped_; });
+    MutexLock lock(mutex_);
+    changed_.wait(lock, [this]() VARPULIS_REQUIRES(mutex_) { return has_room_ || is_stopped_; });
   }
 
   std::vector<std::unique_ptr<FollowedFile>> files_;
   std::vector<bool> begins_at_end_;
-  std::mutex mutex_;
+  Mutex mutex_;
   std::condition_variable changed_;
-  bool has_room_ = true, is_stopped_ = false;
+  bool has_room_ VARPULIS_GUARDED_BY(mutex_) = true;
+  bool is_stopped_ VARPULIS_GUARDED_BY(mutex_) = false;
   std::thread thread_;
 };
 

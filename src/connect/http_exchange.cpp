@@ -2,9 +2,9 @@
 
 #include <condition_variable>
 #include <future>
-#include <mutex>
 #include <optional>
 
+#include "base/mutex.h"
 #include "connect/network.h"
 #include "net/http_client.h"
 
@@ -30,18 +30,18 @@ struct HttpExchange::Work final : net::HttpClient::Events {
   }
   void failed(const std::string& cause) override { finish(cause); }
   void finish(const std::string& cause) {
-    const std::lock_guard lock(mutex);
+    const MutexLock lock(mutex);
     failure = cause;
     is_done = true;
     changed.notify_all();
   }
 
   std::optional<net::HttpClient> client;  // of the network thread
-  std::mutex mutex;
+  Mutex mutex;
   std::condition_variable changed;
-  bool is_done = false;
-  Answer answer;
-  std::string failure;
+  bool is_done VARPULIS_GUARDED_BY(mutex) = false;
+  Answer answer;  // of the network thread until is_done
+  std::string failure VARPULIS_GUARDED_BY(mutex);
 };
 
 HttpExchange::HttpExchange(net::Address server, std::chrono::milliseconds timeout) : work_(std::make_unique<Work>()) {
@@ -59,13 +59,13 @@ HttpExchange::~HttpExchange() {
 
 Result<HttpExchange::Answer> HttpExchange::ask(std::string request) {
   {
-    const std::lock_guard lock(work_->mutex);
+    const MutexLock lock(work_->mutex);
     work_->is_done = false;
     work_->answer = {};
   }
   network().post([work = work_.get(), text = std::move(request)] { work->client->send(text); });
-  std::unique_lock lock(work_->mutex);
-  work_->changed.wait(lock, [this] { return work_->is_done; });
+  MutexLock lock(work_->mutex);
+  work_->changed.wait(lock, [this]() VARPULIS_REQUIRES(work_->mutex) { return work_->is_done; });
   if (!work_->failure.empty()) return Error(ErrorCode::unavailable, work_->failure);
   return std::move(work_->answer);
 }

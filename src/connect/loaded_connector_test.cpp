@@ -2,10 +2,10 @@
 #include <gtest/gtest.h>
 
 #include <chrono>
-#include <mutex>
 #include <random>
 #include <thread>
 
+#include "base/mutex.h"
 #include "connect/loaded_connector.h"
 #include "connect/loaded_sink.h"
 #include "connect/loaded_source.h"
@@ -17,7 +17,7 @@ using std::chrono::milliseconds;
 
 /// What the other side has.
 struct Table {
-  std::mutex mutex;
+  Mutex mutex;
   std::vector<std::string> rows;
   std::string run;
   std::uint64_t last = 0;
@@ -35,30 +35,33 @@ varpulis_result told(varpulis_result result, std::string_view text, varpulis_tak
 
 constexpr varpulis_sink_client numbered = {
     .open = [](const varpulis_settings*, const varpulis_host*, varpulis_take_text, void*) -> void* { return table; },
-    .last_number = [](void*, varpulis_text run, std::uint64_t* last, varpulis_take_text, void*) {
-      const std::lock_guard lock(table->mutex);
-      if (table->run != text_of(run)) table->last = 0;
-      table->run = text_of(run);
-      *last = table->last;
-      return varpulis_fine;
-    },
-    .send = [](void*, const varpulis_record* records, std::size_t count, std::uint64_t first, std::size_t* taken, varpulis_take_text take, void* to) {
-      const std::lock_guard lock(table->mutex);
-      if (table->one_in(4)) return told(varpulis_not_now, "busy", take, to);
-      for (std::size_t i = 0; i < count; ++i) {
-        const std::string row(text_of(records[i].payload));
-        if (row.find("\"bad\"") != std::string::npos) {
-          *taken = i;
-          return told(varpulis_fine, "no number", take, to);
-        }
-        table->rows.push_back(fmt::format("{}/{} {}", text_of(records[i].topic), text_of(records[i].key), row));
-        table->last = first + i;
-      }
-      // It was stored, and nobody learns of it.
-      if (table->one_in(4)) return told(varpulis_not_now, "connection lost", take, to);
-      *taken = count;
-      return varpulis_fine;
-    },
+    .last_number =
+        [](void*, varpulis_text run, std::uint64_t* last, varpulis_take_text, void*) {
+          const MutexLock lock(table->mutex);
+          if (table->run != text_of(run)) table->last = 0;
+          table->run = text_of(run);
+          *last = table->last;
+          return varpulis_fine;
+        },
+    .send =
+        [](void*, const varpulis_record* records, std::size_t count, std::uint64_t first, std::size_t* taken,
+           varpulis_take_text take, void* to) {
+          const MutexLock lock(table->mutex);
+          if (table->one_in(4)) return told(varpulis_not_now, "busy", take, to);
+          for (std::size_t i = 0; i < count; ++i) {
+            const std::string row(text_of(records[i].payload));
+            if (row.find("\"bad\"") != std::string::npos) {
+              *taken = i;
+              return told(varpulis_fine, "no number", take, to);
+            }
+            table->rows.push_back(fmt::format("{}/{} {}", text_of(records[i].topic), text_of(records[i].key), row));
+            table->last = first + i;
+          }
+          // It was stored, and nobody learns of it.
+          if (table->one_in(4)) return told(varpulis_not_now, "connection lost", take, to);
+          *taken = count;
+          return varpulis_fine;
+        },
     .close = [](void*) {},
     .records_max = 3,
     .gather_ms = 0,
@@ -151,25 +154,28 @@ constexpr varpulis_source_client counting = {
 class Taken final : public catalog::SourcePort {
  public:
   bool take(std::span<const catalog::SourceMessage> messages, const catalog::SourcePlace& place) override {
-    const std::lock_guard lock(mutex);
+    const MutexLock lock(mutex);
     for (const catalog::SourceMessage& each : messages) texts += fmt::format("{}:{}:{}:{} ", each.payload, each.topic, each.time, each.members);
     last = place.text;
     return false;  // there is never room for more
   }
   void end(std::optional<Error> cause) override {
-    const std::lock_guard lock(mutex);
+    const MutexLock lock(mutex);
     failure = cause ? cause->message() : "";
     has_ended = true;
   }
   void tell(std::string_view) override {}
   void set_lag(std::string_view part, std::uint64_t messages) override {
-    const std::lock_guard lock(mutex);
+    const MutexLock lock(mutex);
     lag = fmt::format("{} {}", part, messages);
   }
 
-  std::mutex mutex;
-  std::string texts, last, failure, lag;
-  bool has_ended = false;
+  Mutex mutex;
+  std::string texts VARPULIS_GUARDED_BY(mutex);
+  std::string last VARPULIS_GUARDED_BY(mutex);
+  std::string failure VARPULIS_GUARDED_BY(mutex);
+  std::string lag VARPULIS_GUARDED_BY(mutex);
+  bool has_ended VARPULIS_GUARDED_BY(mutex) = false;
 };
 
 TEST(LoadedSource, hands_over_messages_from_a_place_and_pauses) {
@@ -178,7 +184,7 @@ TEST(LoadedSource, hands_over_messages_from_a_place_and_pauses) {
   ASSERT_TRUE(source->start({{.part = "all", .text = "6"}}, taken).ok());
   const auto wait_for = [&](std::string_view place) {
     for (;; std::this_thread::sleep_for(milliseconds(1))) {
-      const std::lock_guard lock(taken.mutex);
+      const MutexLock lock(taken.mutex);
       if (taken.last == place) return;
     }
   };
@@ -186,20 +192,21 @@ TEST(LoadedSource, hands_over_messages_from_a_place_and_pauses) {
   source->confirm(3);
   std::this_thread::sleep_for(milliseconds(5));
   {
-    const std::lock_guard lock(taken.mutex);
+    const MutexLock lock(taken.mutex);
     EXPECT_EQ(taken.texts, "6:t:5:\"_key\": 1 7:t:5:\"_key\": 1 8:t:5:\"_key\": 1 ");
   }
   for (;; std::this_thread::sleep_for(milliseconds(1))) {
-    const std::lock_guard lock(taken.mutex);
+    const MutexLock lock(taken.mutex);
     if (taken.lag == "all 1") break;  // although nobody asks for more
   }
   source->resume();
   wait_for("12");
   source->resume();
   for (;; std::this_thread::sleep_for(milliseconds(1))) {
-    const std::lock_guard lock(taken.mutex);
+    const MutexLock lock(taken.mutex);
     if (taken.has_ended) break;
   }
+  const MutexLock lock(taken.mutex);
   EXPECT_EQ(taken.failure, "that is all");
 }
 

@@ -4,10 +4,10 @@
 #include <charconv>
 #include <chrono>
 #include <condition_variable>
-#include <mutex>
 #include <random>
 #include <thread>
 
+#include "base/mutex.h"
 #include "connect/addressed_rows.h"
 #include "connect/loaded_connector.h"
 #include "connect/loaded_lookup.h"
@@ -40,7 +40,7 @@ class LoadedSink final : public catalog::Sink {
       : client_(client), settings_({settings}, host.identity, host.permissions), tell_(host.tell), connector_(settings.connector), rows_(settings, std::move(writer)) {}
   ~LoadedSink() override {
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       is_stopped_ = true;
     }
     changed_.notify_all();
@@ -58,7 +58,7 @@ class LoadedSink final : public catalog::Sink {
   void encode(const data::Rows& rows, std::size_t begin, std::size_t count, std::string& lines) override { rows_.write(rows, begin, count, lines); }
   Result<SinkAnswer> write(const catalog::SinkRecords& records) override {
     if (!thread_.joinable()) thread_ = std::thread([this] { work(); });
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (failure_) return *failure_;
     if (waiting_bytes_ >= waiting_bytes_max) return SinkAnswer{.outcome = SinkAnswer::Outcome::try_again, .taken = 0, .cause = "earlier rows are not stored yet"};
     waiting_.push_back({.lines = std::string(records.lines), .count = records.count});
@@ -67,31 +67,31 @@ class LoadedSink final : public catalog::Sink {
     return SinkAnswer{.taken = records.count};
   }
   Result<std::uint64_t> make_durable() override {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (failure_) return *failure_;
     return done_;
   }
   [[nodiscard]] bool delivers_later() const override { return true; }
   void hurry() override {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     is_hurried_ = !waiting_.empty();
     if (is_hurried_) changed_.notify_all();
   }
   [[nodiscard]] std::string state() const override {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     return state_;
   }
   [[nodiscard]] std::vector<catalog::Refusal> take_refusals() override {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     return std::exchange(refusals_, {});
   }
   [[nodiscard]] catalog::SinkHealth health() const override {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     return {.failures = failures_, .is_cut_off = failures_in_a_row_ >= failures_until_cut_off, .is_trying = is_trying_};
   }
 
   [[nodiscard]] Result<std::string> place() override {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     return fmt::format("{} {}", run_, before_ + done_);
   }
   [[nodiscard]] Result<void> go_back(std::string_view place) override {
@@ -101,7 +101,7 @@ class LoadedSink final : public catalog::Sink {
     if (std::from_chars(digits.data(), digits.data() + digits.size(), number).ec != std::errc()) {
       return Error(ErrorCode::invalid_data, fmt::format("the checkpoint holds `{}`, which is no place of the connector {}", place, connector_));
     }
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     run_ = place.substr(0, end);
     before_ = number;
     return {};
@@ -124,7 +124,7 @@ class LoadedSink final : public catalog::Sink {
       if (result == varpulis_fine) continue;
       is_numbered_ = false;
       if (result == varpulis_never) {
-        const std::lock_guard lock(mutex_);
+        const MutexLock lock(mutex_);
         failure_ = Error(ErrorCode::unavailable, fmt::format("the connector {}: {}", connector_, cause));
         return;
       }
@@ -134,10 +134,12 @@ class LoadedSink final : public catalog::Sink {
 
   /// False: the sink ends. What it has not sent by then is lost, or comes again from the checkpoint: whoever cares has waited.
   bool wait_for_records() {
-    std::unique_lock lock(mutex_);
-    changed_.wait(lock, [this] { return !waiting_.empty() || is_stopped_; });
+    MutexLock lock(mutex_);
+    changed_.wait(lock, [this]() VARPULIS_REQUIRES(mutex_) { return !waiting_.empty() || is_stopped_; });
     if (client_.gather_ms > 0) {
-      changed_.wait_for(lock, std::chrono::milliseconds(client_.gather_ms), [this] { return is_stopped_ || is_hurried_ || waiting_bytes_ >= waiting_bytes_max / 2; });
+      changed_.wait_for(lock, std::chrono::milliseconds(client_.gather_ms), [this]() VARPULIS_REQUIRES(mutex_) {
+        return is_stopped_ || is_hurried_ || waiting_bytes_ >= waiting_bytes_max / 2;
+      });
     }
     is_hurried_ = false;
     return !is_stopped_;
@@ -152,7 +154,7 @@ class LoadedSink final : public catalog::Sink {
     std::string run;
     std::uint64_t next = 0, last = 0;
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       run = run_;
       last = next = before_ + done_;
     }
@@ -170,7 +172,7 @@ class LoadedSink final : public catalog::Sink {
     unescaped_.clear();
     std::uint64_t first = 0;
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       first = before_ + done_ + 1;
       for (const Block& block : waiting_) {
         std::string_view rest = std::string_view(block.lines).substr(block.begin);
@@ -202,7 +204,7 @@ class LoadedSink final : public catalog::Sink {
 
   /// The other side has the first `count` ones, but for those it refuses.
   void settle(std::size_t count, std::vector<catalog::Refusal> refused) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     done_ += count;
     while (count > 0) {
       Block& block = waiting_.front();
@@ -221,14 +223,14 @@ class LoadedSink final : public catalog::Sink {
   }
 
   void pause(const std::string& cause) {
-    std::unique_lock lock(mutex_);
+    MutexLock lock(mutex_);
     if (failures_in_a_row_ == 0) backoff_ = net::Backoff(retry_first, longest_pause);
     const std::chrono::milliseconds wait = backoff_.next();
     state_ = fmt::format("{}; next attempt in {:.1f} s", cause, std::chrono::duration<double>(wait).count());
     ++failures_;
     ++failures_in_a_row_;
     is_trying_ = false;
-    changed_.wait_for(lock, wait, [this] { return is_stopped_; });
+    changed_.wait_for(lock, wait, [this]() VARPULIS_REQUIRES(mutex_) { return is_stopped_; });
   }
 
   const varpulis_sink_client& client_;
@@ -238,20 +240,21 @@ class LoadedSink final : public catalog::Sink {
   AddressedRows rows_;
   void* sink_ = nullptr;
 
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   std::condition_variable changed_;
-  // Guarded by the mutex.
-  std::deque<Block> waiting_;
-  std::size_t waiting_bytes_ = 0;
-  std::uint64_t done_ = 0;    // records, since it was opened
-  std::string run_ = random_run();
-  std::uint64_t before_ = 0;  // records of earlier processes of that run
-  std::vector<catalog::Refusal> refusals_;
-  std::optional<Error> failure_;
-  std::string state_;
-  std::uint64_t failures_ = 0;
-  int failures_in_a_row_ = 0;
-  bool is_trying_ = false, is_hurried_ = false, is_stopped_ = false;
+  std::deque<Block> waiting_ VARPULIS_GUARDED_BY(mutex_);
+  std::size_t waiting_bytes_ VARPULIS_GUARDED_BY(mutex_) = 0;
+  std::uint64_t done_ VARPULIS_GUARDED_BY(mutex_) = 0;  // records, since it was opened
+  std::string run_ VARPULIS_GUARDED_BY(mutex_) = random_run();
+  std::uint64_t before_ VARPULIS_GUARDED_BY(mutex_) = 0;  // records of earlier processes of that run
+  std::vector<catalog::Refusal> refusals_ VARPULIS_GUARDED_BY(mutex_);
+  std::optional<Error> failure_ VARPULIS_GUARDED_BY(mutex_);
+  std::string state_ VARPULIS_GUARDED_BY(mutex_);
+  std::uint64_t failures_ VARPULIS_GUARDED_BY(mutex_) = 0;
+  int failures_in_a_row_ VARPULIS_GUARDED_BY(mutex_) = 0;
+  bool is_trying_ VARPULIS_GUARDED_BY(mutex_) = false;
+  bool is_hurried_ VARPULIS_GUARDED_BY(mutex_) = false;
+  bool is_stopped_ VARPULIS_GUARDED_BY(mutex_) = false;
 
   // Of the thread.
   std::vector<varpulis_record> records_;

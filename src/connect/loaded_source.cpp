@@ -2,9 +2,9 @@
 
 #include <chrono>
 #include <condition_variable>
-#include <mutex>
 #include <thread>
 
+#include "base/mutex.h"
 #include "connect/loaded_connector.h"
 #include "connect/network.h"
 #include "net/backoff.h"
@@ -22,7 +22,7 @@ class LoadedSource final : public catalog::Source {
       : client_(client), settings_(subscriptions, host.identity, host.permissions) {}
   ~LoadedSource() override {
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       is_stopped_ = true;
     }
     changed_.notify_all();
@@ -45,12 +45,12 @@ class LoadedSource final : public catalog::Source {
     return {};
   }
   void resume() override {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     has_room_ = true;
     changed_.notify_all();
   }
   void confirm(std::uint64_t number) override {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     confirmed_ = number;
     changed_.notify_all();
   }
@@ -86,8 +86,8 @@ class LoadedSource final : public catalog::Source {
     port_->set_connected(false);
     const std::chrono::milliseconds wait = backoff_.next();
     if (std::exchange(trouble_, cause) != cause) port_->tell(fmt::format("{}; next attempt in {:.1f} s, and so on until it works", cause, std::chrono::duration<double>(wait).count()));
-    std::unique_lock lock(mutex_);
-    changed_.wait_for(lock, wait, [this] { return is_stopped_; });
+    MutexLock lock(mutex_);
+    changed_.wait_for(lock, wait, [this]() VARPULIS_REQUIRES(mutex_) { return is_stopped_; });
   }
 
   void take(const varpulis_message* messages, std::size_t count, varpulis_place place) {
@@ -97,15 +97,17 @@ class LoadedSource final : public catalog::Source {
     }
     taken_ += count;
     if (port_->take(batch_, {.part = std::string(text_of(place.part)), .text = std::string(text_of(place.place))})) return;
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     has_room_ = false;
   }
 
   /// False: the source ends.
   bool wait_for_room(const varpulis_taker& taker) {
-    std::unique_lock lock(mutex_);
+    MutexLock lock(mutex_);
     while (!has_room_ && !is_stopped_) {
-      const bool is_news = changed_.wait_for(lock, look_interval, [this] { return has_room_ || is_stopped_ || confirmed_ != told_; });
+      const bool is_news = changed_.wait_for(lock, look_interval, [this]() VARPULIS_REQUIRES(mutex_) {
+        return has_room_ || is_stopped_ || confirmed_ != told_;
+      });
       if (has_room_ || is_stopped_) break;
       lock.unlock();
       if (is_news) confirm_to_part();
@@ -118,7 +120,7 @@ class LoadedSource final : public catalog::Source {
   void confirm_to_part() {
     std::uint64_t number = 0;
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       number = confirmed_;
     }
     if (std::exchange(told_, number) != number && client_.confirm != nullptr) client_.confirm(source_, number);
@@ -129,11 +131,11 @@ class LoadedSource final : public catalog::Source {
   void* source_ = nullptr;
   catalog::SourcePort* port_ = nullptr;
 
-  std::mutex mutex_;
+  Mutex mutex_;
   std::condition_variable changed_;
-  // Guarded by the mutex.
-  bool has_room_ = true, is_stopped_ = false;
-  std::uint64_t confirmed_ = 0;
+  bool has_room_ VARPULIS_GUARDED_BY(mutex_) = true;
+  bool is_stopped_ VARPULIS_GUARDED_BY(mutex_) = false;
+  std::uint64_t confirmed_ VARPULIS_GUARDED_BY(mutex_) = 0;
 
   // Of the thread.
   std::vector<catalog::SourceMessage> batch_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "base/mutex.h"
 #include "connect/json_answer.h"
 #include "data/text.h"
 
@@ -60,14 +61,14 @@ struct LookupPool::Job {
   data::Value key;
   std::string text;
   Clock::duration timeout{};
-  // Guarded by the mutex.
+  // Guarded by Shared::mutex, which the macro cannot name from here.
   Clock::time_point started;
   State* taken_by = nullptr;
   bool done = false;
   LookupAnswer answer;
 };
 
-/// Guarded by the mutex.
+/// Guarded by Shared::mutex too.
 struct LookupPool::State {
   bool hangs = false;     // its request was given up, and it does not serve again
   bool has_left = false;  // it has ended
@@ -79,15 +80,15 @@ struct LookupPool::Shared {
   const std::size_t threads_max;
   const std::shared_ptr<const varpulis_egress> egress;
 
-  std::mutex mutex;
+  Mutex mutex;
   std::condition_variable job_waits;
   std::condition_variable progress;  // the first request under way after none was; all are done
-  std::deque<std::shared_ptr<Job>> waiting;
-  std::vector<std::shared_ptr<Job>> under_way;
-  std::size_t serving = 0;  // threads that do not hang
-  bool stopping = false;
+  std::deque<std::shared_ptr<Job>> waiting VARPULIS_GUARDED_BY(mutex);
+  std::vector<std::shared_ptr<Job>> under_way VARPULIS_GUARDED_BY(mutex);
+  std::size_t serving VARPULIS_GUARDED_BY(mutex) = 0;  // threads that do not hang
+  bool stopping VARPULIS_GUARDED_BY(mutex) = false;
 
-  [[nodiscard]] bool all_done() const { return waiting.empty() && under_way.empty(); }
+  [[nodiscard]] bool all_done() const VARPULIS_REQUIRES(mutex) { return waiting.empty() && under_way.empty(); }
 };
 
 LookupPool::LookupPool(const varpulis_lookup_client& client, std::vector<std::pair<std::string, std::string>> settings,
@@ -96,7 +97,7 @@ LookupPool::LookupPool(const varpulis_lookup_client& client, std::vector<std::pa
 
 LookupPool::~LookupPool() {
   {
-    const std::lock_guard lock(shared_->mutex);
+    const MutexLock lock(shared_->mutex);
     shared_->stopping = true;
   }
   shared_->job_waits.notify_all();
@@ -112,9 +113,10 @@ void LookupPool::work(const std::shared_ptr<Shared>& shared, const std::shared_p
   void* const connection = shared->client.open(settings.data(), settings.size(), shared->egress.get());
   std::string text;
   const auto take = [](void* to, const char* data, std::size_t size) { static_cast<std::string*>(to)->assign(data, size); };
-  std::unique_lock lock(shared->mutex);
+  MutexLock lock(shared->mutex);
   for (;;) {
-    shared->job_waits.wait(lock, [&] { return shared->stopping || !shared->waiting.empty(); });
+    shared->job_waits.wait(
+        lock, [&]() VARPULIS_REQUIRES(shared->mutex) { return shared->stopping || !shared->waiting.empty(); });
     if (shared->stopping) break;
     const std::shared_ptr<Job> job = shared->waiting.front();
     shared->waiting.pop_front();
@@ -151,8 +153,7 @@ void LookupPool::work(const std::shared_ptr<Shared>& shared, const std::shared_p
   state->has_left = true;
 }
 
-/// Requires the mutex.
-void LookupPool::start_workers(std::size_t wanted) {
+void LookupPool::start_workers(std::size_t wanted) VARPULIS_REQUIRES(shared_->mutex) {
   std::erase_if(workers_, [](Worker& worker) {
     if (worker.state->has_left) worker.thread.join();
     return worker.state->has_left;
@@ -165,10 +166,10 @@ void LookupPool::start_workers(std::size_t wanted) {
   }
 }
 
-/// Requires the mutex. Gives up what runs longer than it may.
-void LookupPool::abandon_overdue() {
+/// Gives up what runs longer than it may.
+void LookupPool::abandon_overdue() VARPULIS_REQUIRES(shared_->mutex) {
   const Clock::time_point now = Clock::now();
-  std::erase_if(shared_->under_way, [&](const std::shared_ptr<Job>& job) {
+  std::erase_if(shared_->under_way, [&](const std::shared_ptr<Job>& job) VARPULIS_REQUIRES(shared_->mutex) {
     if (now < job->started + job->timeout + grace) return false;
     job->answer = answer_of(varpulis_timed_out, {});
     job->answer.latency_ms = std::chrono::duration_cast<std::chrono::milliseconds>(now - job->started).count();
@@ -191,7 +192,7 @@ std::vector<LookupAnswer> LookupPool::request(std::span<const data::Value> keys,
     job->timeout = timeout;
     jobs.push_back(std::move(job));
   }
-  std::unique_lock lock(shared_->mutex);
+  MutexLock lock(shared_->mutex);
   shared_->waiting.insert(shared_->waiting.end(), jobs.begin(), jobs.end());
   start_workers(jobs.size());
   shared_->job_waits.notify_all();

@@ -6,6 +6,8 @@
 #include <atomic>
 #include <barrier>
 
+#include "base/mutex.h"
+
 namespace varpulis::connect {
 namespace {
 
@@ -18,9 +20,9 @@ constexpr std::uint64_t minute = 60'000'000'000;
 struct Stage {
   std::atomic<int> open = 0, under_way = 0, most_under_way = 0;
   std::unique_ptr<std::barrier<>> meeting;
-  std::mutex mutex;
+  Mutex mutex;
   std::condition_variable released;
-  bool holds = false;
+  bool holds VARPULIS_GUARDED_BY(mutex) = false;
 };
 Stage& stage() {
   static Stage one;
@@ -39,8 +41,8 @@ varpulis_outcome answer(void*, const varpulis_key* key, std::int64_t, varpulis_t
   for (int most = on.most_under_way; now > most && !on.most_under_way.compare_exchange_weak(most, now);) {}
   if (on.meeting) on.meeting->arrive_and_wait();
   if (text == "hang") {
-    std::unique_lock lock(on.mutex);
-    on.released.wait(lock, [&] { return !on.holds; });
+    MutexLock lock(on.mutex);
+    on.released.wait(lock, [&]() VARPULIS_REQUIRES(on.mutex) { return !on.holds; });
   }
   --on.under_way;
   if (text == "missing") return varpulis_missing;
@@ -123,8 +125,9 @@ class Outage {
  private:
   static void set(bool holds) {
     {
-      const std::lock_guard lock(stage().mutex);
-      stage().holds = holds;
+      Stage& on = stage();
+      const MutexLock lock(on.mutex);
+      on.holds = holds;
     }
     stage().released.notify_all();
   }

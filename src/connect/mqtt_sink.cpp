@@ -5,10 +5,10 @@
 #include <deque>
 #include <iterator>
 #include <map>
-#include <mutex>
 
 #include <unistd.h>
 
+#include "base/mutex.h"
 #include "connect/addressed_rows.h"
 #include "connect/loaded_lookup.h"
 #include "connect/mqtt_settings.h"
@@ -33,11 +33,11 @@ class Publisher final : mqtt::ClientEvents {
   [[nodiscard]] std::string state() const { return client_.state(); }
   /// Publications since the last call that will never arrive.
   [[nodiscard]] std::vector<catalog::Refusal> take_refusals() {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     return std::exchange(refusals_, {});
   }
   [[nodiscard]] catalog::SinkHealth health() {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     return health_;
   }
 
@@ -45,28 +45,28 @@ class Publisher final : mqtt::ClientEvents {
   static constexpr int failures_max = 5;
 
   void connected(bool /*session_present*/) override {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     health_.is_cut_off = false;
     failures_in_a_row_ = 0;
   }
   void disconnected(const std::string& /*cause*/, std::chrono::milliseconds /*retry_in*/) override {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     ++health_.failures;
     health_.is_cut_off = ++failures_in_a_row_ >= failures_max;
   }
   void received(std::span<const mqtt::Message> /*messages*/) override {}
   void published(std::uint64_t number) override { done_ = number; }
   void refused(std::uint64_t /*number*/, const std::string& payload, const std::string& cause) override {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     refusals_.push_back({.record = payload, .cause = cause});
   }
   void warned(const std::string& /*what*/) override {}
 
   std::atomic<std::uint64_t> done_ = 0;
-  std::mutex mutex_;
-  std::vector<catalog::Refusal> refusals_;
-  catalog::SinkHealth health_;
-  int failures_in_a_row_ = 0;
+  Mutex mutex_;
+  std::vector<catalog::Refusal> refusals_ VARPULIS_GUARDED_BY(mutex_);
+  catalog::SinkHealth health_ VARPULIS_GUARDED_BY(mutex_);
+  int failures_in_a_row_ VARPULIS_GUARDED_BY(mutex_) = 0;
   mqtt::Client client_;  // last: its events use the rest
 };
 
@@ -78,13 +78,13 @@ std::string connection_of(const catalog::ConnectorSettings& settings) {
 }
 
 Result<std::shared_ptr<Publisher>> publisher_of(const catalog::ConnectorSettings& settings, const catalog::SinkHost& host) {
-  static std::mutex mutex;
-  static std::map<std::string, std::weak_ptr<Publisher>> open;
+  static Mutex mutex;
+  static std::map<std::string, std::weak_ptr<Publisher>> open VARPULIS_GUARDED_BY(mutex);
   VARPULIS_TRY(mqtt::ClientOptions options, mqtt_options(settings, host.identity.empty() ? std::string() : fmt::format("{}-{}", ::getpid(), host.identity)));
   options.egress = catalog::egress_of(host.permissions);
   // The source of the same connector has a connection of its own, which would end with a second one of that name.
   options.client_id += "-out";
-  const std::lock_guard lock(mutex);
+  const MutexLock lock(mutex);
   std::weak_ptr<Publisher>& known = open[fmt::format("{}\n{}", host.identity, connection_of(settings))];
   std::shared_ptr<Publisher> publisher = known.lock();
   if (!publisher) known = publisher = std::make_shared<Publisher>(std::move(options));

@@ -2,10 +2,10 @@
 
 #include <charconv>
 #include <condition_variable>
-#include <mutex>
 
 #include <unistd.h>
 
+#include "base/mutex.h"
 #include "connect/email_settings.h"
 #include "connect/loaded_lookup.h"
 #include "connect/mqtt_settings.h"
@@ -20,21 +20,21 @@ constexpr std::chrono::seconds patience{10};
 class Outcome {
  public:
   void set(Result<void> result) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (!result_) result_ = std::move(result);
     changed_.notify_all();
   }
   [[nodiscard]] Result<void> wait() {
-    std::unique_lock lock(mutex_);
-    changed_.wait_for(lock, patience, [this] { return result_.has_value(); });
+    MutexLock lock(mutex_);
+    changed_.wait_for(lock, patience, [this]() VARPULIS_REQUIRES(mutex_) { return result_.has_value(); });
     if (!result_) return Error(ErrorCode::unavailable, fmt::format("no answer within {} s: check the address, and whether a firewall is in between", patience.count()));
     return *result_;
   }
 
  private:
-  std::mutex mutex_;
+  Mutex mutex_;
   std::condition_variable changed_;
-  std::optional<Result<void>> result_;
+  std::optional<Result<void>> result_ VARPULIS_GUARDED_BY(mutex_);
 };
 
 class MqttAttempt final : public mqtt::ClientEvents {

@@ -12,7 +12,7 @@ constexpr std::size_t queued_bytes_max = std::size_t{4} << 20U;
 std::size_t RecordQueue::add(const catalog::SinkRecords& records) {
   std::string_view rest = records.lines;
   std::size_t taken = 0;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (; taken < records.count && bytes_ < queued_bytes_max; ++taken) {
     const std::string_view record = rest.substr(0, rest.find('\n'));
     rest.remove_prefix(record.size() + 1);
@@ -23,7 +23,7 @@ std::size_t RecordQueue::add(const catalog::SinkRecords& records) {
 }
 
 void RecordQueue::settle(std::size_t count, const std::string& refusal) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   done_ += count;
   for (; count > 0; --count) {
     bytes_ -= records_.front().size();
@@ -39,12 +39,12 @@ void RecordQueue::settle(std::size_t count, const std::string& refusal) {
 }
 
 void RecordQueue::try_now() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   is_trying_ = true;
 }
 
 void RecordQueue::failed(std::string state) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   state_ = std::move(state);
   ++failures_;
   ++failures_in_a_row_;
@@ -53,27 +53,27 @@ void RecordQueue::failed(std::string state) {
 
 catalog::SinkHealth RecordQueue::health() {
   static constexpr int too_many = 5;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return {.failures = failures_, .is_cut_off = failures_in_a_row_ >= too_many, .is_trying = is_trying_};
 }
 
 std::uint64_t RecordQueue::done() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return done_;
 }
 
 void RecordQueue::set_state(std::string state) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   state_ = std::move(state);
 }
 
 std::string RecordQueue::state() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return state_;
 }
 
 std::vector<catalog::Refusal> RecordQueue::take_refusals() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return std::exchange(refusals_, {});
 }
 

@@ -2,10 +2,10 @@
 // Records between a program, which hands them over and goes on, and the network thread, which sends them.
 #include <cstdint>
 #include <deque>
-#include <mutex>
 #include <string>
 #include <vector>
 
+#include "base/mutex.h"
 #include "catalog/sink.h"
 
 namespace varpulis::connect {
@@ -18,7 +18,7 @@ class RecordQueue {
   /// Calls `work` for up to `count_max` records behind the first `from` ones. Returns how many there were.
   template <typename Work>
   std::size_t look(std::size_t from, std::size_t count_max, const Work& work) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     std::size_t count = 0;
     for (; count < count_max && from + count < records_.size(); ++count) work(records_[from + count]);
     return count;
@@ -39,16 +39,15 @@ class RecordQueue {
   [[nodiscard]] catalog::SinkHealth health();
 
  private:
-  std::mutex mutex_;
-  // Guarded by the mutex.
-  std::deque<std::string> records_;
-  std::size_t bytes_ = 0;  // in them
-  std::uint64_t done_ = 0;
-  std::string state_;
-  std::vector<catalog::Refusal> refusals_;
-  std::uint64_t failures_ = 0;
-  int failures_in_a_row_ = 0;
-  bool is_trying_ = false;
+  Mutex mutex_;
+  std::deque<std::string> records_ VARPULIS_GUARDED_BY(mutex_);
+  std::size_t bytes_ VARPULIS_GUARDED_BY(mutex_) = 0;  // in them
+  std::uint64_t done_ VARPULIS_GUARDED_BY(mutex_) = 0;
+  std::string state_ VARPULIS_GUARDED_BY(mutex_);
+  std::vector<catalog::Refusal> refusals_ VARPULIS_GUARDED_BY(mutex_);
+  std::uint64_t failures_ VARPULIS_GUARDED_BY(mutex_) = 0;
+  int failures_in_a_row_ VARPULIS_GUARDED_BY(mutex_) = 0;
+  bool is_trying_ VARPULIS_GUARDED_BY(mutex_) = false;
 };
 
 }  // namespace varpulis::connect

@@ -112,7 +112,7 @@ Result<void> Table::check_columns(const std::string& key, std::span<const std::s
 }
 
 const Table::Index& Table::index(const std::string& column) const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto [known, is_new] = indexes_.try_emplace(column);
   Index& index = known->second;
   const auto keys = std::ranges::find(columns_, column, &Column::name);

@@ -2,12 +2,12 @@
 // Tables in files: CSV, or JSON Lines.
 #include <map>
 #include <memory>
-#include <mutex>
 #include <span>
 #include <string>
 #include <unordered_map>
 #include <vector>
 
+#include "base/mutex.h"
 #include "base/result.h"
 #include "data/value.h"
 
@@ -48,8 +48,8 @@ class Table {
   std::size_t rows_ = 0;
   bool has_header_ = false;
   std::string oddities_;
-  mutable std::mutex mutex_;
-  mutable std::map<std::string, Index> indexes_;  // guarded by the mutex; entries stay
+  mutable Mutex mutex_;
+  mutable std::map<std::string, Index> indexes_ VARPULIS_GUARDED_BY(mutex_);  // entries stay
 };
 
 }  // namespace varpulis::connect

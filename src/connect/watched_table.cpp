@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/mutex.h"
 #include "connect/open_file.h"
 
 namespace varpulis::connect {
@@ -45,9 +46,9 @@ Result<std::string> bytes_of(const std::string& path, bool follows_links) {
 }  // namespace
 
 std::shared_ptr<WatchedTable> WatchedTable::of(const void* run, const std::string& path, bool follows_links) {
-  static std::mutex mutex;
-  static std::map<std::pair<const void*, std::string>, std::weak_ptr<WatchedTable>> all;
-  const std::lock_guard lock(mutex);
+  static Mutex mutex;
+  static std::map<std::pair<const void*, std::string>, std::weak_ptr<WatchedTable>> all VARPULIS_GUARDED_BY(mutex);
+  const MutexLock lock(mutex);
   std::erase_if(all, [](const auto& each) { return each.second.expired(); });
   std::weak_ptr<WatchedTable>& place = all[{run, path}];
   std::shared_ptr<WatchedTable> table = place.lock();
@@ -56,13 +57,13 @@ std::shared_ptr<WatchedTable> WatchedTable::of(const void* run, const std::strin
 }
 
 void WatchedTable::need(const std::string& key, std::span<const std::string> fields) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   std::pair<std::string, std::vector<std::string>> columns{key, {fields.begin(), fields.end()}};
   if (std::ranges::find(needed_, columns) == needed_.end()) needed_.push_back(std::move(columns));
 }
 
 WatchedTable::Version WatchedTable::at(std::uint64_t first_position) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (versions_.empty() || first_position > looked_at_) {
     looked_at_ = first_position;
     look(first_position);

@@ -2,12 +2,12 @@
 // A table in a file that may change while a program runs.
 #include <cstdint>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
+#include "base/mutex.h"
 #include "connect/table.h"
 
 namespace varpulis::connect {
@@ -42,17 +42,16 @@ class WatchedTable {
     friend bool operator==(const Stamp&, const Stamp&) = default;
   };
   [[nodiscard]] static std::optional<Stamp> stamp(const std::string& path);
-  void look(std::uint64_t first_position);
-  [[nodiscard]] Result<std::shared_ptr<const Table>> read_needed() const;
+  void look(std::uint64_t first_position) VARPULIS_REQUIRES(mutex_);
+  [[nodiscard]] Result<std::shared_ptr<const Table>> read_needed() const VARPULIS_REQUIRES(mutex_);
 
   const std::string path_;
   const bool follows_links_;
-  std::mutex mutex_;
-  // Guarded by the mutex.
-  std::vector<std::pair<std::string, std::vector<std::string>>> needed_;  // key and fields
-  std::vector<Version> versions_;                                         // ascending
-  std::uint64_t looked_at_ = 0;                                           // the last epoch for which somebody looked
-  std::optional<Stamp> seen_;                                             // of the last version; none: there was no file
+  Mutex mutex_;
+  std::vector<std::pair<std::string, std::vector<std::string>>> needed_ VARPULIS_GUARDED_BY(mutex_);  // key and fields
+  std::vector<Version> versions_ VARPULIS_GUARDED_BY(mutex_);                                         // ascending
+  std::uint64_t looked_at_ VARPULIS_GUARDED_BY(mutex_) = 0;  // the last epoch for which at() looked
+  std::optional<Stamp> seen_ VARPULIS_GUARDED_BY(mutex_);    // of the last version; none: there was no file
 };
 
 }  // namespace varpulis::connect

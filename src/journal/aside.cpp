@@ -84,12 +84,12 @@ Result<bool> Journal::look_for_room() {
 
 Result<bool> Journal::set_oldest_aside() {
   VARPULIS_CHECK(sync_entries());
-  const std::lock_guard names(names_);
+  const MutexLock names(names_);
   VARPULIS_CHECK(give_back());
   std::shared_ptr<Segment> oldest;
   Programs::Needs needs;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (segments_.size() < 2 || durable_ < segments_[1]->known_from) return false;
     oldest = segments_.front();
     needs = programs_.needs(*oldest);
@@ -111,7 +111,7 @@ Result<bool> Journal::set_oldest_aside() {
   if (done) done = disk_.sync_folder(folder_);
   if (!done) return fail(std::move(done).error());
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     programs_.move(*oldest, std::move(*stretches));
     segments_.erase(segments_.begin());
     aside_.push_back(aside);
@@ -130,7 +130,7 @@ bool Journal::has_unneeded_aside() const {
 Result<void> Journal::give_back_aside() {
   std::vector<std::string> paths;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (failure_) return *failure_;
     std::erase_if(aside_, [&](const std::shared_ptr<Segment>& each) {
       if (each->needed_by == 0) paths.push_back(each->path);

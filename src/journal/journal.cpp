@@ -41,18 +41,18 @@ Journal::Journal(Disk& disk, std::string folder, Options options) : disk_(disk),
 Journal::~Journal() {
   if (!current_ || !sync().ok()) return;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (is_closed_ || !fits(record_bytes(0))) return;
     put({.type = RecordType::closed}, {});
     is_closed_ = true;
   }
-  const std::lock_guard files(files_);
+  const MutexLock files(files_);
   // It only makes the next opening surer of what it finds.
   [[maybe_unused]] const Result<void> ignored = flush();
 }
 
 Error Journal::fail(Error error) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (!failure_) failure_ = std::move(error);
   return *failure_;
 }
@@ -125,7 +125,7 @@ Result<std::optional<Journal::Appended>> Journal::append(std::uint32_t program, 
   Appended appended;
   bool is_much = false;
   {
-    std::unique_lock lock(mutex_);
+    MutexLock lock(mutex_);
     while (!failure_ && !fits(record)) {
       if (ahead_ && segment_for(record) <= ahead_->header.bytes) {
         begin_segment();
@@ -157,7 +157,7 @@ Result<std::optional<Journal::Appended>> Journal::append(std::uint32_t program, 
 Result<void> Journal::flush() {
   std::vector<Chunk> chunks;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (failure_) return *failure_;
     chunks.swap(pending_);
     pending_bytes_ = 0;
@@ -171,7 +171,7 @@ Result<void> Journal::flush() {
 
 Result<void> Journal::write() {
   {
-    const std::lock_guard files(files_);
+    const MutexLock files(files_);
     VARPULIS_CHECK(flush());
   }
   return make_ahead();
@@ -181,10 +181,10 @@ Result<std::uint64_t> Journal::flush_and_sync(std::uint64_t& entries) {
   std::vector<std::shared_ptr<Segment>> dirty;
   std::uint64_t end = 0;
   {
-    const std::lock_guard files(files_);
+    const MutexLock files(files_);
     {
       // What is appended between here and flush() may be on the disk, too; nobody counts on it.
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       end = current_->end();
       entries = entries_;
       dirty = segments_;
@@ -205,10 +205,10 @@ Result<void> Journal::sync() {
 
 Result<void> Journal::sync_entries() {
   {
-    std::unique_lock lock(mutex_);
+    MutexLock lock(mutex_);
     const std::uint64_t wanted = current_->end();
     // A sync on its way may have begun before our entries were appended. The next one serves all that wait here.
-    synced_.wait(lock, [&] { return failure_ || durable_ >= wanted || !is_syncing_; });
+    synced_.wait(lock, [&]() VARPULIS_REQUIRES(mutex_) { return failure_ || durable_ >= wanted || !is_syncing_; });
     if (failure_) return *failure_;
     if (durable_ >= wanted) return {};
     is_syncing_ = true;
@@ -217,7 +217,7 @@ Result<void> Journal::sync_entries() {
   std::uint64_t entries = 0;
   const Result<std::uint64_t> reached = flush_and_sync(entries);
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     is_syncing_ = false;
     if (reached) {
       durable_ = *reached;
@@ -234,14 +234,14 @@ Result<void> Journal::sync_entries() {
 }
 
 Result<void> Journal::check() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (failure_) return *failure_;
   return {};
 }
 
 Result<void> Journal::make_ahead() {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (ahead_ || current_->used < current_->header.bytes / 2) return {};
   }
   VARPULIS_TRY([[maybe_unused]] const bool is_made, make_segment(0));
@@ -250,7 +250,7 @@ Result<void> Journal::make_ahead() {
 
 /// False: there is no room for a next segment that can take this record.
 Result<bool> Journal::make_segment(std::uint64_t record) {
-  const std::lock_guard names(names_);
+  const MutexLock names(names_);
   VARPULIS_CHECK(give_back());
   auto segment = std::make_shared<Segment>();
   SegmentHeader& header = segment->header;
@@ -261,7 +261,7 @@ Result<bool> Journal::make_segment(std::uint64_t record) {
   std::uint64_t taken = 0, held = 0;  // held: what checkpoints could give back
   bool is_needed = false;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (failure_) return *failure_;
     const std::uint64_t least = segment_for(record);
     if (ahead_ && ahead_->header.bytes >= least) return true;
@@ -299,7 +299,7 @@ Result<bool> Journal::make_segment(std::uint64_t record) {
       return false;
     }
   }
-  const auto make = [&]() -> Result<void> {
+  const auto make = [&]() VARPULIS_REQUIRES(names_) -> Result<void> {
     VARPULIS_TRY(segment->file, unused_bytes_ > 0 ? disk_.open(unused) : disk_.create(unused));
     VARPULIS_CHECK(segment->file->reserve(header.bytes));
     VARPULIS_CHECK(write_all(*segment->file, 0, header_text(header)));
@@ -319,7 +319,7 @@ Result<bool> Journal::make_segment(std::uint64_t record) {
   }
   unused_bytes_ = 0;
   room_needed_ = false;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   ahead_ = std::move(segment);
   return true;
 }
@@ -330,7 +330,7 @@ Result<void> Journal::give_back() {
   for (;;) {
     std::shared_ptr<Segment> oldest;
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       if (failure_) return *failure_;
       // The next one has to be able to stand alone.
       if (segments_.size() < 2 || segments_[0]->needed_by > 0 || durable_ < segments_[1]->known_from) return {};
@@ -348,13 +348,13 @@ Result<void> Journal::give_back() {
 }
 
 std::uint64_t Journal::next_number(std::uint32_t program) const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return programs_.next(program);
 }
 
 Result<void> Journal::release(std::uint32_t program, std::uint64_t number) {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (failure_) return *failure_;
     if (!programs_.release(program, number)) return {};
     const std::string text = programs_.text(program);
@@ -364,12 +364,12 @@ Result<void> Journal::release(std::uint32_t program, std::uint64_t number) {
     if ((segments_.size() < 2 || segments_[0]->needed_by > 0) && !has_unneeded_aside()) return {};
   }
   VARPULIS_CHECK(sync());
-  const std::lock_guard names(names_);
+  const MutexLock names(names_);
   return give_back();
 }
 
 Journal::Statistics Journal::statistics() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   Statistics statistics = statistics_;
   statistics.bytes = bytes_of(segments_) + bytes_of(aside_) + (ahead_ ? ahead_->header.bytes : 0);
   statistics.segments = segments_.size() + (ahead_ ? 1 : 0);

@@ -6,13 +6,13 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "base/mutex.h"
 #include "base/result.h"
 #include "journal/disk.h"
 #include "journal/programs.h"
@@ -136,26 +136,26 @@ class Journal {
   // opening.cpp
   Result<void> take_up();
   Result<std::vector<std::shared_ptr<Segment>>> find_segments();
-  Result<bool> learn_records(const std::shared_ptr<Segment>& segment, std::uint64_t& synced);
+  Result<bool> learn_records(const std::shared_ptr<Segment>& segment, std::uint64_t& synced) VARPULIS_REQUIRES(mutex_);
   Result<void> cut(std::vector<std::shared_ptr<Segment>>& segments, std::size_t last);
 
   // aside.cpp
-  Result<void> take_up_aside(std::uint64_t oldest_segment);
-  Result<void> give_back_aside();                  // with names_ held
-  [[nodiscard]] bool has_unneeded_aside() const;  // with mutex_ held
+  Result<void> take_up_aside(std::uint64_t oldest_segment) VARPULIS_REQUIRES(mutex_);
+  Result<void> give_back_aside() VARPULIS_REQUIRES(names_);
+  [[nodiscard]] bool has_unneeded_aside() const VARPULIS_REQUIRES(mutex_);
 
   /// What was a segment and will be one again.
   [[nodiscard]] std::string unused_path() const;
-  // With mutex_ held.
-  [[nodiscard]] bool fits(std::uint64_t record) const;
-  [[nodiscard]] std::uint64_t segment_for(std::uint64_t record) const;
+  [[nodiscard]] bool fits(std::uint64_t record) const VARPULIS_REQUIRES(mutex_);
+  [[nodiscard]] std::uint64_t segment_for(std::uint64_t record) const VARPULIS_REQUIRES(mutex_);
   /// `record`: its bytes behind room for the header, where they are copied already.
-  std::uint64_t put(RecordHeader header, std::span<const std::string_view> parts, std::string record = {});
-  void put_programs(std::string_view text);
-  void begin_segment();
+  std::uint64_t put(RecordHeader header, std::span<const std::string_view> parts, std::string record = {})
+      VARPULIS_REQUIRES(mutex_);
+  void put_programs(std::string_view text) VARPULIS_REQUIRES(mutex_);
+  void begin_segment() VARPULIS_REQUIRES(mutex_);
 
-  Result<void> flush();      // with files_ held
-  Result<void> give_back();  // with names_ held
+  Result<void> flush() VARPULIS_REQUIRES(files_);
+  Result<void> give_back() VARPULIS_REQUIRES(names_);
 
   Result<std::uint64_t> flush_and_sync(std::uint64_t& entries);
   Result<bool> make_segment(std::uint64_t record);
@@ -168,24 +168,24 @@ class Journal {
   Opened opened_;
 
   // Both are taken before mutex_. Nobody waits for a sync because the next file is being made.
-  std::mutex files_;                // who writes records
-  std::mutex names_;                // who makes, renames and removes files
-  std::uint64_t unused_bytes_ = 0;  // of unused_path(); 0: there is no such file
+  Mutex files_;                                                 // who writes records
+  Mutex names_;                                                 // who makes, renames and removes files
+  std::uint64_t unused_bytes_ VARPULIS_GUARDED_BY(names_) = 0;  // of unused_path(); 0: there is no such file
 
-  mutable std::mutex mutex_;  // all below
+  mutable Mutex mutex_;
   std::condition_variable synced_;
-  std::optional<Error> failure_;
-  std::vector<std::shared_ptr<Segment>> segments_;  // with records, the oldest first
-  std::shared_ptr<Segment> current_;                // the last of them
-  std::shared_ptr<Segment> ahead_;                  // the next one, if it is made already
-  std::vector<std::shared_ptr<Segment>> aside_;     // what is left of older ones
-  Programs programs_;
-  std::vector<Chunk> pending_;  // not written yet
-  std::uint64_t pending_bytes_ = 0;
-  std::uint64_t entries_ = 0;
-  bool is_closed_ = false;  // the last record is RecordType::closed
-  bool is_syncing_ = false;
-  Statistics statistics_;
+  std::optional<Error> failure_ VARPULIS_GUARDED_BY(mutex_);
+  std::vector<std::shared_ptr<Segment>> segments_ VARPULIS_GUARDED_BY(mutex_);  // with records, the oldest first
+  std::shared_ptr<Segment> current_ VARPULIS_GUARDED_BY(mutex_);                // the last of them
+  std::shared_ptr<Segment> ahead_ VARPULIS_GUARDED_BY(mutex_);                  // the next one, if it is made already
+  std::vector<std::shared_ptr<Segment>> aside_ VARPULIS_GUARDED_BY(mutex_);     // what is left of older ones
+  Programs programs_ VARPULIS_GUARDED_BY(mutex_);
+  std::vector<Chunk> pending_ VARPULIS_GUARDED_BY(mutex_);  // not written yet
+  std::uint64_t pending_bytes_ VARPULIS_GUARDED_BY(mutex_) = 0;
+  std::uint64_t entries_ VARPULIS_GUARDED_BY(mutex_) = 0;
+  bool is_closed_ VARPULIS_GUARDED_BY(mutex_) = false;  // the last record is RecordType::closed
+  bool is_syncing_ VARPULIS_GUARDED_BY(mutex_) = false;
+  Statistics statistics_ VARPULIS_GUARDED_BY(mutex_);
   std::atomic<std::uint64_t> durable_ = 0;
   std::atomic<bool> room_needed_ = false;
 };

@@ -58,10 +58,11 @@ Result<void> Journal::take_up() {
   if (found.empty()) {
     VARPULIS_TRY(const bool is_made, make_segment(0));
     if (!is_made) return Error(ErrorCode::limit_exceeded, fmt::format("the disk has no room for a journal in {}: make some, or choose another folder", folder_));
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     begin_segment();
     return {};
   }
+  const MutexLock lock(mutex_);
   std::uint64_t synced = 0;
   std::size_t last = 0;
   for (;; ++last) {
@@ -82,7 +83,6 @@ Result<void> Journal::take_up() {
   }
   VARPULIS_CHECK(disk_.sync_folder(folder_));
 
-  const std::lock_guard lock(mutex_);
   if (last + 1 < found.size()) {
     ahead_ = std::move(found.back());
     found.pop_back();

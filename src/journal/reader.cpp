@@ -4,7 +4,7 @@ namespace varpulis::journal {
 
 Result<Journal::Reader> Journal::read(std::uint32_t program, std::uint64_t number) {
   VARPULIS_CHECK(write());
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const std::uint64_t next = programs_.next(program);
   if (number > next) {
     return Error(ErrorCode::not_found, fmt::format("the journal in {} has entries of program {} up to number {}, and number {} is asked for", folder_,

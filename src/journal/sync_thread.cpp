@@ -8,7 +8,7 @@ SyncThread::SyncThread(Journal& journal, std::chrono::nanoseconds interval) : jo
 
 SyncThread::~SyncThread() {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     ends_ = true;
   }
   asked_.notify_one();
@@ -19,7 +19,7 @@ SyncThread::~SyncThread() {
 
 void SyncThread::ask(Waiter& waiter) {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (std::ranges::find(waiting_, &waiter) != waiting_.end()) return;
     waiting_.push_back(&waiter);
   }
@@ -28,23 +28,23 @@ void SyncThread::ask(Waiter& waiter) {
 
 void SyncThread::forget(Waiter& waiter) {
   // The thread may be telling it.
-  const std::lock_guard telling(telling_);
-  const std::lock_guard lock(mutex_);
+  const MutexLock telling(telling_);
+  const MutexLock lock(mutex_);
   std::erase(waiting_, &waiter);
   std::erase(served_, &waiter);
 }
 
 void SyncThread::run() {
-  std::unique_lock lock(mutex_);
+  MutexLock lock(mutex_);
   for (;;) {
-    asked_.wait(lock, [this] { return ends_ || !waiting_.empty(); });
+    asked_.wait(lock, [this]() VARPULIS_REQUIRES(mutex_) { return ends_ || !waiting_.empty(); });
     if (waiting_.empty()) return;
     served_ = std::exchange(waiting_, {});
     lock.unlock();
     // A failure is told by the journal itself, to all who use it.
     static_cast<void>(journal_.sync_entries());
     {
-      const std::lock_guard telling(telling_);
+      const MutexLock telling(telling_);
       lock.lock();
       const std::vector<Waiter*> told = std::exchange(served_, {});
       lock.unlock();
@@ -53,14 +53,14 @@ void SyncThread::run() {
     lock.lock();
     is_ahead_asked_ = true;
     ahead_asked_.notify_one();
-    if (interval_.count() > 0) asked_.wait_for(lock, interval_, [this] { return ends_; });
+    if (interval_.count() > 0) asked_.wait_for(lock, interval_, [this]() VARPULIS_REQUIRES(mutex_) { return ends_; });
   }
 }
 
 void SyncThread::run_ahead() {
-  std::unique_lock lock(mutex_);
+  MutexLock lock(mutex_);
   for (;;) {
-    ahead_asked_.wait(lock, [this] { return ends_ || is_ahead_asked_; });
+    ahead_asked_.wait(lock, [this]() VARPULIS_REQUIRES(mutex_) { return ends_ || is_ahead_asked_; });
     if (ends_) return;
     is_ahead_asked_ = false;
     lock.unlock();

@@ -1,10 +1,10 @@
 #pragma once
 // The disk takes its time, and whoever appends has other work meanwhile.
 #include <condition_variable>
-#include <mutex>
 #include <thread>
 #include <vector>
 
+#include "base/mutex.h"
 #include "journal/journal.h"
 
 namespace varpulis::journal {
@@ -39,13 +39,14 @@ class SyncThread {
 
   Journal& journal_;
   std::chrono::nanoseconds interval_;
-  std::mutex mutex_;
-  std::mutex telling_;  // taken before mutex_
+  Mutex mutex_;
+  Mutex telling_;  // taken before mutex_
   std::condition_variable asked_;
-  std::vector<Waiter*> waiting_, served_;  // by the next sync; by the one that goes on
+  std::vector<Waiter*> waiting_ VARPULIS_GUARDED_BY(mutex_);  // for the next sync
+  std::vector<Waiter*> served_ VARPULIS_GUARDED_BY(mutex_);   // by the one that goes on
   std::condition_variable ahead_asked_;
-  bool is_ahead_asked_ = false;
-  bool ends_ = false;
+  bool is_ahead_asked_ VARPULIS_GUARDED_BY(mutex_) = false;
+  bool ends_ VARPULIS_GUARDED_BY(mutex_) = false;
   // Last: they use the rest.
   std::thread thread_;
   std::thread ahead_thread_;  // makes the next file of the journal, which takes several syncs

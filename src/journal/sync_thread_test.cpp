@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/mutex.h"
 #include "journal/testing/memory_disk.h"
 
 namespace varpulis::journal {
@@ -11,23 +12,23 @@ namespace {
 class Told final : public SyncThread::Waiter {
  public:
   void synced() override {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     ++count_;
     came_.notify_all();
   }
   void wait_for(int count) {
-    std::unique_lock lock(mutex_);
-    came_.wait(lock, [&] { return count_ >= count; });
+    MutexLock lock(mutex_);
+    came_.wait(lock, [&]() VARPULIS_REQUIRES(mutex_) { return count_ >= count; });
   }
   [[nodiscard]] int count() {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     return count_;
   }
 
  private:
-  std::mutex mutex_;
+  Mutex mutex_;
   std::condition_variable came_;
-  int count_ = 0;
+  int count_ VARPULIS_GUARDED_BY(mutex_) = 0;
 };
 
 std::uint64_t append(Journal& journal, std::string_view text) { return (*journal.append(1, 0, std::span(&text, 1)))->place; }

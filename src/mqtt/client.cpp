@@ -2,9 +2,9 @@
 
 #include <atomic>
 #include <future>
-#include <mutex>
 
 #include "base/assert.h"
+#include "base/mutex.h"
 #include "mqtt/loss_watch.h"
 #include "mqtt/session.h"
 #include "net/backoff.h"
@@ -53,7 +53,7 @@ class Client::Work final : public net::Connection::Events,
     Publication publication = make_publication(topic, payload, qos, retain, version_);
     std::uint64_t number = 0;
     {
-      const std::lock_guard lock(outgoing_);
+      const MutexLock lock(outgoing_);
       // One that is larger than the limit goes alone.
       if (outgoing_bytes_ > 0 && outgoing_bytes_ + publication.bytes() > outgoing_max_bytes_) return std::nullopt;
       outgoing_bytes_ += publication.bytes();
@@ -65,7 +65,7 @@ class Client::Work final : public net::Connection::Events,
   }
   bool is_connected() const { return is_connected_; }
   std::string state() const {
-    const std::lock_guard lock(telling_);
+    const MutexLock lock(telling_);
     return state_;
   }
 
@@ -92,7 +92,7 @@ class Client::Work final : public net::Connection::Events,
   void attend() {
     is_called_.exchange(false);
     {
-      const std::lock_guard lock(outgoing_);
+      const MutexLock lock(outgoing_);
       std::swap(publications_, taken_);
     }
     for (Publication& publication : taken_) session_.publish(std::move(publication));
@@ -141,13 +141,13 @@ class Client::Work final : public net::Connection::Events,
     });
   }
   void say(std::string state) {
-    const std::lock_guard lock(telling_);
+    const MutexLock lock(telling_);
     state_ = std::move(state);
   }
   void free_outgoing() {
     const std::size_t freed = session_.take_freed_bytes();
     if (freed == 0) return;
-    const std::lock_guard lock(outgoing_);
+    const MutexLock lock(outgoing_);
     outgoing_bytes_ -= freed;
   }
 
@@ -211,12 +211,12 @@ class Client::Work final : public net::Connection::Events,
   std::atomic<std::uint64_t> acknowledged_ = 0;
   std::atomic<bool> is_paused_ = false;
   std::atomic<bool> is_connected_ = false;
-  std::mutex outgoing_;
-  std::vector<Publication> publications_;  // guarded by it, as the next two
-  std::size_t outgoing_bytes_ = 0;
-  std::uint64_t published_ = 0;
-  mutable std::mutex telling_;
-  std::string state_ = "not started";  // guarded by it
+  Mutex outgoing_;
+  std::vector<Publication> publications_ VARPULIS_GUARDED_BY(outgoing_);
+  std::size_t outgoing_bytes_ VARPULIS_GUARDED_BY(outgoing_) = 0;
+  std::uint64_t published_ VARPULIS_GUARDED_BY(outgoing_) = 0;
+  mutable Mutex telling_;
+  std::string state_ VARPULIS_GUARDED_BY(telling_) = "not started";
 
   // Of the network thread.
   net::Backoff backoff_;

@@ -1,10 +1,10 @@
-#include <mutex>
 #include <system_error>
 #include <thread>
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
 
+#include "base/mutex.h"
 #include "net/egress.h"
 #include "net/resolver_asio.h"
 
@@ -38,18 +38,18 @@ class Resolver::Service final : public boost::asio::execution_context::service {
 
  private:
   struct Desk {
-    std::mutex mutex;
-    boost::asio::io_context* context = nullptr;  // guarded by it, as the rest; null: it is gone
-    std::uint64_t last = 0;
-    std::map<std::uint64_t, Handler> handlers;
+    Mutex mutex;
+    boost::asio::io_context* context VARPULIS_GUARDED_BY(mutex) = nullptr;  // null: it is gone
+    std::uint64_t last VARPULIS_GUARDED_BY(mutex) = 0;
+    std::map<std::uint64_t, Handler> handlers VARPULIS_GUARDED_BY(mutex);
 
     std::uint64_t add(Handler handler) {
-      const std::lock_guard lock(mutex);
+      const MutexLock lock(mutex);
       handlers.emplace(++last, std::move(handler));
       return last;
     }
     void answer(std::uint64_t question, const boost::system::error_code& failure, const Places& places) {
-      const std::lock_guard lock(mutex);
+      const MutexLock lock(mutex);
       const auto handler = handlers.find(question);
       if (handler == handlers.end()) return;
       boost::asio::post(*context, [call = std::move(handler->second), failure, places] { call(failure, places); });
@@ -64,7 +64,7 @@ class Resolver::Service final : public boost::asio::execution_context::service {
   }
   void shutdown() noexcept override {
     std::map<std::uint64_t, Handler> dropped;  // outside the lock: a handler may own a Resolver
-    const std::lock_guard lock(desk_->mutex);
+    const MutexLock lock(desk_->mutex);
     dropped.swap(desk_->handlers);
     desk_->context = nullptr;
   }

@@ -105,7 +105,7 @@ WorkerThreads::WorkerThreads(const plan::Plan& plan, std::vector<WorkerPlan> wor
 
 WorkerThreads::~WorkerThreads() {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     stopping_ = true;
   }
   changed_.notify_all();
@@ -126,9 +126,10 @@ void WorkerThreads::pin(Worker& worker) {
 }
 
 void WorkerThreads::submit(std::unique_ptr<EpochTask> task) {
-  VARPULIS_ASSERT(tasks_.size() < epochs_in_flight_max);
+  VARPULIS_ASSERT(in_flight_ < epochs_in_flight_max);
+  ++in_flight_;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     Task& entry = tasks_.emplace_back();
     entry.work = std::move(task);
     entry.done.assign(plan_.stages.size() * shards_, false);
@@ -138,26 +139,27 @@ void WorkerThreads::submit(std::unique_ptr<EpochTask> task) {
 }
 
 std::unique_ptr<EpochTask> WorkerThreads::take_done(bool wait) {
-  std::unique_lock lock(mutex_);
+  MutexLock lock(mutex_);
   if (tasks_.empty()) return nullptr;
-  if (wait) changed_.wait(lock, [this] { return tasks_.front().left == 0; });
+  if (wait) changed_.wait(lock, [this]() VARPULIS_REQUIRES(mutex_) { return tasks_.front().left == 0; });
   if (tasks_.front().left > 0) return nullptr;
   std::unique_ptr<EpochTask> task = std::move(tasks_.front().work);
   tasks_.pop_front();
   ++first_;
+  --in_flight_;
   return task;
 }
 
 void WorkerThreads::run_worker(Worker& worker) {
-  std::unique_lock lock(mutex_);
+  MutexLock lock(mutex_);
   for (;;) {
-    changed_.wait(lock, [&] { return stopping_ || worker.next < first_ + tasks_.size(); });
+    changed_.wait(lock, [&]() VARPULIS_REQUIRES(mutex_) { return stopping_ || worker.next < first_ + tasks_.size(); });
     if (stopping_) return;
     // A deque keeps its elements in place while others come and go at its ends, and this one stays until its stages are done.
     Task& task = tasks_[static_cast<std::size_t>(worker.next - first_)];
     for (const ShardOfStage stage : worker.plan.work) {
       const std::size_t first = stage.shard * plan_.stages.size();
-      changed_.wait(lock, [&] {
+      changed_.wait(lock, [&]() VARPULIS_REQUIRES(mutex_) {
         return stopping_ ||
                std::ranges::all_of(plan_.stages[stage.rank].upstream, [&](std::uint32_t producer) { return task.done[first + producer]; });
       });

@@ -5,12 +5,12 @@
 #include <deque>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <span>
 #include <string>
 #include <thread>
 #include <vector>
 
+#include "base/mutex.h"
 #include "runtime/batch_scheduler.h"
 #include "runtime/deadline_scheduler.h"
 #include "runtime/epoch_task.h"
@@ -52,7 +52,7 @@ class WorkerThreads {
   void submit(std::unique_ptr<EpochTask> task);
   /// The oldest task if it is done; waits for it if `wait`. Null when there is none, or it is not done.
   [[nodiscard]] std::unique_ptr<EpochTask> take_done(bool wait);
-  [[nodiscard]] std::size_t in_flight() const { return tasks_.size(); }
+  [[nodiscard]] std::size_t in_flight() const { return in_flight_; }
   /// What could not be had: cores that this machine lacks.
   [[nodiscard]] const std::vector<std::string>& notes() const { return notes_; }
   [[nodiscard]] std::size_t count() const { return workers_.size(); }
@@ -75,11 +75,12 @@ class WorkerThreads {
   std::size_t shards_ = 1;          // of the component that has most
   std::size_t work_ = 0;            // of all workers
   RunStage run_stage_;
-  std::mutex mutex_;
+  std::size_t in_flight_ = 0;  // the size of tasks_, for the thread that submits and takes them
+  Mutex mutex_;
   std::condition_variable changed_;
-  std::deque<Task> tasks_;          // the oldest first; elements stay where they are
-  std::uint64_t first_ = 0;         // number of tasks_.front()
-  bool stopping_ = false;
+  std::deque<Task> tasks_ VARPULIS_GUARDED_BY(mutex_);   // the oldest first; elements stay where they are
+  std::uint64_t first_ VARPULIS_GUARDED_BY(mutex_) = 0;  // number of tasks_.front()
+  bool stopping_ VARPULIS_GUARDED_BY(mutex_) = false;
   std::deque<Worker> workers_;
   std::vector<std::string> notes_;
 };

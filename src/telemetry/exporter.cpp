@@ -2,8 +2,8 @@
 
 #include <condition_variable>
 #include <future>
-#include <mutex>
 
+#include "base/mutex.h"
 #include "net/loop.h"
 #include "telemetry/otlp_channel.h"
 #include "telemetry/waiting_metrics.h"
@@ -62,7 +62,7 @@ struct Exporter::Work {
   }
   void note_idle() {
     if (!is_finishing || !std::ranges::all_of(channels, [](const std::unique_ptr<OtlpChannel>& channel) { return channel->is_idle(); })) return;
-    const std::scoped_lock lock(finishing);
+    const MutexLock lock(finishing);
     is_idle = true;
     changed.notify_all();
   }
@@ -71,8 +71,8 @@ struct Exporter::Work {
       is_finishing = true;
       for (const std::unique_ptr<OtlpChannel>& channel : channels) channel->finish();
     });
-    std::unique_lock lock(finishing);
-    if (changed.wait_for(lock, limit, [this] { return is_idle; })) return;
+    MutexLock lock(finishing);
+    if (changed.wait_for(lock, limit, [this]() VARPULIS_REQUIRES(finishing) { return is_idle; })) return;
     lock.unlock();
     on_network_thread([this] { give_up(); });
   }
@@ -99,9 +99,9 @@ struct Exporter::Work {
   std::array<std::unique_ptr<OtlpChannel>, kinds> channels;  // of the network thread, as is the next one
   bool is_finishing = false;
 
-  std::mutex finishing;
+  Mutex finishing;
   std::condition_variable changed;
-  bool is_idle = false;  // nothing is left
+  bool is_idle VARPULIS_GUARDED_BY(finishing) = false;  // nothing is left
 };
 
 Exporter::Exporter(net::Loop& loop, const OtlpSettings& settings, std::string_view version, Clock& clock,

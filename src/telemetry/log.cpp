@@ -83,7 +83,7 @@ void Log::write(LogLevel level, std::string_view target, std::string_view messag
   const std::int64_t time = clock_.date();
   const std::string line = (options_.format == LogFormat::json ? json_line : text_line)(time, level, target, message, fields, trace);
   {
-    const std::scoped_lock lock(writing_);
+    const MutexLock lock(writing_);
     options_.write(line);
   }
   if (options_.also == nullptr) return;

@@ -9,6 +9,7 @@
 #include <variant>
 
 #include "base/clock.h"
+#include "base/mutex.h"
 #include "telemetry/log_filter.h"
 #include "telemetry/record.h"
 
@@ -51,8 +52,8 @@ class Log {
  private:
   Clock& clock_;
   Options options_;
-  mutable std::shared_mutex filtering_;
-  std::mutex writing_;
+  mutable std::shared_mutex filtering_;  // of options_.filter
+  Mutex writing_;                        // held while options_.write runs
 };
 
 }  // namespace varpulis::telemetry

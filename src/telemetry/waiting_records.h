@@ -2,9 +2,9 @@
 // Records on their way from all threads to the network thread.
 #include <algorithm>
 #include <cstddef>
-#include <mutex>
 #include <vector>
 
+#include "base/mutex.h"
 #include "telemetry/record.h"
 
 namespace varpulis::telemetry {
@@ -25,7 +25,7 @@ class WaitingRecords {
   /// Any thread.
   Added add(Record&& record) {
     const std::size_t bytes = bytes_of(record);
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     if (records_.size() >= records_max || bytes_ + bytes > bytes_max) return {.is_kept = false, .count = records_.size()};
     records_.push_back(std::move(record));
     bytes_ += bytes;
@@ -33,7 +33,7 @@ class WaitingRecords {
   }
   /// The oldest ones.
   [[nodiscard]] std::vector<Record> take(std::size_t count_max) {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     const auto end = records_.begin() + static_cast<std::ptrdiff_t>(std::min(count_max, records_.size()));
     std::vector<Record> taken(std::make_move_iterator(records_.begin()), std::make_move_iterator(end));
     records_.erase(records_.begin(), end);
@@ -41,14 +41,14 @@ class WaitingRecords {
     return taken;
   }
   [[nodiscard]] std::size_t count() {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     return records_.size();
   }
 
  private:
-  std::mutex mutex_;
-  std::vector<Record> records_;
-  std::size_t bytes_ = 0;
+  Mutex mutex_;
+  std::vector<Record> records_ VARPULIS_GUARDED_BY(mutex_);
+  std::size_t bytes_ VARPULIS_GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace varpulis::telemetry

@@ -1,8 +1,9 @@
 #pragma once
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "base/mutex.h"
 
 namespace varpulis::app {
 
@@ -17,9 +18,10 @@ class KnownSecrets {
 
  private:
   static constexpr std::size_t bytes_min = 4;
-  mutable std::mutex mutex_;
-  std::vector<std::string> secrets_;  // the longest first: one may contain another
-  std::vector<std::string> encoded_;  // what base64 makes of them, wherever they stand in the text that it encodes
+  mutable Mutex mutex_;
+  std::vector<std::string> secrets_ VARPULIS_GUARDED_BY(mutex_);  // the longest first: one may contain another
+  // What base64 makes of them, wherever they stand in the text that it encodes.
+  std::vector<std::string> encoded_ VARPULIS_GUARDED_BY(mutex_);
 };
 
 }  // namespace varpulis::app

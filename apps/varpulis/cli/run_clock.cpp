@@ -1,18 +1,18 @@
 #include "apps/varpulis/cli/run_clock.h"
 
 #include <chrono>
-#include <mutex>
 #include <thread>
 
 #include <time.h>
 
+#include "base/mutex.h"
 #include "live/calendar.h"
 
 namespace varpulis::app {
 namespace {
 
-std::mutex calendar_mutex;
-live::Calendar calendar;  // guarded by it
+Mutex calendar_mutex;
+live::Calendar calendar VARPULIS_GUARDED_BY(calendar_mutex);
 
 std::int64_t reading_of(clockid_t clock) {
   timespec time{};
@@ -21,7 +21,7 @@ std::int64_t reading_of(clockid_t clock) {
 }
 
 std::int64_t believed_date() {
-  const std::lock_guard lock(calendar_mutex);
+  const MutexLock lock(calendar_mutex);
   for (;;) {
     const std::int64_t elapsed = reading_of(CLOCK_BOOTTIME), date = reading_of(CLOCK_REALTIME);
     // A process that was held up between the two readings would see a jump.
@@ -32,13 +32,13 @@ std::int64_t believed_date() {
 }  // namespace
 
 std::uint64_t clock_jumps() {
-  const std::lock_guard lock(calendar_mutex);
+  const MutexLock lock(calendar_mutex);
   return calendar.jumps();
 }
 
 std::vector<std::string> clock_news() {
   static_cast<void>(believed_date());
-  const std::lock_guard lock(calendar_mutex);
+  const MutexLock lock(calendar_mutex);
   return calendar.take_news();
 }
 

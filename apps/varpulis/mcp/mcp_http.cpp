@@ -2,12 +2,12 @@
 
 #include <condition_variable>
 #include <deque>
-#include <mutex>
 
 #include "apps/varpulis/cli/listen_address.h"
 #include "apps/varpulis/cli/random_text.h"
 #include "apps/varpulis/cli/version.h"
 #include "apps/varpulis/server/server_settings.h"
+#include "base/mutex.h"
 #include "data/text.h"
 #include "net/credentials.h"
 #include "net/http_server.h"
@@ -41,8 +41,9 @@ class Requests final : public net::HttpHandler {
 
   /// The next one; none: there was none for a while.
   [[nodiscard]] std::optional<Request> next() {
-    std::unique_lock lock(mutex_);
-    if (!came_.wait_for(lock, look_interval, [this] { return !waiting_.empty(); })) return std::nullopt;
+    MutexLock lock(mutex_);
+    const auto has_come = [this]() VARPULIS_REQUIRES(mutex_) { return !waiting_.empty(); };
+    if (!came_.wait_for(lock, look_interval, has_come)) return std::nullopt;
     Request request = std::move(waiting_.front());
     waiting_.pop_front();
     return request;
@@ -62,7 +63,7 @@ class Requests final : public net::HttpHandler {
     }
     if (request.method != "POST") return refusal(405, "messages are sent by POST; there is no stream of events, and no session to end", "Allow: POST\r\n" + origins_.headers(origin));
     if (!has_key(request.headers["Authorization"])) return refusal(401, "the key is missing or wrong: send the header `Authorization: Bearer KEY`", "WWW-Authenticate: Bearer\r\n" + origins_.headers(origin));
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (waiting_.size() >= waiting_max) return refusal(503, fmt::format("{} requests wait already", waiting_max), "Retry-After: 1\r\n");
     return std::nullopt;
   }
@@ -70,7 +71,7 @@ class Requests final : public net::HttpHandler {
     const auto text = [&](std::string_view name) { return std::string(request.headers[name]); };
     Request taken{.number = number, .body = {}, .origin = text("Origin"), .headers = {.version = text("MCP-Protocol-Version"), .method = text("Mcp-Method"), .name = text("Mcp-Name")}};
     taken.body = std::move(request.body);
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     waiting_.push_back(std::move(taken));
     came_.notify_one();
   }
@@ -83,9 +84,9 @@ class Requests final : public net::HttpHandler {
   const std::string key_;
   const bool is_for_this_machine_;
   const server::Origins origins_;  // pages of this machine
-  std::mutex mutex_;
+  Mutex mutex_;
   std::condition_variable came_;
-  std::deque<Request> waiting_;
+  std::deque<Request> waiting_ VARPULIS_GUARDED_BY(mutex_);
 };
 
 }  // namespace

@@ -10,14 +10,14 @@ class MemoryFile final : public File {
       : disk_(disk), path_(std::move(path)), content_(std::move(content)), life_(disk.life_) {}
 
   Result<std::size_t> read(std::uint64_t offset, std::span<char> into) override {
-    const std::lock_guard lock(disk_.mutex_);
+    const MutexLock lock(disk_.mutex_);
     VARPULIS_CHECK(disk_.check_call(life_, false));
     const std::string& bytes = content_->now;
     if (offset >= bytes.size()) return std::size_t{0};
     return bytes.copy(into.data(), into.size(), offset);
   }
   Result<std::size_t> write(std::uint64_t offset, std::string_view bytes) override {
-    const std::lock_guard lock(disk_.mutex_);
+    const MutexLock lock(disk_.mutex_);
     const MemoryDisk::Fate fate = disk_.next_call(life_, true);
     if (fate == MemoryDisk::Fate::dead) return failed("write");
     std::size_t size = bytes.size();
@@ -28,7 +28,7 @@ class MemoryFile final : public File {
     return size;
   }
   Result<void> sync() override {
-    const std::lock_guard lock(disk_.mutex_);
+    const MutexLock lock(disk_.mutex_);
     const MemoryDisk::Fate fate = disk_.next_call(life_, true);
     if (fate == MemoryDisk::Fate::stops || fate == MemoryDisk::Fate::dead) return failed("sync");
     for (std::size_t sector = 0; sector < content_->is_unsynced.size(); ++sector) {
@@ -42,7 +42,7 @@ class MemoryFile final : public File {
     return {};
   }
   Result<void> reserve(std::uint64_t bytes) override {
-    const std::lock_guard lock(disk_.mutex_);
+    const MutexLock lock(disk_.mutex_);
     VARPULIS_CHECK(disk_.check_call(life_, true));
     std::string& now = content_->now;
     if (bytes <= now.size()) return {};
@@ -51,14 +51,14 @@ class MemoryFile final : public File {
     return {};
   }
   Result<std::uint64_t> size() override {
-    const std::lock_guard lock(disk_.mutex_);
+    const MutexLock lock(disk_.mutex_);
     VARPULIS_CHECK(disk_.check_call(life_, false));
     return std::uint64_t{content_->now.size()};
   }
 
  private:
   [[nodiscard]] Error failed(std::string_view what) const { return Error(ErrorCode::io, fmt::format("cannot {} {}", what, path_)); }
-  void put(std::uint64_t offset, std::string_view bytes) {
+  void put(std::uint64_t offset, std::string_view bytes) VARPULIS_REQUIRES(disk_.mutex_) {
     std::string& now = content_->now;
     if (now.size() < offset + bytes.size()) now.resize(offset + bytes.size());
     now.replace(offset, bytes.size(), bytes);
@@ -83,7 +83,7 @@ class MemoryLock final : public Lock {
  public:
   MemoryLock(MemoryDisk& disk, std::string path) : disk_(disk), path_(std::move(path)), life_(disk.life_) {}
   ~MemoryLock() override {
-    const std::lock_guard lock(disk_.mutex_);
+    const MutexLock lock(disk_.mutex_);
     if (life_ == disk_.life_) disk_.locks_.erase(path_);
   }
 
@@ -147,12 +147,12 @@ void MemoryDisk::start_again() {
 }
 
 void MemoryDisk::end_process() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   start_again();
 }
 
 void MemoryDisk::lose_power() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   start_again();
   const std::uint64_t done = random_.below(changes_.size() + 1);
   for (std::size_t i = 0; i < done; ++i) apply(names_on_disk_, changes_[i]);
@@ -175,14 +175,14 @@ std::uint64_t MemoryDisk::taken() const {
 }
 
 Result<std::unique_ptr<File>> MemoryDisk::create(const std::string& path) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   VARPULIS_CHECK(check_call(life_, true));
   change({.name = path, .content = std::make_shared<Content>(), .old_name = {}});
   return std::unique_ptr<File>(std::make_unique<MemoryFile>(*this, path, names_[path]));
 }
 
 Result<std::unique_ptr<File>> MemoryDisk::open(const std::string& path) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   VARPULIS_CHECK(check_call(life_, false));
   const auto found = names_.find(path);
   if (found == names_.end()) return Error(ErrorCode::not_found, fmt::format("there is no {}", path));
@@ -190,7 +190,7 @@ Result<std::unique_ptr<File>> MemoryDisk::open(const std::string& path) {
 }
 
 Result<void> MemoryDisk::rename(const std::string& from, const std::string& to) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   VARPULIS_CHECK(check_call(life_, true));
   const auto found = names_.find(from);
   if (found == names_.end()) return Error(ErrorCode::not_found, fmt::format("there is no {}", from));
@@ -199,7 +199,7 @@ Result<void> MemoryDisk::rename(const std::string& from, const std::string& to) 
 }
 
 Result<void> MemoryDisk::remove(const std::string& path) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   VARPULIS_CHECK(check_call(life_, true));
   if (!names_.contains(path)) return Error(ErrorCode::not_found, fmt::format("there is no {}", path));
   change({.name = path, .content = nullptr, .old_name = {}});
@@ -207,12 +207,12 @@ Result<void> MemoryDisk::remove(const std::string& path) {
 }
 
 Result<void> MemoryDisk::make_folder(const std::string&) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return check_call(life_, true);
 }
 
 Result<void> MemoryDisk::sync_folder(const std::string&) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   VARPULIS_CHECK(check_call(life_, true));
   changes_.clear();
   names_on_disk_ = names_;
@@ -220,7 +220,7 @@ Result<void> MemoryDisk::sync_folder(const std::string&) {
 }
 
 Result<std::vector<std::string>> MemoryDisk::list(const std::string& folder) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   VARPULIS_CHECK(check_call(life_, false));
   std::vector<std::string> names;
   for (const auto& [name, content] : names_) {
@@ -230,21 +230,21 @@ Result<std::vector<std::string>> MemoryDisk::list(const std::string& folder) {
 }
 
 Result<Disk::Locked> MemoryDisk::lock(const std::string& path) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   VARPULIS_CHECK(check_call(life_, true));
   if (!locks_.emplace(path, life_).second) return Locked{.lock = nullptr, .holder = 1};
   return Locked{.lock = std::make_unique<MemoryLock>(*this, path)};
 }
 
 Result<std::uint64_t> MemoryDisk::free_bytes(const std::string&) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   VARPULIS_CHECK(check_call(life_, false));
   const std::uint64_t taken_bytes = taken();
   return room_bytes_ - std::min(room_bytes_, taken_bytes);
 }
 
 std::string& MemoryDisk::bytes(const std::string& path) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   std::shared_ptr<Content>& content = names_[path];
   if (!content) content = std::make_shared<Content>();
   names_on_disk_[path] = content;

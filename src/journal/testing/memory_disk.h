@@ -4,10 +4,10 @@
 #include <cstdint>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <vector>
 
+#include "base/mutex.h"
 #include "journal/disk.h"
 
 namespace varpulis::journal::testing {
@@ -35,13 +35,28 @@ class MemoryDisk final : public Disk {
   explicit MemoryDisk(std::uint64_t seed, std::uint64_t room_bytes = std::uint64_t{1} << 40U) : random_(seed), room_bytes_(room_bytes) {}
 
   /// The so-many-th call from now on does not return properly, nor does any after it, until lose_power() or end_process().
-  void stop_after(std::uint64_t calls) { stop_at_ = calls_ + calls; }
+  void stop_after(std::uint64_t calls) {
+    const MutexLock lock(mutex_);
+    stop_at_ = calls_ + calls;
+  }
   /// The so-many-th call from now on fails, if it changes something.
-  void fail_after(std::uint64_t calls) { fail_at_ = calls_ + calls; }
-  void set_short_writes(bool short_writes) { short_writes_ = short_writes; }
+  void fail_after(std::uint64_t calls) {
+    const MutexLock lock(mutex_);
+    fail_at_ = calls_ + calls;
+  }
+  void set_short_writes(bool short_writes) {
+    const MutexLock lock(mutex_);
+    short_writes_ = short_writes;
+  }
   /// Something that was asked for has not been done.
-  [[nodiscard]] bool has_failed() const { return has_failed_; }
-  [[nodiscard]] std::uint64_t calls() const { return calls_; }
+  [[nodiscard]] bool has_failed() const {
+    const MutexLock lock(mutex_);
+    return has_failed_;
+  }
+  [[nodiscard]] std::uint64_t calls() const {
+    const MutexLock lock(mutex_);
+    return calls_;
+  }
 
   /// The machine starts again. Of what was not synced, any sector is there or not, and of names the changes up to some moment. Files that are open
   /// can't be used any more.
@@ -80,24 +95,28 @@ class MemoryDisk final : public Disk {
   };
   enum class Fate { fine, fails, stops, dead };
 
-  Fate next_call(std::uint64_t life, bool changes);
+  Fate next_call(std::uint64_t life, bool changes) VARPULIS_REQUIRES(mutex_);
   /// An error where the call is not to be done.
-  Result<void> check_call(std::uint64_t life, bool changes);
-  void change(Change change);
+  Result<void> check_call(std::uint64_t life, bool changes) VARPULIS_REQUIRES(mutex_);
+  void change(Change change) VARPULIS_REQUIRES(mutex_);
   static void apply(Names& names, const Change& change);
-  void start_again();
-  [[nodiscard]] std::uint64_t taken() const;
+  void start_again() VARPULIS_REQUIRES(mutex_);
+  [[nodiscard]] std::uint64_t taken() const VARPULIS_REQUIRES(mutex_);
 
-  std::mutex mutex_;
-  Random random_;
+  mutable Mutex mutex_;
+  Random random_ VARPULIS_GUARDED_BY(mutex_);
   std::uint64_t room_bytes_;
-  std::uint64_t life_ = 0;  // files and locks of an earlier one are dead
-  std::uint64_t calls_ = 0;
-  std::uint64_t stop_at_ = UINT64_MAX, fail_at_ = UINT64_MAX;
-  bool has_stopped_ = false, has_failed_ = false, short_writes_ = false;
-  Names names_, names_on_disk_;
-  std::vector<Change> changes_;  // of names, since the folder was synced
-  std::map<std::string, std::uint64_t> locks_;
+  std::uint64_t life_ VARPULIS_GUARDED_BY(mutex_) = 0;  // files and locks of an earlier one are dead
+  std::uint64_t calls_ VARPULIS_GUARDED_BY(mutex_) = 0;
+  std::uint64_t stop_at_ VARPULIS_GUARDED_BY(mutex_) = UINT64_MAX;
+  std::uint64_t fail_at_ VARPULIS_GUARDED_BY(mutex_) = UINT64_MAX;
+  bool has_stopped_ VARPULIS_GUARDED_BY(mutex_) = false;
+  bool has_failed_ VARPULIS_GUARDED_BY(mutex_) = false;
+  bool short_writes_ VARPULIS_GUARDED_BY(mutex_) = false;
+  Names names_ VARPULIS_GUARDED_BY(mutex_);
+  Names names_on_disk_ VARPULIS_GUARDED_BY(mutex_);
+  std::vector<Change> changes_ VARPULIS_GUARDED_BY(mutex_);  // of names, since the folder was synced
+  std::map<std::string, std::uint64_t> locks_ VARPULIS_GUARDED_BY(mutex_);
 };
 
 }  // namespace varpulis::journal::testing
