@@ -5,6 +5,7 @@ import time
 
 import cookbook
 import forbidden
+import formatting
 import layers
 import links
 import registration
@@ -12,7 +13,7 @@ import rules
 import tree
 
 CHECKS = {"layers": layers.check, "forbidden": forbidden.check, "registration": registration.check, "tree": tree.check,
-          "links": links.check, "rules": rules.check, "cookbook": cookbook.check}
+          "links": links.check, "rules": rules.check, "cookbook": cookbook.check, "formatting": formatting.check}
 
 
 def main():

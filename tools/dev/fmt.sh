@@ -1,5 +1,5 @@
 # usage: ./dev fmt [--all] [--check]
-# format the changed C++ files, or all; --check only tells
+# format the new lines of C++, as lint wants them, or all files; --check only tells
 all=false
 check=()
 for argument in "$@"; do
@@ -9,11 +9,6 @@ for argument in "$@"; do
     *) fail "fmt knows --all and --check, found $argument" ;;
   esac
 done
-require format
-if $all; then
-  files=$(git ls-files -- '*.cpp' '*.h')
-else
-  files=$(git diff --name-only --diff-filter=d HEAD -- '*.cpp' '*.h'; git ls-files --others --exclude-standard -- '*.cpp' '*.h')
-fi
-[ -n "$files" ] || { say "no C++ file has changed (--all takes every one)"; exit 0; }
-xargs -r "clang-format-$clang" -i "${check[@]}" <<<"$files"
+require lint
+$all || exec python3 tools/formatting.py "$@"
+git ls-files -- '*.cpp' '*.h' ':!editors/' ':!tools/dev/shared/templates/' | xargs -r "clang-format-$clang" -i "${check[@]}"

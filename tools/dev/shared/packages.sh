@@ -17,12 +17,11 @@ packages_of() {
       if ! dpkg-query -W -f '${db:Status-Status} ${Provides}\n' 2>/dev/null | grep -q '^installed .*system-log-daemon'; then echo syslog-ng-core; fi
       # A browser looks at the pages that we write. Ubuntu has no package of it.
       if grep -qs '^ID=debian' /etc/os-release; then echo chromium; fi ;;
-    lint) echo git python3 ;;
+    lint) echo git python3 "clang-format-$clang" ;;
     package) echo dpkg-dev file ;;
     roots) echo debootstrap util-linux ;;
     bench) echo libbenchmark-dev libsimdjson-dev ;;
     compare) echo git valgrind ;;
-    format) echo git "clang-format-$clang" ;;
     clang) echo "clang-$clang" "lld-$clang" "libclang-rt-$clang-dev" ;;
     tidy) echo git python3 python3-pip "clang-$clang" "clang-tidy-$clang" ;;
     next) echo build-essential libcli11-dev robin-map-dev libmsgpack-cxx-dev ;;  # of work under way
