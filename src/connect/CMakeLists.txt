@@ -2,5 +2,15 @@ find_package(Threads REQUIRED)
 
 varpulis_left_out(without)
 varpulis_library(connect DEPS catalog client codec mqtt LINKS Threads::Threads WITHOUT ${without})
-varpulis_extensions(connect connector NAMES
-  amqp console database elasticsearch email file grpc http kafka kinesis mqtt nats postgres_cdc pulsar redis redis_stream rest s3 slack splunk_hec syslog websocket)
+
+# Each file <name>.cpp that defines <name>_connector() is a type.
+file(GLOB sources CONFIGURE_DEPENDS *.cpp)
+set(types "")
+foreach(source IN LISTS sources)
+  cmake_path(GET source STEM name)
+  file(STRINGS ${source} definition REGEX "ConnectorDescriptor ${name}_connector[(]")
+  if(definition)
+    list(APPEND types ${name})
+  endif()
+endforeach()
+varpulis_extensions(connect connector NAMES ${types})
