@@ -1,45 +1,129 @@
 """Lints what recent commits brought: clang-tidy on the C++ lines they touched, ruff on the Python files, mypy on the new ones.
 
-Older lines are left as they are.   usage: new_code.py SINCE BUILD_FOLDER CLANG_TIDY [--jobs N]
+Older lines are left as they are. C++ files that have passed are noted in BUILD/tidy/passed, and not read again while their inputs stay.
 """
 from __future__ import annotations
 
 import argparse
 import concurrent.futures
+import hashlib
 import json
+import os
 import pathlib
 import re
 import subprocess
 import sys
+import time
+
+import changes
+import tidy_units
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
-HUNK = re.compile(r"^@@ -\S+ \+(\d+)(?:,(\d+))? @@")
+NOISE = re.compile(r"^(?:\d+ (?:warning|error)s? .*generated|Suppressed |Use -header-filter|\d+ warnings? treated as error).*\n", re.MULTILINE)
+FINDING = re.compile(r"^(\S+?):\d+:\d+: (?:error|warning): ", re.MULTILINE)
 
 
-def git(*arguments: str) -> str:
-    return subprocess.run(["git", *arguments], cwd=ROOT, capture_output=True, text=True, check=True).stdout
+def run(command: list[str], root: pathlib.Path) -> tuple[bool, str]:
+    """Whether it has passed, and what it has said."""
+    done = subprocess.run(command, cwd=root, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+    return done.returncode == 0, NOISE.sub("", done.stdout.decode(errors="replace"))
 
 
-def touched_lines(diff: str) -> dict[str, list[list[int]]]:
-    """The lines that a diff without context adds or changes, as ranges, by file."""
-    files: dict[str, list[list[int]]] = {}
-    current: list[list[int]] = []
-    for line in diff.splitlines():
-        if line.startswith("+++ "):
-            name = line[4:].removeprefix("b/")
-            current = [] if name == "/dev/null" else files.setdefault(name, [])
-        elif found := HUNK.match(line):
-            first, count = int(found.group(1)), int(found.group(2) or 1)
-            if count > 0:
-                current.append([first, first + count - 1])
-    return {name: ranges for name, ranges in files.items() if ranges}
+class Tidy:
+    """Runs clang-tidy over groups of files, and prints each result as it comes."""
+
+    def __init__(self, sources: tidy_units.Sources, build: pathlib.Path, program: str) -> None:
+        self.sources, self.build, self.program = sources, build, program
+        self.passed = build / "tidy" / "passed"
+        self.passed.mkdir(parents=True, exist_ok=True)
+        self.configuration = sources.root / ".clang-tidy"
+        self.settings = run([program, "--version"], sources.root)[1] + self.configuration.read_text() + pathlib.Path(__file__).read_text()
+
+    def note_of(self, name: str) -> pathlib.Path:
+        return self.passed / self.sources.fingerprint(name, self.settings)
+
+    def unit_of(self, group: list[str]) -> pathlib.Path:
+        if len(group) == 1:
+            return self.sources.root / group[0]
+        unit = self.build / "tidy" / f"group_{hashlib.sha256(repr(group).encode()).hexdigest()[:12]}.cpp"
+        unit.write_text("".join(f'#include "{self.sources.root / name}"\n' for name in group))
+        return unit
+
+    def misfits(self, group: list[str]) -> list[str]:
+        """The files in which the compiler finds errors when they stand together. clang-tidy would take ten times as long to tell."""
+        unit = self.unit_of(group)
+        compiles, said = run([*self.sources.commands[group[0]], "-fsyntax-only", "-w", "-ferror-limit=0", str(unit)], self.sources.root)
+        found, current = set(), None
+        for line in said.splitlines():
+            if included := re.match(rf"In file included from {re.escape(str(unit))}:(\d+):", line):
+                current = group[int(included.group(1)) - 1]
+            elif " error: " in line:
+                found.add(current)
+        return [] if compiles else [name for name in group if name in found] or group
+
+    def command(self, group: list[str]) -> list[str]:
+        inputs = {each for name in group for each in self.sources.inputs(name)}
+        only = [{"name": str(self.sources.root / name), "lines": lines} for name, lines in self.sources.changed.items() if name in inputs]
+        # The files of a group count as headers; the filter of lines leaves out all others. Warnings of the compiler are the build's matter.
+        command = [self.program, "--quiet", f"--config-file={self.configuration}", "--warnings-as-errors=*", "--header-filter=.*",
+                   f"--line-filter={json.dumps(only)}", "--extra-arg=-Wno-error", str(self.unit_of(group))]
+        compiler = self.sources.commands.get(group[0])
+        return [*command, "-p", str(self.build)] if compiler is None else [*command, "--", *compiler[1:]]
+
+    def read(self, group: list[str]) -> tuple[list[list[str]], list[str], str]:
+        """The groups to be read in its place, the files that have failed, and the report."""
+        start = time.monotonic()
+        title = group[0] + (f" and {len(group) - 1} more" if len(group) > 1 else "")
+        if len(group) > 1 and (alone := self.misfits(group)):
+            rest = [name for name in group if name not in alone]
+            return [[name] for name in alone] + ([rest] if rest else []), [], f"{title}: do not compile together; alone: {' '.join(alone)}"
+        has_passed, said = run(self.command(group), self.sources.root)
+        found = {os.path.relpath(self.sources.root / path, self.sources.root) for path in FINDING.findall(said)}
+        failed = [] if has_passed else [name for name in group if found & self.sources.inputs(name)] or group
+        for name in set(group) - set(failed):
+            self.note_of(name).touch()
+        title += f", {time.monotonic() - start:.0f} s"
+        return [], failed, f"{title}: passed" if has_passed else f"{title}: failed\n{said}"
+
+    def read_all(self, groups: list[list[str]], jobs: int) -> list[str]:
+        """The files that have failed."""
+        failed: list[str] = []
+        done = 0
+        pool = concurrent.futures.ThreadPoolExecutor(jobs)
+        try:
+            left = {pool.submit(self.read, group) for group in groups}
+            while left:
+                ready, left = concurrent.futures.wait(left, return_when=concurrent.futures.FIRST_COMPLETED)
+                total = done + len(ready) + len(left)
+                for future in ready:
+                    instead, failures, report = future.result()
+                    left |= {pool.submit(self.read, group) for group in instead}
+                    failed += failures
+                    done, total = done + 1, total + len(instead)
+                    print(f"[{done}/{total}] {report}", flush=True)
+        finally:
+            pool.shutdown(cancel_futures=True)  # or Ctrl-C would wait for all that are left
+        return failed
 
 
-def run(command: list[str]) -> tuple[int, str]:
-    done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
-    noise = re.compile(r"^\d+ warnings? generated|^Suppressed |^Use -header-filter")
-    errors = [line for line in done.stderr.splitlines() if not noise.match(line)]
-    return done.returncode, done.stdout + "".join(line + "\n" for line in errors if done.returncode != 0)
+def mypy_batches(root: pathlib.Path, files: list[str]) -> list[list[str]]:
+    """One, unless modules in the folders of the files are called alike: scripts import their neighbours by name alone."""
+    batches: list[tuple[set[str], list[str]]] = []
+    for folder in sorted({os.path.dirname(name) for name in files}):
+        modules = {file.name for file in (root / folder).glob("*.py")}
+        batch = next((each for each in batches if each[0].isdisjoint(modules)), None)
+        if batch is None:
+            batches.append(batch := (set(), []))
+        batch[0].update(modules)
+        batch[1].extend(name for name in files if os.path.dirname(name) == folder)
+    return [names for _, names in batches]
+
+
+def python_commands(changed: dict[str, changes.Change], build: pathlib.Path) -> list[list[str]]:
+    mypy = ["mypy", "--strict", "--follow-imports=silent", f"--cache-dir={build / 'tidy' / 'mypy'}"]
+    new = sorted(name for name, change in changed.items() if change.is_new)
+    ruff = [["ruff", "check", "--no-cache", *sorted(changed)]] if changed else []
+    return ruff + [mypy + batch for batch in mypy_batches(ROOT, new)]
 
 
 def main() -> int:
@@ -47,26 +131,37 @@ def main() -> int:
     parser.add_argument("since")
     parser.add_argument("build")
     parser.add_argument("tidy")
+    parser.add_argument("paths", nargs="*", help="only these files and folders")
     parser.add_argument("--jobs", type=int, default=2)
-    arguments = parser.parse_args()
+    parser.add_argument("--list", action="store_true", help="only tell which files would be read together")
+    arguments = parser.parse_intermixed_args()
+    build = ROOT / arguments.build
 
-    touched = touched_lines(git("diff", "--unified=0", "--no-color", arguments.since, "--", "*.cpp", "*.h"))
-    only = json.dumps([{"name": name, "lines": ranges} for name, ranges in sorted(touched.items())])
-    commands = [[arguments.tidy, "-p", arguments.build, "--quiet", "--warnings-as-errors=*", f"--line-filter={only}", name]
-                for name in sorted(touched) if name.endswith(".cpp")]
-    python = git("diff", "--name-only", "--diff-filter=d", arguments.since, "--", "*.py").split()
-    new_python = git("diff", "--name-only", "--diff-filter=A", arguments.since, "--", "*.py").split()
-    if python:
-        commands.append([sys.executable, "-m", "ruff", "check", *python])
-    commands += [[sys.executable, "-m", "mypy", "--strict", "--no-incremental", file] for file in new_python]
+    def changed(*patterns: str) -> dict[str, changes.Change]:
+        # Chosen afterwards: git finds a rename only if it looks at both names.
+        return {name: change for name, change in changes.since(ROOT, arguments.since, *patterns).items()
+                if any(pathlib.Path(name).is_relative_to(path) for path in arguments.paths or ["."])}
 
-    failed = 0
-    with concurrent.futures.ThreadPoolExecutor(arguments.jobs) as pool:
-        for command, (code, text) in zip(commands, pool.map(run, commands), strict=True):
-            if code != 0:
-                failed += 1
-                print(f"{command[-1]}:\n{text}", flush=True)
-    print(f"{len(commands) - failed} passed, {failed} failed")
+    sources = tidy_units.Sources(ROOT, tidy_units.read_commands(ROOT, build), tidy_units.changed_code(changed(*changes.CPP)))
+    tidy = Tidy(sources, build, arguments.tidy)
+    files, unused = sources.to_read()
+    left = [name for name in files if not tidy.note_of(name).exists()]
+    groups = sources.groups(left)
+    print(f"clang-tidy: {len(files)} files, {len(files) - len(left)} have passed before, the others make {len(groups)} groups", flush=True)
+    for header in unused:
+        print(f"{header}:1: no file of this build includes it, so it is not checked: give it a test, or remove it")
+    if arguments.list:
+        print("\n".join(" ".join(group) for group in groups))
+        return 0
+
+    commands = python_commands(changed("*.py"), build)
+    failed = len(unused)
+    for command in commands:
+        has_passed, said = run([sys.executable, "-m", *command], ROOT)
+        failed += not has_passed
+        print(f"{command[0]}: passed" if has_passed else f"{command[0]}: failed\n{said}", flush=True)
+    failed += len(tidy.read_all(groups, arguments.jobs))
+    print(f"{len(files) + len(unused) + len(commands) - failed} passed, {failed} failed")
     return 1 if failed else 0
 
 

@@ -1,5 +1,5 @@
-# usage: ./dev tidy [--since COMMIT] [file...]
-# clang-tidy on the changed C++ files, or on these; --since: on the lines that came after a commit, with ruff and mypy on Python
+# usage: ./dev tidy [--since COMMIT [--list]] [file...]
+# clang-tidy on the changed C++ files, or on these; --since: on the lines that came after a commit, with ruff and mypy on Python; --list: only tell what it would read
 since=
 if [ "${1:-}" = --since ]; then
   since=$(git rev-parse --verify --quiet "${2:?--since needs a commit}^{commit}") || fail "there is no commit '$2'"
@@ -12,7 +12,7 @@ mapfile -t precompiled < <(ninja -C build/clang -t targets all | sed -n 's/^\(.*
 nice ninja -C build/clang -j "$jobs" --quiet "${precompiled[@]}" || fail "the precompiled headers cannot be built"
 if [ -n "$since" ]; then
   python_tools
-  exec nice python3 tools/new_code.py "$since" build/clang "clang-tidy-$clang" --jobs "$jobs"
+  exec nice python3 tools/new_code.py "$since" build/clang "clang-tidy-$clang" --jobs "$jobs" "$@"
 fi
 files=("$@")
 if [ $# = 0 ]; then

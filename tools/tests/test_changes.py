@@ -1,5 +1,6 @@
 import changes
-from tools.tests.clone_case import CloneCase
+
+from .clone_case import CloneCase
 
 OLD = "".join(f"int number_{i} = {i};\n" for i in range(10))
 

@@ -5,7 +5,8 @@ import shutil
 import unittest
 
 import formatting
-from tools.tests.clone_case import CloneCase
+
+from .clone_case import CloneCase
 
 STYLE = pathlib.Path(__file__).resolve().parents[2] / ".clang-format"
 OLD = "".join(f"int   old_{i}( );\n\n" for i in range(5))
