@@ -39,7 +39,9 @@ class Counted final : public mqtt::ClientEvents {
     published_count = number;
     tell();
   }
-  void refused(std::uint64_t /*number*/, const std::string& cause) override { fmt::print(stderr, "{}\n", cause); }
+  void refused(std::uint64_t /*number*/, const std::string& /*payload*/, const std::string& cause) override {
+    fmt::print(stderr, "{}\n", cause);
+  }
   void warned(const std::string& what) override { fmt::print(stderr, "{}\n", what); }
 
  private:
