@@ -28,24 +28,6 @@ namespace {
 using catalog::SinkAnswer;
 using catalog::SinkRecords;
 
-/// An open file that is closed when it is no longer needed.
-class OpenFile {
- public:
-  explicit OpenFile(int descriptor) : descriptor_(descriptor) {}
-  OpenFile(OpenFile&& other) noexcept : descriptor_(std::exchange(other.descriptor_, -1)) {}
-  OpenFile& operator=(OpenFile&& other) noexcept {
-    std::swap(descriptor_, other.descriptor_);
-    return *this;
-  }
-  ~OpenFile() {
-    if (descriptor_ >= 0) ::close(descriptor_);
-  }
-  [[nodiscard]] int get() const { return descriptor_; }
-
- private:
-  int descriptor_;
-};
-
 /// Days since 1970, of the rows' time.
 constexpr std::int64_t no_day = INT64_MIN;
 std::int64_t day_of(EventTime time) { return time.ns / ns_per_day - (time.ns % ns_per_day < 0 ? 1 : 0); }
