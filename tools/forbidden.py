@@ -3,10 +3,13 @@
 Comments and string literals are blanked before the C++ rules run, so only code counts.
 """
 import re
+from collections.abc import Iterator, Sequence
 
 OUTSIDE = ("apps/", "src/net/", "src/connect/")  # the rim: here the world comes in
 
 # (what, pattern, folders where it is allowed, remedy)
+MUTEX = ("std::mutex", re.compile(r"\bstd::(?:mutex|lock_guard)\b"), ("src/base/mutex.h",),
+         "use Mutex and MutexLock of base/mutex.h, and mark the fields VARPULIS_GUARDED_BY")
 RULES = [
     ("wall clock", re.compile(r"\b(?:system_clock|steady_clock|high_resolution_clock|utc_clock)::now\b|"
                               r"\b(?:clock_gettime|gettimeofday|localtime|localtime_r|gmtime)\s*\(|"
@@ -24,6 +27,7 @@ RULES = [
     ("chain of dynamic_cast", re.compile(r"\bdynamic_cast\b(?:[^\n]*\n){1,6}?[^\n]*\bdynamic_cast\b"), (),
      "add a virtual function, or use a variant"),
     ("using namespace std", re.compile(r"\busing\s+namespace\s+std\b\s*;"), (), "write std::"),
+    MUTEX,
 ]
 HEAVY = re.compile(r'#\s*include\s*[<"](iostream|ranges|filesystem|regex|nlohmann/json\.hpp|boost/[^>"]*|simdjson\.h)[>"]')
 TODO = re.compile(r"\b(?:TODO(?!\(adr-\d{4}\))|FIXME|XXX|HACK)\b")
@@ -47,14 +51,18 @@ def blank(text):
     return STRINGS_AND_COMMENTS.sub(emptied, text)
 
 
-def check_text(path, text):
-    """Yields the problems of one file; `path` is relative to the root, with slashes."""
-    code = blank(text)
-    for what, pattern, allowed, remedy in RULES:
+def check_rules(path: str, code: str, rules: Sequence[tuple[str, re.Pattern[str], Sequence[str], str]]) -> Iterator[str]:
+    for what, pattern, allowed, remedy in rules:
         if path.startswith(tuple(allowed)) or (what == "std::regex" and path.endswith("_test.cpp")):
             continue
         for match in pattern.finditer(code):
             yield f"{path}:{code.count(chr(10), 0, match.start()) + 1}: {what}: {remedy}"
+
+
+def check_text(path, text):
+    """Yields the problems of one file; `path` is relative to the root, with slashes."""
+    code = blank(text)
+    yield from check_rules(path, code, RULES)
     lines = code.splitlines()
     if path.endswith(".h"):
         if not any(line.strip() == "#pragma once" for line in lines[:40]):
@@ -86,3 +94,6 @@ def check(root):
         for file in sorted((root / folder).rglob("*")):
             if file.suffix in (".h", ".cpp"):
                 yield from check_text(file.relative_to(root).as_posix(), file.read_text())
+    for file in sorted((root / "clients").rglob("*")):
+        if file.suffix in (".h", ".cpp"):
+            yield from check_rules(file.relative_to(root).as_posix(), blank(file.read_text()), [MUTEX])

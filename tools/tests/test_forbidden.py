@@ -36,6 +36,13 @@ class Forbidden(unittest.TestCase):
         self.assertEqual(problems(code, "src/net/loop.cpp"), [])
         self.assertEqual(len(problems(code, "src/network/loop.cpp")), 2)
 
+    def test_wants_the_mutex_that_clang_checks(self) -> None:
+        for code in ["mutable std::mutex mutex_;", "const std::lock_guard lock(mutex_);", "std::unique_lock<std::mutex> lock(m);"]:
+            with self.subTest(code):
+                self.assertEqual(len(problems(code, "apps/varpulis/main.cpp")), 1)
+        self.assertEqual(problems("Mutex mutex_; const MutexLock lock(mutex_); std::shared_mutex guard;"), [])
+        self.assertEqual(problems("#pragma once\nstd::mutex mutex_;", "src/base/mutex.h"), [])
+
     def test_lets_tests_use_std_regex(self):
         self.assertEqual(problems("#include <regex>", "src/sema/codes_test.cpp"), [])
 
