@@ -18,16 +18,19 @@ struct Engine::Implementation final : runtime::EffectSink {
 
   [[nodiscard]] std::unique_ptr<runtime::Graph> make_graph(std::shared_ptr<const plan::Plan> of) const {
     const bool observed = looks_on(options);
-    return std::make_unique<runtime::Graph>(std::move(of), runtime::GraphOptions{.seed = options.seed,
-                                                                                 .function_limits = options.function_limits,
-                                                                                 .matches_max = options.matches_max,
-                                                                                 .state_max = options.state_max,
-                                                                                 .idle_timeout = options.idle_timeout,
-                                                                                 .workers = observed ? 1 : options.workers,
-                                                                                 .cores = observed ? 0 : options.cores,
-                                                                                 .use_contexts = !observed && options.use_contexts,
-                                                                                 .pattern_observer = options.pattern_observer,
-                                                                                 .step_everything = options.step_everything});
+    return std::make_unique<runtime::Graph>(std::move(of),
+                                            runtime::GraphOptions{.seed = options.seed,
+                                                                  .function_limits = options.function_limits,
+                                                                  .matches_max = options.matches_max,
+                                                                  .state_max = options.state_max,
+                                                                  .idle_timeout = options.idle_timeout,
+                                                                  .workers = observed ? 1 : options.workers,
+                                                                  .cores = observed ? 0 : options.cores,
+                                                                  .use_contexts = !observed && options.use_contexts,
+                                                                  .pattern_observer = options.pattern_observer,
+                                                                  .answers = options.answers,
+                                                                  .late_observer = options.late_observer,
+                                                                  .step_everything = options.step_everything});
   }
 
   /// Those who look on are called by one thread.

@@ -58,6 +58,8 @@ struct EngineOptions {
   bool step_everything = false;             // run deadlines one by one even where it is not needed: slow, the same results
   runtime::StageObserver* stage_observer = nullptr;        // outlives the engine; null: nobody looks on
   catalog::PatternObserver* pattern_observer = nullptr;  // of patterns; likewise
+  catalog::AnswerLog* answers = nullptr;  // outlives the engine; null: those of lookups and models are not kept
+  catalog::LateObserver* late_observer = nullptr;  // outlives the engine; null: late rows are only counted
 };
 
 /// One operator of a stream: rows since the start, and what it keeps now.

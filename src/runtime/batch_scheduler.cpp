@@ -1,5 +1,6 @@
 #include "runtime/batch_scheduler.h"
 
+#include "catalog/late_observer.h"
 #include "runtime/divide_rows.h"
 #include "runtime/input_rows.h"
 
@@ -27,7 +28,8 @@ void BatchScheduler::add_ticks(const plan::Component& component, EpochTask& task
   }
 }
 
-Rows BatchScheduler::take_late(Rows& rows, catalog::TimeSteps steps, EventTime before, const StageTime& time) {
+Rows BatchScheduler::take_late(Rows& rows, catalog::TimeSteps steps, EventTime before, const StageTime& time,
+                               const catalog::EvaluationContext& evaluation) {
   data::Bitmap late(rows.size(), false);
   EventTime watermark = before;
   std::size_t step = 0;
@@ -35,6 +37,7 @@ Rows BatchScheduler::take_late(Rows& rows, catalog::TimeSteps steps, EventTime b
   for (std::size_t i = 0; i < rows.size(); ++i) {
     while (step < steps.size() && steps[step].position <= rows.position(i)) watermark = steps[step++].time;
     if (!time.is_late(rows.time(i), watermark)) continue;
+    if (evaluation.late_observer != nullptr) evaluation.late_observer->late(evaluation.stream, rows, i, watermark);
     late.set(i);
     any = true;
   }
@@ -116,7 +119,7 @@ void BatchScheduler::run_stage(std::uint32_t rank, std::uint32_t shard, const Di
     const EventTime before = time.time();
     time.observe(task.arrivals, task.raw.events_of(state_.raw_types.timing(rank)), 0, epoch.positions, own_steps);
     steps = own_steps;
-    if (time.under_watermark()) late = take_late(rows, steps, before, time);
+    if (time.under_watermark()) late = take_late(rows, steps, before, time, evaluation);
   }
   if (rows.empty() && late.empty() && !runner.needs_time()) {
     work.effects[rank] = runner.take_effects();  // of filters that let nothing pass

@@ -21,7 +21,8 @@ class BatchScheduler {
  private:
   [[nodiscard]] bool passes_by(std::uint32_t rank, const EpochTask& task) const;
   /// Splits off the rows that are late where they enter a stage under `.watermark`.
-  [[nodiscard]] static data::Rows take_late(data::Rows& rows, catalog::TimeSteps steps, EventTime before, const StageTime& time);
+  [[nodiscard]] static data::Rows take_late(data::Rows& rows, catalog::TimeSteps steps, EventTime before,
+                                            const StageTime& time, const catalog::EvaluationContext& evaluation);
 
   /// Hands what a stage has made to those that read it.
   void leave(std::uint32_t rank, Produced produced, ShardWork& work) const;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "catalog/late_observer.h"
 #include "data/merge_rows.h"
 #include "runtime/input_rows.h"
 
@@ -242,6 +243,7 @@ void DeadlineScheduler::receive(std::uint32_t rank, Rows rows, bool end_of_input
         run_deadlines(rank, {}, false);
       }
       if (time.is_late(row.time(0), time.time())) {
+        if (evaluation.late_observer != nullptr) evaluation.late_observer->late(evaluation.stream, row, 0, time.time());
         runner.reject_late(in_new_list(row, runner.next_list()));
         any_late = true;
         continue;

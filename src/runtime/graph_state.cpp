@@ -24,6 +24,8 @@ catalog::EvaluationContext GraphState::evaluation(std::uint32_t rank, const data
   context.matches_max = options.matches_max;
   context.state_max = options.state_max;
   context.pattern_observer = options.pattern_observer;
+  context.answers = options.answers;
+  context.late_observer = options.late_observer;
   return context;
 }
 

@@ -22,6 +22,8 @@ struct GraphOptions {
   std::size_t cores = 0;         // above 0: `.concurrent` asks for threads itself, up to so many; else it only sets limits
   bool use_contexts = false;     // streams of a `.context` run on a thread of their own
   catalog::PatternObserver* pattern_observer = nullptr;  // null: nobody looks on while patterns are matched
+  catalog::AnswerLog* answers = nullptr;                 // both as in catalog::EvaluationContext
+  catalog::LateObserver* late_observer = nullptr;
   bool step_everything = false;  // step every component deadline by deadline: slow, the same results; for tests
 };
 

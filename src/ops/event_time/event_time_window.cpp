@@ -1,6 +1,7 @@
 // Windows of time under `.watermark`. A row belongs to windows by its own timestamp, whenever it comes; a window comes out when the
 // watermark passes its end, in the order (end, first timestamp, text of the key).
 #include "ops/event_time/event_time_window.h"
+#include "catalog/late_observer.h"
 
 #include "data/held_times.h"
 #include "data/text.h"
@@ -143,7 +144,7 @@ class EventTimeWindows final : public Operator {
     KeyRows& key = windows_[slot];
     const RowPlace place = kind_.place(key, time, watermark_);
     if (place != RowPlace::open) {
-      if (place == RowPlace::late) late_.push_back(i);
+      if (place == RowPlace::late) late_.emplace_back(i, EventTime{watermark_});
       closed_->forget(ids_[i]);
       if (key.empty()) idle_.push_back(slot);
       return;
@@ -202,7 +203,11 @@ class EventTimeWindows final : public Operator {
     spelled_.clear();
     if (!late_.empty()) {
       data::Bitmap late(rows.size(), false);
-      for (const std::uint32_t i : late_) late.set(i);
+      LateObserver* const observer = context.evaluation.late_observer;
+      for (const auto& [i, watermark] : late_) {
+        late.set(i);
+        if (observer != nullptr) observer->late(context.stream, rows, i, watermark);
+      }
       context.effects.late(rows.where(late));
       late_.clear();
     }
@@ -298,7 +303,7 @@ class EventTimeWindows final : public Operator {
   // Of one call:
   std::vector<std::uint32_t> touched_;  // slots that rows came to
   std::vector<std::uint32_t> ids_;   // of the rows that arrived
-  std::vector<std::uint32_t> late_;  // their numbers
+  std::vector<std::pair<std::uint32_t, EventTime>> late_;  // their numbers, and the watermark when they came
   std::vector<std::uint32_t> idle_;  // slots that may be free now
   std::vector<data::Value> spelled_; // once spellings differ: the key of each window closed
 };

@@ -3,10 +3,12 @@
 #include <algorithm>
 
 #include "catalog/local_source.h"
+#include "data/amount.h"
 #include "data/column_builder.h"
 #include "data/text.h"
 #include "ops/lookups/added_fields.h"
 #include "ops/lookups/answer_cache.h"
+#include "ops/lookups/logged_answers.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/rows/evaluate.h"
 
@@ -28,13 +30,54 @@ struct EnrichPlan {
   std::uint64_t ttl = ttl_default, timeout = timeout_default;  // ns
   std::optional<data::Value> fallback;
   std::string description;
+  std::string asker;  // in the log of answers
 };
 
 /// Answers of one epoch by key, as they came.
 struct Asked {
   data::KeyTable keys{1};
   std::vector<LookupAnswer> answers;  // by key id
+  /// How the log of answers knows each; by key id, none until a row has got it.
+  struct Logged {
+    std::uint64_t hash = 0;
+    std::uint32_t answer = 0;
+  };
+  std::vector<std::optional<Logged>> logged;
 };
+
+std::string question_text(const data::Value& key) {
+  state::SnapshotWriter to;
+  // Rows with 1 and 1.0 share an answer.
+  to.put(key.is_number() ? data::Value::real(key.as_double() + 0.0) : data::without_number(key));
+  return to.take();
+}
+
+/// Without the cause of a failure: the other side may repeat a secret in it.
+std::string answer_text(const LookupAnswer& answer, std::span<const std::string> fields) {
+  state::SnapshotWriter to;
+  to.put(static_cast<std::uint64_t>(answer.outcome));
+  to.put(answer.latency_ms);
+  for (const std::string& field : fields) {
+    const data::Value* const value = answer.fields.find(field);
+    to.put(value == nullptr ? data::Value() : *value);
+  }
+  return to.take();
+}
+
+Result<LookupAnswer> answer_of(std::string_view text, std::span<const std::string> fields) {
+  LookupAnswer answer{.fields = {}, .cause = "so it did before the program was started again"};
+  state::SnapshotReader from(text);
+  std::uint64_t outcome = 0;
+  VARPULIS_CHECK(from.get(outcome));
+  answer.outcome = static_cast<LookupAnswer::Outcome>(outcome);
+  VARPULIS_CHECK(from.get(answer.latency_ms));
+  for (const std::string& field : fields) {
+    data::Value value;
+    VARPULIS_CHECK(from.get(value));
+    if (!value.is_missing()) answer.fields.set(field, std::move(value));
+  }
+  return answer;
+}
 
 /// The columns that the operator adds, filled row by row.
 class AddedColumns {
@@ -85,16 +128,18 @@ class Enrich final : public Operator {
     if (!key->no_nulls()) context.effects.count(Counter::lookup_without_key, key->nulls.count());
     const std::span<const data::ColumnPtr> keys(&key, 1);
     const data::Buffer<std::uint64_t> hashes = cache_.hashes(keys, rows.size());
-    Asked asked = ask_for_all(rows, keys, hashes, context);
+    LoggedAnswers log(context, plan_->asker);
+    Asked asked = ask_for_all(rows, keys, hashes, log, context);
 
     AddedColumns added(*plan_);
     data::Bitmap keep(rows.size(), false);
     for (std::size_t i = 0; i < rows.size(); ++i) {
       const std::size_t before = added.rows();
-      if (!key->is_absent(i)) enrich_row(rows, i, keys, hashes[i], asked, added, context);
+      if (!key->is_absent(i)) enrich_row(rows, i, keys, hashes[i], asked, log, added, context);
       else if (plan_->fallback) added.fallback("error", 0);
       if (added.rows() > before) keep.set(i);
     }
+    log.keep();
     if (added.rows() == 0) return;
     const data::Rows kept = data::compact(rows.where(keep));
     out.emit(with_events(kept, with_fields(*kept.batch, plan_->added, added.finish())));
@@ -127,21 +172,23 @@ class Enrich final : public Operator {
   }
 
   /// Asks for every key that the cache does not hold for each of its rows.
-  Asked ask_for_all(const data::Rows& rows, std::span<const data::ColumnPtr> keys, const data::Buffer<std::uint64_t>& hashes,
+  Asked ask_for_all(const data::Rows& rows, std::span<const data::ColumnPtr> keys,
+                    const data::Buffer<std::uint64_t>& hashes, const LoggedAnswers& log,
                     const OperatorContext& context) {
     Asked asked;
     if (plan_->lookup->recorded) return asked;
     std::vector<data::Value> values;
     for (std::size_t i = 0; i < rows.size(); ++i) {
       if (keys[0]->is_absent(i) || cache_.find(keys, i, hashes[i], now(rows, i, context)) != nullptr) continue;
+      if (log.has_earlier() && log.has(rows, i, log.hash_of(question_text(keys[0]->value(i))))) continue;
       if (asked.keys.find_or_add(keys, i, hashes[i]).added) values.push_back(keys[0]->value(i));
     }
     if (!values.empty()) asked.answers = source().request(values, plan_->timeout);
     return asked;
   }
 
-  void enrich_row(const data::Rows& rows, std::size_t i, std::span<const data::ColumnPtr> keys, std::uint64_t hash, Asked& asked,
-                  AddedColumns& added, OperatorContext& context) {
+  void enrich_row(const data::Rows& rows, std::size_t i, std::span<const data::ColumnPtr> keys, std::uint64_t hash,
+                  Asked& asked, LoggedAnswers& log, AddedColumns& added, OperatorContext& context) {
     const EventTime time = now(rows, i, context);
     if (const data::Value* values = cache_.find(keys, i, hash, time); values != nullptr) {
       added.cached(values);
@@ -150,10 +197,11 @@ class Enrich final : public Operator {
     const data::Value key = keys[0]->value(i);
     const BoundLookup& lookup = *plan_->lookup;
     const std::uint64_t position = rows.keys->first_position + rows.position(i);
-    if (lookup.recorded) {
-      const LookupAnswer answer = lookup.recorded->find(lookup.number, position, key);
-      if (lookup.listener != nullptr) tell(*lookup.listener, position, key, answer);
-      use(rows, i, key, answer, added, context);
+    const std::optional<LookupAnswer> known =
+        lookup.recorded ? lookup.recorded->find(lookup.number, position, key) : earlier(log, rows, i, key);
+    if (known) {
+      if (lookup.listener != nullptr) tell(*lookup.listener, position, key, *known);
+      use(rows, i, key, *known, added, context);
       return;
     }
     const auto [id, is_new] = asked.keys.find_or_add(keys, i, hash);
@@ -162,7 +210,26 @@ class Enrich final : public Operator {
       asked.answers.push_back(source().request({&key, 1}, plan_->timeout).front());
     }
     if (lookup.listener != nullptr) tell(*lookup.listener, position, key, asked.answers[id]);
+    if (log.are_kept()) {
+      asked.logged.resize(asked.answers.size());
+      std::optional<Asked::Logged>& logged = asked.logged[id];
+      if (!logged)
+        logged = {.hash = log.hash_of(question_text(key)),
+                  .answer = log.add_answer(answer_text(asked.answers[id], plan_->fields))};
+      log.add_row(rows, i, logged->hash, logged->answer);
+    }
     use(rows, i, key, asked.answers[id], added, context);
+  }
+
+  /// What the i-th row got before a crash.
+  [[nodiscard]] std::optional<LookupAnswer> earlier(const LoggedAnswers& log, const data::Rows& rows, std::size_t i,
+                                                    const data::Value& key) const {
+    if (!log.has_earlier()) return std::nullopt;
+    const std::optional<std::string> text = log.take(rows, i, log.hash_of(question_text(key)));
+    if (!text) return std::nullopt;
+    Result<LookupAnswer> answer = answer_of(*text, plan_->fields);
+    VARPULIS_ASSERT(answer.ok());  // the hash of the question covers the fields, and the journal has checksums
+    return std::move(*answer);
   }
 
   /// Only of the fields that were asked for: others are nobody's business.
@@ -298,6 +365,7 @@ OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
       if (std::ranges::find(plan.fields, name) == plan.fields.end()) plan.fields.push_back(name);
     }
   }
+  plan.asker = fmt::format("enrich {} {}", plan.lookup->settings.connector, fmt::join(plan.fields, "\n"));
   plan.added = plan.fields;
   plan.added.insert(plan.added.end(), {"enrich_status", "enrich_latency_ms"});
   if (const BoundArgument* ttl = call.find("cache_ttl")) plan.ttl = ttl->constant.as_duration();

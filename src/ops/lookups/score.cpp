@@ -5,6 +5,7 @@
 #include "data/column_builder.h"
 #include "data/text.h"
 #include "ops/lookups/added_fields.h"
+#include "ops/lookups/logged_answers.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/rows/evaluate.h"
 
@@ -36,20 +37,12 @@ class Score final : public Operator {
     std::vector<float> in;
     const std::vector<std::size_t> fit = gather_inputs(rows, in, context);
     std::vector<double> scores(fit.size() * plan_->outputs.size());
+    std::vector<std::string> failures = run_all(in, fit.size(), scores);
+    agree_with_log(rows, fit, in, scores, failures, context);
     data::Bitmap scored(rows.size(), false);
-    std::size_t chunk = std::min<std::size_t>(plan_->batch_size, std::max<std::size_t>(fit.size(), 1));
-    if (model_ != nullptr && model_->rows_fixed() > 0) chunk = model_->rows_fixed();
-    for (std::size_t begin = 0; begin < fit.size(); begin += chunk) {
-      const std::size_t end = std::min(begin + chunk, fit.size());
-      if (run(in, begin, end, chunk, scores)) {
-        for (std::size_t k = begin; k < end; ++k) scored.set(fit[k]);
-        continue;
-      }
-      // One of them may be to blame.
-      for (std::size_t k = begin; k < end; ++k) {
-        if (end - begin > 1 && run(in, k, k + 1, model_ != nullptr && model_->rows_fixed() > 0 ? chunk : 1, scores)) scored.set(fit[k]);
-        else left_out(rows, fit[k], fmt::format("the model failed: {}", cause_), "run", context);
-      }
+    for (std::size_t k = 0; k < fit.size(); ++k) {
+      if (failures[k].empty()) scored.set(fit[k]);
+      else left_out(rows, fit[k], failures[k], "run", context);
     }
     const data::Rows dense = data::compact(rows);
     out.emit(with_events(dense, with_fields(*dense.batch, plan_->outputs, columns(fit, scored, scores, rows.size()))));
@@ -77,6 +70,49 @@ class Score final : public Operator {
       else in.resize(before);
     }
     return fit;
+  }
+
+  /// Gives for each event why it has no scores; empty where it has.
+  std::vector<std::string> run_all(const std::vector<float>& in, std::size_t count, std::vector<double>& scores) {
+    std::vector<std::string> failures(count);
+    std::size_t chunk = std::min<std::size_t>(plan_->batch_size, std::max<std::size_t>(count, 1));
+    if (model_ != nullptr && model_->rows_fixed() > 0) chunk = model_->rows_fixed();
+    for (std::size_t begin = 0; begin < count; begin += chunk) {
+      const std::size_t end = std::min(begin + chunk, count);
+      if (run(in, begin, end, chunk, scores)) continue;
+      // One of them may be to blame.
+      for (std::size_t k = begin; k < end; ++k) {
+        if (end - begin > 1 && run(in, k, k + 1, model_ != nullptr && model_->rows_fixed() > 0 ? chunk : 1, scores))
+          continue;
+        failures[k] = fmt::format("the model failed: {}", cause_);
+      }
+    }
+    return failures;
+  }
+
+  /// Events that had scores before a crash get the same ones, whatever model the file holds now; those of the others are
+  /// kept. An answer is the bytes of the scores, or empty where the model failed.
+  void agree_with_log(const data::Rows& rows, const std::vector<std::size_t>& fit, const std::vector<float>& in,
+                      std::vector<double>& scores, std::vector<std::string>& failures,
+                      const OperatorContext& context) const {
+    const std::size_t width = plan_->inputs.size(), made = plan_->outputs.size();
+    LoggedAnswers log(context, fmt::format("score {} {}", plan_->path, made));
+    if (!log.are_kept()) return;
+    for (std::size_t k = 0; k < fit.size(); ++k) {
+      const std::uint64_t hash = log.hash_of({reinterpret_cast<const char*>(&in[k * width]), width * sizeof(float)});
+      const std::span<char> own(reinterpret_cast<char*>(&scores[k * made]), made * sizeof(double));
+      const std::optional<std::string> earlier = log.has_earlier() ? log.take(rows, fit[k], hash) : std::nullopt;
+      if (!earlier) {
+        log.add_row(rows, fit[k], hash,
+                    log.add_answer(failures[k].empty() ? std::string(own.begin(), own.end()) : std::string()));
+      } else if (earlier->size() == own.size()) {
+        std::ranges::copy(*earlier, own.begin());
+        failures[k].clear();
+      } else {
+        failures[k] = "the model failed before the program was started again";
+      }
+    }
+    log.keep();
   }
 
   /// Runs the model for the events [begin, end) of `in`, filled up to `chunk` of them where it takes no fewer.
