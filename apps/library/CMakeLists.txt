@@ -1,7 +1,7 @@
 # libvarpulis: the public interface (include/varpulis) and everything under it in one archive, for programs that embed the engine.
-add_library(varpulis_builtins STATIC builtin_catalog.cpp allocator.cpp)
+add_library(varpulis_builtins STATIC builtin_catalog.cpp allocator.cpp run_clock.cpp)
 target_include_directories(varpulis_builtins PUBLIC ${PROJECT_SOURCE_DIR}/apps)
-target_link_libraries(varpulis_builtins PUBLIC varpulis_functions varpulis_ops varpulis_connect)
+target_link_libraries(varpulis_builtins PUBLIC varpulis_functions varpulis_ops varpulis_connect varpulis_live)
 target_precompile_headers(varpulis_builtins REUSE_FROM varpulis_base)
 if(VARPULIS_TESTS)
   varpulis_test(varpulis_builtins_test SOURCES catalog_test.cpp event_time_test.cpp reload_test.cpp shards_test.cpp DEPS builtins engine sema)
@@ -12,11 +12,12 @@ set(objects $<TARGET_OBJECTS:varpulis_builtins>)
 foreach(part ${parts} client)
   list(APPEND objects $<TARGET_OBJECTS:varpulis_${part}>)
 endforeach()
-add_library(varpulis_embedded STATIC varpulis.cpp ${objects})
+add_library(varpulis_embedded STATIC varpulis.cpp live_engine.cpp ${objects})
 set_target_properties(varpulis_embedded PROPERTIES OUTPUT_NAME varpulis EXPORT_NAME varpulis)
 target_include_directories(varpulis_embedded
   PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include> $<INSTALL_INTERFACE:include>
   PRIVATE ${PROJECT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR}/apps)
+target_compile_definitions(varpulis_embedded PRIVATE VARPULIS_VERSION="${PROJECT_VERSION}")
 target_precompile_headers(varpulis_embedded REUSE_FROM varpulis_base)
 add_library(varpulis::varpulis ALIAS varpulis_embedded)
 # What the archive does not contain; varpulisConfig.cmake finds it where the archive is installed.

@@ -7,6 +7,7 @@
 #include "engine/compile.h"
 #include "engine/engine.h"
 #include "library/builtin_catalog.h"
+#include "library/embedding.h"
 #include "live/deployment.h"
 
 namespace varpulis {
@@ -84,6 +85,8 @@ Problem to_public(const Diagnostic& diagnostic, const vpl::SourceMap& sources) {
           .help = diagnostic.help};
 }
 
+}  // namespace
+
 std::vector<StreamChange> to_public(const std::vector<plan::StreamChange>& changes) {
   std::vector<StreamChange> result;
   for (const plan::StreamChange& change : changes) {
@@ -93,7 +96,26 @@ std::vector<StreamChange> to_public(const std::vector<plan::StreamChange>& chang
   return result;
 }
 
-}  // namespace
+void HandlerSink::output(const data::Rows& rows, std::size_t begin, std::size_t count) {
+  if (!handlers.output) return;
+  for (std::size_t i = begin; i < begin + count; ++i) handlers.output(to_public(rows, i));
+}
+
+void HandlerSink::print(std::string_view line) {
+  if (handlers.print) handlers.print(line);
+}
+
+void HandlerSink::log(catalog::LogLevel level, std::string_view stream, std::string_view line) {
+  if (handlers.print) handlers.print(fmt::format("[{}] [{}] {}", catalog::name(level), stream, line));
+}
+
+void HandlerSink::alert(std::string_view stream, std::string_view message, std::string_view /*webhook*/) {
+  if (handlers.print) handlers.print(fmt::format("ALERT [{}] {}", stream, message));
+}
+
+void HandlerSink::warning(std::string_view stream, std::string_view message) {
+  if (handlers.warning) handlers.warning(stream, message);
+}
 
 const Value* Event::find(std::string_view name) const {
   for (const auto& [field, value] : fields) {
@@ -119,14 +141,8 @@ std::string Event::json() const {
   return out += '}';
 }
 
-struct Program::Compiled {
-  // Function and operator descriptors that the plan points to live in the catalog.
-  catalog::Catalog catalog = builtin_catalog();
-  std::shared_ptr<const plan::Plan> plan;
-};
-
 Program::Result Program::compile(std::string text, std::string name) {
-  auto compiled = std::make_shared<Compiled>();
+  auto compiled = std::make_shared<Compiled>(Compiled{.catalog = builtin_catalog()});
   engine::CompileOptions options;
   options.read_file = [](const std::string& path) { return read_file(path); };
   engine::Compilation compilation = engine::compile(std::move(name), std::move(text), compiled->catalog, options);
@@ -136,34 +152,23 @@ Program::Result Program::compile(std::string text, std::string name) {
   }
   if (compilation.plan) {
     compiled->plan = std::move(compilation.plan);
+    for (std::uint32_t file = 0; file < compilation.sources.size(); ++file)
+      compiled->files.files.push_back(
+          {.name = compilation.sources.name(file), .text = std::string(compilation.sources.text(file))});
     result.program = Program(std::move(compiled));
   }
   return result;
 }
 
-struct Engine::Implementation final : engine::OutputSink {
+struct Engine::Implementation final : HandlerSink {
   Implementation(std::shared_ptr<const Program::Compiled> from, Handlers to, const EngineOptions& settings)
-      : compiled(std::move(from)),
-        handlers(std::move(to)),
+      : HandlerSink(std::move(to)),
+        compiled(std::move(from)),
         options(settings),
-        deployment(std::make_unique<engine::Engine>(compiled->plan, engine::EngineOptions{.seed = settings.seed, .function_limits = {}}, *this), {}, {}) {}
+        deployment(std::make_unique<engine::Engine>(
+                       compiled->plan, engine::EngineOptions{.seed = settings.seed, .function_limits = {}}, *this),
+                   {}, {}) {}
 
-  void output(const data::Rows& rows, std::size_t begin, std::size_t count) override {
-    if (!handlers.output) return;
-    for (std::size_t i = begin; i < begin + count; ++i) handlers.output(to_public(rows, i));
-  }
-  void print(std::string_view line) override {
-    if (handlers.print) handlers.print(line);
-  }
-  void log(catalog::LogLevel level, std::string_view stream, std::string_view line) override {
-    if (handlers.print) handlers.print(fmt::format("[{}] [{}] {}", catalog::name(level), stream, line));
-  }
-  void alert(std::string_view stream, std::string_view message, std::string_view) override {
-    if (handlers.print) handlers.print(fmt::format("ALERT [{}] {}", stream, message));
-  }
-  void warning(std::string_view stream, std::string_view message) override {
-    if (handlers.warning) handlers.warning(stream, message);
-  }
   void write(std::size_t sink, const data::Rows& rows, std::size_t, std::size_t count) override {
     if (handlers.warning && !compiled->plan->sinks[sink].for_alerts) {  // alerts were printed
       handlers.warning(*rows.type, fmt::format("{} rows for connector '{}' stay here: an embedded engine opens no connectors", count,
@@ -172,7 +177,6 @@ struct Engine::Implementation final : engine::OutputSink {
   }
 
   std::shared_ptr<const Program::Compiled> compiled;
-  Handlers handlers;
   EngineOptions options;
   live::Deployment deployment;
 };

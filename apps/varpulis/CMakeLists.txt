@@ -22,6 +22,9 @@ target_link_libraries(varpulis PRIVATE varpulis_app)
 
 if(VARPULIS_TESTS AND tests)
   varpulis_test(varpulis_app_test SOURCES ${tests} DEPS app)
+  # Lets life_test.py drive an embedded program; it lies beside the loadable parts.
+  add_executable(embedded_driver ${PROJECT_SOURCE_DIR}/tests/embedding/driver.cpp)
+  target_link_libraries(embedded_driver PRIVATE varpulis::varpulis)
   # Tests of the program as users run it: each file is one test, varpulis_<name>.
   file(GLOB integration_tests CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/integration/*_test.py)
   foreach(test IN LISTS integration_tests)

@@ -2,8 +2,8 @@
 // Varpulis inside your program: compile VPL, feed events, receive what it finds. This header is the whole public interface; it needs
 // nothing but the standard library. Link with find_package(varpulis) and varpulis::varpulis.
 //
-// Threads: an Engine belongs to one thread at a time; different engines are independent. Nothing here reads the wall clock: time comes
-// with the events, so the same events always give the same outputs.
+// Threads: an Engine belongs to one thread at a time; different engines are independent. An Engine never reads the wall clock: time comes
+// with the events, so the same events always give the same outputs. A LiveEngine has connectors and a folder for its state.
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -83,6 +83,7 @@ class Program {
 
  private:
   friend class Engine;
+  friend class LiveEngine;
   explicit Program(std::shared_ptr<const Compiled> compiled) : compiled_(std::move(compiled)) {}
   std::shared_ptr<const Compiled> compiled_;
 };
@@ -145,6 +146,52 @@ class Engine {
  private:
   struct Implementation;
   std::unique_ptr<Implementation> implementation_;
+};
+
+struct LiveOptions {
+  std::string
+      state_dir;  // as that of `varpulis run`, which `varpulis state` and `varpulis dlq` read; empty: nothing is kept
+  Duration checkpoint_interval = {60'000'000'000};
+  std::uint64_t seed = 0;  // of uuid() and random()
+};
+
+/// A program that lives as under `varpulis run` or in a server: it opens the connectors of `.from` and `.to`, its timers
+/// follow the clock, and with a state folder nothing that it has taken is lost, however the process ends. It works only
+/// within calls, on the caller's thread. Notes on connectors go to Handlers::warning, without a stream.
+///
+/// All functions return what is wrong, or nothing. After a failure that ends the program, each returns that.
+class LiveEngine {
+ public:
+  struct Started;
+  /// Goes on from what the folder has. What came behind its last checkpoint is taken again: the handlers get those
+  /// results once more, and sinks as `varpulis explain` says.
+  [[nodiscard]] static Started start(const Program& program, Handlers handlers, LiveOptions options = {});
+  /// Without a last checkpoint, as if the process had been killed; see stop().
+  ~LiveEngine();
+  LiveEngine(LiveEngine&&) noexcept;
+  LiveEngine& operator=(LiveEngine&&) noexcept;
+
+  /// Takes events beside those of connectors, as the JSON that Event::json() gives. When it returns they are on the disk,
+  /// and what they set off at once is out. While a sink has no room it takes none of them, and says so.
+  [[nodiscard]] std::optional<std::string> feed(const std::vector<Event>& events);
+  /// Takes what connectors have brought, lets time pass, hands rows to sinks and saves a checkpoint if one is due. If
+  /// there was nothing to take it waits for more, so long at most. To be called again and again.
+  [[nodiscard]] std::optional<std::string> step(Duration wait_max = {});
+  /// Another version takes over once it has opened its connectors, with the state that still has a meaning.
+  [[nodiscard]] std::optional<std::string> reload(const Program& program, std::vector<StreamChange>* changes = nullptr);
+  /// Saves one now, with the rows that sinks still lack.
+  [[nodiscard]] std::optional<std::string> checkpoint();
+  /// Saves the last one and closes the sources. What is open stays open for the next start.
+  [[nodiscard]] std::optional<std::string> stop();
+
+ private:
+  struct Implementation;
+  explicit LiveEngine(std::unique_ptr<Implementation> implementation);
+  std::unique_ptr<Implementation> implementation_;
+};
+struct LiveEngine::Started {
+  std::optional<LiveEngine> engine;  // none if it cannot start
+  std::string error;                 // why
 };
 
 }  // namespace varpulis

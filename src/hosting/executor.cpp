@@ -30,7 +30,7 @@ Executor::Executor(Clock& clock, const Options& options) : clock_(clock), option
 
 Executor::~Executor() {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     ends_ = true;
   }
   for (Lane& lane : lanes_) lane.came.notify_all();
@@ -57,7 +57,7 @@ void Executor::note_use(Group& group, std::int64_t begun, std::int64_t now) cons
 }
 
 void Executor::wake(Task& task) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (task.state_ == State::running) task.state_ = State::running_and_woken;
   if (task.state_ == State::idle) queue(task);
 }
@@ -110,7 +110,7 @@ Executor::Task* Executor::take_next(Lane& lane) {
 
 void Executor::work(std::size_t lane) {
   std::condition_variable& came = lanes_[lane].came;
-  std::unique_lock lock(mutex_);
+  MutexLock lock(mutex_);
   while (!ends_) {
     const std::optional<std::int64_t> pause = lane == 0 ? ring_alarms() : std::nullopt;
     Task* const task = take_next(lanes_[lane]);
@@ -143,7 +143,7 @@ void Executor::work(std::size_t lane) {
 }
 
 void Executor::remove(Task& task) {
-  std::unique_lock lock(mutex_);
+  MutexLock lock(mutex_);
   set_alarm(task, std::nullopt);
   change(task.group_, [&] { std::erase(task.group_.ready_, &task); });
   const bool is_running = task.state_ == State::running || task.state_ == State::running_and_woken;

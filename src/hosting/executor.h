@@ -4,13 +4,13 @@
 #include <condition_variable>
 #include <cstdint>
 #include <deque>
-#include <mutex>
 #include <optional>
 #include <set>
 #include <thread>
 #include <vector>
 
 #include "base/clock.h"
+#include "base/mutex.h"
 
 namespace varpulis::hosting {
 
@@ -83,21 +83,22 @@ class Executor {
 
   void work(std::size_t lane);
   void note_use(Group& group, std::int64_t begun, std::int64_t now) const;
-  void queue(Task& task);
-  void set_alarm(Task& task, std::optional<std::int64_t> moment);
-  [[nodiscard]] std::optional<std::int64_t> ring_alarms();
-  [[nodiscard]] Task* take_next(Lane& lane);
+  void queue(Task& task) VARPULIS_REQUIRES(mutex_);
+  void set_alarm(Task& task, std::optional<std::int64_t> moment) VARPULIS_REQUIRES(mutex_);
+  [[nodiscard]] std::optional<std::int64_t> ring_alarms() VARPULIS_REQUIRES(mutex_);
+  [[nodiscard]] Task* take_next(Lane& lane) VARPULIS_REQUIRES(mutex_);
   /// Changes a group, whose place in the order may follow from it.
   template <typename Change>
-  void change(Group& group, Change change);
+  void change(Group& group, Change change) VARPULIS_REQUIRES(mutex_);
 
   Clock& clock_;
   const Options options_;
-  std::mutex mutex_;
+  Mutex mutex_;
   std::condition_variable gone_;
-  std::array<Lane, 2> lanes_;  // the second one is that of the threads behind
-  std::set<std::pair<std::int64_t, Task*>> alarms_;
-  bool ends_ = false;
+  std::array<Lane, 2>
+      lanes_;  // the second one is that of the threads behind; changed with mutex_ held, as are groups and tasks
+  std::set<std::pair<std::int64_t, Task*>> alarms_ VARPULIS_GUARDED_BY(mutex_);
+  bool ends_ VARPULIS_GUARDED_BY(mutex_) = false;
   std::vector<std::thread> threads_;
 };
 

@@ -4,18 +4,14 @@
 #include <condition_variable>
 #include <filesystem>
 
+#include "data/fingerprint.h"
 #include "hosting/crash_watch.h"
+#include "live/identity.h"
 
 namespace varpulis::hosting {
 namespace {
 
 constexpr std::size_t waiting_threads = 32, waiting_threads_of_owner = 4;
-
-bool waits_for_others(const plan::Plan& plan) {
-  return !plan.lookups.empty() || std::ranges::any_of(plan.stages, [](const plan::Stage& stage) {
-    return std::ranges::any_of(stage.operators, [](const catalog::BoundOperator& each) { return each.name == "score"; });
-  });
-}
 
 }  // namespace
 
@@ -35,6 +31,7 @@ Result<std::unique_ptr<Host>> Host::open(const catalog::Catalog& catalog, Clock&
     const auto now = [&clock] { return clock.now(); };
     VARPULIS_TRY(host->journal_, journal::Journal::open(*host->disk_, host->options_.folder + "/journal", {.now = now}));
     host->syncs_ = std::make_unique<journal::SyncThread>(*host->journal_);
+    host->shared_journal_ = std::make_unique<journal::SharedJournal>(*host->journal_, host->syncs_.get());
     host->disk_room_ = std::make_unique<DiskRoom>(*host->disk_, *host->journal_, clock);
   }
   const MemoryLimits& memory = host->options_.memory;
@@ -49,7 +46,7 @@ Result<std::unique_ptr<Host>> Host::open(const catalog::Catalog& catalog, Clock&
 }
 
 Host::Owner& Host::owner_named(std::string_view name) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   auto known = owners_.find(name);
   if (known == owners_.end()) known = owners_.emplace(name, std::make_unique<Owner>()).first;
   return *known->second;
@@ -57,16 +54,32 @@ Host::Owner& Host::owner_named(std::string_view name) {
 
 std::string Host::folder_of(std::string_view id) const { return options_.folder.empty() ? std::string() : fmt::format("{}/programs/{}", options_.folder, id); }
 
+/// Gives the identity of the program's state.
+Result<std::string> Host::take_folder(const std::string& id, std::uint32_t number) const {
+  // Ids of programs are drawn by chance, and so is this then.
+  const std::string own = data::fingerprint(id).substr(0, 16), folder = folder_of(id);
+  if (folder.empty()) return own;
+  std::error_code error;
+  const bool is_new = std::filesystem::create_directories(folder, error);
+  if (error) return Error(ErrorCode::io, fmt::format("cannot make the folder {}: {}", folder, error.message()));
+  if (is_new) return live::identity_in(folder, [&own] { return own; });
+  // Release 0.2 named a state after its number in the journal. Brokers know it by that, also while the disk is too full
+  // to note it.
+  const std::string former = fmt::format("{:08x}", number);
+  bool lacks_one = false;
+  Result<std::string> known = live::identity_in(folder, [&] {
+    lacks_one = true;
+    return former;
+  });
+  if (lacks_one) return former;
+  return known;
+}
+
 Result<std::shared_ptr<Program>> Host::start(const std::string& owner, std::string id, std::string name, std::uint32_t number,
                                              std::shared_ptr<const plan::Plan> plan, bool opens_first) {
-  const std::string folder = folder_of(id);
-  if (!folder.empty()) {
-    std::error_code error;
-    std::filesystem::create_directories(folder, error);
-    if (error) return Error(ErrorCode::io, fmt::format("cannot make the folder {}: {}", folder, error.message()));
-  }
+  VARPULIS_TRY(std::string state_id, take_folder(id, number));
   Owner& whose = owner_named(owner);
-  const bool waits = waits_for_others(*plan);
+  const bool waits = live::asks_others(*plan);
   std::function<Allowance(std::uint64_t)> allow;
   if (options_.allow) allow = [this, owner](std::uint64_t events) { return options_.allow(owner, events); };
   const Surroundings surroundings{.catalog = catalog_,
@@ -78,28 +91,37 @@ Result<std::shared_ptr<Program>> Host::start(const std::string& owner, std::stri
                                   .limits = options_.limits,
                                   .stopped = options_.stopped,
                                   .allow = allow,
-                                  .journal = journal_.get(),
-                                  .syncs = syncs_.get(),
+                                  .journal = shared_journal_.get(),
                                   .disk = disk_room_.get(),
                                   .checkpoint_interval = options_.checkpoint_interval,
                                   .permissions = options_.permissions,
                                   .release = options_.release,
                                   .opens_first = opens_first};
-  VARPULIS_TRY(std::unique_ptr<Program> started, Program::start({.id = id, .name = std::move(name), .number = number, .folder = folder, .group = waits ? &whose.waiting : &whose.working, .saving_group = &whose.waiting, .owner = &whose.results, .tenant = options_.tenant_of ? options_.tenant_of(owner) : owner}, std::move(plan), surroundings));
+  VARPULIS_TRY(std::unique_ptr<Program> started,
+               Program::start({.id = id,
+                               .name = std::move(name),
+                               .number = number,
+                               .state_id = std::move(state_id),
+                               .folder = folder_of(id),
+                               .group = waits ? &whose.waiting : &whose.working,
+                               .saving_group = &whose.waiting,
+                               .owner = &whose.results,
+                               .tenant = options_.tenant_of ? options_.tenant_of(owner) : owner},
+                              std::move(plan), surroundings));
   std::shared_ptr<Program> program = std::move(started);
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   programs_[std::move(id)] = program;
   return program;
 }
 
 std::shared_ptr<Program> Host::find(std::string_view id) const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto found = programs_.find(id);
   return found == programs_.end() ? nullptr : found->second;
 }
 
 std::vector<std::shared_ptr<Program>> Host::programs() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   std::vector<std::shared_ptr<Program>> all;
   all.reserve(programs_.size());
   for (const auto& [id, program] : programs_) all.push_back(program);
@@ -122,7 +144,7 @@ std::vector<std::string> Host::look_after() {
 void Host::end(std::string_view id) {
   std::shared_ptr<Program> program;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     const auto found = programs_.find(id);
     if (found == programs_.end()) return;
     program = std::move(found->second);
@@ -155,24 +177,28 @@ Result<void> Host::remove(std::string_view id, std::uint32_t number) {
 
 bool Host::close(std::int64_t time, std::vector<std::string>& errors) {
   struct Closing {
-    std::mutex mutex;
+    Mutex mutex;
     std::condition_variable done;
-    std::size_t left = 0;
-    std::vector<std::string> errors;
+    std::size_t left VARPULIS_GUARDED_BY(mutex) = 0;
+    std::vector<std::string> errors VARPULIS_GUARDED_BY(mutex);
   };
   // Programs that take longer than we wait find it still there.
   const auto closing = std::make_shared<Closing>();
   const std::vector<std::shared_ptr<Program>> all = programs();
-  closing->left = all.size();
+  {
+    const MutexLock lock(closing->mutex);
+    closing->left = all.size();
+  }
   for (const std::shared_ptr<Program>& program : all) {
     program->close([closing, name = program->who().name](const Result<void>& closed) {
-      const std::lock_guard lock(closing->mutex);
+      const MutexLock lock(closing->mutex);
       if (!closed) closing->errors.push_back(fmt::format("{}: {}", name, closed.error().message()));
       if (--closing->left == 0) closing->done.notify_all();
     });
   }
-  std::unique_lock lock(closing->mutex);
-  const bool is_done = closing->done.wait_for(lock, std::chrono::nanoseconds(time), [&] { return closing->left == 0; });
+  MutexLock lock(closing->mutex);
+  const bool is_done = closing->done.wait_for(lock, std::chrono::nanoseconds(time),
+                                              [&]() VARPULIS_REQUIRES(closing->mutex) { return closing->left == 0; });
   errors = closing->errors;
   return is_done;
 }

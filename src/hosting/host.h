@@ -3,10 +3,10 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <vector>
 
+#include "base/mutex.h"
 #include "hosting/disk_room.h"
 #include "hosting/memory_budget.h"
 #include "hosting/memory_watch.h"
@@ -55,7 +55,9 @@ class Host {
   /// Does `work`, such as compiling the program of that id, before start(). Errors as those of hosting::prepare().
   [[nodiscard]] Result<void> prepare(std::string_view id, const std::function<void()>& work) const;
   /// The file of the dead letters of a program, whether it runs or not; empty: nothing is kept.
-  [[nodiscard]] std::string dead_letters_of(std::string_view id) const { return options_.folder.empty() ? std::string() : folder_of(id) + std::string(dead_letters_name); }
+  [[nodiscard]] std::string dead_letters_of(std::string_view id) const {
+    return options_.folder.empty() ? std::string() : folder_of(id) + std::string(live::dead_letters_name);
+  }
   /// Saves the last checkpoints of all programs and stops them; the errors, a sentence each. False: some were not done in that time, and go on from an
   /// older one.
   [[nodiscard]] bool close(std::int64_t time, std::vector<std::string>& errors);
@@ -72,6 +74,7 @@ class Host {
 
  private:
   Host(const catalog::Catalog& catalog, Clock& clock, Options options);
+  [[nodiscard]] Result<std::string> take_folder(const std::string& id, std::uint32_t number) const;
   [[nodiscard]] std::string folder_of(std::string_view id) const;
 
   const catalog::Catalog& catalog_;
@@ -80,6 +83,7 @@ class Host {
   std::unique_ptr<journal::Disk> disk_;
   std::unique_ptr<journal::Journal> journal_;
   std::unique_ptr<journal::SyncThread> syncs_;
+  std::unique_ptr<journal::SharedJournal> shared_journal_;
   std::unique_ptr<DiskRoom> disk_room_;
   std::unique_ptr<MemoryWatch> memory_watch_;  // null: the process has no limit
   std::unique_ptr<MemoryBudget> memory_;
@@ -91,9 +95,9 @@ class Host {
     ResultFeed results;
   };
   [[nodiscard]] Owner& owner_named(std::string_view name);
-  std::map<std::string, std::unique_ptr<Owner>, std::less<>> owners_;
-  mutable std::mutex mutex_;
-  std::map<std::string, std::shared_ptr<Program>, std::less<>> programs_;
+  mutable Mutex mutex_;
+  std::map<std::string, std::unique_ptr<Owner>, std::less<>> owners_ VARPULIS_GUARDED_BY(mutex_);
+  std::map<std::string, std::shared_ptr<Program>, std::less<>> programs_ VARPULIS_GUARDED_BY(mutex_);
 };
 
 }  // namespace varpulis::hosting

@@ -16,13 +16,13 @@ std::uint64_t megabytes(std::uint64_t bytes) { return bytes >> 20U; }
 
 MemoryBudget::Account::Account(MemoryBudget& budget, std::string tenant, std::function<void()> wake)
     : budget_(budget), tenant_(std::move(tenant)), wake_(std::move(wake)), used_then_(budget.used()) {
-  const std::lock_guard lock(budget_.mutex_);
+  const MutexLock lock(budget_.mutex_);
   place_ = budget_.accounts_.insert(budget_.accounts_.end(), this);
 }
 
 MemoryBudget::Account::~Account() {
   close();
-  const std::lock_guard lock(budget_.mutex_);
+  const MutexLock lock(budget_.mutex_);
   budget_.accounts_.erase(place_);
   if (has_verdict_) --budget_.stopped_;
 }
@@ -40,7 +40,7 @@ std::uint64_t MemoryBudget::noticed_bytes() const {
 void MemoryBudget::Account::note(std::uint64_t bytes, std::string largest) {
   const MemoryLimits& limits = budget_.limits_;
   used_then_ = budget_.used();
-  const std::lock_guard lock(budget_.mutex_);
+  const MutexLock lock(budget_.mutex_);
   largest_ = std::move(largest);
   budget_.count(*this, bytes);
   if (has_verdict_ || bytes == 0) return;
@@ -57,17 +57,17 @@ void MemoryBudget::Account::note(std::uint64_t bytes, std::string largest) {
 
 Result<void> MemoryBudget::Account::verdict() const {
   if (!has_verdict_) return {};
-  const std::lock_guard lock(budget_.mutex_);
+  const MutexLock lock(budget_.mutex_);
   return Error(ErrorCode::limit_exceeded, verdict_);
 }
 
 void MemoryBudget::Account::leave_out(std::string why) {
-  const std::lock_guard lock(budget_.mutex_);
+  const MutexLock lock(budget_.mutex_);
   if (!has_verdict_) budget_.give_verdict(*this, std::move(why));
 }
 
 bool MemoryBudget::Account::claim(std::uint64_t bytes) {
-  const std::lock_guard lock(budget_.mutex_);
+  const MutexLock lock(budget_.mutex_);
   if (has_verdict_) return false;
   if (budget_.take(*this, bytes)) return true;
   if (budget_.claimed_ == 0) budget_.stop_largest(budget_.used() + bytes);
@@ -75,7 +75,7 @@ bool MemoryBudget::Account::claim(std::uint64_t bytes) {
 }
 
 Result<void> MemoryBudget::Account::claim_if_free(std::uint64_t bytes) {
-  const std::lock_guard lock(budget_.mutex_);
+  const MutexLock lock(budget_.mutex_);
   if (budget_.take(*this, bytes)) return {};
   return Error(
       ErrorCode::unavailable,
@@ -85,7 +85,7 @@ Result<void> MemoryBudget::Account::claim_if_free(std::uint64_t bytes) {
 }
 
 void MemoryBudget::Account::release(std::uint64_t bytes) {
-  const std::lock_guard lock(budget_.mutex_);
+  const MutexLock lock(budget_.mutex_);
   bytes = std::min(bytes, claimed_);
   claimed_ -= bytes;
   budget_.claimed_ -= bytes;
@@ -94,7 +94,7 @@ void MemoryBudget::Account::release(std::uint64_t bytes) {
 
 void MemoryBudget::Account::close() {
   release();
-  const std::lock_guard lock(budget_.mutex_);
+  const MutexLock lock(budget_.mutex_);
   if (bytes_ >= budget_.limits_.server / always_free) budget_.process_.trim();
   budget_.count(*this, 0);
 }
@@ -108,7 +108,8 @@ void MemoryBudget::count(Account& account, std::uint64_t bytes) {
 bool MemoryBudget::take(Account& account, std::uint64_t bytes) {
   if (bytes < limits_.server / always_free) return true;
   // What claims have taken of their bytes already counts twice, which errs on the safe side.
-  const auto fits = [&](std::uint64_t used) { return used + claimed_ + bytes <= share(claimed_percent); };
+  const auto fits = [&](std::uint64_t used)
+                        VARPULIS_REQUIRES(mutex_) { return used + claimed_ + bytes <= share(claimed_percent); };
   if (!fits(process_.used()) && (claimed_ > 0 || !fits(process_.trim()))) return false;
   account.claimed_ += bytes;
   claimed_ += bytes;
@@ -123,7 +124,7 @@ MemoryBudget::Account& MemoryBudget::largest_of(const std::string& tenant) const
 }
 
 void MemoryBudget::look() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   check_process();
 }
 

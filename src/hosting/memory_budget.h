@@ -5,10 +5,10 @@
 #include <functional>
 #include <list>
 #include <map>
-#include <mutex>
 #include <optional>
 #include <string>
 
+#include "base/mutex.h"
 #include "base/result.h"
 
 namespace varpulis::hosting {
@@ -65,7 +65,7 @@ class MemoryBudget {
     std::uint64_t used_then_ = 0;  // by the process, at note()
     std::atomic<std::uint64_t> bytes_ = 0;
     std::atomic<bool> has_verdict_ = false;
-    // With the mutex of the budget.
+    // With the mutex of the budget, which clang cannot tell from that of another budget.
     std::uint64_t claimed_ = 0;
     std::string largest_, verdict_;
   };
@@ -88,23 +88,23 @@ class MemoryBudget {
   static constexpr std::uint64_t tight_percent = 70, claimed_percent = 80, short_percent = 85;
 
   [[nodiscard]] std::uint64_t share(std::uint64_t percent) const { return limits_.server / 100 * percent; }
-  // With mutex_ held.
-  void count(Account& account, std::uint64_t bytes);
-  [[nodiscard]] bool take(Account& account, std::uint64_t bytes);
-  [[nodiscard]] Account& largest_of(const std::string& tenant) const;
-  void check_process();
-  void stop_largest(std::uint64_t needed);
-  void stop(Account& account, std::string_view why);
-  void give_verdict(Account& account, std::string verdict);
+  void count(Account& account, std::uint64_t bytes) VARPULIS_REQUIRES(mutex_);
+  [[nodiscard]] bool take(Account& account, std::uint64_t bytes) VARPULIS_REQUIRES(mutex_);
+  [[nodiscard]] Account& largest_of(const std::string& tenant) const VARPULIS_REQUIRES(mutex_);
+  void check_process() VARPULIS_REQUIRES(mutex_);
+  void stop_largest(std::uint64_t needed) VARPULIS_REQUIRES(mutex_);
+  void stop(Account& account, std::string_view why) VARPULIS_REQUIRES(mutex_);
+  void give_verdict(Account& account, std::string verdict) VARPULIS_REQUIRES(mutex_);
 
   const MemoryLimits limits_;
   const Process process_;
   std::atomic<std::uint64_t> stopped_ = 0;
-  mutable std::mutex mutex_;
-  std::list<Account*> accounts_;                  // the oldest first
-  std::map<std::string, std::uint64_t> tenants_;  // bytes of programs without a verdict; none has 0
-  std::uint64_t claimed_ = 0;
-  std::uint64_t leaving_ = 0;  // bytes of programs with a verdict
+  mutable Mutex mutex_;
+  std::list<Account*> accounts_ VARPULIS_GUARDED_BY(mutex_);  // the oldest first
+  std::map<std::string, std::uint64_t> tenants_
+      VARPULIS_GUARDED_BY(mutex_);  // bytes of programs without a verdict; none has 0
+  std::uint64_t claimed_ VARPULIS_GUARDED_BY(mutex_) = 0;
+  std::uint64_t leaving_ VARPULIS_GUARDED_BY(mutex_) = 0;  // bytes of programs with a verdict
 };
 
 }  // namespace varpulis::hosting

@@ -41,7 +41,7 @@ MemoryWatch::MemoryWatch(std::uint64_t bytes_max)
 
 MemoryWatch::~MemoryWatch() {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     ends_ = true;
   }
   ending_.notify_one();
@@ -65,8 +65,9 @@ std::uint64_t MemoryWatch::trim() {
 }
 
 void MemoryWatch::run() {
-  std::unique_lock lock(mutex_);
-  while (!ending_.wait_for(lock, steps_.empty() ? idle_interval : busy_interval, [this] { return ends_; })) {
+  MutexLock lock(mutex_);
+  while (!ending_.wait_for(lock, steps_.empty() ? idle_interval : busy_interval,
+                           [this]() VARPULIS_REQUIRES(mutex_) { return ends_; })) {
     lock.unlock();
     const std::uint64_t used = measure();
     lock.lock();
@@ -102,14 +103,14 @@ MemoryWatch::Step::Step(MemoryWatch* watch, const std::string& folder)
   static thread_local const int own_thread = ::gettid();
   thread_ = own_thread;
   used_before_ = watch_->used();
-  const std::lock_guard lock(watch_->mutex_);
+  const MutexLock lock(watch_->mutex_);
   watch_->steps_.push_back(this);
 }
 
 MemoryWatch::Step::~Step() {
   if (watch_ == nullptr) return;
   {
-    const std::lock_guard lock(watch_->mutex_);
+    const MutexLock lock(watch_->mutex_);
     std::erase(watch_->steps_, this);
   }
   if (is_noted_) remove_note(folder_);

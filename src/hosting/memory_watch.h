@@ -3,11 +3,12 @@
 #include <atomic>
 #include <condition_variable>
 #include <cstdint>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <thread>
 #include <vector>
+
+#include "base/mutex.h"
 
 namespace varpulis::hosting {
 
@@ -54,15 +55,15 @@ class MemoryWatch {
 
  private:
   void run();
-  void look_at_steps(std::uint64_t used);
+  void look_at_steps(std::uint64_t used) VARPULIS_REQUIRES(mutex_);
 
   const std::uint64_t bytes_max_;
   const int numbers_;  // the file in which the system tells
   std::atomic<std::uint64_t> used_ = 0;
-  std::mutex mutex_;
+  Mutex mutex_;
   std::condition_variable ending_;
-  std::vector<Step*> steps_;
-  bool ends_ = false;
+  std::vector<Step*> steps_ VARPULIS_GUARDED_BY(mutex_);
+  bool ends_ VARPULIS_GUARDED_BY(mutex_) = false;
   std::thread thread_;
 };
 

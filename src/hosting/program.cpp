@@ -6,7 +6,7 @@
 #include "data/text.h"
 #include "engine/epoch_size.h"
 #include "hosting/crash_watch.h"
-#include "live/input_declarations.h"
+#include "live/identity.h"
 
 namespace varpulis::hosting {
 namespace {
@@ -43,9 +43,7 @@ class Program::Sink final : public engine::OutputSink {
     program_.give(std::move(alert));
   }
   void warning(std::string_view stream, std::string_view message) override { program_.tell(fmt::format("{}: {}", stream, message)); }
-  void write(std::size_t sink, const data::Rows& rows, std::size_t begin, std::size_t count) override {
-    program_.ports_->write(sink, rows, begin, count);
-  }
+  void write(std::size_t /*sink*/, const data::Rows& /*rows*/, std::size_t /*begin*/, std::size_t /*count*/) override {}
 
   /// What has come out since the last call.
   [[nodiscard]] Results take() { return std::exchange(events_, Results{.kind = Results::Kind::events, .text = {}, .count = 0}); }
@@ -57,54 +55,6 @@ class Program::Sink final : public engine::OutputSink {
   EventTime alert_time_;
 };
 
-/// The ways out behind the engine.
-class Program::Ways final : public live::Outlets {
- public:
-  explicit Ways(Program& program) : program_(program), ports_(*program.ports_) {}
-
-  [[nodiscard]] Result<bool> pass_on(bool at_once) override {
-    VARPULIS_CHECK(ports_.pass_on(at_once));
-    keep_bad_records(false);
-    return true;
-  }
-  [[nodiscard]] Result<bool> is_settled() override {
-    VARPULIS_TRY(const bool have_arrived, ports_.settle());
-    return have_arrived || program_.ends_soon_;
-  }
-  [[nodiscard]] Result<bool> secure(std::uint64_t /*position*/) override {
-    VARPULIS_CHECK(ports_.make_durable());
-    keep_bad_records(true);
-    return true;
-  }
-  [[nodiscard]] Result<bool> secure_at_once(std::uint64_t /*position*/) override {
-    VARPULIS_TRY([[maybe_unused]] const bool have_arrived, ports_.settle());
-    keep_bad_records(true);
-    return true;
-  }
-  [[nodiscard]] Result<std::vector<live::OutputPlace>> places() override { return ports_.places(); }
-  [[nodiscard]] Result<void> go_back(const std::vector<live::OutputPlace>& places) override { return ports_.go_back(places); }
-  void repeat(const std::vector<live::OutputPlace>& places) override { ports_.repeat(places); }
-  [[nodiscard]] std::vector<live::OutputPlace> unsent() override {
-    std::vector<live::OutputPlace> rows = ports_.unsent();
-    // What was refused meanwhile is not among them.
-    keep_bad_records(true);
-    return rows;
-  }
-  void take_up(const std::vector<live::OutputPlace>& unsent) override { ports_.take_up(unsent); }
-
-  void keep_bad_records(bool to_disk) {
-    codec::DeadLetterFile* const file = program_.dead_letters_.get();
-    ports_.hand_over_refused(file);
-    if (file == nullptr) return;
-    // Those that cannot be kept are no reason to stop: they are counted, and that is told once.
-    if (const Result<void> written = ports_.flush_letters(*file, to_disk); !written) program_.tell(fmt::format("{}: from here on bad records are only counted", written.error().message()));
-  }
-
- private:
-  Program& program_;
-  live::SinkPorts& ports_;
-};
-
 Program::Program(Identity who, std::shared_ptr<const plan::Plan> plan, const Surroundings& surroundings)
     : Task(*who.group), who_(std::move(who)), surroundings_(surroundings) {
   account_.emplace(surroundings_.memory, who_.tenant, [this] { wake(); });
@@ -113,13 +63,13 @@ Program::Program(Identity who, std::shared_ptr<const plan::Plan> plan, const Sur
 
 void Program::use(std::shared_ptr<const plan::Plan> plan) {
   plan_ = std::move(plan);
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   stream_names_.clear();
   for (const plan::Stage& stage : plan_->stages) stream_names_.push_back(stage.name);
 }
 
 std::vector<std::string> Program::stream_names() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return stream_names_;
 }
 
@@ -130,16 +80,17 @@ void Program::end() {
   saver_.reset();
   if (state_ != State::stopped) stop(Error(ErrorCode::unavailable, fmt::format("{} has ended", who_.name)));
   // Whoever has asked for something waits for an answer.
-  const std::lock_guard ended(after_end_);
+  const std::scoped_lock ended(after_end_);
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     has_ended_ = true;
     is_closing_ = false;
   }
   // Those who still follow its results keep this object alive, while its successor needs the memory and the files.
+  abandon_reload();
   drop_state();
-  ways_.reset();
-  ports_.reset();
+  instance_.reset();
+  journal_.reset();
   account_.reset();
   do_asked();
 }
@@ -153,108 +104,98 @@ Result<std::unique_ptr<Program>> Program::start(Identity who, std::shared_ptr<co
 
 Result<void> Program::open() {
   if (!who_.folder.empty()) {
-    dead_letters_ = std::make_unique<codec::DeadLetterFile>(who_.folder + std::string(dead_letters_name),
-                                                            codec::DeadLetterOptions{.date = [this] { return surroundings_.clock.date(); }, .bytes_max = codec::DeadLetterFile::state_bytes_max});
+    dead_letters_ = std::make_unique<codec::DeadLetterFile>(
+        who_.folder + std::string(live::dead_letters_name),
+        codec::DeadLetterOptions{.date = [this] { return surroundings_.clock.date(); },
+                                 .bytes_max = codec::DeadLetterFile::state_bytes_max});
     checkpoints_ = std::make_unique<live::CheckpointFolder>(who_.folder, checkpoints_name);
   }
-  if (surroundings_.journal != nullptr) receipts_ = std::make_unique<live::Receipts>(*surroundings_.journal, who_.number, surroundings_.clock);
-  const Result<void> may_go_on = look_back();
-  VARPULIS_TRY(std::unique_ptr<live::Intake> intake, open_intake(*plan_));
-  use(std::move(intake));
-  VARPULIS_TRY(ports_, live::SinkPorts::open(*plan_, surroundings_.catalog, sink_host(), surroundings_.clock, live::Patience::of_driver, receipts_.get()));
-  ports_->stop_waiting_when([this] { return ends_soon_.load(); });
-  saver_ = std::make_unique<Saver>(surroundings_.savers, *who_.saving_group, [this] { surroundings_.executor.wake(*this); });
+  if (surroundings_.journal != nullptr) journal_ = surroundings_.journal->take(who_.number);
+  const Result<live::Past> past =
+      journal_ && checkpoints_ ? live::look_back(who_.folder, surroundings_.release, *journal_) : live::Past();
+  const Result<void> may_go_on = past ? judge(*past) : past.error();
+  saver_ = std::make_unique<Saver>(surroundings_.savers, *who_.saving_group, [this] { wake(); });
   sink_ = std::make_unique<Sink>(*this);
-  ways_ = std::make_unique<Ways>(*this);
-  deployment_.emplace(make_engine(plan_),
-                      live::Surroundings{.clock = &surroundings_.clock, .outlets = ways_.get(), .checkpoints = checkpoints_.get()},
-                      live::Deployment::Options{.epoch_size = engine::EpochSize::for_streams(plan_->stages.size()).at_most(engine::epoch_events_max(*plan_)),
-                                                .answers_at_once = true,
-                                                .is_live = true,
-                                                .checkpoint_interval = surroundings_.checkpoint_interval,
-                                                .writer = [this](std::function<Result<void>()> work) { return saver_->begin([this, work = std::move(work), bytes = account_->bytes()] { return write_checkpoint(work, bytes); }); },
-                                                .before_epoch = [this](const data::Epoch& epoch) { meter_.look_at(epoch, plan_->projection); },
-                                                .after_checkpoint = [this](std::int64_t ns) { meter_.add_checkpoint(ns); },
-                                                .may_save = [this] { return may_save(); }});
+  live::Instance::Options options = instance_options();
+  if (past) past->set(*options.intake);
+  const live::Instance::Surroundings around{.results = *sink_,
+                                            .catalog = &surroundings_.catalog,
+                                            .clock = &surroundings_.clock,
+                                            .checkpoints = checkpoints_.get(),
+                                            .journal = journal_.get(),
+                                            .dead_letters = dead_letters_.get(),
+                                            .identity = who_.state_id,
+                                            .permissions = surroundings_.permissions,
+                                            .tell = [this](Severity, std::string_view text) { tell(text); }};
+  VARPULIS_TRY(instance_, live::Instance::open(plan_, around, std::move(options)));
+  if (checkpoints_) {
+    using Idle = live::CrashNote::Idle;
+    const bool was_idle = past && past->note && past->note->first == 0 && past->note->program == surroundings_.release;
+    crash_note_.emplace(who_.folder, surroundings_.release, instance_->taking(),
+                        was_idle ? Idle::once_more : Idle::first_time);
+  }
   if (!may_go_on) stop(may_go_on.error());
   return {};
 }
 
-/// Whether the process has crashed at something that comes again now. What it was taking then is taken one by one, to find out which record it is.
-Result<void> Program::look_back() {
-  if (who_.folder.empty() || surroundings_.journal == nullptr) return {};
-  VARPULIS_TRY(given_up_, live::read_given_up(who_.folder));
-  const std::optional<live::StopNote> note = live::read_stop_note(who_.folder);
-  if (!note) return {};
-  const std::string signal = ::strsignal(note->signal);
-  if (!note->is_alone || note->program != surroundings_.release) {
-    live::remove_stop_note(who_.folder);
-    alone_from_ = note->first;
-    alone_to_ = note->last;
-    if (note->first == 0 && note->program == surroundings_.release) idle_crash_ = live::CrashNote::Idle::once_more;
+live::Instance::Options Program::instance_options() {
+  live::Instance::Options options{.opens_sinks = true, .must_go_on = [this] { return must_answer(); }};
+  options.engine.seed = live::seed_of(who_.state_id);
+  options.engine.function_limits.fuel = surroundings_.limits.fuel;
+  const auto write_aside = [this](std::function<Result<void>()> work) {
+    return saver_->begin(
+        [this, work = std::move(work), bytes = account_->bytes()] { return write_checkpoint(work, bytes); });
+  };
+  options.steps = {
+      .epoch_size = engine::EpochSize::for_streams(plan_->stages.size()).at_most(engine::epoch_events_max(*plan_)),
+      .answers_at_once = true,
+      .is_live = true,
+      .checkpoint_interval = surroundings_.checkpoint_interval,
+      .writer = write_aside,
+      .before_epoch = [this](const data::Epoch& epoch) { meter_.look_at(epoch, plan_->projection); },
+      .after_checkpoint = [this](std::int64_t ns) { meter_.add_checkpoint(ns); },
+      .may_save = [this] { return may_save(); }};
+  live::Intake::Options& intake = options.intake.emplace();
+  intake.input.idle_wait_ms = 0;
+  intake.takes_guests = true;
+  intake.waiting_bytes_max =
+      std::min<std::uint64_t>(intake.waiting_bytes_max, surroundings_.memory.limits().server / 32);
+  intake.kept_bytes_max = unsafe_bytes_max;
+  intake.wake = [this] { wake(); };
+  return options;
+}
+
+/// Errors: the process would crash again with this program.
+Result<void> Program::judge(const live::Past& past) {
+  if (!past.note) return {};
+  const std::string signal = ::strsignal(past.note->signal);
+  if (!past.ends_again) {
     tell(fmt::format("the server had crashed ({}) while it ran this program", signal));
     return {};
   }
-  if (note->first == 0) {
+  if (past.note->first == 0) {
     return Error(ErrorCode::invalid_data, fmt::format("the server crashed ({}) twice while it ran {}, and not at an event: deploy a changed version of it", signal, who_.name));
   }
-  std::string record;
-  if (Result<journal::Journal::Reader> reader = surroundings_.journal->read(who_.number, note->first)) {
-    if (const auto entry = reader->next(); entry && *entry) record = live::record_excerpt(**entry, note->left);
-  }
-  return Error(ErrorCode::invalid_data, fmt::format("the server crashed ({}) whenever {} took {}: deploy a changed version of it; or stop the server, and `varpulis state skip {}` makes that a bad record",
-                                                    signal, who_.name, record.empty() ? fmt::format("entry {} of its journal", note->first) : fmt::format("the event `{}`", record), who_.folder));
-}
-
-std::string Program::identity() const { return fmt::format("{:08x}", who_.number); }
-
-catalog::SinkHost Program::sink_host() {
-  const auto say = [this](std::string_view text) { tell(text); };
-  return {.show = say, .tell = say, .identity = identity(), .permissions = surroundings_.permissions};
-}
-
-std::unique_ptr<engine::Engine> Program::make_engine(std::shared_ptr<const plan::Plan> plan) {
-  engine::EngineOptions options;
-  options.seed = who_.number;
-  options.function_limits.fuel = surroundings_.limits.fuel;
-  return std::make_unique<engine::Engine>(std::move(plan), options, *sink_);
-}
-
-Result<std::unique_ptr<live::Intake>> Program::open_intake(const plan::Plan& plan) {
-  live::Intake::Options options{.input = {},
-                                .journal = surroundings_.journal,
-                                .program = who_.number,
-                                .host = {.identity = identity(), .permissions = surroundings_.permissions},
-                                .syncs = surroundings_.syncs,
-                                .left_out = given_up_.records,
-                                .alone_from = alone_from_,
-                                .alone_to = alone_to_,
-                                .repairs = given_up_.repairs,
-                                .takes_guests = true,
-                                .waiting_bytes_max = std::min<std::uint64_t>(live::Intake::Options().waiting_bytes_max, surroundings_.memory.limits().server / 32),
-                                .kept_bytes_max = unsafe_bytes_max,
-                                .wake = [this] { surroundings_.executor.wake(*this); }};
-  live::use_declarations(options.input, plan);
-  options.input.idle_wait_ms = 0;
-  options.input.bad_records = dead_letters_.get();
-  return live::Intake::open(plan, surroundings_.catalog, surroundings_.clock, std::move(options));
-}
-
-void Program::use(std::unique_ptr<live::Intake> intake) {
-  crash_note_.reset();
-  intake_ = std::move(intake);
-  if (!who_.folder.empty()) crash_note_.emplace(who_.folder, surroundings_.release, intake_->taking(), idle_crash_);
+  return Error(ErrorCode::invalid_data,
+               fmt::format("the server crashed ({}) whenever {} took {}: deploy a changed version of it; or stop the "
+                           "server, and `varpulis state skip {}` makes that a bad record",
+                           signal, who_.name,
+                           past.record.empty() ? fmt::format("entry {} of its journal", past.note->first)
+                                               : fmt::format("the event `{}`", past.record),
+                           who_.folder));
 }
 
 void Program::take(const std::vector<std::string_view>& events, std::function<void(Result<Answer>)> done) {
   std::optional<Error> refusal;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (failure_) refusal = *failure_;
     else if (std::optional<Error> lack = lack_of_room()) refusal = std::move(lack);
     else if (is_replaced_) refusal = Error(ErrorCode::unavailable, fmt::format("{} is being changed: try again", who_.name));
-    else if (requests_.size() >= requests_max || !intake_->has_room()) refusal = Error(ErrorCode::limit_exceeded, fmt::format("{} has not kept up with what it got: try again later", who_.name));
-    else requests_.push_back({.last = intake_->take(events), .answer = {}, .done = std::move(done)});
+    else if (requests_.size() >= requests_max || !instance_->intake()->has_room())
+      refusal = Error(ErrorCode::limit_exceeded,
+                      fmt::format("{} has not kept up with what it got: try again later", who_.name));
+    else requests_.push_back({.last = instance_->intake()->take(events), .answer = {}, .done = std::move(done)});
   }
   if (refusal) done(*refusal);
 }
@@ -274,20 +215,20 @@ void Program::tell_start(const Result<void>& result) {
 void Program::between_steps(std::function<void()> work) {
   bool has_ended = false;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     asked_.push_back(std::move(work));
     has_ended = has_ended_;
   }
   if (!has_ended) return surroundings_.executor.wake(*this);
-  const std::lock_guard lock(after_end_);
+  const std::scoped_lock lock(after_end_);
   do_asked();
 }
 
 void Program::do_asked() {
-  for (;;) {
+  while (!reload_ || finish_reload()) {
     std::function<void()> work;
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       if (asked_.empty() || is_closing_) return;
       work = std::move(asked_.front());
       asked_.pop_front();
@@ -300,15 +241,15 @@ Program::Next Program::run() {
   const RunningHere running(crash_note_);
   const MemoryWatch::Step watched(surroundings_.memory_watch, who_.folder);
   do_asked();
+  if (reload_) return {};
   if (std::exchange(has_claim_for_request_, false)) account_->release();
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (is_closing_) return {};
   }
   if (state_ != State::stopped) {
     const Result<Next> next = step();
-    const Next look = receipts_ ? receipts_->looks_at() : Next();
-    if (next) return *next && (!look || **next < *look) ? *next : look;
+    if (next) return *next;
     fail(next.error());
   }
   if (account_->verdict()) account_->release();
@@ -324,84 +265,89 @@ void Program::fail(const Error& cause) {
 
 Result<void> Program::resume() {
   if (!may_load()) return account_->verdict();
-  VARPULIS_TRY(is_resumed_, deployment_->resume(*intake_));
+  VARPULIS_TRY(is_resumed_, instance_->resume());
   // Another version may keep less than the checkpoint has.
-  if (surroundings_.opens_first) scale_.weigh(deployment_->engine(), {.process = surroundings_.memory.used()});
+  if (surroundings_.opens_first) scale_.weigh(instance_->engine(), sizes());
   account_->release();
   estimate_state();
-  for (const std::string& checkpoint : deployment_->resumed().damaged) tell(fmt::format("the checkpoint {} is damaged and was passed over", checkpoint));
+  for (const std::string& checkpoint : instance_->deployment().resumed().damaged)
+    tell(fmt::format("the checkpoint {} is damaged and was passed over", checkpoint));
   is_held_up_ = !is_resumed_;
-  return is_resumed_ && surroundings_.opens_first ? intake_->start() : Result<void>();
+  return is_resumed_ && surroundings_.opens_first ? instance_->intake()->start() : Result<void>();
 }
 
 Result<Program::Next> Program::step() {
   if (!is_resumed_) VARPULIS_CHECK(resume());
   VARPULIS_CHECK(account_->verdict());
   if (!is_resumed_) return Next(surroundings_.clock.now() + claim_interval);
-  // No epoch begins before there is room for what comes of it.
-  if (ports_->retries_at() && !must_answer()) {
-    VARPULIS_CHECK(ports_->pass_on(true));
-    is_held_up_ = ports_->retries_at().has_value();
-    if (const auto at = ports_->retries_at()) return Next(*at);
+  live::Deployment& deployment = instance_->deployment();
+  live::Intake& intake = *instance_->intake();
+  if (const Next until = throttle()) {
+    VARPULIS_CHECK(instance_->pass_on());
+    return until;
   }
-  if (const Next paused = pause()) {
-    VARPULIS_CHECK(ways_->pass_on(true));
-    return paused;
-  }
-  const std::uint64_t before = deployment_->engine().next_position(), bad_before = intake_->counts().bad_records, events_before = deployment_->engine().events();
+  const engine::Engine& engine = deployment.engine();
+  const std::uint64_t before = engine.next_position(), bad_before = intake.counts().bad_records,
+                      events_before = engine.events();
   const std::int64_t begun = surroundings_.clock.now();
-  const Result<live::Deployment::Step> step = deployment_->step(*intake_);
-  const bool has_gone_on = deployment_->engine().next_position() != before;
-  note_time(surroundings_.clock.now() - begun, deployment_->engine().next_position() - before);
+  const Result<live::Deployment::Step> step = instance_->step();
+  is_held_up_ = step && *step == live::Deployment::Step::held_up;
+  if (is_held_up_) return deployment.wakes_at();
+  const bool has_gone_on = engine.next_position() != before;
+  note_time(surroundings_.clock.now() - begun, engine.next_position() - before);
   if (has_gone_on) meter_.add_step(static_cast<double>(surroundings_.clock.now() - begun) / static_cast<double>(ns_per_s));
-  // What the journal gives again was counted when it came, and events that were handed over are counted by whoever did.
-  if (intake_->has_started() && intake_->guests().in_epoch == 0) brought_ += deployment_->engine().events() - events_before;
-  give_results(intake_->counts().bad_records - bad_before);
-  for (const std::string& news : intake_->news()) tell(news);
+  // What the journal gives again was counted when it came, and events that were handed over are counted by their route.
+  if (intake.has_started() && intake.guests().in_epoch == 0) brought_ += engine.events() - events_before;
+  give_results(intake.counts().bad_records - bad_before);
   if (!step) return step.error();
   VARPULIS_CHECK(check_limits());
-  if (intake_->has_started() && state_.exchange(State::running) == State::starting) {
-    const live::Deployment::Resumed& resumed = deployment_->resumed();
-    recovered_ = {.saved_events = resumed.after, .journalled_events = deployment_->events(), .damaged = resumed.damaged};
+  if (intake.has_started() && state_.exchange(State::running) == State::starting) {
+    recovered_ = {.saved_events = deployment.resumed().after,
+                  .journalled_events = deployment.events(),
+                  .damaged = deployment.resumed().damaged};
     tell_start({});
   }
-  if (deployment_->engine().next_position() != before) return Next(Task::at_once);
+  if (has_gone_on) {
+    worked_at_ = begun;
+    return Next(Task::at_once);
+  }
   refuse_stuck_requests();
-  const Next wake = deployment_->wakes_at(), look = ports_->looks_at();
-  return wake && (!look || *wake < *look) ? wake : look;
+  const Next due = deployment.wakes_at(), look = look_when_at_rest();
+  return due && (!look || *due < *look) ? due : look;
 }
 
-/// Until when it takes nothing; none: it goes on. Time stands still for it, so that nothing seems to be missing that only waits.
-Program::Next Program::pause() {
+/// Until when its quota lets it take nothing; none: it goes on. Time stands still for it, so that nothing seems to be missing that only waits.
+Program::Next Program::throttle() {
   if (!surroundings_.allow || plan_->sources.empty()) return {};
   const std::int64_t now = surroundings_.clock.now();
-  if (now >= paused_until_) {
+  if (now >= throttled_until_) {
     const Allowance allowance = surroundings_.allow(std::exchange(brought_, 0));
-    if (!allowance.why.empty() && allowance.why != told_pause_) tell(told_pause_ = allowance.why);
-    deployment_->set_positions_max(std::min(positions_max_, allowance.events_max));
-    // Whoever deployed it waits until it has started.
-    if (intake_->has_started()) paused_until_ = now + allowance.wait_ns;
+    if (!allowance.why.empty() && allowance.why != told_throttle_) tell(told_throttle_ = allowance.why);
+    instance_->deployment().set_positions_max(std::min(positions_max_, allowance.events_max));
+    // The request that deployed it waits until it has started.
+    if (instance_->intake()->has_started()) throttled_until_ = now + allowance.wait_ns;
   }
-  return now < paused_until_ ? Next(paused_until_) : Next();
+  if (now >= throttled_until_) return {};
+  return std::min(throttled_until_, instance_->looks_at().value_or(INT64_MAX));
 }
 
 /// Smaller epochs where they take long, larger ones where they do not. They begin small: nobody knows yet what an event costs.
 void Program::note_time(std::int64_t used, std::uint64_t positions) {
   if (used > time_slice && positions > 0) positions_max_ = std::max<std::size_t>(positions * static_cast<std::uint64_t>(time_slice) / static_cast<std::uint64_t>(used), 1);
   else if (positions >= positions_max_ && positions_max_ < positions_most && used < time_slice / 2) positions_max_ *= 2;
-  deployment_->set_positions_max(positions_max_);
+  instance_->deployment().set_positions_max(positions_max_);
 }
 
 /// To those who wait for them, and to all who listen.
 void Program::give_results(std::uint64_t bad_records) {
   Results results = sink_->take();
-  events_ = deployment_->engine().events();
+  events_ = instance_->engine().events();
   outputs_ += results.count;
   bad_records_ += bad_records;
-  const live::Intake::Guests& guests = intake_->guests();
+  const live::Intake::Guests& guests = instance_->intake()->guests();
   std::vector<Request> answered;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     for (; !requests_.empty(); requests_.pop_front()) {
       Request& first = requests_.front();
       const bool was_read = first.last == guests.in_epoch, is_done = first.last <= guests.read;
@@ -419,7 +365,7 @@ void Program::close(std::function<void(Result<void>)> done) {
   between_steps([this, done = std::move(done)] {
     if (state_ == State::stopped) return done({});
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       is_closing_ = true;
     }
     // Many programs close together, and each waits for the disk.
@@ -428,7 +374,7 @@ void Program::close(std::function<void(Result<void>)> done) {
       const Result<void> closed = write_checkpoint([this] { return save_last(); }, account_->bytes());
       stop(closed ? Error(ErrorCode::unavailable, fmt::format("{} was stopped", who_.name)) : closed.error());
       {
-        const std::lock_guard lock(mutex_);
+        const MutexLock lock(mutex_);
         is_closing_ = false;
       }
       done(closed);
@@ -440,7 +386,7 @@ void Program::close(std::function<void(Result<void>)> done) {
 void Program::stop(const Error& cause) {
   std::deque<Request> requests;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     failure_ = cause;
     requests = std::exchange(requests_, {});
   }
@@ -448,30 +394,39 @@ void Program::stop(const Error& cause) {
   tell(cause.message());
   // Others must not send into the void.
   crash_note_.reset();
-  intake_.reset();
+  if (instance_) instance_->close_input();
   for (Request& request : requests) request.done(cause);
   tell_start(Error(ErrorCode::unavailable, cause.message()));
 }
 
 std::string Program::failure() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return failure_ ? failure_->message() : std::string();
 }
 
 void Program::write_dead_letters() {
-  if (ways_) ways_->keep_bad_records(false);
+  if (instance_) instance_->write_dead_letters();
 }
 
 Program::Numbers Program::numbers() {
-  Numbers numbers{.engine = deployment_ ? deployment_->engine().statistics() : last_statistics_, .read = {}, .input = {}, .sinks = ports_ ? ports_->statistics() : std::vector<live::SinkStatistics>(), .measured = meter_.measured(), .plan = plan_};
-  if (checkpoints_ && deployment_) numbers.checkpoint_age = surroundings_.clock.now() - deployment_->unsaved_since().value_or(surroundings_.clock.now());
+  const bool has_state = instance_ && instance_->has_state();
+  Numbers numbers{.engine = has_state ? instance_->engine().statistics() : last_statistics_,
+                  .read = {},
+                  .input = {},
+                  .sinks = instance_ ? instance_->sink_statistics() : std::vector<live::SinkStatistics>(),
+                  .measured = meter_.measured(),
+                  .plan = plan_};
+  if (checkpoints_ && has_state)
+    numbers.checkpoint_age =
+        surroundings_.clock.now() - instance_->deployment().unsaved_since().value_or(surroundings_.clock.now());
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     numbers.queue_pressure = static_cast<double>(requests_.size()) / static_cast<double>(requests_max);
   }
-  if (!intake_) return numbers;
-  numbers.read = intake_->counts();
-  numbers.input = intake_->statistics();
+  live::Intake* const intake = instance_ ? instance_->intake() : nullptr;
+  if (intake == nullptr) return numbers;
+  numbers.read = intake->counts();
+  numbers.input = intake->statistics();
   return numbers;
 }
 

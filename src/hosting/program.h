@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "base/mutex.h"
 #include "codec/dead_letter.h"
 #include "codec/writer.h"
 #include "engine/engine.h"
@@ -19,11 +20,10 @@
 #include "hosting/results.h"
 #include "hosting/saver.h"
 #include "hosting/state_scale.h"
+#include "journal/shared_journal.h"
 #include "live/checkpoints.h"
-#include "live/deployment.h"
-#include "live/intake.h"
+#include "live/instance.h"
 #include "live/meter.h"
-#include "live/sink_ports.h"
 #include "live/stop_notes.h"
 
 namespace varpulis::hosting {
@@ -52,8 +52,7 @@ struct Surroundings {
   std::function<void(const std::string& id, const Error& cause)> stopped = nullptr;  // a program has, by itself; on its thread
   /// Asked before each step of a program with connectors, with the events that they have brought since the last time. Null: nothing is limited.
   std::function<Allowance(std::uint64_t events)> allow = nullptr;
-  journal::Journal* journal = nullptr;  // null: nothing is kept, in no folder either
-  journal::SyncThread* syncs = nullptr;
+  journal::SharedJournal* journal = nullptr;  // null: nothing is kept, in no folder either
   const DiskRoom* disk = nullptr;  // null as the journal is
   std::int64_t checkpoint_interval = 60 * ns_per_s;
   catalog::PermissionsPtr permissions = nullptr;
@@ -61,13 +60,11 @@ struct Surroundings {
   bool opens_first = false;      // its sources start before it takes what the journal has: a version that cannot run then changes nothing
 };
 
-/// Where a program keeps dead letters, below its folder.
-inline constexpr std::string_view dead_letters_name = "/dead-letters.jsonl";
-
 /// Who a program is, for ever.
 struct Identity {
   std::string id, name;
-  std::uint32_t number = 0;  // in the journal
+  std::uint32_t number = 0;  // under which the journal of this machine has its entries
+  std::string state_id;      // live/identity.h
   std::string folder;        // for its checkpoints and dead letters; empty: nothing is kept
   Executor::Group* group = nullptr;  // whose time it uses
   Executor::Group* saving_group = nullptr;  // likewise, of the savers
@@ -110,16 +107,15 @@ class Program final : Executor::Task {
   void when_started(std::function<void(const Result<void>&)> done);
   /// Calls `work` between two steps, on the thread of the program; once that has ended, here.
   void between_steps(std::function<void()> work);
-  /// For `work` of between_steps(): another version of the program takes its place, with all of the state that still has a meaning, and a checkpoint.
-  /// `keep` stores the new version: it is called when its connectors are open, before it gets an event. Errors: those of start() and when_started()
-  /// for that version, and those of `keep`; the version before goes on then, unless its state cannot be saved.
-  [[nodiscard]] Result<std::vector<plan::StreamChange>> reload(std::shared_ptr<const plan::Plan> plan, const std::function<Result<void>()>& keep = nullptr);
   /// Stores a version, and calls what it is given when that is done or has failed, on any thread.
   using Keep = std::function<void(std::function<void(Result<void>)> kept)>;
-  /// The same from any thread. The program takes no event between the call of `keep` and its answer.
-  void reload(std::shared_ptr<const plan::Plan> plan, Keep keep,
-              std::function<void(Result<std::vector<plan::StreamChange>>)> done);
-  /// Likewise, as are the next ones. The state as bytes, for restore(), here or elsewhere.
+  using Reloaded = std::function<void(Result<std::vector<plan::StreamChange>>)>;
+  /// Another version of the program takes its place, with all of the state that still has a meaning. `keep` is called
+  /// when that version has everything open; until it answers the program takes no event, and needs no thread. Errors:
+  /// those of start() and when_started() for that version, and those of `keep`; the version before goes on then, unless
+  /// its state cannot be saved.
+  void reload(std::shared_ptr<const plan::Plan> plan, Keep keep, Reloaded done);
+  /// For `work` of between_steps(), as are the next ones. The state as bytes, for restore(), here or elsewhere.
   [[nodiscard]] Result<std::string> snapshot();
   /// The state becomes that one. Streams that it does not know begin anew.
   [[nodiscard]] Result<void> restore(std::string_view snapshot);
@@ -160,7 +156,12 @@ class Program final : Executor::Task {
 
  private:
   class Sink;
-  class Ways;
+  struct Stored;
+  /// A reload that waits for the store.
+  struct Reload {
+    std::shared_ptr<Stored> stored;
+    Reloaded done;
+  };
   struct Request {
     std::uint64_t last = 0;  // number of its last event
     Answer answer;
@@ -169,10 +170,9 @@ class Program final : Executor::Task {
 
   Program(Identity who, std::shared_ptr<const plan::Plan> plan, const Surroundings& surroundings);
   [[nodiscard]] Result<void> open();
-  [[nodiscard]] Result<std::unique_ptr<live::Intake>> open_intake(const plan::Plan& plan);
-  void use(std::unique_ptr<live::Intake> intake);
+  [[nodiscard]] live::Instance::Options instance_options();
   [[nodiscard]] Result<void> resume();
-  [[nodiscard]] Result<void> look_back();
+  [[nodiscard]] Result<void> judge(const live::Past& past);
   // program_room.cpp
   [[nodiscard]] std::optional<Error> lack_of_room() const;
   [[nodiscard]] bool may_save();
@@ -181,18 +181,18 @@ class Program final : Executor::Task {
   [[nodiscard]] Result<void> write_checkpoint(const std::function<Result<void>()>& write, std::uint64_t state_bytes);
   [[nodiscard]] bool wait_to_save_last();
   [[nodiscard]] Result<void> claim_for_request(std::uint64_t bytes);
-  void estimate_state();
+  void estimate_state(bool is_at_rest = false);
+  [[nodiscard]] Next look_when_at_rest();
+  [[nodiscard]] StateScale::Sizes sizes(std::uint64_t estimate = 0) const;
   [[nodiscard]] Result<void> check_limits();
   void drop_state();
   // program_changes.cpp
-  [[nodiscard]] Result<void> prepare_change();
-  [[nodiscard]] Result<void> save_now();
-  [[nodiscard]] Result<void> replace_intake(std::unique_ptr<live::Intake> next, const std::function<Result<void>()>& keep);
-  [[nodiscard]] Result<void> start_in_place(live::Intake& next);
+  [[nodiscard]] Result<void> check_changeable();
+  [[nodiscard]] Result<void> prepare_reload(const std::shared_ptr<const plan::Plan>& plan);
+  [[nodiscard]] bool finish_reload();
+  void abandon_reload();
+  void end_change(bool is_committed);
 
-  [[nodiscard]] std::string identity() const;
-  [[nodiscard]] catalog::SinkHost sink_host();
-  [[nodiscard]] std::unique_ptr<engine::Engine> make_engine(std::shared_ptr<const plan::Plan> plan);
   Next run() override;
   void do_asked();
   [[nodiscard]] Result<Next> step();
@@ -209,7 +209,7 @@ class Program final : Executor::Task {
   void give(Results results);
   void tell(std::string_view text);
   void note_time(std::int64_t used, std::uint64_t positions);
-  [[nodiscard]] Next pause();
+  [[nodiscard]] Next throttle();
 
   const Identity who_;
   const Surroundings surroundings_;
@@ -224,41 +224,38 @@ class Program final : Executor::Task {
   std::unique_ptr<codec::DeadLetterFile> dead_letters_;
   std::unique_ptr<live::CheckpointFolder> checkpoints_;
   live::Meter meter_;
-  live::GivenUp given_up_;
-  std::uint64_t alone_from_ = 0, alone_to_ = 0;  // entries at which the process had crashed
-  live::CrashNote::Idle idle_crash_ = live::CrashNote::Idle::first_time;
-  std::optional<live::CrashNote> crash_note_;
-  std::unique_ptr<live::Receipts> receipts_;  // null: there is no journal
-  std::unique_ptr<live::Intake> intake_;
-  std::optional<live::SinkPorts> ports_;
+  std::unique_ptr<journal::ProgramJournal> journal_;  // null: nothing is kept
   std::unique_ptr<Sink> sink_;
-  std::unique_ptr<Ways> ways_;
   std::unique_ptr<Saver> saver_;
   std::optional<MemoryBudget::Account> account_;  // none: it has ended
-  std::optional<live::Deployment> deployment_;    // none: its state was dropped
-  engine::Statistics last_statistics_;            // before that
+  std::unique_ptr<live::Instance> instance_;      // null: likewise
+  std::optional<live::CrashNote> crash_note_;
+  std::optional<Reload> reload_;
+  engine::Statistics last_statistics_;  // before its state was dropped
   StateScale scale_{surroundings_.clock, surroundings_.memory.noticed_bytes(), surroundings_.memory.used()};
   bool has_claim_for_request_ = false;
   std::int64_t asks_to_save_at_ = INT64_MIN;      // not before
   bool is_resumed_ = false;
+  std::vector<std::function<void(const Result<void>&)>> to_be_told_;  // when it has started
   Recovered recovered_;
   std::size_t positions_max_ = 64;        // of an epoch, so that others get their turn
   std::int64_t looked_at_ = 0;            // its state, by the clock
+  std::int64_t worked_at_ = 0;            // when it last took something
   std::uint64_t brought_ = 0;             // events of connectors that `allow` has not heard of
-  std::int64_t paused_until_ = INT64_MIN;
-  std::string told_pause_;                // why
+  std::int64_t throttled_until_ = INT64_MIN;
+  std::string told_throttle_;  // why
 
-  // Of all threads.
-  std::recursive_mutex after_end_;  // held by who does what was asked once no thread has the program; taken before mutex_
-  mutable std::mutex mutex_;
-  std::deque<Request> requests_;
-  std::deque<std::function<void()>> asked_;
-  bool is_closing_ = false;  // the saver has it
-  bool has_ended_ = false;   // no thread has it any more
-  std::vector<std::function<void(const Result<void>&)>> to_be_told_;  // when it has started
-  std::optional<Error> failure_;
-  bool is_replaced_ = false;  // the intake, at the moment
-  std::vector<std::string> stream_names_, undelivered_;
+  std::recursive_mutex
+      after_end_;  // held by the thread that does what was asked once the program has ended; taken before mutex_
+  mutable Mutex mutex_;
+  std::deque<Request> requests_ VARPULIS_GUARDED_BY(mutex_);
+  std::deque<std::function<void()>> asked_ VARPULIS_GUARDED_BY(mutex_);
+  bool is_closing_ VARPULIS_GUARDED_BY(mutex_) = false;  // the saver has it
+  bool has_ended_ VARPULIS_GUARDED_BY(mutex_) = false;   // no thread has it any more
+  std::optional<Error> failure_ VARPULIS_GUARDED_BY(mutex_);
+  bool is_replaced_ VARPULIS_GUARDED_BY(mutex_) = false;  // the intake, at the moment
+  std::vector<std::string> stream_names_ VARPULIS_GUARDED_BY(mutex_);
+  std::vector<std::string> undelivered_ VARPULIS_GUARDED_BY(mutex_);
 };
 
 }  // namespace varpulis::hosting

@@ -1,67 +1,97 @@
-// Another version of a program, or another state, takes the place of the one that runs.
+// Another version of a program, or another state, takes the place of the one that runs. The transaction is that of
+// live::Instance; here are its memory, the requests that come meanwhile, and the wait for the store.
 #include "hosting/program.h"
 
 namespace varpulis::hosting {
-namespace {
 
-/// As when_started() tells what keeps a program from starting.
-Error as_at_start(const Error& cause) { return Error(ErrorCode::unavailable, cause.message()); }
+/// The store's answer, which may come after the program has ended.
+struct Program::Stored {
+  Mutex mutex;
+  Program* program VARPULIS_GUARDED_BY(mutex) = nullptr;  // null: it has ended
+  std::optional<Result<void>> result VARPULIS_GUARDED_BY(mutex);
+};
 
-}  // namespace
-
-/// All that can fail comes before `keep`, and leaves the version that runs as it is.
-Result<std::vector<plan::StreamChange>> Program::reload(std::shared_ptr<const plan::Plan> plan,
-                                                        const std::function<Result<void>()>& keep) {
-  VARPULIS_CHECK(prepare_change());
-  // The state is saved, and loaded into a second engine.
-  VARPULIS_CHECK(claim_for_request(3 * account_->bytes()));
-  std::unique_ptr<live::Intake> intake;
-  if (!live::Intake::asks_the_same(*plan_, *plan)) { VARPULIS_TRY(intake, open_intake(*plan)); }
-  VARPULIS_TRY(live::SinkPorts ports, live::SinkPorts::open(*plan, surroundings_.catalog, sink_host(),
-                                                            surroundings_.clock, live::Patience::of_driver, receipts_.get()));
-  std::unique_ptr<engine::Engine> engine = make_engine(plan);
-  Result<std::vector<plan::StreamChange>> loaded = engine->load(deployment_->engine().save());
-  if (!loaded && loaded.error().code() == ErrorCode::version_mismatch) {
-    // load() takes a version that has none of the streams for another program's; a reload may replace all of them.
-    engine = make_engine(plan_);
-    VARPULIS_CHECK(engine->load(deployment_->engine().save()));
-    loaded = engine->reload(plan);
-  }
-  VARPULIS_TRY(std::vector<plan::StreamChange> changes, std::move(loaded));
-  // Whichever version a crash leaves stored, it gets no event that this one has taken.
-  VARPULIS_CHECK(save_now());
-  if (intake) {
-    VARPULIS_CHECK(replace_intake(std::move(intake), keep));
-  } else {
-    if (const Result<void> started = intake_->start(); !started) return as_at_start(started.error());
-    if (keep) VARPULIS_CHECK(keep());
-    intake_->use(*plan);
-  }
-  deployment_->replace(std::move(engine));
-  *ports_ = std::move(ports);
-  use(std::move(plan));
-  // This version may keep less.
-  if (scale_.bytes() > surroundings_.memory.noticed_bytes()) {
-    scale_.weigh(deployment_->engine(), {.process = surroundings_.memory.used()});
-  }
-  // The checkpoint before does not know where the files end that this version alone writes to.
-  VARPULIS_CHECK(save_now());
-  return changes;
-}
-
-void Program::reload(std::shared_ptr<const plan::Plan> plan, Keep keep,
-                     std::function<void(Result<std::vector<plan::StreamChange>>)> done) {
+void Program::reload(std::shared_ptr<const plan::Plan> plan, Keep keep, Reloaded done) {
   between_steps([this, plan = std::move(plan), keep = std::move(keep), done = std::move(done)] {
-    done(reload(plan, [&keep] {
-      const auto kept = std::make_shared<std::promise<Result<void>>>();
-      std::future<Result<void>> answer = kept->get_future();
-      keep([kept](Result<void> result) { kept->set_value(std::move(result)); });
-      return answer.get();
-    }));
+    if (const Result<void> prepared = prepare_reload(plan); !prepared) return done(prepared.error());
+    const auto stored = std::make_shared<Stored>();
+    {
+      const MutexLock lock(stored->mutex);
+      stored->program = this;
+    }
+    reload_ = Reload{.stored = stored, .done = done};
+    const auto kept = [stored](Result<void> result) {
+      const MutexLock lock(stored->mutex);
+      stored->result = std::move(result);
+      if (stored->program != nullptr) stored->program->wake();
+    };
+    if (keep) keep(kept);
+    else kept({});
   });
 }
 
-Result<void> Program::prepare_change() {
+Result<void> Program::prepare_reload(const std::shared_ptr<const plan::Plan>& plan) {
+  VARPULIS_CHECK(check_changeable());
+  // The state is saved, and loaded into a second engine.
+  VARPULIS_CHECK(claim_for_request(3 * account_->bytes()));
+  {
+    const MutexLock lock(mutex_);
+    is_replaced_ = instance_->changes_sources(*plan);
+  }
+  Result<void> prepared = instance_->prepare(plan);
+  if (!prepared) end_change(false);
+  return prepared;
+}
+
+/// False: the store has not answered yet.
+bool Program::finish_reload() {
+  std::optional<Result<void>> kept;
+  {
+    Stored& stored = *reload_->stored;
+    const MutexLock lock(stored.mutex);
+    kept = stored.result;
+  }
+  if (!kept) return false;
+  const Reloaded done = std::exchange(reload_, std::nullopt)->done;
+  if (!*kept) {
+    instance_->roll_back();
+    end_change(false);
+    done(kept->error());
+    return true;
+  }
+  live::Instance::Changes changes = instance_->commit();
+  use(instance_->plan());
+  // This version may keep less.
+  if (scale_.bytes() > surroundings_.memory.noticed_bytes()) scale_.weigh(instance_->engine(), sizes());
+  end_change(true);
+  if (const Result<void> goes_on = instance_->check(); goes_on) done(std::move(changes));
+  else done(goes_on.error());
+  return true;
+}
+
+/// The program ends before the store has answered. Whichever version that keeps goes on from the checkpoint.
+void Program::abandon_reload() {
+  if (!reload_) return;
+  {
+    Stored& stored = *reload_->stored;
+    const MutexLock lock(stored.mutex);
+    stored.program = nullptr;
+  }
+  std::exchange(reload_, std::nullopt)->done(Error(ErrorCode::unavailable, failure()));
+}
+
+void Program::end_change(bool is_committed) {
+  std::deque<Request> requests;
+  {
+    const MutexLock lock(mutex_);
+    if (std::exchange(is_replaced_, false) && is_committed) requests = std::exchange(requests_, {});
+  }
+  // Their events are read next, by an intake that does not know which request brought them.
+  for (Request& request : requests) request.done(std::move(request.answer));
+  if (const Result<void> goes_on = instance_->check(); !goes_on) fail(goes_on.error());
+}
+
+Result<void> Program::check_changeable() {
   if (state_ != State::stopped && !is_resumed_) {
     if (const Result<void> resumed = resume(); !resumed) fail(resumed.error());
   }
@@ -69,64 +99,13 @@ Result<void> Program::prepare_change() {
     return Error(ErrorCode::unavailable, fmt::format("{} does not run: {}", who_.name, failure()));
   if (!is_resumed_)
     return Error(ErrorCode::unavailable, fmt::format("{} has not taken up its work yet: try again", who_.name));
-  deployment_->drain();
-  return ports_->pass_on(true);
-}
-
-/// The checkpoint has the rows that sinks still lack. A write that fails stops the program.
-Result<void> Program::save_now() {
-  const Result<bool> is_saved = deployment_->save(*intake_);
-  if (!is_saved) {
-    fail(is_saved.error());
-    return is_saved.error();
-  }
-  if (!*is_saved)
-    return Error(ErrorCode::unavailable, fmt::format("{} cannot save its state yet: try again", who_.name));
   return {};
-}
-
-/// The connectors of `.from` are others now. Nothing that came is lost, and nothing read twice. On error the intake of before goes on.
-Result<void> Program::replace_intake(std::unique_ptr<live::Intake> next, const std::function<Result<void>()>& keep) {
-  {
-    const std::lock_guard lock(mutex_);
-    is_replaced_ = true;
-  }
-  Result<void> done = start_in_place(*next);
-  if (done && keep) done = keep();
-  if (done) {
-    use(std::move(next));
-  } else {
-    next.reset();  // it may hold an address that the sources of before need
-    if (const Result<void> restarted = intake_->start(); !restarted) fail(restarted.error());
-  }
-  std::deque<Request> requests;
-  {
-    const std::lock_guard lock(mutex_);
-    is_replaced_ = false;
-    if (done) requests = std::exchange(requests_, {});
-  }
-  // Their events are read next, by an intake that does not know who asked.
-  for (Request& request : requests) request.done(std::move(request.answer));
-  return done;
-}
-
-/// The sources that run are closed first: those of `next` may listen at the same address, or give a broker the same name.
-Result<void> Program::start_in_place(live::Intake& next) {
-  VARPULIS_TRY(const bool is_kept, intake_->hand_over());
-  if (!is_kept)
-    return Error(ErrorCode::unavailable,
-                 fmt::format("the journal has no room for what has come to {}: make some on the disk, and try again",
-                             who_.name));
-  codec::Resumption resumption;
-  VARPULIS_TRY([[maybe_unused]] const bool is_resumed, next.resume(intake_->places(), resumption));
-  const Result<void> started = next.start();
-  return started ? started : as_at_start(started.error());
 }
 
 Result<std::string> Program::snapshot() {
   if (!is_resumed_) return Error(ErrorCode::unavailable, fmt::format("{} has not taken up its work yet", who_.name));
   VARPULIS_CHECK(claim_for_request(3 * account_->bytes()));
-  std::string bytes = deployment_->engine().save();
+  std::string bytes = instance_->engine().save();
   // The caller makes base64, JSON and an answer of it.
   account_->release();
   VARPULIS_CHECK(claim_for_request(6 * bytes.size()));
@@ -134,12 +113,15 @@ Result<std::string> Program::snapshot() {
 }
 
 Result<void> Program::restore(std::string_view snapshot) {
-  VARPULIS_CHECK(prepare_change());
+  VARPULIS_CHECK(check_changeable());
   VARPULIS_CHECK(claim_for_request(6 * snapshot.size()));
-  VARPULIS_CHECK(deployment_->restore(make_engine(plan_), snapshot));
-  scale_.set(snapshot.size());
-  estimate_state();
-  return save_now();
+  Result<void> restored = instance_->restore(snapshot);
+  if (restored) {
+    scale_.set(snapshot.size());
+    estimate_state();
+  }
+  end_change(false);
+  return restored;
 }
 
 }  // namespace varpulis::hosting

@@ -10,7 +10,7 @@ void Program::prepare_close() {
 
 /// Whether it goes on although a sink has no room: the rows are held for the last checkpoint.
 bool Program::must_answer() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return ends_soon_ && !requests_.empty();
 }
 
@@ -22,25 +22,17 @@ Result<void> Program::save_last() {
                  "there is too little memory for its last checkpoint: it goes on from an older one, and nothing that was "
                  "accepted is lost");
   }
-  const bool is_kept = deployment_->keeps_state();
-  VARPULIS_CHECK(deployment_->end(*intake_, false));
-  VARPULIS_CHECK(ports_->deliver_what_arrives(is_kept));
-  VARPULIS_TRY([[maybe_unused]] const bool is_saved, deployment_->close());
-  std::vector<std::string> kept, lost;
-  for (live::SinkPorts::Undelivered& each : ports_->undelivered(is_kept))
-    (each.is_lost ? lost : kept).push_back(std::move(each.text));
-  {
-    const std::lock_guard lock(mutex_);
-    undelivered_ = std::move(kept);
-  }
-  ports_->give_up(is_kept);
-  ports_->hand_over_refused(dead_letters_.get());
-  if (!lost.empty()) return Error(ErrorCode::unavailable, fmt::format("{}", fmt::join(lost, "; ")));
-  return dead_letters_ ? dead_letters_->close() : Result<void>();
+  VARPULIS_TRY(live::Instance::Closed closed, instance_->stop());
+  if (!closed.is_saved)
+    return Error(ErrorCode::unavailable, "its last checkpoint was not saved: it goes on from an older one");
+  const MutexLock lock(mutex_);
+  undelivered_ = std::move(closed.kept);
+  undelivered_.insert(undelivered_.end(), closed.kept_alerts.begin(), closed.kept_alerts.end());
+  return {};
 }
 
 std::vector<std::string> Program::undelivered() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return undelivered_;
 }
 

@@ -114,7 +114,11 @@ Result<void> Program::claim_for_request(std::uint64_t bytes) {
   return account_->claim_if_free(bytes);
 }
 
-void Program::estimate_state() {
+StateScale::Sizes Program::sizes(std::uint64_t estimate) const {
+  return {.process = surroundings_.memory.used(), .estimate = estimate, .input = instance_->intake()->bytes_read()};
+}
+
+void Program::estimate_state(bool is_at_rest) {
   looked_at_ = surroundings_.clock.now();
   std::uint64_t bytes = 0, most = 0;
   std::string largest;
@@ -123,12 +127,12 @@ void Program::estimate_state() {
     if (more > most) largest = name;
     most = std::max(most, more);
   };
-  const engine::Engine& engine = deployment_->engine();
+  const engine::Engine& engine = instance_->engine();
   for (const engine::StreamStatistics& stream : engine.statistics().streams) add(stream.name, stream.state.bytes);
-  const StateScale::Sizes sizes{.process = surroundings_.memory.used(), .estimate = bytes};
+  const StateScale::Sizes now = sizes(bytes);
   if (const std::uint64_t needed = saving_factor * scale_.bytes();
-      scale_.is_due(engine, sizes) && account_->claim_if_free(needed)) {
-    scale_.weigh(engine, sizes);
+      (scale_.is_due(engine, now) || is_at_rest) && account_->claim_if_free(needed)) {
+    scale_.weigh(engine, now);
     account_->release(needed);
   }
   if (scale_.bytes() > bytes) {
@@ -137,10 +141,20 @@ void Program::estimate_state() {
     bytes = most = scale_.bytes();
   }
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (!requests_.empty()) add("the answer to one request", answer_factor * requests_.front().answer.results.size());
   }
   account_->note(bytes, std::move(largest));
+}
+
+/// No further step may come at which a state that has just grown would be noticed. Gives when to call it again.
+Program::Next Program::look_when_at_rest() {
+  if (!scale_.has_read_much(instance_->intake()->bytes_read())) return {};
+  const std::int64_t now = surroundings_.clock.now();
+  if (now < worked_at_ + look_interval) return worked_at_ + look_interval;
+  worked_at_ = now;  // where there is no memory to weigh it, it tries again
+  estimate_state(true);
+  return now + look_interval;
 }
 
 Result<void> Program::check_limits() {
@@ -150,10 +164,10 @@ Result<void> Program::check_limits() {
 
 /// Of a program that has stopped. Its checkpoints and the journal still have all of it.
 void Program::drop_state() {
-  if (!deployment_) return;
-  last_statistics_ = deployment_->engine().statistics();
+  if (!instance_ || !instance_->has_state()) return;
+  last_statistics_ = instance_->engine().statistics();
   is_resumed_ = false;
-  deployment_.reset();
+  instance_->drop_state();
   account_->close();
 }
 
@@ -162,7 +176,7 @@ void Program::refuse_stuck_requests() {
   if (surroundings_.disk == nullptr || !surroundings_.disk->is_journal_full()) return;
   std::deque<Request> requests;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     requests = std::exchange(requests_, {});
   }
   const Error in_doubt(ErrorCode::unavailable,

@@ -165,7 +165,8 @@ TEST(Program, lets_another_version_take_over) {
   const std::shared_ptr<Program> program = host->start("owner", "a", "counts", 1, plan_of(counts)).value();
   EXPECT_EQ(outcome(*program, {R"({"event_type": "T", "v": 1})", R"({"event_type": "T", "v": 1})"}), "");
   std::promise<bool> done;
-  program->between_steps([&] { done.set_value(program->reload(plan_of(std::string(counts) + "\nstream All = T .emit(v: v)")).ok()); });
+  program->reload(plan_of(std::string(counts) + "\nstream All = T .emit(v: v)"), nullptr,
+                  [&](const auto& changes) { done.set_value(changes.ok()); });
   EXPECT_TRUE(done.get_future().get());
   const std::string results = outcome(*program, {R"({"event_type": "T", "v": 1})"});
   EXPECT_NE(results.find(R"("n": 3, "sum": 3)"), std::string::npos) << results;

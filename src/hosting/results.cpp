@@ -3,18 +3,18 @@
 namespace varpulis::hosting {
 
 ResultFeed::Subscription ResultFeed::listen(Listener listener) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   listeners_.emplace(++last_number_, std::move(listener));
   return {*this, last_number_};
 }
 
 void ResultFeed::leave(std::uint64_t number) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   listeners_.erase(number);
 }
 
 void ResultFeed::give(const ResultsPtr& results) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (const auto& [number, listener] : listeners_) listener(results);
   std::deque<std::string>& kept = kept_[results->kind];
   // Only the last ones are looked at, however many came together.
@@ -33,7 +33,7 @@ void ResultFeed::give(const ResultsPtr& results) {
 }
 
 std::deque<std::string> ResultFeed::last(Results::Kind kind) const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto kept = kept_.find(kind);
   return kept == kept_.end() ? std::deque<std::string>() : kept->second;
 }

@@ -5,9 +5,10 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <string_view>
+
+#include "base/mutex.h"
 
 namespace varpulis::hosting {
 
@@ -62,10 +63,10 @@ class ResultFeed {
  private:
   void leave(std::uint64_t number);
 
-  mutable std::mutex mutex_;
-  std::map<std::uint64_t, Listener> listeners_;
-  std::uint64_t last_number_ = 0;
-  std::map<Results::Kind, std::deque<std::string>> kept_;
+  mutable Mutex mutex_;
+  std::map<std::uint64_t, Listener> listeners_ VARPULIS_GUARDED_BY(mutex_);
+  std::uint64_t last_number_ VARPULIS_GUARDED_BY(mutex_) = 0;
+  std::map<Results::Kind, std::deque<std::string>> kept_ VARPULIS_GUARDED_BY(mutex_);
 };
 
 }  // namespace varpulis::hosting

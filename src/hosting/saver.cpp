@@ -6,7 +6,7 @@ std::future<Result<void>> Saver::begin(std::function<Result<void>()> work) {
   std::packaged_task<Result<void>()> task(std::move(work));
   std::future<Result<void>> result = task.get_future();
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     waiting_.push_back(std::move(task));
   }
   executor_.wake(*this);
@@ -16,7 +16,7 @@ std::future<Result<void>> Saver::begin(std::function<Result<void>()> work) {
 Executor::Task::Next Saver::run() {
   std::vector<std::packaged_task<Result<void>()>> tasks;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     tasks = std::exchange(waiting_, {});
   }
   for (std::packaged_task<Result<void>()>& task : tasks) task();

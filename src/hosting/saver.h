@@ -2,9 +2,9 @@
 // What waits for the disk, while the program goes on.
 #include <functional>
 #include <future>
-#include <mutex>
 #include <vector>
 
+#include "base/mutex.h"
 #include "base/result.h"
 #include "hosting/executor.h"
 
@@ -25,8 +25,8 @@ class Saver final : Executor::Task {
 
   Executor& executor_;
   const std::function<void()> done_;
-  std::mutex mutex_;
-  std::vector<std::packaged_task<Result<void>()>> waiting_;
+  Mutex mutex_;
+  std::vector<std::packaged_task<Result<void>()>> waiting_ VARPULIS_GUARDED_BY(mutex_);
 };
 
 }  // namespace varpulis::hosting

@@ -18,6 +18,10 @@ bool StateScale::is_due(const engine::Engine& engine, const Sizes& now) {
   return may_have_shrunk || now.process > lowest_ + growth;
 }
 
+bool StateScale::has_read_much(std::uint64_t input) const {
+  return input - std::min(input, then_.input) > std::max(least_bytes_, bytes() / 8);
+}
+
 void StateScale::weigh(const engine::Engine& engine, const Sizes& now) {
   const std::int64_t begun = clock_.now();
   std::uint64_t bytes = 0;

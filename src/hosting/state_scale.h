@@ -10,17 +10,21 @@ namespace varpulis::hosting {
 
 /// What engines estimate leaves out the characters of long texts and the elements of arrays, which may be nearly all
 /// of a state. Saving it counts everything, but takes time in proportion to it. So a state is weighed when the process
-/// has grown by more than the estimate explains. On the thread of the program, but for set().
+/// has grown by more than the estimate explains, and when a program comes to rest after much input: the process may
+/// have used memory for it that it had already. On the thread of the program, but for set().
 class StateScale {
  public:
   struct Sizes {
     std::uint64_t process = 0, estimate = 0;  // bytes
+    std::uint64_t input = 0;                  // bytes that the program has read so far
   };
   /// Growth of less than `least_bytes` is not looked into.
   StateScale(Clock& clock, std::uint64_t least_bytes, std::uint64_t process_bytes)
       : clock_(clock), least_bytes_(least_bytes), then_{.process = process_bytes}, lowest_(process_bytes) {}
 
   [[nodiscard]] bool is_due(const engine::Engine& engine, const Sizes& now);
+  /// Whether enough was read since the last weighing to change the result.
+  [[nodiscard]] bool has_read_much(std::uint64_t input) const;
   /// Takes up to twice its size in memory for a moment.
   void weigh(const engine::Engine& engine, const Sizes& now);
   /// The size of a checkpoint that was made or loaded. Any thread.

@@ -13,7 +13,8 @@ static_assert(std::endian::native == std::endian::little, "the journal is writte
 constexpr std::string_view segment_prefix = "journal-";
 constexpr std::size_t segment_digits = 16;
 constexpr std::string_view segment_magic = "VPJRNL\r\n";
-constexpr std::uint32_t segment_version = 3, oldest_version = 1;  // 2 has messages with times and members of their own, 3 receipts of sinks
+/// 2 has messages with times and members of their own, 3 receipts of sinks, 4 answers of lookups and models.
+constexpr std::uint32_t segment_version = 4, oldest_version = 1;
 /// No journal gets there; so sums of places cannot overflow.
 constexpr std::uint64_t place_max = std::uint64_t{1} << 62U;
 

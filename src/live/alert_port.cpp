@@ -47,6 +47,11 @@ Result<void> AlertPort::flush() {
   return check();
 }
 
+Result<bool> AlertPort::settle() {
+  VARPULIS_CHECK(flush());
+  return true;
+}
+
 /// Lets go of what the other side has answered.
 void AlertPort::take_answers() {
   if (failure_ || (held_.empty() && offered_ == 0)) return;
@@ -70,7 +75,7 @@ void AlertPort::take_answers() {
 
 /// Gives the sink what it has not taken yet, as far as it has room.
 void AlertPort::offer() {
-  while (!failure_ && offered_ < held_.size()) {
+  while (!failure_ && !withholds_ && offered_ < held_.size()) {
     std::string lines;
     for (std::size_t i = offered_; i < held_.size(); ++i) lines += held_[i] + '\n';
     const Result<catalog::SinkAnswer> answer = sink_->write({.lines = lines, .count = held_.size() - offered_});

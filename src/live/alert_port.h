@@ -23,7 +23,8 @@ class AlertPort final : public Port {
   void add(const data::Rows& rows, std::size_t begin, std::size_t count) override;
   [[nodiscard]] Result<void> check() const override;
   [[nodiscard]] Result<void> flush() override;
-  [[nodiscard]] Result<void> make_durable() override { return flush(); }
+  [[nodiscard]] Result<bool> settle() override;
+  void withhold(bool withholds) override { withholds_ = withholds; }
   [[nodiscard]] Result<void> deliver() override;
   void skip() override { skips_ = true; }
   [[nodiscard]] catalog::Sink& sink() override { return *sink_; }
@@ -57,7 +58,7 @@ class AlertPort final : public Port {
   std::uint64_t kept_ = 0;          // for the next run
   RefusedRows refused_;
   std::optional<Error> failure_;
-  bool skips_ = false;
+  bool skips_ = false, withholds_ = false;
   std::string lines_;
 };
 

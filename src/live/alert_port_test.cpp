@@ -66,7 +66,7 @@ TEST_F(AlertPorts, never_wait_and_keep_the_order) {
   side_ = {.room = 2, .answers = false, .got = {}, .refuses = {}};
   const auto port = this->port();
   port->add({}, 0, 3);
-  ASSERT_TRUE(port->make_durable().ok());
+  ASSERT_TRUE(port->settle().value());
   port->add({}, 3, 1);
   EXPECT_EQ(clock_.now(), 0);
   EXPECT_EQ(port->unsent(), "0\n1\n2\n3\n");

@@ -13,6 +13,9 @@
 
 namespace varpulis::live {
 
+/// Where a program keeps dead letters, in the folder that has its checkpoints.
+inline constexpr std::string_view dead_letters_name = "/dead-letters.jsonl";
+
 struct Checkpoint {
   std::vector<codec::InputPlace> inputs;
   std::string engine;  // what Engine::save() gave

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/assert.h"
+#include "data/fingerprint.h"
 
 namespace varpulis::live {
 namespace {
@@ -19,6 +20,13 @@ data::Projection united(const Deployment::Engines& engines) {
   data::Projection all;
   for (const std::unique_ptr<engine::Engine>& engine : engines) all.add(engine->projection());
   return all;
+}
+
+/// Empty for none.
+std::string fingerprint_of(const std::vector<OutputPlace>& unsent) {
+  std::string bytes;
+  for (const OutputPlace& each : unsent) data::append_bytes(bytes, each.text);
+  return unsent.empty() ? bytes : data::fingerprint(bytes);
 }
 
 EventTime first_time(const data::Epoch& epoch) {
@@ -117,6 +125,7 @@ void Deployment::feed(const data::Epoch& epoch) {
 
 void Deployment::finish() {
   feed();
+  is_finished_ = true;
   for_each_engine([](engine::Engine& engine) { engine.finish(); });
 }
 
@@ -192,14 +201,16 @@ Result<void> Deployment::resume_outputs(const codec::EventReader& reader) {
   VARPULIS_TRY(const std::vector<OutputPlace> now, surroundings_.outlets->places());
   outputs_can_go_back_ = !now.empty();
   surroundings_.outlets->take_up(found_->outputs);
-  lacks_outputs_ = !surroundings_.outlets->unsent().empty();
+  saved_unsent_ = fingerprint_of(surroundings_.outlets->unsent());
   return {};
 }
 
 Result<Deployment::Step> Deployment::step(codec::EventReader& reader) {
-  if (is_settling_) {
-    VARPULIS_TRY(const bool is_saved, save_if_due(reader));
-    if (is_settling_ || !is_saved) return is_saved ? Step::went_on : Step::unread;
+  Outlets* const outlets = surroundings_.outlets;
+  if (outlets != nullptr && outlets->full_until()) {
+    VARPULIS_TRY(const Step handed, hand_out(reader, true));
+    if (handed != Step::went_on) return handed;
+    if (outlets->full_until()) return Step::held_up;
   }
   const Result<bool> more = reader.read(*builder_, std::min(options_.epoch_size.next(), positions_max_));
   if (more && !*more) return Step::input_ended;
@@ -218,12 +229,29 @@ Result<Deployment::Step> Deployment::step(codec::EventReader& reader) {
   }
   const bool at_once = options_.answers_at_once || options_.is_paced;
   if (at_once || !more) drain();
-  const Result<bool> is_read = surroundings_.outlets == nullptr ? Result<bool>(true) : surroundings_.outlets->pass_on(at_once);
-  if (!more) return more.error();
-  if (!is_read) return is_read.error();
-  if (!*is_read) return Step::unread;
+  if (more) return hand_out(reader, at_once);
+  if (outlets != nullptr) static_cast<void>(outlets->pass_on(at_once));
+  return more.error();
+}
+
+/// Passes on what has come out, and saves a checkpoint if one is due.
+Result<Deployment::Step> Deployment::hand_out(codec::EventReader& reader, bool at_once) {
+  if (Outlets* const outlets = surroundings_.outlets) {
+    if (outlets->awaits_checkpoint()) {
+      VARPULIS_TRY(const bool is_saved, save(reader));
+      if (!is_saved) return Step::unread;
+      outlets->note_checkpoint();
+    }
+    VARPULIS_TRY(const bool is_read, outlets->pass_on(at_once));
+    if (!is_read) return Step::unread;
+  }
   VARPULIS_TRY(const bool is_saved, save_if_due(reader));
   return is_saved ? Step::went_on : Step::unread;
+}
+
+void Deployment::wait_for_room() {
+  const std::int64_t latest = surroundings_.clock->now() + 50 * ns_per_ms;
+  static_cast<void>(surroundings_.clock->wait_until(std::min(wakes_at().value_or(latest), latest)));
 }
 
 Result<void> Deployment::follow_clock(codec::EventReader& reader) {
@@ -258,11 +286,15 @@ std::optional<EventTime> Deployment::next_wake() const {
 std::optional<std::int64_t> Deployment::wakes_at() const {
   constexpr std::int64_t saving_interval = 10 * ns_per_ms, asking_interval = 100 * ns_per_ms;
   const std::int64_t now = surroundings_.clock->now();
-  if (is_settling_) return now + saving_interval;
   std::int64_t next = INT64_MAX;
-  const bool has_changed = engine().next_position() != saved_at_ || lacks_outputs_;
-  if (surroundings_.checkpoints != nullptr && has_changed) next = next_checkpoint_;
+  const bool may_have_changed = engine().next_position() != saved_at_ || !saved_unsent_.empty();
+  if (surroundings_.checkpoints != nullptr && may_have_changed) next = next_checkpoint_;
   if (saving_) next = saving_->copy ? std::min(next, now + saving_interval) : INT64_MAX;
+  if (const Outlets* const outlets = surroundings_.outlets) {
+    next = std::min(next, outlets->looks_at().value_or(INT64_MAX));
+    // Time stands still for a program that is held up.
+    if (const std::optional<std::int64_t> retry = outlets->full_until()) return std::min(next, *retry);
+  }
   if (options_.is_live && builder_->next_position() > 0) {
     // A tick that was asked for and has not come is on its way through the journal.
     const bool is_asked = asked_tick_ != EventTime::max() && asked_tick_ > builder_->clock();
@@ -289,7 +321,17 @@ std::vector<codec::InputPlace> Deployment::taken_places(const codec::EventReader
 
 Result<void> Deployment::add_outputs(Checkpoint& checkpoint, bool with_places) {
   if (surroundings_.outlets == nullptr) return {};
-  VARPULIS_TRY(lacks_outputs_, live::add_outputs(checkpoint.outputs, *surroundings_.outlets, with_places));
+  // Unsent rows first: a sink that has none then stays at its place, and the others say where theirs begin.
+  const std::vector<OutputPlace> unsent = surroundings_.outlets->unsent();
+  if (with_places) {
+    VARPULIS_TRY(std::vector<OutputPlace> places, surroundings_.outlets->places());
+    for (OutputPlace& place : places) {
+      if (std::ranges::find(unsent, place.sink, &OutputPlace::sink) == unsent.end())
+        checkpoint.outputs.push_back(std::move(place));
+    }
+  }
+  checkpoint.outputs.insert(checkpoint.outputs.end(), unsent.begin(), unsent.end());
+  saved_unsent_ = fingerprint_of(unsent);
   return {};
 }
 
@@ -314,6 +356,12 @@ Result<void> Deployment::take_saved(codec::EventReader& reader, const Result<voi
   return {};
 }
 
+/// Since the newest checkpoint. While a sink takes nothing for days, the same one is not written again and again.
+bool Deployment::has_changed() {
+  if (engine().next_position() != saved_at_) return true;
+  return !saved_unsent_.empty() && saved_unsent_ != fingerprint_of(surroundings_.outlets->unsent());
+}
+
 Result<bool> Deployment::save_if_due(codec::EventReader& reader) {
   if (surroundings_.checkpoints == nullptr) return true;
   if (saving_) {
@@ -321,13 +369,10 @@ Result<bool> Deployment::save_if_due(codec::EventReader& reader) {
     if (!result) return true;
     VARPULIS_CHECK(take_saved(reader, *result));
   }
-  if (!is_settling_ && surroundings_.clock->now() < next_checkpoint_ && !reader.needs_checkpoint()) return true;
-  if (engine().next_position() != saved_at_ || lacks_outputs_) {
+  if (surroundings_.clock->now() < next_checkpoint_ && !reader.needs_checkpoint()) return true;
+  if (has_changed()) {
     drain();
     if (surroundings_.outlets != nullptr) {
-      VARPULIS_TRY(const bool is_settled, surroundings_.outlets->is_settled());
-      is_settling_ = !is_settled;
-      if (is_settling_) return true;
       VARPULIS_TRY(const bool is_read, surroundings_.outlets->secure(engine().next_position()));
       if (!is_read) return false;
     }
@@ -368,7 +413,7 @@ Result<bool> Deployment::save(codec::EventReader& reader) {
   if (saving_) VARPULIS_CHECK(take_saved(reader, saving_->wait()));
   drain();
   if (surroundings_.outlets != nullptr) {
-    VARPULIS_TRY(const bool is_secured, surroundings_.outlets->secure_at_once(engine().next_position()));
+    VARPULIS_TRY(const bool is_secured, surroundings_.outlets->secure(engine().next_position()));
     if (!is_secured) return false;
     // Another version of the program may write to other places.
     VARPULIS_TRY(const std::vector<OutputPlace> places, surroundings_.outlets->places());
@@ -376,7 +421,6 @@ Result<bool> Deployment::save(codec::EventReader& reader) {
     is_open_ = is_open_ || outputs_can_go_back_;
   }
   VARPULIS_CHECK(write_checkpoint(reader, true));
-  is_settling_ = false;
   next_checkpoint_ = surroundings_.clock->now() + options_.checkpoint_interval;
   return true;
 }
@@ -398,7 +442,8 @@ Result<void> Deployment::end(const codec::EventReader& reader, bool ends_input) 
     if (saving_->wait()) saved_at_ = saving_->what.position;
     saving_.reset();
   }
-  const bool lacks_outputs = lacks_outputs_ || (surroundings_.outlets != nullptr && !surroundings_.outlets->unsent().empty());
+  const bool lacks_outputs =
+      !saved_unsent_.empty() || (surroundings_.outlets != nullptr && !surroundings_.outlets->unsent().empty());
   if (surroundings_.checkpoints != nullptr && (engine().next_position() != saved_at_ || is_open_ || lacks_outputs)) {
     last_ = Checkpoint{.inputs = has_begun_ ? taken_places(reader) : found_->inputs, .engine = engine().save(), .has_ended = ends_input};
   }

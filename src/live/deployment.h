@@ -69,6 +69,7 @@ class Deployment {
 
   enum class Step : std::uint8_t {
     went_on,
+    held_up,  // nothing was taken, since a sink has no room: see wakes_at()
     input_ended,
     unread,   // nobody reads the outputs any more
     stopped,  // while it waited for the time of an event
@@ -78,7 +79,9 @@ class Deployment {
   [[nodiscard]] Result<Step> step(codec::EventReader& reader);
   /// When the next step has something to do although nothing comes, as Clock::now(); none: never.
   [[nodiscard]] std::optional<std::int64_t> wakes_at() const;
-  /// Saves a checkpoint now, and waits until it is there. False: not yet, for the outlets cannot do without waiting; nothing was saved.
+  /// After Step::held_up, for drivers that have nothing else to do: waits until wakes_at(), but some hundredths of a second at most.
+  void wait_for_room();
+  /// Saves a checkpoint now, and waits until it is there. False: not yet, for the outlets are not secure; nothing was saved.
   [[nodiscard]] Result<bool> save(codec::EventReader& reader);
   /// No epoch has more positions, whatever Options::epoch_size says.
   void set_positions_max(std::size_t positions) { positions_max_ = positions; }
@@ -89,6 +92,8 @@ class Deployment {
 
   /// Since when, by the clock, the newest checkpoint has lacked something; none: it has all.
   [[nodiscard]] std::optional<std::int64_t> unsaved_since() const { return unsaved_since_; }
+  /// Whether the input has ended, and what was open is closed.
+  [[nodiscard]] bool is_finished() const { return is_finished_; }
   /// Whether there are checkpoints.
   [[nodiscard]] bool keeps_state() const { return surroundings_.checkpoints != nullptr; }
 
@@ -133,6 +138,8 @@ class Deployment {
   [[nodiscard]] std::vector<codec::InputPlace> taken_places(const codec::EventReader& reader) const;
   [[nodiscard]] Result<void> resume_outputs(const codec::EventReader& reader);
   [[nodiscard]] Result<void> begin_outputs(codec::EventReader& reader);
+  [[nodiscard]] Result<Step> hand_out(codec::EventReader& reader, bool at_once);
+  [[nodiscard]] bool has_changed();
   [[nodiscard]] Result<bool> save_if_due(codec::EventReader& reader);
   /// Of all that was fed, whose outputs are secured. `waits`: until it is there.
   [[nodiscard]] Result<void> write_checkpoint(codec::EventReader& reader, bool waits);
@@ -186,8 +193,9 @@ class Deployment {
     [[nodiscard]] Result<void> wait() { return copy ? copy->wait() : written.get(); }
   };
   std::optional<Saving> saving_;
-  bool is_settling_ = false;             // a checkpoint is due, and outputs are still on their way
-  bool lacks_outputs_ = false;           // the newest checkpoint has some that had not arrived
+  std::string
+      saved_unsent_;  // fingerprint of the outputs in the newest checkpoint that had not arrived; empty: all had
+  bool is_finished_ = false;
   std::uint64_t not_fed_ = 0;            // events that were read, and whose time had not come when the program was stopped
   std::optional<Checkpoint> last_;       // to be saved by close()
 };

@@ -100,10 +100,10 @@ TEST(Deployment, says_so_where_it_cannot_save_yet) {
   ASSERT_TRUE(*deployment->resume(*reader));
   ASSERT_TRUE(deployment->step(*reader).ok());
   const std::size_t before = world.checkpoints.all.size();
-  world.outputs.is_on_its_way = true;
+  world.outputs.is_read = false;
   EXPECT_FALSE(*deployment->save(*reader));
   EXPECT_EQ(world.checkpoints.all.size(), before);
-  world.outputs.is_on_its_way = false;
+  world.outputs.is_read = true;
   // The second time the state may be that of another version.
   for (std::size_t saved = 1; saved <= 2; ++saved) {
     EXPECT_TRUE(*deployment->save(*reader));

@@ -10,7 +10,7 @@ constexpr std::int64_t look_interval = 50 * ns_per_ms;
 
 }  // namespace
 
-SinkPorts& SinkPorts::operator=(SinkPorts&& next) noexcept {
+void SinkPorts::change_to(SinkPorts next) {
   for (Named& port : next.ports_) {
     const auto before = std::ranges::find_if(ports_, [&](const Named& each) {
       return each.port && each.target == port.target && each.settings == port.settings;
@@ -39,8 +39,6 @@ SinkPorts& SinkPorts::operator=(SinkPorts&& next) noexcept {
   }
   ports_ = std::move(next.ports_);
   by_sink_ = std::move(next.by_sink_);
-  stop_waiting_when(is_urgent_);
-  return *this;
 }
 
 std::optional<std::int64_t> SinkPorts::looks_at() const {

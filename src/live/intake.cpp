@@ -34,7 +34,7 @@ class Intake::Port final : public catalog::SourcePort {
 
   [[nodiscard]] bool take(std::span<const catalog::SourceMessage> messages, const catalog::SourcePlace& place) override {
     static_cast<void>(add(messages, place));
-    const std::lock_guard lock(intake_.mutex_);
+    const MutexLock lock(intake_.mutex_);
     const bool has_room = intake_.waiting_bytes_ < intake_.options_.waiting_bytes_max;
     intake_.origins_[origin_]->has_paused = !has_room;
     return has_room;
@@ -43,7 +43,7 @@ class Intake::Port final : public catalog::SourcePort {
   std::uint64_t add(std::span<const catalog::SourceMessage> messages, const catalog::SourcePlace& place, std::uint64_t following = 0) {
     MessageBatch batch{.origin = origin_, .last = 0, .bytes = {}};
     batch.encode(intake_.origins_[origin_]->connector, 0, place, messages);
-    const std::lock_guard lock(intake_.mutex_);
+    const MutexLock lock(intake_.mutex_);
     Statistics::Connector& statistics = intake_.origins_[origin_]->statistics;
     const std::uint64_t last = batch.last = statistics.messages += messages.size();
     batch.following = following;
@@ -55,25 +55,25 @@ class Intake::Port final : public catalog::SourcePort {
     return last;
   }
   void end(std::optional<Error> cause) override {
-    const std::lock_guard lock(intake_.mutex_);
+    const MutexLock lock(intake_.mutex_);
     --intake_.open_sources_;
     if (cause && !intake_.failure_) intake_.failure_ = std::move(*cause);
     intake_.came();
   }
   void tell(std::string_view text) override {
-    const std::lock_guard lock(intake_.mutex_);
+    const MutexLock lock(intake_.mutex_);
     intake_.news_.push_back(fmt::format("{}: {}", intake_.origins_[origin_]->connector, text));
     intake_.came();
   }
   void set_connected(bool is_connected) override {
-    const std::lock_guard lock(intake_.mutex_);
+    const MutexLock lock(intake_.mutex_);
     Statistics::Connector& statistics = intake_.origins_[origin_]->statistics;
     if (statistics.is_connected == is_connected) return;
     statistics.is_connected = is_connected;
     statistics.since = intake_.clock_.date();
   }
   void set_lag(std::string_view part, std::uint64_t messages) override {
-    const std::lock_guard lock(intake_.mutex_);
+    const MutexLock lock(intake_.mutex_);
     auto& lags = intake_.origins_[origin_]->statistics.lags;
     if (const auto known = lags.find(part); known != lags.end()) known->second = messages;
     else lags.emplace(part, messages);
@@ -103,7 +103,7 @@ Intake::Intake(Clock& clock, Options options) : clock_(clock), options_(std::mov
 Intake::~Intake() {
   // What is in the journal is safe, although nobody has read it: the next run does.
   if (!kept_.empty() && keeps() && options_.journal->sync()) confirm_kept();
-  if (options_.syncs != nullptr) options_.syncs->forget(*this);
+  if (options_.journal != nullptr) options_.journal->forget(*this);
   // Sources go first: their threads use the rest.
   for (const std::unique_ptr<Origin>& origin : origins_) origin->source.reset();
 }
@@ -153,12 +153,15 @@ Result<void> Intake::add_origins(const plan::Plan& plan, const catalog::Catalog&
     if (!options_.is_replay && origin.support != nullptr) { VARPULIS_TRY(origin.source, origin.support->open(origin.subscriptions, options_.host)); }
   }
   use(plan);
+  const MutexLock lock(mutex_);
   open_sources_ = origins_.size();
   return {};
 }
 
 void Intake::use(const plan::Plan& plan) {
   reads_topics_ = reads_members_ = false;
+  notes_origins_ =
+      std::ranges::any_of(plan.stages, [](const plan::Stage& stage) { return stage.settings.event_time.has_value(); });
   types_of_topic_.clear();
   for (const std::string& type : plan.projection.types()) {
     const auto& fields = plan.projection.find(type)->fields;
@@ -205,22 +208,25 @@ Error Intake::lacking(std::string what) {
 Result<void> Intake::begin() {
   if (std::exchange(has_begun_, true) || options_.journal == nullptr) return {};
   if (number_ == 0) lines_left_.reset();
-  const std::uint64_t next = options_.journal->next_number(options_.program);
+  const std::uint64_t next = options_.journal->next_number();
   if (number_ > 0 && number_ >= next) {
     return lacking(fmt::format("the newest checkpoint has seen {} entries of the journal, which has {}: it was deleted, or is an older one", number_, next - 1));
   }
-  Result<journal::Journal::Reader> reader = options_.journal->read(options_.program, std::max<std::uint64_t>(number_, 1));
+  const std::uint64_t first = std::max<std::uint64_t>(number_, 1);
+  Result<std::unique_ptr<journal::ProgramJournal::Reader>> reader = options_.journal->read_from(first);
   if (!reader && reader.error().code() == ErrorCode::not_found) {
     return lacking(number_ == 0 ? "no checkpoint is there, and the journal does not reach back to where the program began"
                                 : fmt::format("the checkpoint goes on from entry {} of the journal, which is not there any more", number_));
   }
   if (!reader) return lacking(reader.error().message());
   journalled_ = std::move(*reader);
-  return {};
+  // Answers stand behind the messages that they are about.
+  return options_.answers == nullptr ? Result<void>() : options_.answers->go_on_from(std::max(first, first_answers_));
 }
 
 Result<bool> Intake::read(data::EpochBuilder& builder, std::size_t positions_max) {
   taking_.first = 0;
+  decoded_.clear();
   VARPULIS_CHECK(begin());
   const std::size_t before = builder.positions();
   bool was_alone = false;
@@ -272,9 +278,11 @@ Result<bool> Intake::replay(data::EpochBuilder& builder) {
   }
   const std::optional<std::uint64_t> left = std::exchange(lines_left_, std::nullopt);
   number_ = entry->number;
-  if (entry->kind == receipt_entry) return true;
-  VARPULIS_CHECK(record_left_out(number_));
-  VARPULIS_CHECK(record(entry->kind, entry->bytes));
+  if (!is_input(entry->kind)) return true;
+  if (!left || !is_first_recorded_) {
+    VARPULIS_CHECK(record_left_out(number_));
+    VARPULIS_CHECK(record(entry->kind, entry->bytes));
+  }
   if (entry->kind == lost_entry) return true;
   if (entry->kind == end_entry) {
     has_seen_end_ = true;
@@ -318,7 +326,7 @@ std::uint64_t Intake::take(std::span<const std::string_view> events) {
 }
 
 bool Intake::has_room() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return waiting_bytes_ < options_.waiting_bytes_max;
 }
 
@@ -348,6 +356,7 @@ void Intake::open_batch(std::uint8_t kind, std::string bytes, std::uint64_t numb
   MessageBatchView batch = MessageBatchView::of(kind, whole->bytes);
   if (number == 0 && !before_first_ && !batch.messages.empty()) before_first_ = places();
   last_arrival_ = std::max(last_arrival_, batch.arrival);
+  bytes_read_ += whole->bytes.size();
   source_places_[{std::string(batch.connector), std::string(batch.part)}] = batch.place;
   const auto origin = std::ranges::find(origins_, batch.connector, [](const std::unique_ptr<Origin>& each) -> std::string_view { return each->connector; });
   catalog::SourceMessage message;
@@ -379,7 +388,14 @@ void Intake::open_batch(std::uint8_t kind, std::string bytes, std::uint64_t numb
   for (std::size_t i = 0; i < pieces.size(); ++i) {
     const std::size_t begin = pieces[i].begin, end = i + 1 < pieces.size() ? pieces[i + 1].begin : size;
     if (begin == end) continue;
-    lines_.push_back({.origin = origin->get(), .type = pieces[i].type, .owner = kept, .batch = bad_records_ ? whole : nullptr, .text = std::string_view(*kept).substr(begin, end - begin), .time = EventTime{pieces[i].time}, .arrival = EventTime{batch.arrival}, .number = number});
+    lines_.push_back({.origin = origin->get(),
+                      .type = pieces[i].type,
+                      .owner = kept,
+                      .batch = bad_records_ || notes_origins_ ? whole : nullptr,
+                      .text = std::string_view(*kept).substr(begin, end - begin),
+                      .time = EventTime{pieces[i].time},
+                      .arrival = EventTime{batch.arrival},
+                      .number = number});
   }
 }
 
@@ -463,7 +479,12 @@ Result<void> Intake::decode(data::EpochBuilder& builder, std::size_t positions_m
     type.faults.times.arrival = lines.time;
     type.faults.times.not_after = EventTime{lines.arrival.ns + ahead_max};
     if (type.reading) type.faults.times.written_before = lines.arrival;  // texts without a year are of the last one
+    const std::uint64_t first = builder.next_position();
     used = read_lines(type, lines, text, builder, positions_max);
+    if (notes_origins_) {
+      decoded_.push_back({.lines = lines, .first = first, .count = builder.next_position() - first});
+      decoded_.back().lines.text = text.substr(0, used);
+    }
     if (type.faults.stop()) {
       if (lines.number > 0) refused_ = record;
       return *type.faults.stop();
@@ -492,7 +513,7 @@ std::size_t Intake::read_lines(Type& type, const Lines& lines, std::string_view 
 }
 
 codec::ReadCounts Intake::counts() const {
-  codec::ReadCounts total;
+  codec::ReadCounts total = counts_before_;
   for (const std::unique_ptr<Type>& type : types_) total += type->faults.counts;
   return total;
 }
@@ -506,7 +527,7 @@ std::vector<codec::Finding> Intake::findings() const {
 Intake::Statistics Intake::statistics() {
   Statistics statistics;
   const std::int64_t now = clock_.date();
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (const std::unique_ptr<Origin>& origin : origins_) {
     Statistics::Connector& connector = statistics.connectors.emplace_back(origin->statistics);
     connector.waiting = origin->statistics.messages - origin->opened;
@@ -524,7 +545,7 @@ Intake::Statistics Intake::statistics() {
 }
 
 std::vector<std::string> Intake::news() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return std::exchange(news_, {});
 }
 

@@ -6,17 +6,17 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <unordered_map>
 #include <vector>
 
 #include "base/clock.h"
+#include "base/mutex.h"
 #include "catalog/catalog.h"
 #include "codec/reader.h"
 #include "codec/text_decoder.h"
-#include "journal/journal.h"
-#include "journal/sync_thread.h"
+#include "journal/program_journal.h"
+#include "live/answer_journal.h"
 #include "live/arrival_clock.h"
 #include "live/message_batch.h"
 #include "live/message_reading.h"
@@ -47,19 +47,18 @@ struct KnownPlaces {
 
 /// Reads what the sources of a program give. Messages are confirmed once the journal has them on disk, and only then they are events. After a
 /// restart the journal comes first, with the same events in the same order; then the sources go on.
-class Intake final : public codec::EventReader, journal::SyncThread::Waiter {
+class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter {
  public:
   struct Options {
     codec::ReaderOptions input;                    // how messages are read; about one input, without a path
-    journal::Journal* journal = nullptr;           // null: what was taken since the last checkpoint is lost with the process
-    std::uint32_t program = 1;                     // number in the journal
+    journal::ProgramJournal* journal =
+        nullptr;  // null: what was taken since the last checkpoint is lost with the process
     catalog::SourceHost host = {};
     bool keeps = true;                             // new messages in the journal; false: only what an earlier run has put there is read
-    journal::SyncThread* syncs = nullptr;          // of the journal: events are read while the next ones go to the disk; null: one after the other
     std::vector<JournalRecord> left_out = {};      // become bad records: the program ended at them
     std::uint64_t alone_from = 0, alone_to = 0;    // entries whose records are taken one by one, to find out at which of them the program ends
     std::uint64_t repairs = 0;                     // of the journal: each may have lost entries, and what those set off stays where it was written
-    journal::Journal* recording = nullptr;         // gets a copy of all that is read
+    journal::ProgramJournal* recording = nullptr;  // gets a copy of all that is read
     bool is_replay = false;                        // the journal is all there is, and it is only read
     bool takes_guests = false;                     // also events that come by take(), which never end
     std::optional<std::int64_t> until = {};        // of a replay: messages that came later are left out
@@ -67,6 +66,8 @@ class Intake final : public codec::EventReader, journal::SyncThread::Waiter {
     std::size_t kept_bytes_max = 16U << 20U;       // of messages that are on their way through it
     std::function<void()> wake = nullptr;          // any thread: there may be something to read, where nobody waits in read()
     const Receipts* receipts = nullptr;            // read() pauses no longer than until their sinks are to be asked again
+    AnswerJournal* answers = nullptr;              // places() say from which entry a later run needs them
+    Taking* taking = nullptr;                      // is kept up to date
   };
 
   /// Opens the sources of the plan; they start with the first read(). All arguments outlive the reader.
@@ -81,7 +82,9 @@ class Intake final : public codec::EventReader, journal::SyncThread::Waiter {
   [[nodiscard]] Result<bool> resume(const std::vector<codec::InputPlace>& places, codec::Resumption& resumption) override;
   [[nodiscard]] Result<bool> note_tick(EventTime clock) override;
   [[nodiscard]] Result<void> forget_before(const std::vector<codec::InputPlace>& places) override;
-  [[nodiscard]] bool needs_checkpoint() const override { return options_.journal != nullptr && options_.journal->room_needed(); }
+  [[nodiscard]] bool needs_checkpoint() const override {
+    return options_.journal != nullptr && options_.journal->needs_room();
+  }
 
   /// Events that somebody hands over himself, with Options::takes_guests: JSON objects that name their type. No epoch holds others with them, so
   /// that what comes of them can be told. Any thread. Gives the number of the last one.
@@ -103,17 +106,24 @@ class Intake final : public codec::EventReader, journal::SyncThread::Waiter {
   void use(const plan::Plan& plan);
   /// Whether what an earlier run had taken was read, and the sources give what is new.
   [[nodiscard]] bool has_started() const { return has_started_; }
-  /// Whether two programs ask their sources for the same. If not, another Intake takes over: it resumes at the places() of this one.
+  /// Whether two programs ask their sources for the same. If not, another Intake takes over.
   [[nodiscard]] static bool asks_the_same(const plan::Plan& one, const plan::Plan& other);
   /// Closes the sources, so that their addresses are free, and keeps all that came in the journal or in places(), for the Intake that takes over.
   /// False: the journal has no room. This one can go on after start().
   [[nodiscard]] Result<bool> hand_over();
+  /// Goes on where `before` has handed over, with its counts.
+  [[nodiscard]] Result<void> take_over_from(const Intake& before);
   /// Starts the sources now, unless they run, behind all that was taken; what they give is read after that. On error none of them runs.
   [[nodiscard]] Result<void> start();
+  /// Of all messages that were read, or are being.
+  [[nodiscard]] std::uint64_t bytes_read() const { return bytes_read_; }
   /// What the sources have told since the last call.
   [[nodiscard]] std::vector<std::string> news();
 
-  [[nodiscard]] const Taking& taking() const { return taking_; }
+  /// Where an event of the last read() came from, as members of a JSON object, in a program that has `.watermark`. Empty:
+  /// it was handed over, or that is not known.
+  [[nodiscard]] std::string origin_at(std::uint64_t position);
+
   /// Where an error of read() comes from: the journal lacks what the checkpoint goes on with, or has it damaged.
   [[nodiscard]] bool lacks_entries() const { return lacks_entries_; }
   /// Or a record in the journal, which comes again whenever the program starts.
@@ -144,7 +154,6 @@ class Intake final : public codec::EventReader, journal::SyncThread::Waiter {
     MessageBatch batch;
     std::optional<EventTime> tick;  // in place of the batch
     std::uint64_t number = 0;       // of the entry; 0: there is no journal for it
-    std::uint64_t place = 0;
   };
   /// All `.from` of one connector.
   struct Origin {
@@ -212,7 +221,9 @@ class Intake final : public codec::EventReader, journal::SyncThread::Waiter {
   [[nodiscard]] Result<void> keep();
   [[nodiscard]] Result<bool> enter(Kept& kept, std::uint8_t kind, std::string_view bytes);
   [[nodiscard]] Result<void> sync();
-  [[nodiscard]] bool is_safe(const Kept& kept) const { return kept.number == 0 || kept.place < options_.journal->durable(); }
+  [[nodiscard]] bool is_safe(const Kept& kept) const {
+    return kept.number == 0 || kept.number <= options_.journal->durable_up_to();
+  }
   [[nodiscard]] Result<bool> open_kept(data::EpochBuilder* builder);
   void synced() override;
   /// Something may be there to be read.
@@ -226,7 +237,7 @@ class Intake final : public codec::EventReader, journal::SyncThread::Waiter {
   void add_lines(Type& type, std::string lines, EventTime time, EventTime arrival);
   void open_batch(std::uint8_t kind, std::string bytes, std::uint64_t number);
   [[nodiscard]] std::unique_ptr<codec::BadRecords> with_origins(codec::BadRecords& to);
-  [[nodiscard]] std::string origin_of(std::string_view record);
+  [[nodiscard]] std::string origin_of(const Lines& lines, std::string_view record);
   [[nodiscard]] std::string members_of(const catalog::SourceMessage& message) const;
   [[nodiscard]] std::span<const std::size_t> types_of(const Origin& origin, const catalog::SourceMessage& message);
   [[nodiscard]] bool names_type(Type& type, std::string_view payload);
@@ -243,15 +254,19 @@ class Intake final : public codec::EventReader, journal::SyncThread::Waiter {
   std::unique_ptr<codec::BadRecords> bad_records_;     // adds to each where it came from; null: nobody wants them
   codec::DecodeOptions decoding_;
   bool reads_topics_ = false, reads_members_ = false;  // of messages
+  bool notes_origins_ = false;                         // of events, for origin_at()
   std::vector<std::unique_ptr<Type>> types_;
   std::vector<std::unique_ptr<Origin>> origins_;  // the last one is that of guests, if there are any; it has no source
   std::unordered_map<std::string, std::vector<std::size_t>> types_of_topic_;
 
   // Of the thread that reads.
   bool has_begun_ = false, has_started_ = false, sources_run_ = false;
-  std::optional<journal::Journal::Reader> journalled_;  // what an earlier run has taken and not counted in a checkpoint
+  std::unique_ptr<journal::ProgramJournal::Reader>
+      journalled_;                                      // what an earlier run has taken and not counted in a checkpoint
   std::uint64_t number_ = 0;                            // in the journal, of the last entry that was opened
   std::optional<std::uint64_t> lines_left_;             // of that entry, where an earlier run ended
+  std::uint64_t first_answers_ = 0;                     // the entry from which that run needed them
+  bool is_first_recorded_ = false;                      // that entry, by the intake before
   std::deque<Lines> lines_;                             // to be read
   std::deque<MessageBatch> batches_;                    // for which the journal has no room yet
   std::deque<Kept> kept_;
@@ -269,23 +284,31 @@ class Intake final : public codec::EventReader, journal::SyncThread::Waiter {
     std::size_t begin = 0;  // of them, in the text of the batch
   };
   Search search_;
+  /// Lines that the last read() has made events of.
+  struct Decoded {
+    Lines lines;
+    std::uint64_t first = 0, count = 0;  // positions
+  };
+  std::vector<Decoded> decoded_;
   Guests guests_;
-  Taking taking_;
+  std::uint64_t bytes_read_ = 0;
+  codec::ReadCounts counts_before_;  // of the intake whose place this one has taken
+  Taking own_taking_;
+  Taking& taking_ = options_.taking == nullptr ? own_taking_ : *options_.taking;
   JournalRecord next_record_;  // where records are taken one by one
   bool lacks_entries_ = false;
   bool lacks_room_ = false;
   std::optional<JournalRecord> refused_;
   std::uint64_t strangers_ = 0;                         // messages in the journal of connectors that the program does not have any more
 
-  // Of all threads.
-  std::mutex mutex_;
+  Mutex mutex_;  // also guards the statistics and `has_paused` of origins
   std::condition_variable came_;
-  ArrivalClock arrivals_;
-  std::deque<MessageBatch> waiting_;
-  std::size_t waiting_bytes_ = 0;
-  std::size_t open_sources_ = 0;
-  std::optional<Error> failure_;
-  std::vector<std::string> news_;
+  ArrivalClock arrivals_ VARPULIS_GUARDED_BY(mutex_);
+  std::deque<MessageBatch> waiting_ VARPULIS_GUARDED_BY(mutex_);
+  std::size_t waiting_bytes_ VARPULIS_GUARDED_BY(mutex_) = 0;
+  std::size_t open_sources_ VARPULIS_GUARDED_BY(mutex_) = 0;
+  std::optional<Error> failure_ VARPULIS_GUARDED_BY(mutex_);
+  std::vector<std::string> news_ VARPULIS_GUARDED_BY(mutex_);
 };
 
 }  // namespace varpulis::live

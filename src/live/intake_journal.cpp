@@ -13,9 +13,10 @@ std::string_view bytes_of(const EventTime& clock) { return {reinterpret_cast<con
 
 /// Waits until there is something to read, as long as a pause may be.
 Result<Intake::Waiting> Intake::wait() {
-  std::unique_lock lock(mutex_);
-  const auto is_idle = [this] { return kept_.empty() && batches_.empty() && waiting_.empty(); };
-  const auto has_something = [&] {
+  MutexLock lock(mutex_);
+  const auto is_idle = [this]()
+                           VARPULIS_REQUIRES(mutex_) { return kept_.empty() && batches_.empty() && waiting_.empty(); };
+  const auto has_something = [&]() VARPULIS_REQUIRES(mutex_) {
     if (!kept_.empty() && (is_safe(kept_.front()) || !options_.journal->check())) return true;
     // Where the journal has no room, more messages change nothing.
     if (!waiting_.empty()) return batches_.empty() && kept_bytes_ < options_.kept_bytes_max;
@@ -33,7 +34,7 @@ Result<Intake::Waiting> Intake::wait() {
 Result<void> Intake::take_waiting() {
   std::vector<std::size_t> to_resume;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     std::size_t bytes = kept_bytes_;
     while (!lacks_room_ && !waiting_.empty() && bytes < options_.kept_bytes_max) {
       bytes += waiting_.front().bytes.size();
@@ -64,9 +65,13 @@ Result<void> Intake::keep() {
   }
   const bool lacks_room = !batches_.empty();
   if (std::exchange(lacks_room_, lacks_room) != lacks_room) {
-    const std::lock_guard lock(mutex_);
-    news_.push_back(lacks_room ? fmt::format("the disk has no room for more of the journal in {}: no message is taken until somebody makes some", options_.journal->folder())
-                                : std::string("the journal has room again"));
+    const MutexLock lock(mutex_);
+    news_.push_back(
+        lacks_room
+            ? fmt::format(
+                  "the disk has no room for more of the journal in {}: no message is taken until somebody makes some",
+                  options_.journal->where())
+            : std::string("the journal has room again"));
   }
   return kept_.empty() ? Result<void>() : sync();
 }
@@ -74,23 +79,16 @@ Result<void> Intake::keep() {
 /// False: the journal has no room.
 Result<bool> Intake::enter(Kept& kept, std::uint8_t kind, std::string_view bytes) {
   if (!keeps()) return true;
-  VARPULIS_TRY(const std::optional<journal::Journal::Appended> appended, options_.journal->append(options_.program, kind, std::span(&bytes, 1)));
-  if (!appended) return false;
-  kept.number = appended->number;
-  kept.place = appended->place;
-  return true;
+  VARPULIS_TRY(const std::optional<std::uint64_t> number, options_.journal->append(kind, bytes));
+  kept.number = number.value_or(0);
+  return number.has_value();
 }
 
 /// What was entered goes to the disk, at once or while the program goes on.
-Result<void> Intake::sync() {
-  if (!keeps()) return {};
-  if (options_.syncs == nullptr) return options_.journal->sync();
-  options_.syncs->ask(*this);
-  return {};
-}
+Result<void> Intake::sync() { return keeps() ? options_.journal->sync_soon(*this) : Result<void>(); }
 
 void Intake::synced() {
-  { const std::lock_guard lock(mutex_); }  // whoever is about to wait does
+  { const MutexLock lock(mutex_); }  // whoever is about to wait does
   came();
 }
 
@@ -131,9 +129,9 @@ Result<bool> Intake::open_kept(data::EpochBuilder* builder) {
 
 Result<void> Intake::record(std::uint8_t kind, std::string_view bytes) {
   if (options_.recording == nullptr) return {};
-  VARPULIS_TRY(const std::optional<journal::Journal::Appended> appended, options_.recording->append(options_.program, kind, std::span(&bytes, 1)));
+  VARPULIS_TRY(const std::optional<std::uint64_t> appended, options_.recording->append(kind, bytes));
   if (!appended) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     news_.push_back("there is no room for more of the recording: it ends here, and the program goes on");
     options_.recording = nullptr;
     return {};
@@ -155,6 +153,8 @@ Result<void> Intake::note_end() { return record(end_entry, {}); }
 Result<bool> Intake::note_tick(EventTime clock) {
   // Messages on their way may say that it was not silent.
   if (!batches_.empty() || !kept_.empty()) return false;
+  // A replay has the ticks of then, and no others.
+  if (options_.is_replay) return false;
   if (!keeps()) {
     VARPULIS_CHECK(record_tick(clock));
     return true;

@@ -1,4 +1,4 @@
-// Where messages came from that are no events. Nothing is noted of those that are: the batch is looked through once more.
+// Where bad records and late events came from. Little is noted of each message: its batch is looked through once more.
 #include <functional>
 
 #include "codec/utf8.h"
@@ -13,7 +13,8 @@ std::unique_ptr<codec::BadRecords> Intake::with_origins(codec::BadRecords& to) {
     Placed(Intake& given_intake, codec::BadRecords& given_to) : intake(given_intake), to(given_to) {}
     void add(const codec::BadRecord& record) override {
       codec::BadRecord placed = record;
-      const std::string origin = intake.origin_of(record.raw);
+      const std::string origin =
+          intake.lines_.empty() ? std::string() : intake.origin_of(intake.lines_.front(), record.raw);
       placed.origin = origin;
       to.add(placed);
     }
@@ -23,10 +24,20 @@ std::unique_ptr<codec::BadRecords> Intake::with_origins(codec::BadRecords& to) {
   return std::make_unique<Placed>(*this, to);
 }
 
-/// Of a part of the lines that are being read; records come in their order, so that many of them cost no more than one. Empty: it is not known.
-std::string Intake::origin_of(std::string_view record) {
-  if (lines_.empty() || !lines_.front().batch || lines_.front().origin == nullptr || lines_.front().origin->support == nullptr) return {};
-  const Lines& lines = lines_.front();
+std::string Intake::origin_at(std::uint64_t position) {
+  const auto found =
+      std::ranges::find_if(decoded_, [position](const Decoded& each) { return position - each.first < each.count; });
+  if (found == decoded_.end()) return {};
+  std::string_view rest = found->lines.text;
+  // With bad records among the lines it is not known which of them became this event, only their connector.
+  if (static_cast<std::uint64_t>(std::ranges::count(rest, '\n')) != found->count) return origin_of(found->lines, {});
+  for (std::uint64_t before = position - found->first; before > 0; --before) rest.remove_prefix(rest.find('\n') + 1);
+  return origin_of(found->lines, rest.substr(0, rest.find('\n')));
+}
+
+/// Of a part of these lines; records come in their order, so that many of them cost no more than one. Empty: it is not known.
+std::string Intake::origin_of(const Lines& lines, std::string_view record) {
+  if (!lines.batch || lines.origin == nullptr || lines.origin->support == nullptr) return {};
   const std::string& text = *static_cast<const std::string*>(lines.owner.get());
   std::string origin = "\"connector\": ";
   data::append_json_text(origin, lines.origin->connector);

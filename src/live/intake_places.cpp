@@ -1,12 +1,23 @@
 // How far an intake has read, for checkpoints.
 #include "live/intake.h"
 
+#include <charconv>
+
 namespace varpulis::live {
 namespace {
 
 /// Parts of places(): how far the journal was read, by a run that kept its messages there or by one that did not; how far each source was; lines that
 /// came and were not read, where no journal has them; how often the journal had been repaired.
 constexpr std::string_view journal_place = "journal", unkept_place = "journal, not kept", source_place = "source ", lines_place = "lines ", repairs_place = "repairs";
+
+/// Lines among the verdicts on types, in the place of the journal: when the last message came, and the first entry with
+/// answers of lookups that are still needed.
+constexpr std::string_view arrival_line = "\tarrival ", answers_line = "\tanswers ";
+
+template <typename Number>
+void read_number(std::string_view line, std::string_view name, Number& number) {
+  if (line.starts_with(name)) std::from_chars(line.data() + name.size(), line.data() + line.size(), number);
+}
 
 std::pair<std::string, std::string> source_of(std::string_view front) {
   front.remove_prefix(source_place.size());
@@ -38,6 +49,8 @@ Result<bool> Intake::resume(const std::vector<codec::InputPlace>& places, codec:
       while (!verdicts.empty()) {
         const std::string_view verdict = verdicts.substr(0, verdicts.find('\n'));
         verdicts.remove_prefix(std::min(verdicts.size(), verdict.size() + 1));
+        read_number(verdict, arrival_line, last_arrival_);
+        read_number(verdict, answers_line, first_answers_);
         const std::size_t end = verdict.find(' ');
         for (const std::unique_ptr<Type>& type : types_) {
           if (end != std::string_view::npos && type->key() == verdict.substr(0, end)) type->faults.times.load(verdict.substr(end + 1));
@@ -75,6 +88,9 @@ std::vector<codec::InputPlace> Intake::places() const {
   for (const std::unique_ptr<Type>& type : types_) {
     if (const std::string verdict = type->faults.times.save(); !verdict.empty()) verdicts += fmt::format("{} {}\n", type->key(), verdict);
   }
+  if (last_arrival_ != INT64_MIN) verdicts += fmt::format("{}{}\n", arrival_line, last_arrival_);
+  if (options_.answers != nullptr && has_begun_)
+    verdicts += fmt::format("{}{}\n", answers_line, options_.answers->first_needed());
   // The entry of the next line, and how many of its lines are left.
   const auto journalled = std::ranges::find_if(lines_, [](const Lines& lines) { return lines.number > 0; });
   const std::uint64_t number = journalled == lines_.end() ? number_ : journalled->number;
@@ -102,7 +118,7 @@ std::vector<codec::InputPlace> Intake::described(std::vector<codec::InputPlace> 
 Result<void> Intake::forget_before(const std::vector<codec::InputPlace>& places) {
   if (options_.journal == nullptr) return {};
   for (const codec::InputPlace& place : places) {
-    if (place.front == journal_place || place.front == unkept_place) return options_.journal->release(options_.program, place.events);
+    if (place.front == journal_place || place.front == unkept_place) return options_.journal->cover_up_to(place.events);
   }
   return {};
 }

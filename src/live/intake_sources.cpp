@@ -14,7 +14,7 @@ void Intake::Origin::confirm(std::uint64_t number) const {
 Result<void> Intake::begin_new_messages() {
   has_started_ = true;
   if (strangers_ > 0) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     news_.push_back(fmt::format(
         "{} messages in the journal are of connectors that the program does not have any more, and were passed over",
         strangers_));
@@ -27,7 +27,7 @@ Result<void> Intake::start() {
   VARPULIS_CHECK(begin());
   VARPULIS_TRY(const SourcePlaces places, places_behind_journal());
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     arrivals_.go_on_from(last_arrival_, clock_.now());
     if (const std::int64_t date = clock_.date(); last_arrival_ > date + Calendar::believed_after) {
       news_.push_back(fmt::format("earlier messages came {} ahead of this machine's clock: times of arrival never go back, and stay ahead of it", rough_duration(last_arrival_ - date)));
@@ -48,10 +48,10 @@ Result<void> Intake::start() {
 /// How far the sources were taken, with the entries that were not read yet.
 Result<Intake::SourcePlaces> Intake::places_behind_journal() {
   SourcePlaces places = source_places_;
-  if (options_.journal == nullptr || options_.journal->next_number(options_.program) <= number_ + 1) return places;
-  VARPULIS_TRY(journal::Journal::Reader reader, options_.journal->read(options_.program, number_ + 1));
+  if (options_.journal == nullptr || options_.journal->next_number() <= number_ + 1) return places;
+  VARPULIS_TRY(const auto reader, options_.journal->read_from(number_ + 1));
   for (;;) {
-    VARPULIS_TRY(const std::optional<journal::Entry> entry, reader.next());
+    VARPULIS_TRY(const std::optional<journal::Entry> entry, reader->next());
     if (!entry) return places;
     if (!has_messages(entry->kind)) continue;
     const MessageBatchView batch = MessageBatchView::of(entry->kind, entry->bytes);
@@ -88,8 +88,8 @@ void Intake::close_sources() {
     return origin.support != nullptr && origin.support->recurrence != nullptr &&
            std::ranges::all_of(origin.subscriptions, recurs);
   };
-  const std::lock_guard lock(mutex_);
-  std::erase_if(waiting_, [&](const MessageBatch& batch) {
+  const MutexLock lock(mutex_);
+  std::erase_if(waiting_, [&](const MessageBatch& batch) VARPULIS_REQUIRES(mutex_) {
     if (!comes_again(*origins_[batch.origin])) return false;
     waiting_bytes_ -= batch.bytes.size();
     catalog::SourceMessage message;
@@ -108,6 +108,16 @@ Result<bool> Intake::hand_over() {
   if (!has_room) return false;
   close_sources();
   return keep_all();
+}
+
+Result<void> Intake::take_over_from(const Intake& before) {
+  counts_before_ = before.counts();
+  bytes_read_ = before.bytes_read_;
+  options_.recording = before.options_.recording;
+  is_first_recorded_ = true;
+  codec::Resumption resumption;
+  VARPULIS_CHECK(resume(before.places(), resumption));
+  return {};
 }
 
 /// Makes all that waits as safe as it can be, and tells the sources. False: the journal has no room.

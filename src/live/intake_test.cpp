@@ -4,6 +4,7 @@
 
 #include "engine/compile.h"
 #include "functions/register.h"
+#include "journal/shared_journal.h"
 #include "journal/testing/memory_disk.h"
 #include "live/deployment.h"
 #include "live/testing/clock.h"
@@ -111,7 +112,8 @@ struct World {
   /// So many steps at most. False: killed before the end.
   bool run(const std::shared_ptr<const plan::Plan>& plan, int steps, Random& random) {
     const std::unique_ptr<journal::Journal> journal = journal::Journal::open(disk, "state", {.segment_bytes = 4096}).value();
-    const std::unique_ptr<Intake> intake = Intake::open(*plan, extensions(), clock, {.journal = journal.get()}).value();
+    const std::unique_ptr<journal::ProgramJournal> entries = journal::SharedJournal(*journal).take(1);
+    const std::unique_ptr<Intake> intake = Intake::open(*plan, extensions(), clock, {.journal = entries.get()}).value();
     Deployment deployment(std::make_unique<engine::Engine>(plan, engine::EngineOptions{}, outputs),
                           {.clock = &clock, .outlets = &outputs, .checkpoints = &checkpoints},
                           {.epoch_size = engine::EpochSize::fixed(3), .answers_at_once = true, .is_live = true, .checkpoint_interval = 5});
@@ -241,7 +243,9 @@ TEST(Intake, waits_while_the_journal_has_no_room_and_says_so) {
   World world;
   world.broker.messages.assign(count, {"a", fmt::format("\"{}\"", std::string(200, 'x'))});
   const std::unique_ptr<journal::Journal> journal = journal::Journal::open(world.disk, "state", {.segment_bytes = 4096, .room_bytes = 16384}).value();
-  const std::unique_ptr<Intake> intake = Intake::open(*plan, extensions(), world.clock, {.journal = journal.get()}).value();
+  const std::unique_ptr<journal::ProgramJournal> entries = journal::SharedJournal(*journal).take(1);
+  const std::unique_ptr<Intake> intake =
+      Intake::open(*plan, extensions(), world.clock, {.journal = entries.get()}).value();
   data::EpochBuilder builder(plan->projection);
   std::vector<std::string> news;
   std::size_t taken = 0;

@@ -14,11 +14,14 @@ enum EntryKind : std::uint8_t {
   messages_entry = 1,  // MessageBatch
   tick_entry = 2,      // the clock has come so far while nothing came
   end_entry = 3,       // of a recording: the run ended its input here
-  left_out_entry = 4,  // of a recording: JournalRecord::left of the records of the next entry that the program did without
-  lost_entry = 5,      // it was damaged or missing, and whoever keeps the journal has said to go on without it
+  left_out_entry =
+      4,           // of a recording: JournalRecord::left of the records of the next entry that the program did without
+  lost_entry = 5,  // it was damaged or missing, and whoever keeps the journal has said to go on without it
   described_messages_entry = 6,  // MessageBatch whose messages have times or members of their own
-  receipt_entry = 7,   // rows that a sink has confirmed (receipts.h); no input
+  receipt_entry = 7,             // rows that a sink has confirmed (receipts.h); no input
+  answers_entry = 8,             // what lookups and models have answered (answer_journal.h); no input
 };
+[[nodiscard]] constexpr bool is_input(std::uint8_t kind) { return kind != receipt_entry && kind != answers_entry; }
 [[nodiscard]] constexpr bool has_messages(std::uint8_t kind) { return kind == messages_entry || kind == described_messages_entry; }
 
 /// Messages that a source handed over at once, in the form in which the journal keeps them.

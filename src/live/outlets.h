@@ -1,5 +1,6 @@
 #pragma once
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -24,16 +25,16 @@ class Outlets {
   /// After each epoch. `at_once`: somebody waits for what was held back to be written together. False: nobody reads the outputs any more, which
   /// ends the program and is no failure.
   [[nodiscard]] virtual Result<bool> pass_on(bool at_once) = 0;
-  /// Whether secure() would not have to wait. False: it is asked again, and nothing is read until then.
-  [[nodiscard]] virtual Result<bool> is_settled() { return true; }
-  /// A checkpoint is about to count what events before `position` set off: all of it has to be out, and on the disk where it goes to files. False
-  /// as for pass_on().
+  /// A sink has no room, so no epoch begins: when pass_on() is to try again, as Clock::now(). None: all have room.
+  [[nodiscard]] virtual std::optional<std::int64_t> full_until() const { return std::nullopt; }
+  /// When pass_on() has something to do although no row comes; none: never.
+  [[nodiscard]] virtual std::optional<std::int64_t> looks_at() const { return std::nullopt; }
+  /// A checkpoint is about to count what events before `position` set off: all of it has to be out, on the disk where
+  /// it goes to files, or among unsent(). Never waits for another side. False as for pass_on().
   [[nodiscard]] virtual Result<bool> secure(std::uint64_t position) = 0;
-  /// The same without waiting for another side: what has not arrived is among unsent(). False: not yet.
-  [[nodiscard]] virtual Result<bool> secure_at_once(std::uint64_t position) {
-    VARPULIS_TRY(const bool settled, is_settled());
-    return settled ? secure(position) : Result<bool>(false);
-  }
+  /// Rows are held that may leave only once a checkpoint has them; note_checkpoint() says that one has.
+  [[nodiscard]] virtual bool awaits_checkpoint() const { return false; }
+  virtual void note_checkpoint() {}
 
   /// Where outputs end that can be taken back; after secure(), or before anything was written.
   [[nodiscard]] virtual Result<std::vector<OutputPlace>> places() { return std::vector<OutputPlace>(); }
@@ -47,8 +48,5 @@ class Outlets {
   /// What comes now was written before these places by an earlier run: it is not written again where it still is.
   virtual void repeat(const std::vector<OutputPlace>& /*places*/) {}
 };
-
-/// Appends what a checkpoint keeps of the outlets. True: some rows have not arrived, and are among it.
-[[nodiscard]] Result<bool> add_outputs(std::vector<OutputPlace>& to, Outlets& outlets, bool with_places);
 
 }  // namespace varpulis::live

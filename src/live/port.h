@@ -1,7 +1,6 @@
 #pragma once
 // A way out of a program, as SinkPorts uses it.
 #include <cstdint>
-#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -69,14 +68,10 @@ class Port {
   [[nodiscard]] virtual Result<void> check() const = 0;
   /// Writes what is held back.
   [[nodiscard]] virtual Result<void> flush() = 0;
-  /// A checkpoint follows that counts what was added, and holds unsent().
-  [[nodiscard]] virtual Result<void> make_durable() = 0;
-  /// The same without waiting. True: it is done.
-  [[nodiscard]] virtual Result<bool> settle() {
-    VARPULIS_CHECK(make_durable());
-    return true;
-  }
-  /// The sink has not taken all that was written: when it is to be asked again, by flush(), as Clock::now(). Of ports that do not wait themselves.
+  /// A checkpoint follows that counts what was added, and holds unsent(): makes durable what can be without waiting for
+  /// the other side. True: nothing is left to wait for.
+  [[nodiscard]] virtual Result<bool> settle() = 0;
+  /// The sink has not taken all that was written: when it is to be asked again, by flush(), as Clock::now().
   [[nodiscard]] virtual std::optional<std::int64_t> retries_at() const { return std::nullopt; }
   /// The program ends: waits for what a sink may still be busy with.
   [[nodiscard]] virtual Result<void> deliver() = 0;
@@ -89,8 +84,8 @@ class Port {
   /// The sink's place in front of the rows of the last unsent(), so that they keep their numbers; empty: it has none.
   [[nodiscard]] virtual std::string place_of_unsent() const { return {}; }
   virtual void take_up(std::string_view /*unsent*/) {}
-  /// While `is_urgent` says so the port does not wait for its sink: it holds the rows, and unsent() has them. Null: it always waits.
-  virtual void stop_waiting_when(std::function<bool()> /*is_urgent*/) {}
+  /// While it is true the sink gets no row: the port holds them, and unsent() has them.
+  virtual void withhold(bool withholds) = 0;
   /// The port goes: what it knows of rows that never arrive.
   [[nodiscard]] virtual RefusedRows take_refused() = 0;
   /// The program has ended. `is_kept`: the newest checkpoint has what is unsent.

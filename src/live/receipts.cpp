@@ -114,8 +114,7 @@ class Receipts::Sink final : public catalog::Sink {
   /// As of the last make_durable().
   [[nodiscard]] Result<std::string> place() override {
     VARPULIS_CHECK(know_place());
-    if (earlier_.empty())
-      return fmt::format("{}{}{} 0", *place_, place_mark, receipts_.journal_.next_number(receipts_.program_));
+    if (earlier_.empty()) return fmt::format("{}{}{} 0", *place_, place_mark, receipts_.journal_.next_number());
     return fmt::format("{}{}{} {}", *place_, place_mark, earlier_.front().entry, earlier_.front().passed);
   }
 
@@ -190,11 +189,11 @@ class Receipts::Sink final : public catalog::Sink {
     const char* const end = from.data() + from.size();
     if (const char* const blank = std::from_chars(from.data(), from.data() + from.size(), first).ptr; blank != end)
       std::from_chars(blank + 1, end, passed);
-    if (first == 0 || first >= receipts_.journal_.next_number(receipts_.program_)) return;
-    Result<journal::Journal::Reader> reader = receipts_.journal_.read(receipts_.program_, first);
+    if (first == 0 || first >= receipts_.journal_.next_number()) return;
+    const auto reader = receipts_.journal_.read_from(first);
     if (!reader) return;
     std::vector<catalog::Refusal> refusals;
-    for (auto entry = reader->next(); entry && *entry; entry = reader->next()) {
+    for (auto entry = (*reader)->next(); entry && *entry; entry = (*reader)->next()) {
       if ((*entry)->kind != receipt_entry) continue;
       if ((*entry)->bytes.empty()) refusals.clear();
       Result<Receipt> receipt = Receipt::of((*entry)->bytes);
@@ -226,7 +225,7 @@ std::unique_ptr<catalog::Sink> Receipts::kept_for(std::unique_ptr<catalog::Sink>
 
 /// A journal that fails says so when the next event is put into it.
 void Receipts::append(std::string_view bytes) {
-  if (journal_.append(program_, receipt_entry, std::span(&bytes, 1))) static_cast<void>(journal_.write());
+  if (journal_.append(receipt_entry, bytes)) static_cast<void>(journal_.write());
 }
 
 void Receipts::note_letters_kept() {

@@ -2,7 +2,7 @@
 // What sinks have confirmed, in the journal: after a crash the events since the last checkpoint are taken again, and these rows are not sent again.
 //
 // A receipt has the hashes of the rows, in their order. Rows are passed over only as long as they are the same ones, so a recovery that gives others
-// (a lookup answers differently, the program was changed) sends them. Receipts are handed to the operating system at once and reach the disk with
+// (the program was changed, the journal was repaired) sends them. Receipts are handed to the operating system at once and reach the disk with
 // the next sync of the journal: one that is missing costs repetitions, never a row.
 #include <cstdint>
 #include <functional>
@@ -12,7 +12,7 @@
 
 #include "base/clock.h"
 #include "catalog/sink.h"
-#include "journal/journal.h"
+#include "journal/program_journal.h"
 
 namespace varpulis::live {
 
@@ -22,9 +22,9 @@ class Receipts {
   /// What is stored of the cause of a refusal: the other side may repeat a secret in it.
   using Cleaned = std::function<std::string(std::string_view cause)>;
 
-  /// `program`: its number in the journal. All arguments outlive this, and this outlives its sinks.
-  Receipts(journal::Journal& journal, std::uint32_t program, Clock& clock, Cleaned cleaned = nullptr)
-      : journal_(journal), program_(program), clock_(clock), cleaned_(std::move(cleaned)) {}
+  /// All arguments outlive this, and this outlives its sinks.
+  Receipts(journal::ProgramJournal& journal, Clock& clock, Cleaned cleaned = nullptr)
+      : journal_(journal), clock_(clock), cleaned_(std::move(cleaned)) {}
   Receipts(const Receipts&) = delete;
   Receipts& operator=(const Receipts&) = delete;
 
@@ -42,8 +42,7 @@ class Receipts {
   class Sink;
   void append(std::string_view bytes);
 
-  journal::Journal& journal_;
-  std::uint32_t program_;
+  journal::ProgramJournal& journal_;
   Clock& clock_;
   Cleaned cleaned_;
   std::uint64_t on_the_way_ = 0;  // rows, of all sinks

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "journal/shared_journal.h"
 #include "journal/testing/memory_disk.h"
 #include "live/testing/clock.h"
 
@@ -65,7 +66,8 @@ class KeptReceipts : public ::testing::Test {
   journal::testing::MemoryDisk disk{1};
   std::unique_ptr<journal::Journal> journal = journal::Journal::open(disk, "journal", {}).value();
   testing::TestClock clock;
-  Receipts receipts{*journal, 1, clock};
+  std::unique_ptr<journal::ProgramJournal> entries = journal::SharedJournal(*journal).take(1);
+  Receipts receipts{*entries, clock};
   Other other;
   std::unique_ptr<catalog::Sink> sink;
 };

@@ -27,13 +27,13 @@ constexpr std::string_view unsent_rows_mark = "unsent rows of ";
 
 }  // namespace
 
-SinkPort::SinkPort(std::string connector, std::unique_ptr<catalog::Sink> sink, std::size_t batch_bytes, Clock& clock, catalog::SinkHost host, Patience patience)
+SinkPort::SinkPort(std::string connector, std::unique_ptr<catalog::Sink> sink, std::size_t batch_bytes, Clock& clock,
+                   catalog::SinkHost host)
     : connector_(std::move(connector)),
       sink_(std::move(sink)),
       batch_bytes_(batch_bytes),
       clock_(clock),
       host_(std::move(host)),
-      patience_(patience),
       delay_(delay_first) {}
 
 void SinkPort::add(const data::Rows& rows, std::size_t begin, std::size_t count) {
@@ -57,18 +57,6 @@ Result<void> SinkPort::flush() {
   return written;
 }
 
-Result<void> SinkPort::make_durable() { return wait_until_durable(true); }
-
-Result<void> SinkPort::wait_until_durable(bool may_stop) {
-  for (;;) {
-    VARPULIS_TRY(const bool is_done, settle());
-    if (is_done || (may_stop && is_urgent())) return {};
-    if (!on_the_way_.empty()) delay_ = std::min(delay_, delay_on_the_way_max);
-    if (const Result<void> waited = wait("it has not stored all rows yet"); !waited) failure_ = waited.error();
-    VARPULIS_CHECK(check());
-  }
-}
-
 Result<bool> SinkPort::settle() {
   VARPULIS_CHECK(flush());
   sink_->hurry();
@@ -82,7 +70,24 @@ Result<bool> SinkPort::settle() {
   return true;
 }
 
-Result<void> SinkPort::deliver() { return sink_->delivers_later() || records_ > 0 ? wait_until_durable(false) : Result<void>(); }
+Result<void> SinkPort::deliver() {
+  if (!sink_->delivers_later() && records_ == 0) return {};
+  for (;;) {
+    VARPULIS_TRY(const bool is_done, settle());
+    if (is_done) return {};
+    const std::string_view cause = retry_at_ ? std::string_view(retry_cause_) : "it has not stored all rows yet";
+    tell_wait(cause);
+    if (!on_the_way_.empty() && !retry_at_) delay_ = std::min(delay_, delay_on_the_way_max);
+    if (!clock_.wait_until(retry_at_.value_or(clock_.now() + delay_))) {
+      const std::string state = sink_->state();
+      failure_ =
+          Error(ErrorCode::cancelled, fmt::format("the connector {} was not ready when the program was stopped: {}",
+                                                  connector_, state.empty() ? cause : std::string_view(state)));
+      return *failure_;
+    }
+    if (!retry_at_) delay_ = std::min(delay_ * 2, delay_max);
+  }
+}
 
 /// Asks how far the sink has come. One that does not deliver later has what it took.
 void SinkPort::take_answers() {
@@ -135,8 +140,7 @@ void SinkPort::end_wait() {
 
 Result<void> SinkPort::write() {
   if (records_ == 0) return {};  // what it waits for may be that they arrive
-  const auto holds_rows = [this] { return patience_ == Patience::of_driver || is_urgent(); };
-  if (retry_at_ && clock_.now() < *retry_at_ && holds_rows()) return {};
+  if (withholds_ || (retry_at_ && clock_.now() < *retry_at_)) return {};
   retry_at_.reset();
   std::string_view rest = lines_;
   while (records_ > 0) {
@@ -158,14 +162,11 @@ Result<void> SinkPort::write() {
     if (records_ > 0) rest.remove_prefix(end_of_lines(rest, behind));
     if (answer.outcome != Outcome::try_again) continue;
     ++retries_;
-    if (holds_rows()) {
-      tell_wait(answer.cause);
-      lines_.erase(0, lines_.size() - rest.size());
-      retry_at_ = clock_.now() + delay_;
-      delay_ = std::min(delay_ * 2, delay_max);
-      return {};
-    }
-    VARPULIS_CHECK(wait(answer.cause));
+    tell_wait(retry_cause_ = answer.cause);
+    lines_.erase(0, lines_.size() - rest.size());
+    retry_at_ = clock_.now() + delay_;
+    delay_ = std::min(delay_ * 2, delay_max);
+    return {};
   }
   lines_.clear();
   end_wait();
@@ -180,16 +181,6 @@ void SinkPort::tell_wait(std::string_view cause) {
   if (has_told_ || !host_.tell || clock_.now() - waiting_since_ < told_after) return;
   has_told_ = true;
   host_.tell(fmt::format("{}: the program waits until it takes rows: {}", connector_, cause));
-}
-
-Result<void> SinkPort::wait(std::string_view cause) {
-  tell_wait(cause);
-  if (!clock_.wait_until(clock_.now() + delay_)) {
-    const std::string state = sink_->state();
-    return Error(ErrorCode::cancelled, fmt::format("the connector {} was not ready when the program was stopped: {}", connector_, state.empty() ? cause : std::string_view(state)));
-  }
-  delay_ = std::min(delay_ * 2, delay_max);
-  return {};
 }
 
 std::vector<std::string> SinkPort::losses() const {
@@ -217,7 +208,8 @@ SinkStatistics SinkPort::statistics() {
           .is_failing = health.is_cut_off || (records_ + taken_ > durable_ && health.failures > failures_before_)};
 }
 
-Result<SinkPorts> SinkPorts::open(const plan::Plan& plan, const catalog::Catalog& catalog, const catalog::SinkHost& host, Clock& clock, Patience patience, Receipts* receipts) {
+Result<SinkPorts> SinkPorts::open(const plan::Plan& plan, const catalog::Catalog& catalog,
+                                  const catalog::SinkHost& host, Clock& clock, Receipts* receipts) {
   SinkPorts ports(clock, host.tell);
   ports.receipts_ = receipts;
   for (const sema::BoundSink& sink : plan.sinks) {
@@ -236,7 +228,8 @@ Result<SinkPorts> SinkPorts::open(const plan::Plan& plan, const catalog::Catalog
     const bool can_go_back = type->sinks->delivery != nullptr && type->sinks->delivery(settings) == catalog::Delivery::can_go_back;
     if (receipts != nullptr && opened->delivers_later() && !can_go_back) opened = receipts->kept_for(std::move(opened), target_mark(sink, *type));
     std::unique_ptr<Port> port;
-    if (is_awaited(sink, *type)) port = std::make_unique<SinkPort>(sink.connector, std::move(opened), type->sinks->batch_bytes, clock, host, patience);
+    if (is_awaited(sink, *type))
+      port = std::make_unique<SinkPort>(sink.connector, std::move(opened), type->sinks->batch_bytes, clock, host);
     else port = std::make_unique<AlertPort>(sink.connector, std::move(opened), clock, host);
     ports.ports_.push_back({.connector = sink.connector, .target = target, .settings = settings_of(sink), .mark = target_mark(sink, *type), .is_awaited = is_awaited(sink, *type), .port = std::move(port)});
     ports.by_sink_.push_back(ports.ports_.back().port.get());
@@ -253,13 +246,6 @@ Result<void> SinkPorts::pass_on(bool at_once) {
   look_after_former();
   for (const Named& each : ports_) {
     if (!each.former) VARPULIS_CHECK(at_once ? each.port->flush() : each.port->check());
-  }
-  return {};
-}
-
-Result<void> SinkPorts::make_durable() {
-  for (const Named& each : ports_) {
-    if (!each.former) VARPULIS_CHECK(each.port->make_durable());
   }
   return {};
 }
@@ -310,10 +296,10 @@ std::optional<std::int64_t> SinkPorts::retries_at() const {
   return first;
 }
 
-void SinkPorts::stop_waiting_when(std::function<bool()> is_urgent) {
-  is_urgent_ = std::move(is_urgent);
-  const std::function<bool()> always = [] { return true; };
-  for (const Named& each : ports_) each.port->stop_waiting_when(each.former ? always : is_urgent_);
+void SinkPorts::withhold(bool withholds) {
+  for (const Named& each : ports_) {
+    if (!each.former) each.port->withhold(withholds);
+  }
 }
 
 Result<std::vector<OutputPlace>> SinkPorts::places() {
@@ -383,8 +369,10 @@ std::vector<SinkPorts::Undelivered> SinkPorts::undelivered(bool is_kept) {
     if (now.waiting == 0) continue;
     const bool is_one = now.waiting == 1;
     const std::string_view fate = !is_kept ? "lost, since no state is kept" : is_one ? "kept, and the next start sends it" : "kept, and the next start sends them";
-    all.push_back({.text = fmt::format("{} {} not reached the sink {} and {} {}: {}", now.waiting, is_one ? "row has" : "rows have", each.connector, is_one ? "is" : "are", fate, trouble_of(now)),
-                   .is_lost = !is_kept && each.is_awaited});
+    all.push_back({.text = fmt::format("{} {} not reached the sink {} and {} {}: {}", now.waiting,
+                                       is_one ? "row has" : "rows have", each.connector, is_one ? "is" : "are", fate,
+                                       trouble_of(now)),
+                   .is_awaited = each.is_awaited});
   }
   return all;
 }

@@ -16,31 +16,26 @@
 
 namespace varpulis::live {
 
-/// Who waits while a sink is not ready: the port, or whoever drives the program, which then keeps the thread for others.
-enum class Patience : std::uint8_t { of_ports, of_driver };
-
-/// In front of one sink: puts records together, keeps their order, and passes over what the sink refuses.
+/// In front of one sink: puts records together, keeps their order, and passes over what the sink refuses. It holds
+/// what the sink is not ready for, and waits only in deliver().
 class SinkPort final : public Port {
  public:
   /// `clock` outlives the port; batch_bytes as in catalog::SinkSupport.
-  SinkPort(std::string connector, std::unique_ptr<catalog::Sink> sink, std::size_t batch_bytes, Clock& clock, catalog::SinkHost host = {},
-           Patience patience = Patience::of_ports);
+  SinkPort(std::string connector, std::unique_ptr<catalog::Sink> sink, std::size_t batch_bytes, Clock& clock,
+           catalog::SinkHost host = {});
 
   void add(const data::Rows& rows, std::size_t begin, std::size_t count) override;
   [[nodiscard]] Result<void> check() const override;
   [[nodiscard]] Result<void> flush() override;
-  /// Waits until everything is as durable as the sink can make it.
-  [[nodiscard]] Result<void> make_durable() override;
   [[nodiscard]] Result<bool> settle() override;
   [[nodiscard]] std::optional<std::int64_t> retries_at() const override { return retry_at_; }
-  /// The same where the sink may still be busy with what it has; others are done.
   [[nodiscard]] Result<void> deliver() override;
   void skip() override { skips_ = true; }
   [[nodiscard]] catalog::Sink& sink() override { return *sink_; }
   [[nodiscard]] std::string unsent() override;
   [[nodiscard]] std::string place_of_unsent() const override { return place_of_unsent_; }
   void take_up(std::string_view unsent) override;
-  void stop_waiting_when(std::function<bool()> is_urgent) override { is_urgent_ = std::move(is_urgent); }
+  void withhold(bool withholds) override { withholds_ = withholds; }
   [[nodiscard]] RefusedRows take_refused() override { return std::exchange(refused_, {}); }
   void hand_over_refused(std::string_view target, codec::DeadLetterFile* file) override;
   [[nodiscard]] std::vector<std::string> losses() const override;
@@ -54,11 +49,8 @@ class SinkPort final : public Port {
   };
 
   [[nodiscard]] Result<void> write();
-  [[nodiscard]] Result<void> wait_until_durable(bool may_stop);
-  [[nodiscard]] bool is_urgent() const { return is_urgent_ && is_urgent_(); }
   void take_answers();
   void note_durable(std::uint64_t durable);
-  [[nodiscard]] Result<void> wait(std::string_view cause);
   void tell_wait(std::string_view cause);
   void note_refusals();
   void end_wait();
@@ -68,9 +60,9 @@ class SinkPort final : public Port {
   std::size_t batch_bytes_;
   Clock& clock_;
   catalog::SinkHost host_;
-  Patience patience_;
   std::int64_t delay_;                     // before the next attempt
   std::optional<std::int64_t> retry_at_;
+  std::string retry_cause_;
   std::int64_t waiting_since_ = 0;  // 0: it is not
   bool has_told_ = false;           // that it waits
   std::string lines_;        // held back
@@ -80,11 +72,10 @@ class SinkPort final : public Port {
   std::deque<OnTheWay> on_the_way_;  // bounded by what the sink takes before it says try_again
   std::string place_of_unsent_;
   std::uint64_t failures_before_ = 0;  // the last row arrived
-  std::function<bool()> is_urgent_;
   RefusedRows refused_;
   std::uint64_t refused_later_ = 0;  // of them, after they were taken
   std::optional<Error> failure_;
-  bool skips_ = false;
+  bool skips_ = false, withholds_ = false;
 };
 
 /// The ports of all sinks of a program. Sinks with one target share a port.
@@ -96,19 +87,18 @@ class SinkPorts {
 
   /// Opens the sinks through the descriptors of their connector types. `clock` and `receipts` outlive the ports; without the latter all rows since the last
   /// checkpoint are sent again after a crash.
-  [[nodiscard]] static Result<SinkPorts> open(const plan::Plan& plan, const catalog::Catalog& catalog, const catalog::SinkHost& host, Clock& clock,
-                                              Patience patience = Patience::of_ports, Receipts* receipts = nullptr);
-  SinkPorts(SinkPorts&&) = default;
+  [[nodiscard]] static Result<SinkPorts> open(const plan::Plan& plan, const catalog::Catalog& catalog,
+                                              const catalog::SinkHost& host, Clock& clock,
+                                              Receipts* receipts = nullptr);
   /// Another version of the program takes over. Ports whose connector has not changed stay. So do those from which rows have not arrived yet, as
   /// former ports, for which the program does not wait.
-  SinkPorts& operator=(SinkPorts&& next) noexcept;
-  ~SinkPorts() = default;
+  void change_to(SinkPorts next);
 
   /// Rows for plan::Plan::sinks[sink].
   void write(std::size_t sink, const data::Rows& rows, std::size_t begin, std::size_t count) { by_sink_[sink]->add(rows, begin, count); }
   /// Without `at_once` only whether all is well.
   [[nodiscard]] Result<void> pass_on(bool at_once);
-  [[nodiscard]] Result<void> make_durable();
+  /// Waits until all rows have arrived.
   [[nodiscard]] Result<void> deliver();
   /// The same, but it gives up once nothing has arrived for a while. `is_hurried`: it waits for no sink whose attempts fail, and for the others
   /// patience_with_failing in all.
@@ -116,7 +106,7 @@ class SinkPorts {
   /// As in Port, of all of them.
   [[nodiscard]] Result<bool> settle();
   [[nodiscard]] std::optional<std::int64_t> retries_at() const;
-  void stop_waiting_when(std::function<bool()> is_urgent);
+  void withhold(bool withholds);
   /// When pass_on() has something to do although no row comes, as Clock::now(); none: never.
   [[nodiscard]] std::optional<std::int64_t> looks_at() const;
   /// As in Outlets. Places of sinks that the program does not have any more are left alone.
@@ -129,7 +119,7 @@ class SinkPorts {
   /// At the end: for which sinks rows are left, and why, a sentence each. `is_kept`: a checkpoint has them.
   struct Undelivered {
     std::string text;
-    bool is_lost = false;  // rows of `.to`, which a program promises to deliver
+    bool is_awaited = false;  // rows of `.to`, which a program promises to deliver
   };
   [[nodiscard]] std::vector<Undelivered> undelivered(bool is_kept);
   /// After the last checkpoint; `is_kept`: there is one.
@@ -175,7 +165,6 @@ class SinkPorts {
   Clock* clock_;
   Receipts* receipts_ = nullptr;
   std::function<void(std::string_view)> tell_;
-  std::function<bool()> is_urgent_;
   std::vector<Named> ports_;
   std::vector<Left> left_;
   std::vector<Port*> by_sink_;

@@ -68,10 +68,9 @@ TEST(SinkPort, gives_a_checkpoint_the_rows_that_have_not_arrived) {
   auto owned = std::make_unique<Later>();
   Later& sink = *owned;
   SinkPort port("Bus", std::move(owned), 0, clock);
-  port.stop_waiting_when([] { return true; });
   port.add({}, 0, 3);
   port.add({}, 3, 4);
-  ASSERT_TRUE(port.make_durable().ok());
+  EXPECT_FALSE(port.settle().value());
   EXPECT_EQ(clock.now(), 0);
   for (const std::uint64_t delivered : {0U, 2U, 3U, 4U, 5U}) {
     sink.delivered = delivered;
@@ -89,6 +88,11 @@ TEST(SinkPort, keeps_the_order_and_waits_longer_each_time) {
   port.add({}, 3, 2);
   EXPECT_EQ(got, "");
   ASSERT_TRUE(port.flush().ok());
+  EXPECT_EQ(got, "0 1 ");
+  while (const std::optional<std::int64_t> retry = port.retries_at()) {
+    ASSERT_TRUE(clock.wait_until(*retry));
+    ASSERT_TRUE(port.flush().ok());
+  }
   EXPECT_EQ(got, "0 1 2 3 4 ");
   EXPECT_EQ(clock.now(), 70'000'000);  // 10, 20 and 40 ms
   EXPECT_TRUE(port.losses().empty());
@@ -109,7 +113,7 @@ TEST(SinkPort, waits_until_everything_is_durable) {
   std::string got;
   SinkPort port("Bus", std::make_unique<Scripted>(std::vector<SinkAnswer>{}, got), 1000, clock);
   port.add({}, 0, 2);
-  ASSERT_TRUE(port.make_durable().ok());
+  ASSERT_TRUE(port.deliver().ok());
   EXPECT_EQ(got, "0 1 ");
   EXPECT_GT(clock.now(), 0);
 }
@@ -124,7 +128,7 @@ TEST(SinkPort, writes_nothing_after_a_failure_and_tells_it) {
   port.add({}, 2, 1);
   EXPECT_EQ(got, "0 ");
   EXPECT_EQ(port.check().error().message(), "broken");
-  EXPECT_EQ(port.make_durable().error().message(), "broken");
+  EXPECT_EQ(port.settle().error().message(), "broken");
 }
 
 TEST(SinkPort, does_not_wait_for_ever_when_the_program_is_to_stop) {
@@ -133,7 +137,7 @@ TEST(SinkPort, does_not_wait_for_ever_when_the_program_is_to_stop) {
   std::string got;
   SinkPort port("Bus", std::make_unique<Scripted>(std::vector<SinkAnswer>(100, {.outcome = Outcome::try_again, .taken = 0, .cause = "no route"}), got), 1000, clock);
   port.add({}, 0, 1);
-  EXPECT_EQ(port.flush().error().message(), "the connector Bus was not ready when the program was stopped: no route");
+  EXPECT_EQ(port.deliver().error().message(), "the connector Bus was not ready when the program was stopped: no route");
 }
 
 }  // namespace

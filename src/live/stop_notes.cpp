@@ -100,4 +100,28 @@ Result<void> write_given_up(const std::string& folder, const GivenUp& given_up) 
   return write_file(folder + std::string(given_up_name), text);
 }
 
+void Past::set(Intake::Options& options) const {
+  options.left_out = given_up.records;
+  options.repairs = given_up.repairs;
+  if (!note || note->signal == 0 || ends_again) return;
+  options.alone_from = note->first;
+  options.alone_to = note->last;
+}
+
+Result<Past> look_back(const std::string& folder, std::string_view program, journal::ProgramJournal& journal) {
+  Past past;
+  VARPULIS_TRY(past.given_up, read_given_up(folder));
+  past.note = read_stop_note(folder);
+  if (!past.note) return past;
+  past.ends_again = past.note->signal != 0 && past.note->is_alone && past.note->program == program;
+  if (!past.ends_again) {
+    remove_stop_note(folder);
+  } else if (past.note->first > 0) {
+    const auto reader = journal.read_from(past.note->first);
+    if (!reader) return past;
+    if (const auto entry = (*reader)->next(); entry && *entry) past.record = record_excerpt(**entry, past.note->left);
+  }
+  return past;
+}
+
 }  // namespace varpulis::live

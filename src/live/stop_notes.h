@@ -48,4 +48,18 @@ struct GivenUp {
 [[nodiscard]] Result<GivenUp> read_given_up(const std::string& folder);
 [[nodiscard]] Result<void> write_given_up(const std::string& folder, const GivenUp& given_up);
 
+/// What earlier runs have left for the next one.
+struct Past {
+  GivenUp given_up;
+  std::optional<StopNote> note;
+  bool ends_again = false;  // this version has crashed at one record, or twice while it took none: it is not to be run
+  std::string record;       // the beginning of that record; empty: it is not known
+
+  /// What the program was taking when it crashed is taken one by one, to find out which record it was.
+  void set(Intake::Options& options) const;
+};
+/// `program` as StopNote has it. Removes the note unless the program ends again.
+[[nodiscard]] Result<Past> look_back(const std::string& folder, std::string_view program,
+                                     journal::ProgramJournal& journal);
+
 }  // namespace varpulis::live

@@ -56,43 +56,40 @@ class ProgramRun::Collector final : public engine::OutputSink {
 };
 
 ProgramRun::ProgramRun(std::shared_ptr<const plan::Plan> plan, const Configuration& configuration)
-    : plan_(std::move(plan)),
-      configuration_(configuration),
-      collector_(std::make_unique<Collector>(*plan_, lines_)),
-      deployment_(make_engine(), {}, {.epoch_size = engine::EpochSize::fixed(configuration_.restart_after_every_event ? 1 : configuration_.batch_size)}) {}
+    : plan_(std::move(plan)), configuration_(configuration), collector_(std::make_unique<Collector>(*plan_, lines_)) {
+  live::Instance::Options options;
+  options.engine.step_everything = configuration_.step_everything;
+  options.engine.workers = configuration_.workers;
+  options.engine.use_contexts = configuration_.use_contexts;
+  options.steps.epoch_size =
+      engine::EpochSize::fixed(configuration_.restart_after_every_event ? 1 : configuration_.batch_size);
+  // It opens no connector, and only that can fail.
+  instance_ = live::Instance::open(plan_, {.results = *collector_}, std::move(options)).value();
+}
 
 ProgramRun::~ProgramRun() = default;
 
 Result<void> ProgramRun::feed(codec::EventReader& reader) {
   for (;;) {
-    VARPULIS_TRY(const live::Deployment::Step step, deployment_.step(reader));
+    VARPULIS_TRY(const live::Deployment::Step step, instance_->deployment().step(reader));
     if (step == live::Deployment::Step::input_ended) return {};
     if (configuration_.restart_after_every_event) VARPULIS_CHECK(restart());
   }
 }
 
-std::unique_ptr<engine::Engine> ProgramRun::make_engine() const {
-  engine::EngineOptions options;
-  options.step_everything = configuration_.step_everything;
-  options.workers = configuration_.workers;
-  options.use_contexts = configuration_.use_contexts;
-  return std::make_unique<engine::Engine>(plan_, options, *collector_);
-}
-
 Result<void> ProgramRun::restart() {
-  std::unique_ptr<engine::Engine> next = make_engine();
-  if (auto loaded = next->load(deployment_.engine().save()); !loaded) return std::move(loaded).error().during("loading what was saved");
-  deployment_.replace(std::move(next));
+  if (auto reloaded = instance_->reload(plan_); !reloaded)
+    return std::move(reloaded).error().during("loading what was saved");
   return {};
 }
 
 void ProgramRun::move_clock(EventTime time) {
-  deployment_.builder().tick(time);
-  deployment_.feed();
+  instance_->deployment().builder().tick(time);
+  instance_->deployment().feed();
 }
 
-void ProgramRun::finish() { deployment_.finish(); }
+void ProgramRun::finish() { instance_->deployment().finish(); }
 
-engine::Statistics ProgramRun::statistics() const { return deployment_.engine().statistics(); }
+engine::Statistics ProgramRun::statistics() const { return instance_->deployment().engine().statistics(); }
 
 }  // namespace varpulis::scenario

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "codec/reader.h"
-#include "live/deployment.h"
+#include "live/instance.h"
 #include "scenario/configuration.h"
 #include "scenario/output_line.h"
 
@@ -32,12 +32,11 @@ class ProgramRun {
 
  private:
   class Collector;
-  [[nodiscard]] std::unique_ptr<engine::Engine> make_engine() const;
   std::shared_ptr<const plan::Plan> plan_;
   Configuration configuration_;
   std::vector<OutputLine> lines_;
   std::unique_ptr<Collector> collector_;
-  live::Deployment deployment_;
+  std::unique_ptr<live::Instance> instance_;
 };
 
 }  // namespace varpulis::scenario

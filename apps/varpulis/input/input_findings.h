@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "apps/varpulis/cli/session.h"
-#include "apps/varpulis/input/forwarding_reader.h"
+#include "codec/forwarding_reader.h"
 #include "codec/reader.h"
 
 namespace varpulis::app {
@@ -19,7 +19,7 @@ class InputFindings {
 };
 
 /// Prints the findings that come first, between reading the first events and feeding them.
-class WarningReader final : public ForwardingReader {
+class WarningReader final : public codec::ForwardingReader {
  public:
   /// `reader` and `session` outlive it.
   WarningReader(codec::EventReader& reader, Session& session) : ForwardingReader(reader), session_(session) {}

@@ -89,6 +89,23 @@ std::vector<std::string> files_of(const ProgramText& program, const Session& ses
   return files;
 }
 
+Result<live::ProgramFiles> version_of(const ProgramText& program, const Session& session) {
+  live::ProgramFiles version{.files = {{.name = program.name, .text = program.text}}};
+  const std::vector<std::string> names = files_of(program, session);
+  for (std::size_t i = 1; i < names.size(); ++i) {
+    VARPULIS_TRY(std::string text, program.read_import(names[i]));
+    version.files.push_back({.name = names[i], .text = std::move(text)});
+  }
+  return version;
+}
+
+ProgramText program_text_of(const live::ProgramFiles& version) {
+  const std::vector<live::ProgramFiles::File>& files = version.files;
+  auto imports = std::make_shared<std::map<std::string, std::string>>();
+  for (std::size_t i = 1; i < files.size(); ++i) imports->emplace(files[i].name, files[i].text);
+  return {.name = files.front().name, .text = files.front().text, .imports = std::move(imports)};
+}
+
 std::string counted(std::size_t count, std::string_view what) {
   return fmt::format("{} {}{}", count, what, count == 1 ? "" : "s");
 }

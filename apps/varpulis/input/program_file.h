@@ -8,6 +8,7 @@
 #include "apps/varpulis/cli/command.h"
 #include "apps/varpulis/cli/session.h"
 #include "engine/compile.h"
+#include "live/program_files.h"
 #include "vpl/parser.h"
 
 namespace varpulis::app {
@@ -41,6 +42,9 @@ struct ProgramText {
                                                      Session& session, std::string* findings = nullptr, bool records_matches = false);
 /// The files that the program consists of, itself first, as far as it can be read.
 [[nodiscard]] std::vector<std::string> files_of(const ProgramText& program, const Session& session);
+/// Their texts, secrets included. Errors: a file that it imports cannot be read.
+[[nodiscard]] Result<live::ProgramFiles> version_of(const ProgramText& program, const Session& session);
+[[nodiscard]] ProgramText program_text_of(const live::ProgramFiles& version);
 
 /// Which names the parser takes for operators.
 [[nodiscard]] vpl::ParserOptions parser_options(const catalog::Catalog& catalog);

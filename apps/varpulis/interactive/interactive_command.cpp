@@ -6,9 +6,9 @@
 #include <nlohmann/json.hpp>
 
 #include "apps/varpulis/cli/commands.h"
-#include "apps/varpulis/cli/run_clock.h"
 #include "apps/varpulis/interactive/interactive_shell.h"
 #include "apps/varpulis/interactive/line_editor.h"
+#include "library/run_clock.h"
 
 namespace varpulis::app {
 namespace {

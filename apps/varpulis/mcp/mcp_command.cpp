@@ -6,9 +6,9 @@
 #include <nlohmann/json.hpp>
 
 #include "apps/varpulis/cli/commands.h"
-#include "apps/varpulis/cli/run_clock.h"
 #include "apps/varpulis/mcp/mcp_http.h"
 #include "apps/varpulis/remote/remote_options.h"
+#include "library/run_clock.h"
 
 namespace varpulis::app {
 namespace {

@@ -1,24 +1,24 @@
 #include "apps/varpulis/replay/incident.h"
 
-#include "apps/varpulis/cli/run_clock.h"
 #include "apps/varpulis/input/input_options.h"
 #include "apps/varpulis/replay/archive.h"
 #include "apps/varpulis/replay/pseudonyms.h"
 #include "apps/varpulis/run/run_options.h"
 #include "apps/varpulis/text/listing.h"
+#include "base/mutex.h"
+#include "journal/shared_journal.h"
+#include "library/run_clock.h"
 #include "live/message_batch.h"
 
 namespace varpulis::app {
 namespace {
-
-constexpr std::uint32_t event_program = 1;
 
 /// The recorded answers, to questions and with values that are masked.
 class MaskedAnswers final : public catalog::RecordedAnswers {
  public:
   MaskedAnswers(std::shared_ptr<const catalog::RecordedAnswers> answers, Pseudonyms& names) : answers_(std::move(answers)), names_(names) {}
   [[nodiscard]] catalog::LookupAnswer find(std::size_t lookup, std::uint64_t position, const data::Value& key) const override {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     catalog::LookupAnswer answer = answers_->find(lookup, position, names_.original(key));
     answer.fields = names_.masked(data::Value::map(std::move(answer.fields))).as_map();
     if (!answer.cause.empty()) answer.cause = "there was no answer";  // the message may name the key
@@ -27,8 +27,8 @@ class MaskedAnswers final : public catalog::RecordedAnswers {
 
  private:
   std::shared_ptr<const catalog::RecordedAnswers> answers_;
-  Pseudonyms& names_;
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
+  Pseudonyms& names_ VARPULIS_GUARDED_BY(mutex_);
 };
 
 /// Takes what comes out of a run that is made for its state.
@@ -48,14 +48,15 @@ struct Copied {
 };
 
 /// Copies what came after `from` and not after `until`.
-Result<Copied> copy(journal::Journal& from, journal::Journal& to, const IncidentOptions& options, Pseudonyms* names) {
+Result<Copied> copy(journal::ProgramJournal& from, journal::ProgramJournal& to, const IncidentOptions& options,
+                    Pseudonyms* names) {
   Copied copied;
-  if (from.next_number(event_program) <= 1) return copied;
-  VARPULIS_TRY(journal::Journal::Reader reader, from.read(event_program, 1));
+  if (from.next_number() <= 1) return copied;
+  VARPULIS_TRY(const auto reader, from.read_from(1));
   bool has_begun = !options.from;
   std::string left_out;  // belongs to the entry behind it
   for (;;) {
-    VARPULIS_TRY(const std::optional<journal::Entry> entry, reader.next());
+    VARPULIS_TRY(const std::optional<journal::Entry> entry, reader->next());
     if (!entry) return copied;
     std::string bytes(entry->bytes);
     std::uint8_t kind = entry->kind;
@@ -87,8 +88,11 @@ Result<Copied> copy(journal::Journal& from, journal::Journal& to, const Incident
       }
     }
     const auto append = [&](std::uint8_t entry_kind, std::string_view text) -> Result<void> {
-      VARPULIS_TRY(const auto appended, to.append(event_program, entry_kind, std::span(&text, 1)));
-      if (!appended) return Error(ErrorCode::io, "there is no room for a copy of the recording in the folder for temporary files; TMPDIR names another one");
+      VARPULIS_TRY(const auto appended, to.append(entry_kind, text));
+      if (!appended)
+        return Error(
+            ErrorCode::io,
+            "there is no room for a copy of the recording in the folder for temporary files; TMPDIR names another one");
       return {};
     };
     if (entry->kind == live::left_out_entry && !has_begun) {
@@ -103,25 +107,25 @@ Result<Copied> copy(journal::Journal& from, journal::Journal& to, const Incident
 
 /// Runs the program over a journal, from a state, as far as `until`, and lets somebody look at what it is then.
 template <typename Use>
-Result<void> run_over(journal::Journal& journal, live::CheckpointStore* start, const std::shared_ptr<const plan::Plan>& plan, std::optional<std::int64_t> until,
+Result<void> run_over(journal::ProgramJournal& journal, live::CheckpointStore* start,
+                      const std::shared_ptr<const plan::Plan>& plan, std::optional<std::int64_t> until,
                       const Invocation& invocation, Session& session, const Use& use) {
   RunClock clock(session.interrupted);
-  live::Intake::Options input{.input = reader_options(invocation, ""), .journal = &journal, .is_replay = true, .until = until};
-  use_declarations(input.input, *plan);
-  VARPULIS_TRY(const std::unique_ptr<live::Intake> intake, live::Intake::open(*plan, session.catalog, clock, std::move(input)));
   Nowhere nowhere;
-  live::Deployment::Options options = deployment_options_of(invocation, *plan);
-  options.checkpoint_interval = INT64_MAX / 2;
-  live::Deployment deployment(std::make_unique<engine::Engine>(plan, engine_options_of(invocation), nowhere), {.clock = &clock, .outlets = nullptr, .checkpoints = start}, std::move(options));
-  if (start != nullptr) {
-    VARPULIS_TRY([[maybe_unused]] const bool has_resumed, deployment.resume(*intake));
-  }
+  live::Instance::Options options = instance_options_of(invocation, *plan);
+  options.steps.checkpoint_interval = INT64_MAX / 2;
+  options.intake = {.input = reader_options(invocation, ""), .is_replay = true, .until = until};
+  const live::Instance::Surroundings surroundings{
+      .results = nowhere, .catalog = &session.catalog, .clock = &clock, .checkpoints = start, .journal = &journal};
+  VARPULIS_TRY(const std::unique_ptr<live::Instance> instance,
+               live::Instance::open(plan, surroundings, std::move(options)));
+  VARPULIS_CHECK(instance->resume());  // a journal never pauses
   for (auto step = live::Deployment::Step::went_on; step == live::Deployment::Step::went_on;) {
     if (session.interrupted) return Error(ErrorCode::unavailable, "interrupted: nothing was written");
-    VARPULIS_TRY(step, deployment.step(*intake));
+    VARPULIS_TRY(step, instance->step());
   }
-  deployment.drain();
-  return use(deployment, *intake);
+  instance->deployment().drain();
+  return use(*instance);
 }
 
 Result<std::shared_ptr<const plan::Plan>> plan_of(const ProgramText& program, Session& session) {
@@ -150,17 +154,19 @@ Result<void> export_incident(Recording& recording, const IncidentOptions& option
     VARPULIS_TRY(const std::unique_ptr<Recording> incident, Recording::begin(folder.path() + "/incident", program, invocation, session));
     // What came before has to be masked too, for the state that it leaves.
     std::unique_ptr<journal::Disk> disk = journal::system_disk();
-    std::unique_ptr<journal::Journal> masked;
+    std::unique_ptr<journal::Journal> masked_files;
+    std::unique_ptr<journal::ProgramJournal> masked;
     if (masks && options.from) {
-      VARPULIS_TRY(masked, journal::Journal::open(*disk, folder.path() + "/masked", {}));
+      VARPULIS_TRY(masked_files, journal::Journal::open(*disk, folder.path() + "/masked", {}));
+      masked = journal::SharedJournal(*masked_files).take(1);
       IncidentOptions all = options;
       all.from.reset();
-      VARPULIS_TRY([[maybe_unused]] const Copied before, copy(recording.journal(), *masked, all, &names));
+      VARPULIS_TRY([[maybe_unused]] const Copied before, copy(recording.events(), *masked, all, &names));
     }
-    journal::Journal& events = masked ? *masked : recording.journal();
-    VARPULIS_TRY(copied, copy(events, incident->journal(), options, masked || !masks ? nullptr : &names));
+    journal::ProgramJournal& events = masked ? *masked : recording.events();
+    VARPULIS_TRY(copied, copy(events, incident->events(), options, masked || !masks ? nullptr : &names));
     if (copied.messages == 0) return Error(ErrorCode::not_found, "no message came in that time");
-    const auto keep_start = [&](const live::Deployment& deployment, const live::Intake& intake) { return incident->keep_start(deployment, intake); };
+    const auto keep_start = [&](live::Instance& instance) { return incident->keep_start(instance); };
     if (options.from) {
       VARPULIS_CHECK(run_over(events, &recording.start(), plan, options.from, invocation, session, keep_start));
     } else {
@@ -172,9 +178,10 @@ Result<void> export_incident(Recording& recording, const IncidentOptions& option
       // A run over what is left asks for the answers that are needed.
       incident->listen(*plan);
       live::CheckpointFolder start(folder.path() + "/incident", "start");
-      VARPULIS_CHECK(run_over(incident->journal(), &start, plan, std::nullopt, invocation, session, [](const auto&, const auto&) { return Result<void>(); }));
+      VARPULIS_CHECK(run_over(incident->events(), &start, plan, std::nullopt, invocation, session,
+                              [](const live::Instance&) { return Result<void>(); }));
     }
-    VARPULIS_CHECK(incident->journal().sync());
+    VARPULIS_CHECK(incident->events().sync());
   }
   if (const std::vector<std::string> unmet = names.unmet(); !unmet.empty()) {
     return Error(ErrorCode::not_found, fmt::format("no event has a field {}, so nothing was written: is it called otherwise?", fmt::join(unmet, ", ")));

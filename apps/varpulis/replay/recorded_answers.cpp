@@ -44,7 +44,7 @@ void AnswerRecorder::answered(std::size_t lookup, std::uint64_t position, const 
   text.put(answer.latency_ms);
   const std::string name = name_of(lookup, key);
   std::string mark = data::fingerprint(text.bytes());
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (last_.size() >= keys_max) last_.clear();
   if (std::string& last = last_[name]; last == mark) return;
   else last = std::move(mark);
@@ -59,7 +59,7 @@ void AnswerRecorder::answered(std::size_t lookup, std::uint64_t position, const 
 }
 
 Result<void> AnswerRecorder::outcome() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return outcome_;
 }
 

@@ -3,9 +3,9 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <unordered_map>
 
+#include "base/mutex.h"
 #include "catalog/lookup.h"
 #include "journal/journal.h"
 
@@ -28,9 +28,10 @@ class AnswerRecorder final : public catalog::AnswerListener {
 
   journal::Journal& journal_;
   std::function<std::string(std::string_view)> cleaned_;
-  mutable std::mutex mutex_;
-  std::unordered_map<std::string, std::string> last_;  // fingerprint of the answer, by lookup and key
-  Result<void> outcome_;
+  mutable Mutex mutex_;
+  std::unordered_map<std::string, std::string> last_
+      VARPULIS_GUARDED_BY(mutex_);  // fingerprint of the answer, by lookup and key
+  Result<void> outcome_ VARPULIS_GUARDED_BY(mutex_);
 };
 
 /// Gives them again. A row gets what its position had then, whatever events are taken together now.

@@ -3,12 +3,12 @@
 #include <filesystem>
 
 #include "apps/varpulis/input/input_options.h"
-#include "apps/varpulis/input/program_files.h"
 #include "apps/varpulis/replay/archive.h"
 #include "apps/varpulis/run/run_options.h"
 #include "apps/varpulis/state/stored_states.h"
 #include "base/assert.h"
 #include "base/text_file.h"
+#include "journal/shared_journal.h"
 
 namespace varpulis::app {
 namespace {
@@ -52,7 +52,8 @@ Result<std::unique_ptr<Recording>> Recording::begin(const std::string& folder, c
   if (error) return Error(ErrorCode::io, fmt::format("cannot make the folder {}: {}", folder, error.message()));
   std::unique_ptr<Recording> recording(new Recording);
   recording->folder_ = folder;
-  VARPULIS_TRY(const ProgramFiles kept, ProgramFiles::of(program, session));
+  VARPULIS_TRY(const live::ProgramFiles version, version_of(program, session));
+  const live::ProgramFiles kept = version.without_secrets(session.catalog);
   std::string names;
   for (std::size_t i = 0; i < kept.files.size(); ++i) {
     VARPULIS_CHECK(write_file(file_of(folder, i), kept.files[i].text));
@@ -64,8 +65,7 @@ Result<std::unique_ptr<Recording>> Recording::begin(const std::string& folder, c
     if (options.gave(option.name)) given += fmt::format("{} {}\n", option.name, options.text(option.name));
   }
   VARPULIS_CHECK(write_file(folder + "/program/options", given));
-  recording->disk_ = journal::system_disk();
-  VARPULIS_TRY(recording->journal_, journal::Journal::open(*recording->disk_, folder + "/journal", {}));
+  VARPULIS_CHECK(recording->open_journal());
   VARPULIS_CHECK(AnswerRecorder::begin(*recording->journal_));
   const auto cleaned = [secrets = session.secrets](std::string_view text) { return secrets == nullptr ? std::string(text) : secrets->hidden(text); };
   recording->recorder_ = std::make_unique<AnswerRecorder>(*recording->journal_, cleaned);
@@ -73,12 +73,20 @@ Result<std::unique_ptr<Recording>> Recording::begin(const std::string& folder, c
   return recording;
 }
 
+Result<void> Recording::open_journal() {
+  constexpr std::uint32_t event_program = 1;  // answers of lookups are those of another
+  disk_ = journal::system_disk();
+  VARPULIS_TRY(journal_, journal::Journal::open(*disk_, folder_ + "/journal", {}));
+  events_ = journal::SharedJournal(*journal_).take(event_program);
+  return {};
+}
+
 void Recording::listen(const plan::Plan& plan) {
   for (const std::shared_ptr<const catalog::BoundLookup>& lookup : plan.lookups) lookup->listener = recorder_.get();
 }
 
-Result<void> Recording::keep_start(const live::Deployment& deployment, const live::Intake& intake) {
-  live::Checkpoint start{.inputs = intake.places(), .engine = deployment.engine().save()};
+Result<void> Recording::keep_start(live::Instance& instance) {
+  live::Checkpoint start{.inputs = instance.input().places(), .engine = instance.engine().save()};
   VARPULIS_ASSERT(!start.inputs.empty());
   // The first entry is the one of which lines are left, if there are any.
   codec::InputPlace& place = start.inputs.front();
@@ -98,7 +106,7 @@ Result<std::unique_ptr<Recording>> Recording::open(const std::string& path, cons
   recording->folder_ = folder;
   const Result<std::string> names = read_file(folder + "/program/files");
   if (!names) return Error(ErrorCode::not_found, fmt::format("there is no recording in {}; `varpulis run rules.vpl --record {}` makes one", path, path));
-  ProgramFiles kept;
+  live::ProgramFiles kept;
   for (std::string_view rest = *names; !rest.empty();) {
     const std::string_view name = rest.substr(0, rest.find('\n'));
     rest.remove_prefix(std::min(rest.size(), name.size() + 1));
@@ -106,7 +114,7 @@ Result<std::unique_ptr<Recording>> Recording::open(const std::string& path, cons
     kept.files.push_back({.name = std::string(name), .text = std::move(text)});
   }
   if (kept.files.empty()) return Error(ErrorCode::invalid_data, fmt::format("the recording in {} has no program", path));
-  recording->program_ = kept.program();
+  recording->program_ = program_text_of(kept);
   VARPULIS_TRY(const std::string options, read_file(folder + "/program/options"));
   for (std::string_view rest = options; !rest.empty();) {
     const std::string_view line = rest.substr(0, rest.find('\n'));
@@ -114,8 +122,7 @@ Result<std::unique_ptr<Recording>> Recording::open(const std::string& path, cons
     const std::size_t end = std::min(line.find(' '), line.size());
     recording->options_[std::string(line.substr(0, end))] = line.substr(std::min(end + 1, line.size()));
   }
-  recording->disk_ = journal::system_disk();
-  VARPULIS_TRY(recording->journal_, journal::Journal::open(*recording->disk_, folder + "/journal", {}));
+  VARPULIS_CHECK(recording->open_journal());
   recording->start_ = std::make_unique<OnlyRead>(folder);
   VARPULIS_TRY(recording->answers_, AnswerPlayer::open(*recording->journal_));
   recording->program_.answers = recording->answers_;

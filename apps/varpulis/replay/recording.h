@@ -8,10 +8,9 @@
 #include "apps/varpulis/cli/temporary_folder.h"
 #include "apps/varpulis/input/program_file.h"
 #include "apps/varpulis/replay/recorded_answers.h"
-#include "journal/journal.h"
+#include "journal/program_journal.h"
 #include "live/checkpoints.h"
-#include "live/deployment.h"
-#include "live/intake.h"
+#include "live/instance.h"
 
 namespace varpulis::app {
 
@@ -26,11 +25,12 @@ class Recording {
   Recording(const Recording&) = delete;
   Recording& operator=(const Recording&) = delete;
 
-  [[nodiscard]] journal::Journal& journal() { return *journal_; }
+  /// What the connectors gave.
+  [[nodiscard]] journal::ProgramJournal& events() { return *events_; }
   /// Of a new one: keeps what the lookups of this program get. The recording outlives its run.
   void listen(const plan::Plan& plan);
   /// Of a new one: the state in which the program begins.
-  [[nodiscard]] Result<void> keep_start(const live::Deployment& deployment, const live::Intake& intake);
+  [[nodiscard]] Result<void> keep_start(live::Instance& instance);
 
   [[nodiscard]] const ProgramText& program() const { return program_; }
   /// Its program, with somebody else to answer its lookups.
@@ -46,11 +46,13 @@ class Recording {
 
  private:
   Recording() = default;
+  [[nodiscard]] Result<void> open_journal();
 
   std::optional<TemporaryFolder> unpacked_;
   std::string folder_;
   std::unique_ptr<journal::Disk> disk_;
   std::unique_ptr<journal::Journal> journal_;
+  std::unique_ptr<journal::ProgramJournal> events_;
   std::unique_ptr<AnswerRecorder> recorder_;
   std::unique_ptr<live::CheckpointStore> start_;
   std::shared_ptr<AnswerPlayer> answers_;

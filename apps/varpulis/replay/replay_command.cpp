@@ -1,14 +1,13 @@
 #include "apps/varpulis/cli/commands.h"
-#include "apps/varpulis/cli/run_clock.h"
 #include "apps/varpulis/input/input_options.h"
 #include "apps/varpulis/replay/incident.h"
 #include "apps/varpulis/replay/recording.h"
 #include "apps/varpulis/replay/replay_control.h"
+#include "apps/varpulis/run/console_outlets.h"
 #include "apps/varpulis/run/run_options.h"
-#include "apps/varpulis/run/run_outlets.h"
 #include "apps/varpulis/run/trace_printer.h"
 #include "base/time.h"
-#include "sema/secret_places.h"
+#include "library/run_clock.h"
 
 namespace varpulis::app {
 namespace {
@@ -88,13 +87,15 @@ int replay(const Invocation& given, Session& session) {
   if (const Result<void> checked = check_drawings(invocation, *plan, session); !checked) return fail(session, checked.error());
   RunClock clock(session.interrupted);
   const auto open_intake = [&](const plan::Plan& of) {
-    live::Intake::Options options{.input = reader_options(invocation, ""), .journal = &(*recording)->journal(), .is_replay = true, .until = until};
+    live::Intake::Options options{
+        .input = reader_options(invocation, ""), .journal = &(*recording)->events(), .is_replay = true, .until = until};
     use_declarations(options.input, of);
     return live::Intake::open(of, session.catalog, clock, std::move(options));
   };
-  const Result<std::unique_ptr<live::Intake>> intake = open_intake(*plan);
-  if (!intake) return fail(session, intake.error());
-  if (invocation.has("events")) return print_events(**intake, session);
+  if (invocation.has("events")) {
+    const Result<std::unique_ptr<live::Intake>> intake = open_intake(*plan);
+    return intake ? print_events(**intake, session) : fail(session, intake.error());
+  }
 
   TracePrinter trace(session.out, std::nullopt);
   const std::string style = invocation.text("output");
@@ -104,50 +105,42 @@ int replay(const Invocation& given, Session& session) {
   if (steps) shown.before_output = [&](const data::Rows& rows, std::size_t begin, std::size_t count) { trace.emitted(rows, begin, count); };
   ResultSink sink(shown, *plan, session);
   ResultWatch results(sink, steps ? session.out : session.error);
-  RunOutlets outlets(sink, nullptr, nullptr, session);
-  engine::EngineOptions engine_options = engine_options_of(invocation);
-  live::Deployment::Options options = deployment_options_of(invocation, *plan);
-  std::optional<RunReport> report;
-  if (invocation.has("report")) {
-    report.emplace(invocation.text("report"),
-                   report::RunFacts{.command = "replay",
-                                    .title = invocation.text("title"),
-                                    .program_name = program.name,
-                                    .program_text = sema::without_secrets(program.text, session.catalog),
-                                    .inputs = invocation.positionals,
-                                    .diagnostics = diagnostics},
-                   *plan, sink, false);
-  }
-  engine::OutputSink& reported = report ? report->sink() : sink;
-  std::optional<AlertReport> alerts;
-  if (invocation.has("html")) {
-    alerts.emplace(invocation.text("html"), *plan, reported, nullptr);
-    engine_options.stage_observer = alerts->observer();
-  }
-  if (report || alerts) {
-    options.before_epoch = [&](const data::Epoch& epoch) {
-      if (report) report->look_at(epoch);
-      if (alerts) alerts->look_at(epoch);
-    };
-  }
-  if (steps || until_match) options.epoch_size = engine::EpochSize::fixed(1);
+  ConsoleOutlets console(sink, session);
+  live::Instance::Options options = instance_options_of(invocation, *plan);
+  options.intake = {.input = reader_options(invocation, ""), .is_replay = true, .until = until};
+  RunPages pages(invocation,
+                 {.command = "replay", .program = program, .findings = diagnostics, .inputs = invocation.positionals},
+                 *plan, sink, options, session);
+  if (steps || until_match) options.steps.epoch_size = engine::EpochSize::fixed(1);
   if (steps) {
-    options.reads_everything = true;
-    engine_options.stage_observer = &trace;
-    options.before_epoch = [&](const data::Epoch& epoch) {
+    options.steps.reads_everything = true;
+    options.engine.stage_observer = &trace;
+    options.steps.before_epoch = [&](const data::Epoch& epoch) {
       if (epoch.ticks == 0) trace.event(epoch);
       else session.out.write(fmt::format("CLOCK {}, while nothing came\n", format_time(EventTime{epoch.clock[0]})));
     };
   }
-  engine::OutputSink& first = steps || until_match ? static_cast<engine::OutputSink&>(results) : alerts ? alerts->sink() : reported;
-  live::Deployment deployment(std::make_unique<engine::Engine>(plan, engine_options, first),
-                              {.clock = &clock, .outlets = &outlets, .checkpoints = &(*recording)->start()}, std::move(options));
+  const live::Instance::Surroundings surroundings{.results = steps || until_match ? results : pages.sink(),
+                                                  .catalog = &session.catalog,
+                                                  .clock = &clock,
+                                                  .console = &console,
+                                                  .checkpoints = &(*recording)->start(),
+                                                  .journal = &(*recording)->events(),
+                                                  .tell = teller_of(session)};
+  const Result<std::unique_ptr<live::Instance>> replayed = live::Instance::open(plan, surroundings, std::move(options));
+  if (!replayed) return fail(session, replayed.error());
+  live::Instance& instance = **replayed;
   StepQuestions questions(session);
-  AskingReader reader(**intake, [&] { return steps ? questions.goes_on(results.take()) : !until_match || !results.take(); });
+  AskingReader reader(instance.input(),
+                      [&] { return steps ? questions.goes_on(results.take()) : !until_match || !results.take(); });
   const auto start = std::chrono::steady_clock::now();
-  const Result<LoopResult> result = run_loop(deployment, reader, {.stays_open = [&] { return reader.has_stopped() || !(*intake)->has_seen_end(); }}, session);
+  const Result<LoopResult> result =
+      run_loop(instance.deployment(), reader,
+               {.stays_open = [&] { return reader.has_stopped() || !instance.intake()->has_seen_end(); }}, session);
   if (until_match && result) {
-    session.error.write(reader.has_stopped() ? fmt::format("note: stopped at {}, the first event with a result\n", format_time(deployment.engine().clock())) : std::string("note: there is no result in the recording\n"));
+    session.error.write(reader.has_stopped() ? fmt::format("note: stopped at {}, the first event with a result\n",
+                                                           format_time(instance.engine().clock()))
+                                             : std::string("note: there is no result in the recording\n"));
   }
   InputFindings findings;
   const whynot::Case again{.name = program.name,
@@ -160,14 +153,11 @@ int replay(const Invocation& given, Session& session) {
                            .catalog = session.catalog,
                            .outside = {.answers = counted_from((*recording)->first_position(), (*recording)->answers())}};
   return finish_run({.invocation = invocation,
-                     .deployment = deployment,
-                     .reader = reader,
+                     .instance = instance,
                      .findings = findings,
                      .sink = sink,
-                     .report = report ? &*report : nullptr,
-                     .alerts = alerts ? &*alerts : nullptr,
-                     .again = alerts ? &again : nullptr,
-                     .plan = *plan,
+                     .pages = pages,
+                     .again = pages.alerts() != nullptr ? &again : nullptr,
                      .inputs = invocation.positionals,
                      .seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count(),
                      .title = program.name},

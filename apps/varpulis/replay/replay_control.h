@@ -3,13 +3,13 @@
 #include <functional>
 
 #include "apps/varpulis/cli/session.h"
-#include "apps/varpulis/input/forwarding_reader.h"
+#include "codec/forwarding_reader.h"
 #include "engine/engine.h"
 
 namespace varpulis::app {
 
 /// Asks before each read whether there is to be another one.
-class AskingReader final : public ForwardingReader {
+class AskingReader final : public codec::ForwardingReader {
  public:
   /// `reader` outlives this one.
   AskingReader(codec::EventReader& reader, std::function<bool()> goes_on) : ForwardingReader(reader), goes_on_(std::move(goes_on)) {}

@@ -1,12 +1,12 @@
 #include <filesystem>
 
 #include "apps/varpulis/cli/commands.h"
-#include "apps/varpulis/cli/run_clock.h"
 #include "apps/varpulis/input/input_options.h"
 #include "apps/varpulis/input/program_file.h"
 #include "apps/varpulis/replay/recording.h"
 #include "apps/varpulis/text/listing.h"
 #include "codec/ordering.h"
+#include "library/run_clock.h"
 #include "whynot/investigate.h"
 #include "whynot/render_json.h"
 #include "whynot/render_text.h"
@@ -85,7 +85,9 @@ int run(const Invocation& given, Session& session) {
     input.bad_records = &passed_over;
     passed_over.begin_pass();
     if (!recording) return codec::open_ordered_reader(input, ordering);
-    VARPULIS_TRY(std::unique_ptr<live::Intake> intake, live::Intake::open(plan, session.catalog, clock, {.input = input, .journal = &recording->journal(), .is_replay = true}));
+    VARPULIS_TRY(std::unique_ptr<live::Intake> intake,
+                 live::Intake::open(plan, session.catalog, clock,
+                                    {.input = input, .journal = &recording->events(), .is_replay = true}));
     return std::unique_ptr<codec::EventReader>(std::move(intake));
   };
   sema::Outside outside = outside_of(session);

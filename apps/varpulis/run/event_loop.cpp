@@ -45,7 +45,11 @@ Result<LoopResult> run_loop(live::Deployment& deployment, codec::EventReader& re
   Step step = Step::went_on;
   WarningReader warning_reader(reader, session);
   while (step == Step::went_on && !session.interrupted && session.out.is_open()) {
-    const Result<Step> taken = deployment.step(warning_reader);
+    Result<Step> taken = deployment.step(warning_reader);
+    if (taken && *taken == Step::held_up) {
+      deployment.wait_for_room();
+      taken = Step::went_on;
+    }
     if (!taken) {
       progress.clear();
       return taken.error();
@@ -54,7 +58,11 @@ Result<LoopResult> run_loop(live::Deployment& deployment, codec::EventReader& re
     if (options.status) progress.update(options.status);
     else if (options.draws_progress) progress.update(deployment.events(), reader.progress());
     if (options.findings != nullptr) options.findings->tell(reader, session, false);
-    if (options.between_steps && step == Step::went_on) options.between_steps();
+    if (!options.between_steps || step != Step::went_on) continue;
+    if (const Result<void> done = options.between_steps(); !done) {
+      progress.clear();
+      return done.error();
+    }
   }
   progress.clear();
   deployment.drain();

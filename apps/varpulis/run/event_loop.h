@@ -14,7 +14,8 @@ class ProgressLine;
 struct LoopOptions {
   const live::CheckpointFolder* checkpoints = nullptr;  // of the deployment
   InputFindings* findings = nullptr;                    // told while a live input goes on
-  std::function<void()> between_steps = nullptr;        // when nothing is on its way in: a changed program may take over
+  std::function<Result<void>()> between_steps =
+      nullptr;  // when nothing is on its way in: a changed program may take over
   std::function<void()> after_resume = nullptr;         // before anything is read
   std::function<bool()> stays_open = nullptr;           // at the end of the input: more was to come, and what is open is not closed
   bool tells_absent_types = true;                       // that the program reads and the input does not have

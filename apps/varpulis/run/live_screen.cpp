@@ -61,24 +61,24 @@ std::string LiveStatus::text() {
 std::string LiveStatus::counted() {
   const double passed = std::chrono::duration<double>(Clock::now() - looked_).count();
   if (passed < 1 && !counted_.empty()) return counted_;
-  const std::uint64_t events = deployment_.events();
+  const std::uint64_t events = instance_.deployment().events();
   counted_ =
       fmt::format("{} events/s",
                   grouped(static_cast<std::uint64_t>(static_cast<double>(events - events_) / std::max(passed, 0.001))));
   events_ = events;
   looked_ = Clock::now();
-  if (intake_ != nullptr) {
-    const live::Intake::Statistics input = intake_->statistics();
+  if (instance_.intake() != nullptr) {
+    const live::Intake::Statistics input = instance_.intake()->statistics();
     counted_ += fmt::format(" · {:.1f} s behind", static_cast<double>(input.behind_ns) / static_cast<double>(ns_per_s));
     for (const auto& connector : input.connectors) {
       if (!connector.is_connected.value_or(true)) counted_ += fmt::format(" · {} is not connected", connector.name);
     }
   }
-  for (const live::SinkStatistics& sink : sinks_.statistics()) {
+  for (const live::SinkStatistics& sink : instance_.sink_statistics()) {
     if (sink.waiting > 0) counted_ += fmt::format(" · {} rows wait for {}", grouped(sink.waiting), sink.connector);
   }
   std::uint64_t open_matches = 0, most = 0;
-  for (const engine::StreamStatistics& stream : deployment_.engine().statistics().streams) {
+  for (const engine::StreamStatistics& stream : instance_.engine().statistics().streams) {
     for (const engine::OperatorStatistics& each : stream.operators) {
       // Only patterns know the most that they had.
       open_matches += each.state.most_rows > 0 ? each.state.rows : 0;

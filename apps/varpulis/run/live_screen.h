@@ -5,8 +5,7 @@
 #include "apps/varpulis/cli/session.h"
 #include "apps/varpulis/run/event_loop.h"
 #include "apps/varpulis/run/forwarding_sink.h"
-#include "live/intake.h"
-#include "live/sink_ports.h"
+#include "live/instance.h"
 
 namespace varpulis::app {
 
@@ -64,9 +63,7 @@ class LastResult final : public ForwardingSink {
 /// The text of that line: what fits is more the wider the terminal is, so that what matters stands in front.
 class LiveStatus {
  public:
-  /// `intake`: null where the events do not come from connectors.
-  LiveStatus(const live::Deployment& deployment, live::Intake* intake, live::SinkPorts& sinks, const LastResult& last)
-      : deployment_(deployment), intake_(intake), sinks_(sinks), last_(last) {}
+  LiveStatus(live::Instance& instance, const LastResult& last) : instance_(instance), last_(last) {}
   /// Looks at the program once a second, since counting what it keeps takes time.
   [[nodiscard]] std::string text();
 
@@ -74,9 +71,7 @@ class LiveStatus {
   using Clock = std::chrono::steady_clock;
   [[nodiscard]] std::string counted();
 
-  const live::Deployment& deployment_;
-  live::Intake* intake_;
-  live::SinkPorts& sinks_;
+  live::Instance& instance_;
   const LastResult& last_;
   Clock::time_point looked_ = Clock::now();
   std::uint64_t events_ = 0;

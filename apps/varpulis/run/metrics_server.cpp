@@ -5,9 +5,9 @@
 #include <vector>
 
 #include "apps/varpulis/cli/listen_address.h"
-#include "apps/varpulis/cli/run_clock.h"
 #include "apps/varpulis/cli/version.h"
 #include "connect/network.h"
+#include "library/run_clock.h"
 #include "net/http_server.h"
 #include "net/timer.h"
 #include "telemetry/metrics.h"

@@ -1,67 +1,97 @@
-// A changed program takes the place of the one that runs.
+// A changed program takes the place of the one that runs, or of the one that ran before a crash.
 #include "apps/varpulis/run/program_run.h"
 #include "apps/varpulis/text/listing.h"
 #include "apps/varpulis/text/program_changes.h"
 
 namespace varpulis::app {
 
-bool ProgramRun::has_change() {
-  is_change_asked_ = (hung_up_ != nullptr && hung_up_->exchange(false)) || is_change_asked_;
-  has_file_changed_ = has_file_changed_ || (watch_ && watch_->has_changed());
-  return is_change_asked_ || has_file_changed_;
-}
-
-/// `is_asked`: by a person. Else a file that is not there for a moment is no change.
-void ProgramRun::take_over_changes(bool is_asked) {
+Result<void> ProgramRun::take_over_changes() {
+  const bool is_asked = hung_up_ != nullptr && hung_up_->exchange(false);
+  if (!(watch_ && watch_->has_changed()) && !is_asked) return {};
   const Result<ProgramText> next = program_of(invocation_);
   if (!next) {
+    // Unless a person has asked, a file that is not there for a moment is no change.
     if (is_asked) tell(fmt::format("the program goes on as it was: {}", next.error().message()));
-    return;
+    return {};
   }
   if (watch_) watch_->watch(files_of(*next, session_));
-  if (const Result<void> done = take_over(*next); !done) {
+  const Result<void> done = take_over(*next);
+  VARPULIS_CHECK(instance_->check());
+  if (!done) {
     tell(fmt::format("{} has changed and was not taken over, the program goes on as it was: {}", next->name,
                      done.error().message()));
   }
+  return {};
 }
 
 Result<void> ProgramRun::take_over(const ProgramText& next) {
   const auto plan = load(next, sema::Purpose::run, session_, nullptr, wants_matches(invocation_));
   if (!plan) return Error(ErrorCode::invalid_argument, "it has mistakes");
-  if (intake_ != nullptr && asked_of_connectors(*running_) != asked_of_connectors(*plan)) {
-    return Error(ErrorCode::unsupported,
-                 "its .from have changed, which takes a restart; with --state-dir nothing is lost by it");
-  }
-  std::optional<ProgramFiles> version;
-  if (state_->journal() != nullptr) {
-    VARPULIS_TRY(version, ProgramFiles::of(next, session_));
-    // After a crash this version takes all that comes from here on, and nothing that came before.
-    VARPULIS_CHECK(save_checkpoint());
-  }
-  deployment_->drain();
-  VARPULIS_CHECK(connectors_->pass_on(true));
-  VARPULIS_TRY(live::SinkPorts connectors, live::SinkPorts::open(*plan, session_.catalog, host_, sink_clock_, live::Patience::of_ports, receipts_.get()));
-  VARPULIS_TRY(const std::vector<plan::StreamChange> changes, deployment_->reload(plan));
-  *connectors_ = std::move(connectors);
+  if (has_sources_ && plan->sources.empty())
+    return Error(ErrorCode::unsupported, "it has no .from any more, and to read standard input takes a restart");
+  const auto keep = [&]() -> Result<void> {
+    if (!state_) return {};
+    VARPULIS_TRY(const live::ProgramFiles version, version_of(next, session_));
+    return state_->keep_version(version, session_.catalog);
+  };
+  // The sink and the pages know the plan that runs until they are told another.
+  const std::shared_ptr<const plan::Plan> before = instance_->plan();
+  VARPULIS_TRY(const live::Instance::Changes changes, instance_->reload(plan, keep));
   sink_->use(*plan);
-  if (alerts_) alerts_->use(*plan);
-  running_ = plan;
-  if (version) {
-    if (const Result<void> begun = begin_version(*version); !begun)
-      tell(fmt::format("after a crash the program as it was would take what comes now: {}", begun.error().message()));
-  }
-  if (intake_ != nullptr) {
-    intake_->use(*plan);
-    // A crash is then one of this version.
-    crashes_.reset();
-    state_->use(next, session_);
-    crashes_ = state_->watch(*intake_);
-  }
+  if (pages_->alerts() != nullptr) pages_->alerts()->use(*plan);
+  watch_crashes();
   session_.error.write(fmt::format("note: {} has changed and was taken over after {} events\n{}", next.name,
-                                   grouped(deployment_->events()), changes_text(changes, false)));
+                                   grouped(instance_->deployment().events()), changes_text(changes, false)));
   session_.error.flush();
+  if (!has_sources_ && before->sources.empty() && !plan->sources.empty())
+    tell("the events are still those of the input; to ask the connectors of .from takes a restart");
   if (recording_) tell("the recording has the program as it was: a replay runs that to the end");
   return {};
+}
+
+Result<void> ProgramRun::begin_version() {
+  if (!state_ || state_->journal() == nullptr) return {};
+  const auto compiled = [this](const live::ProgramFiles& files) -> Result<std::shared_ptr<const plan::Plan>> {
+    const engine::Compilation compilation =
+        compile(program_text_of(files), sema::Purpose::run, session_, wants_matches(invocation_));
+    if (compilation.plan != nullptr) return compilation.plan;
+    const auto mistake = std::ranges::find(compilation.diagnostics.all(), Severity::error, &Diagnostic::severity);
+    return Error(ErrorCode::invalid_argument, mistake->message);
+  };
+  VARPULIS_TRY(const live::ProgramFiles version, version_of(program_, session_));
+  return state_->begin_version(version, session_.catalog,
+                               {.compile = compiled, .run = [this](const std::shared_ptr<const plan::Plan>& plan) {
+                                  return take_journal(plan);
+                                }});
+}
+
+/// By an earlier version. False: it was stopped before the end.
+Result<bool> ProgramRun::take_journal(const std::shared_ptr<const plan::Plan>& plan) {
+  ResultSink sink(shown(), *plan, session_);
+  ConsoleOutlets console(sink, session_);
+  live::Instance::Options options = instance_options(*plan, sink);
+  options.only_journal();
+  VARPULIS_TRY(const std::unique_ptr<live::Instance> instance, open_instance(plan, sink, console, std::move(options)));
+  const CrashWatch crashes(*state_->crash_note(*instance));
+  InputFindings findings;
+  const Result<LoopResult> result = run_loop(instance->deployment(), instance->input(),
+                                             {.checkpoints = &state_->checkpoints(),
+                                              .findings = &findings,
+                                              .stays_open = [] { return true; },
+                                              .tells_absent_types = false,
+                                              .draws_progress = screen_ != nullptr,
+                                              .line = screen_ == nullptr ? nullptr : &screen_->line()},
+                                             session_);
+  if (!result) return state_->with_remedy(result.error(), *instance->intake());
+  sink.flush();
+  VARPULIS_CHECK(instance->deliver(false));
+  VARPULIS_TRY(const live::Instance::Closed closed, instance->close(true));
+  findings.tell(instance->input(), session_);
+  if (const std::uint64_t bad = instance->input().counts().bad_records; bad > 0)
+    tell(fmt::format("{} of these messages were bad records", grouped(bad)));
+  for (const std::string& loss : instance->losses()) tell(loss);
+  for (const std::string& loss : sink.losses()) tell(loss);
+  return closed.is_saved && !result->interrupted;
 }
 
 }  // namespace varpulis::app

@@ -117,15 +117,8 @@ void ResultSink::warning(std::string_view stream, std::string_view message) {
   session_.error.write(fmt::format("warning: {}: {}\n", stream, session_.error.shown(message)));
 }
 
-void ResultSink::write(std::size_t sink, const data::Rows& rows, std::size_t begin, std::size_t count) {
-  if (options_.connectors == nullptr) {
-    if (!plan_->sinks[sink].for_alerts) unsent_[sink] += count;
-  } else if (origins_) {
-    const data::Rows own = origins_->of(rows, begin, count);
-    options_.connectors->write(sink, own, 0, own.size());
-  } else {
-    options_.connectors->write(sink, rows, begin, count);
-  }
+void ResultSink::write(std::size_t sink, const data::Rows& /*rows*/, std::size_t /*begin*/, std::size_t count) {
+  if (!options_.has_connectors && !plan_->sinks[sink].for_alerts) unsent_[sink] += count;
 }
 
 void ResultSink::use(const plan::Plan& plan) {
@@ -153,8 +146,7 @@ std::vector<std::string> ResultSink::losses() const {
       lines.push_back(fmt::format("{} rows for the connector {} were not sent: this command opens no connectors",
                                   unsent_[i], plan_->sinks[i].connector));
   }
-  if (options_.connectors != nullptr) lines = options_.connectors->losses();
-  if (alerts_unsent_ > 0 && options_.connectors == nullptr)
+  if (alerts_unsent_ > 0 && !options_.has_connectors)
     lines.push_back(fmt::format("{} {} printed and not sent: this command opens no connectors", alerts_unsent_, alerts_unsent_ == 1 ? "alert was" : "alerts were"));
   if (writer_ && writer_->non_finite() > 0)
     lines.push_back(fmt::format("{} values were written as null: NaN or infinite", writer_->non_finite()));

@@ -10,7 +10,6 @@
 #include "apps/varpulis/text/text_spool.h"
 #include "codec/writer.h"
 #include "engine/engine.h"
-#include "live/sink_ports.h"
 #include "report/match_drawing.h"
 
 namespace varpulis::app {
@@ -34,7 +33,7 @@ class ResultSink final : public engine::OutputSink {
     bool shows_origins = false;     // `--provenance`: rows that stem from a match say so; the program must be compiled to record matches
     std::size_t drawings_max = 0;   // matches that are kept for drawings
     bool has_readable_times = false;  // `--times text`; outputs for people always have them
-    live::SinkPorts* connectors = nullptr;  // where `.to` writes; null: its rows are counted as not sent
+    bool has_connectors = false;      // false: rows of `.to` are counted as not sent
     std::function<void(const data::Rows& rows, std::size_t begin, std::size_t count)> before_output =
         nullptr;  // sees all outputs first
   };
@@ -50,6 +49,10 @@ class ResultSink final : public engine::OutputSink {
   void match(const catalog::MatchRecord& record) override;
   void end_epoch(const engine::HandedOut& so_far) override { handed_out_ = so_far; }
 
+  /// With Options::shows_origins: the rows with their field `_match`, for sinks.
+  [[nodiscard]] data::Rows with_origins(const data::Rows& rows, std::size_t begin, std::size_t count) {
+    return origins_->of(rows, begin, count);
+  }
   /// Another version of the program takes over: its sinks are counted anew.
   void use(const plan::Plan& plan);
   /// Gives standard output the rows that are held back to be laid out together.

@@ -3,7 +3,6 @@
 #include "apps/varpulis/input/input_options.h"
 #include "codec/merge.h"
 #include "codec/ordering.h"
-#include "data/text.h"
 
 namespace varpulis::app {
 namespace {
@@ -53,24 +52,10 @@ Result<std::unique_ptr<codec::EventReader>> open_files(const Invocation& invocat
   return codec::open_merged_reader(inputs);
 }
 
-Result<std::unique_ptr<live::Intake>> open_connectors(const Invocation& invocation, const plan::Plan& plan,
-                                                      codec::BadRecords* bad_records, live::Intake::Options options,
-                                                      Clock& clock, const Session& session) {
-  options.input = reader_options(invocation, "");
-  use_declarations(options.input, plan);
-  options.input.bad_records = bad_records;
+live::Intake::Options intake_options_of(const Invocation& invocation) {
+  live::Intake::Options options{.input = reader_options(invocation, "")};
   options.input.idle_wait_ms = idle_wait_ms;
-  return live::Intake::open(plan, session.catalog, clock, std::move(options));
-}
-
-std::string asked_of_connectors(const plan::Plan& plan) {
-  std::string text;
-  for (const sema::BoundSource& source : plan.sources) {
-    text += fmt::format("{} {} {}", source.event, source.connector, source.type);
-    for (const auto& [name, value] : source.parameters) text += fmt::format(" {}: {}", name, data::display(value));
-    text += '\n';
-  }
-  return text;
+  return options;
 }
 
 }  // namespace varpulis::app

@@ -21,13 +21,7 @@ namespace varpulis::app {
                                                                      const plan::Plan& plan,
                                                                      codec::BadRecords* bad_records,
                                                                      const Session& session);
-/// The connectors of `.from`. `options` as far as the run's state and recording say; all arguments outlive the intake.
-[[nodiscard]] Result<std::unique_ptr<live::Intake>> open_connectors(const Invocation& invocation,
-                                                                    const plan::Plan& plan,
-                                                                    codec::BadRecords* bad_records,
-                                                                    live::Intake::Options options, Clock& clock,
-                                                                    const Session& session);
-/// All `.from` of a program, to tell whether they have changed.
-[[nodiscard]] std::string asked_of_connectors(const plan::Plan& plan);
+/// How the messages of the connectors of `.from` are read.
+[[nodiscard]] live::Intake::Options intake_options_of(const Invocation& invocation);
 
 }  // namespace varpulis::app

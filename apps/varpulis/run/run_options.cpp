@@ -154,6 +154,18 @@ live::Deployment::Options deployment_options_of(const Invocation& invocation, co
           .saves_aside = true};
 }
 
+live::Instance::Options instance_options_of(const Invocation& invocation, const plan::Plan& plan) {
+  return {.engine = engine_options_of(invocation), .steps = deployment_options_of(invocation, plan)};
+}
+
+std::function<void(Severity, std::string_view)> teller_of(Session& session) {
+  return [&session](Severity severity, std::string_view text) {
+    session.error.write(
+        fmt::format("{}: {}\n", severity == Severity::note ? "note" : "warning", session.error.shown(text)));
+    session.error.flush();
+  };
+}
+
 std::unique_ptr<live::CheckpointFolder> checkpoints_of(const Invocation& invocation, std::string_view name) {
   if (!invocation.has("checkpoint-dir")) return nullptr;
   return std::make_unique<live::CheckpointFolder>(invocation.text("checkpoint-dir"), name);
@@ -204,27 +216,22 @@ int finish_run(const EndedRun& run, const Result<LoopResult>& outcome, Session& 
   const Result<LoopResult> result = outcome ? outcome : Error(outcome.error().code(), without_secrets(outcome.error().message()));
   run.sink.flush();
   session.out.flush();
-  const Result<void> flushed = run.connectors == nullptr ? Result<void>() : run.connectors->pass_on(true);
-  const Result<void> delivered = run.connectors == nullptr || !flushed ? Result<void>() : run.connectors->deliver();
+  const Result<void> delivered = run.instance.deliver(run.instance.deployment().keeps_state());
   // How old the newest checkpoint is shows before the last one is saved.
   const std::optional<LiveStatistics> live = run.live && run.invocation.has("stats") ? std::optional(run.live()) : std::nullopt;
-  const Result<bool> saved = result && flushed && delivered ? run.deployment.close() : Result<bool>(true);
-  if (saved && !*saved) session.error.write("note: the output went nowhere, so the state is not saved: the next run gives it out again\n");
-  if (run.connectors != nullptr) {
-    run.connectors->give_up(saved && *saved && run.deployment.keeps_state());
-    run.connectors->hand_over_refused(run.dead_letters);
-  }
-  const Result<void> dead_letters = run.dead_letters == nullptr ? Result<void>() : run.dead_letters->close();
-  if (result && saved && *saved && result->interrupted) {
+  const Result<live::Instance::Closed> closed = run.instance.close(result && delivered);
+  if (closed && !closed->is_saved)
+    session.error.write("note: the output went nowhere, so the state is not saved: the next run gives it out again\n");
+  if (result && closed && closed->is_saved && result->interrupted) {
     session.error.write(result->finished ? "Interrupted: the input ends here, and what was open was closed\n"
                                          : "Interrupted: what is open is in the checkpoint, and the next run with its folder goes on\n");
   }
-  run.findings.tell(run.reader, session);
-  const engine::Statistics statistics = run.deployment.engine().statistics();
+  run.findings.tell(run.instance.input(), session);
+  const engine::Statistics statistics = run.instance.engine().statistics();
   RunSummary summary;
   summary.events = statistics.events;
   summary.outputs = statistics.outputs;
-  summary.read = run.reader.counts();
+  summary.read = run.instance.input().counts();
   summary.could_be_sorted = run.could_be_sorted;
   if (result) {
     summary.resumed_after = result->resumed_after;
@@ -233,13 +240,16 @@ int finish_run(const EndedRun& run, const Result<LoopResult>& outcome, Session& 
   if (run.dead_letters != nullptr && run.dead_letters->written() > 0)
     summary.dead_letter_file = run.dead_letters->path();
   summary.losses = engine::loss_report(statistics);
+  for (std::string& line : run.instance.losses()) summary.losses.push_back(std::move(line));
+  if (result && delivered && closed)
+    summary.losses.insert(summary.losses.end(), closed->kept.begin(), closed->kept.end());
   for (std::string& line : run.sink.losses()) summary.losses.push_back(std::move(line));
   for (std::string& line : summary.losses) line = without_secrets(line);
   if (session.error.is_terminal() || run.invocation.has("stats")) summary.seconds = run.seconds;
   Result<void> reported;
-  if (run.report != nullptr) {
-    run.report->set_outcome(result, run.seconds, summary.read.bad_records, summary.losses);
-    reported = run.report->write(statistics);
+  if (run.pages.report() != nullptr) {
+    run.pages.report()->set_outcome(result, run.seconds, summary.read.bad_records, summary.losses);
+    reported = run.pages.report()->write(statistics);
   }
   Result<void> drawn;
   if (run.invocation.has("svg")) {
@@ -248,12 +258,12 @@ int finish_run(const EndedRun& run, const Result<LoopResult>& outcome, Session& 
     drawn = write_file(run.invocation.text("svg"), report::matches_svg(drawings));
     if (drawings.left_out > 0) summary.losses.push_back(fmt::format("{} matches were not drawn: {} are enough for a page", drawings.left_out, drawings.matches.size()));
   }
-  if (drawn && run.alerts != nullptr) {
+  if (drawn && run.pages.alerts() != nullptr) {
     report::AlertPageFacts facts{.title = run.invocation.text("title"), .program_name = run.title, .inputs = run.inputs, .events = statistics.events, .failure = {}, .why_not = {}, .why_not_note = {}, .stop_reasons = {}};
     if (!result) facts.failure = result.error().message();
     const bool is_whole = result && result->finished && !result->interrupted && result->resumed_after == 0;
-    drawn = run.alerts->write(std::move(facts), run.plan, is_whole ? run.again : nullptr);
-    const std::uint64_t alerts = run.alerts->log().alert_count();
+    drawn = run.pages.alerts()->write(std::move(facts), *run.instance.plan(), is_whole ? run.again : nullptr);
+    const std::uint64_t alerts = run.pages.alerts()->log().alert_count();
     if (alerts > report::AlertLog::alerts_max) summary.losses.push_back(fmt::format("{} of {} alerts are not on the page, which holds {}", alerts - report::AlertLog::alerts_max, alerts, report::AlertLog::alerts_max));
   }
   if (run.invocation.text("stats") == "json") {
@@ -267,9 +277,9 @@ int finish_run(const EndedRun& run, const Result<LoopResult>& outcome, Session& 
     if (run.invocation.has("stats")) session.error.write("\n" + statistics_table(statistics));
     if (live) session.error.write("\n" + live_statistics_text(*live));
   }
-  for (const Error* error : {result ? nullptr : &result.error(), flushed ? nullptr : &flushed.error(), delivered ? nullptr : &delivered.error(),
-                             saved ? nullptr : &saved.error(), dead_letters ? nullptr : &dead_letters.error(),
-                             reported ? nullptr : &reported.error(), drawn ? nullptr : &drawn.error()}) {
+  for (const Error* error :
+       {result ? nullptr : &result.error(), delivered ? nullptr : &delivered.error(),
+        closed ? nullptr : &closed.error(), reported ? nullptr : &reported.error(), drawn ? nullptr : &drawn.error()}) {
     if (error != nullptr) return fail(session, *error);
   }
   return exit_fine;

@@ -3,11 +3,10 @@
 #include <memory>
 #include <vector>
 
-#include "apps/varpulis/run/alert_report.h"
 #include "apps/varpulis/run/event_loop.h"
 #include "apps/varpulis/run/live_statistics.h"
 #include "apps/varpulis/run/result_sink.h"
-#include "apps/varpulis/run/run_report.h"
+#include "apps/varpulis/run/run_pages.h"
 #include "apps/varpulis/run/run_summary.h"
 #include "codec/dead_letter.h"
 
@@ -26,6 +25,10 @@ namespace varpulis::app {
 /// --batch-size, or what suits programs of so many streams together; `most`: engine::epoch_events_max().
 [[nodiscard]] engine::EpochSize epoch_size_of(const Invocation& invocation, std::size_t streams, std::size_t most);
 [[nodiscard]] live::Deployment::Options deployment_options_of(const Invocation& invocation, const plan::Plan& plan);
+/// Both together.
+[[nodiscard]] live::Instance::Options instance_options_of(const Invocation& invocation, const plan::Plan& plan);
+/// Writes notes and warnings to standard error, at once. The session outlives it.
+[[nodiscard]] std::function<void(Severity, std::string_view)> teller_of(Session& session);
 /// The checkpoints of that name in --checkpoint-dir; null: there is none.
 [[nodiscard]] std::unique_ptr<live::CheckpointFolder> checkpoints_of(const Invocation& invocation, std::string_view name);
 
@@ -39,16 +42,12 @@ void check_division(const Invocation& invocation, const plan::Plan& plan, Sessio
 /// A run that is over, but for its closing summary.
 struct EndedRun {
   const Invocation& invocation;
-  live::Deployment& deployment;
-  const codec::EventReader& reader;
-  InputFindings& findings;  // of that reader
+  live::Instance& instance;
+  InputFindings& findings;  // of its input
   ResultSink& sink;
-  live::SinkPorts* connectors = nullptr;         // null: none were opened
+  RunPages& pages;
   codec::DeadLetterFile* dead_letters = nullptr;  // null: none was asked for
-  RunReport* report = nullptr;                   // null: none was asked for
-  AlertReport* alerts = nullptr;                 // likewise
   const whynot::Case* again = nullptr;           // the same run once more; null: its input can be read only once
-  const plan::Plan& plan;                        // that ran last
   std::vector<std::string> inputs;               // as the user named them
   double seconds = 0;
   std::string title;  // of drawings: what the program is called

@@ -2,16 +2,15 @@
 #include <thread>
 
 #include "apps/varpulis/cli/commands.h"
-#include "apps/varpulis/cli/run_clock.h"
 #include "apps/varpulis/input/input_options.h"
 #include "apps/varpulis/input/program_file.h"
 #include "apps/varpulis/input/reading_ahead.h"
+#include "apps/varpulis/run/console_outlets.h"
 #include "apps/varpulis/run/run_options.h"
-#include "apps/varpulis/run/run_outlets.h"
 #include "apps/varpulis/run/trace_printer.h"
 #include "apps/varpulis/text/listing.h"
 #include "codec/ordering.h"
-#include "sema/secret_places.h"
+#include "library/run_clock.h"
 
 namespace varpulis::app {
 namespace {
@@ -104,8 +103,8 @@ int simulate(const Invocation& invocation, Session& session) {
   if (!text) return fail(session, text.error());
   if (as_text) write_header(invocation, session);
   std::string findings;
-  const auto plan =
-      load({.name = invocation.text("program"), .text = *text}, sema::Purpose::simulate, session, &findings, wants_matches(invocation));
+  const ProgramText program{.name = invocation.text("program"), .text = *text};
+  const auto plan = load(program, sema::Purpose::simulate, session, &findings, wants_matches(invocation));
   if (!plan) return exit_failed;
   check_division(invocation, *plan, session);
   if (const Result<void> checked = check_drawings(invocation, *plan, session); !checked) return fail(session, checked.error());
@@ -128,32 +127,17 @@ int simulate(const Invocation& invocation, Session& session) {
 
   const bool verbose = as_text && invocation.has("verbose"), timed = invocation.has("timed"),
              traced = invocation.has("trace");
-  engine::EngineOptions engine_options = engine_options_of(invocation);
+  live::Instance::Options options = instance_options_of(invocation, *plan);
+  options.reader = std::move(*reader);
   ResultSink::Options sink_options{.style = output_style(invocation), .shows_origins = invocation.has("provenance"), .drawings_max = drawings_max_of(invocation), .has_readable_times = invocation.text("times") == "text"};
   TracePrinter trace(as_text ? session.out : session.error, traced ? count_events(invocation) : std::nullopt);
   if (traced) {
-    engine_options.stage_observer = &trace;
+    options.engine.stage_observer = &trace;
     sink_options.before_output = [&](const data::Rows& rows, std::size_t begin, std::size_t count) {
       trace.emitted(rows, begin, count);
     };
   }
   ResultSink sink(sink_options, *plan, session);
-  std::optional<RunReport> report;
-  if (invocation.has("report")) {
-    report.emplace(invocation.text("report"),
-                   report::RunFacts{.command = "simulate",
-                                    .title = invocation.text("title"),
-                                    .program_name = invocation.text("program"),
-                                    .program_text = sema::without_secrets(*text, session.catalog),
-                                    .inputs = {invocation.text("events")},
-                                    .diagnostics = findings},
-                   *plan, sink, false);
-  }
-  std::optional<AlertReport> alerts;
-  if (invocation.has("html")) {
-    alerts.emplace(invocation.text("html"), *plan, report ? report->sink() : sink, engine_options.stage_observer);
-    engine_options.stage_observer = alerts->observer();
-  }
   const std::unique_ptr<live::CheckpointFolder> checkpoints = checkpoints_of(invocation, "varpulis-simulate");
   if (checkpoints && as_text) {
     session.out.write(fmt::format("Checkpointing: {} (every {})\n", invocation.text("checkpoint-dir"), invocation.text("checkpoint-interval")));
@@ -161,32 +145,38 @@ int simulate(const Invocation& invocation, Session& session) {
   if (as_text)
     session.out.write(fmt::format("Program loaded: {} streams\n\nStarting simulation...\n\n", plan->stages.size()));
   InputListing listing(timed, session);
-  live::Deployment::Options options = deployment_options_of(invocation, *plan);
-  if (traced) options.epoch_size = engine::EpochSize::fixed(1);
-  options.is_paced = timed;
-  if (is_ahead) leave_thread_to_reader(engine_options, options, *plan);
-  options.reads_everything = traced || (verbose && timed);
-  if (verbose || traced || report || alerts) {
-    options.before_epoch = [&](const data::Epoch& epoch) {
-      if (report) report->look_at(epoch);
-      if (alerts) alerts->look_at(epoch);
-      if (traced) trace.event(epoch);
-      else if (verbose) listing.show(epoch);
-    };
-  }
+  if (traced) options.steps.epoch_size = engine::EpochSize::fixed(1);
+  options.steps.is_paced = timed;
+  options.steps.reads_everything = traced || (verbose && timed);
+  if (traced) options.steps.before_epoch = [&](const data::Epoch& epoch) { trace.event(epoch); };
+  else if (verbose) options.steps.before_epoch = [&](const data::Epoch& epoch) { listing.show(epoch); };
+  RunPages pages(
+      invocation,
+      {.command = "simulate", .program = program, .findings = findings, .inputs = {invocation.text("events")}}, *plan,
+      sink, options, session);
+  if (is_ahead) leave_thread_to_reader(options.engine, options.steps, *plan);
   RunClock clock(session.interrupted);
-  RunOutlets outlets(sink, nullptr, dead_letters ? &*dead_letters : nullptr, session);
-  live::Deployment deployment(std::make_unique<engine::Engine>(plan, engine_options, alerts ? alerts->sink() : report ? report->sink() : sink),
-                              {.clock = &clock, .outlets = &outlets, .checkpoints = checkpoints.get()}, std::move(options));
+  ConsoleOutlets console(sink, session);
+  const live::Instance::Surroundings surroundings{.results = pages.sink(),
+                                                  .clock = &clock,
+                                                  .console = &console,
+                                                  .checkpoints = checkpoints.get(),
+                                                  .dead_letters = dead_letters ? &*dead_letters : nullptr,
+                                                  .tell = teller_of(session)};
+  const Result<std::unique_ptr<live::Instance>> opened = live::Instance::open(plan, surroundings, std::move(options));
+  if (!opened) return fail(session, opened.error());
+  live::Instance& instance = **opened;
 
   const auto start = std::chrono::steady_clock::now();
   InputFindings told;
-  const Result<LoopResult> result = run_loop(deployment, **reader, {.checkpoints = checkpoints.get()}, session);
+  const Result<LoopResult> result =
+      run_loop(instance.deployment(), instance.input(), {.checkpoints = checkpoints.get()}, session);
   if (traced) trace.finish();
   const double seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
   if (as_text && result) {
-    const engine::Statistics statistics = deployment.engine().statistics();
-    const std::size_t threads = is_ahead ? static_cast<std::size_t>(invocation.integer("workers")) : deployment.engine().threads();
+    const engine::Statistics statistics = instance.engine().statistics();
+    const std::size_t threads =
+        is_ahead ? static_cast<std::size_t>(invocation.integer("workers")) : instance.engine().threads();
     session.out.write(
         fmt::format("\nSimulation Complete\n======================\nDuration:         {}\nEvents processed: "
                     "{}\nWorkers used:     {}\nOutput events emitted: {}\n"
@@ -207,17 +197,14 @@ int simulate(const Invocation& invocation, Session& session) {
                                  return codec::open_ordered_reader(once_more, quiet);
                                },
                            .catalog = session.catalog};
-  const bool runs_again = alerts && can_run_again({invocation.text("events")}, *plan);
+  const bool runs_again = pages.alerts() != nullptr && can_run_again({invocation.text("events")}, *plan);
   return finish_run({.invocation = invocation,
-                     .deployment = deployment,
-                     .reader = **reader,
+                     .instance = instance,
                      .findings = told,
                      .sink = sink,
+                     .pages = pages,
                      .dead_letters = dead_letters ? &*dead_letters : nullptr,
-                     .report = report ? &*report : nullptr,
-                     .alerts = alerts ? &*alerts : nullptr,
                      .again = runs_again ? &again : nullptr,
-                     .plan = *plan,
                      .inputs = {invocation.text("events")},
                      .seconds = seconds,
                      .title = invocation.text("program")},

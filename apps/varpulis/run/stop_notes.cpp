@@ -17,7 +17,7 @@ void on_crash(int signal) {
 
 }  // namespace
 
-CrashWatch::CrashWatch(const std::string& folder, std::string program, const live::Taking& taking) : note_(folder, std::move(program), taking) {
+CrashWatch::CrashWatch(live::CrashNote note) : note_(std::move(note)) {
   watched = &note_;
   // A stack that has run over leaves no room for the handler.
   static char stack[64 * 1024];

@@ -1,6 +1,4 @@
 #pragma once
-#include <string>
-
 #include "live/stop_notes.h"
 
 namespace varpulis::app {
@@ -8,8 +6,7 @@ namespace varpulis::app {
 /// While it lives, a crash of this process leaves a note. There is one at a time.
 class CrashWatch {
  public:
-  /// `taking` outlives it.
-  CrashWatch(const std::string& folder, std::string program, const live::Taking& taking);
+  explicit CrashWatch(live::CrashNote note);
   ~CrashWatch();
   CrashWatch(const CrashWatch&) = delete;
   CrashWatch& operator=(const CrashWatch&) = delete;

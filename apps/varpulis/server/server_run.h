@@ -5,11 +5,11 @@
 #include <string>
 
 #include "apps/varpulis/cli/command.h"
-#include "apps/varpulis/cli/run_clock.h"
 #include "apps/varpulis/cli/session.h"
 #include "apps/varpulis/server/server_settings.h"
 #include "apps/varpulis/server/server_telemetry.h"
 #include "hosting/host.h"
+#include "library/run_clock.h"
 #include "net/loop.h"
 #include "server/playground.h"
 #include "server/server.h"

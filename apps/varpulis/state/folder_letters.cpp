@@ -2,14 +2,13 @@
 #include <chrono>
 #include <filesystem>
 
-#include "apps/varpulis/cli/run_clock.h"
-#include "apps/varpulis/input/program_files.h"
-#include "apps/varpulis/run/run_state.h"
 #include "apps/varpulis/state/letter_place.h"
 #include "apps/varpulis/state/stored_journal.h"
 #include "base/text_file.h"
 #include "letters/event.h"
 #include "letters/sender.h"
+#include "library/run_clock.h"
+#include "live/state_folder.h"
 
 namespace varpulis::app {
 namespace {
@@ -30,7 +29,8 @@ class JournalInput {
     if (stored->is_broken()) return Error(ErrorCode::invalid_data, fmt::format("the journal of {} is damaged: see `varpulis state show {}`", folder, folder));
     for (const auto& [source, part] : stored->parts) input->places_.try_emplace(source.first, catalog::SourcePlace{.part = source.second, .text = part.place});
     VARPULIS_CHECK(input->agree_on_version(folder, program, stored->entries_behind > 0, session));
-    VARPULIS_TRY(input->journal_, journal::Journal::open(*input->disk_, folder + std::string(journal_folder), {.now = nullptr}));
+    VARPULIS_TRY(input->journal_,
+                 journal::Journal::open(*input->disk_, folder + std::string(live::journal_folder), {.now = nullptr}));
     return input;
   }
 
@@ -42,7 +42,8 @@ class JournalInput {
     live::MessageBatch batch;
     batch.encode(connector, now, known == places_.end() ? catalog::SourcePlace() : known->second, std::span(&message, 1));
     const std::string_view all = batch.bytes;
-    VARPULIS_TRY(const std::optional<journal::Journal::Appended> appended, journal_->append(journal_program, batch.kind, std::span(&all, 1)));
+    VARPULIS_TRY(const std::optional<journal::Journal::Appended> appended,
+                 journal_->append(live::journal_program, batch.kind, std::span(&all, 1)));
     if (!appended) return Error(ErrorCode::limit_exceeded, "the journal has no room for it: start the program, which takes what is there");
     return journal_->sync();
   }
@@ -52,11 +53,12 @@ class JournalInput {
 
   /// What is in the journal behind the newest checkpoint is for the version of the program that is noted there.
   static Result<void> agree_on_version(const std::string& folder, const ProgramText& program, bool has_more, const Session& session) {
-    const std::string path = folder + "/program";
-    VARPULIS_TRY(const ProgramFiles version, ProgramFiles::of(program, session));
+    const std::string path = folder + std::string(live::version_name);
+    VARPULIS_TRY(const live::ProgramFiles complete, version_of(program, session));
+    const live::ProgramFiles version = complete.without_secrets(session.catalog);
     if (std::error_code error; std::filesystem::exists(path, error)) {
       VARPULIS_TRY(const std::string packed, read_file(path));
-      const Result<ProgramFiles> kept = ProgramFiles::unpacked(packed);
+      const Result<live::ProgramFiles> kept = live::ProgramFiles::unpacked(packed);
       if (kept && kept->is_like(version)) return {};
       if (has_more) return Error(ErrorCode::unavailable, fmt::format("{} has changed, and what came before waits for the version of then: start it once, and stop it", program.name));
     }
@@ -72,7 +74,10 @@ class JournalInput {
 class FolderLetters final : public LetterPlace {
  public:
   FolderLetters(std::string folder, std::string program, Session& session)
-      : folder_(std::move(folder)), program_(std::move(program)), session_(session), letters_(folder_ + std::string(dead_letters_name)) {}
+      : folder_(std::move(folder)),
+        program_(std::move(program)),
+        session_(session),
+        letters_(folder_ + std::string(live::dead_letters_name)) {}
 
   Result<letters::Letters::Page> read(const letters::FilterTexts& which, std::size_t offset, std::size_t letters_max) override {
     VARPULIS_TRY(const letters::Filter filter, letters::filter_of(which));

@@ -2,7 +2,7 @@
 
 #include <filesystem>
 
-#include "apps/varpulis/run/run_state.h"
+#include "live/state_folder.h"
 #include "live/stop_notes.h"
 
 namespace varpulis::app {
@@ -10,15 +10,15 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::string_view new_folder = "/journal.new", old_folder = "/journal.damaged";
-
 /// Appends to the new journal, under the old numbers where a checkpoint counts by them.
 class Copy {
  public:
   Copy(journal::Journal& to, std::uint64_t first, std::uint64_t room)
       : to_(to), first_(first), next_(std::max<std::uint64_t>(first, 1)), room_(room) {}
 
-  [[nodiscard]] Result<void> begin() { return first_ > 1 ? to_.release(journal_program, first_) : Result<void>(); }
+  [[nodiscard]] Result<void> begin() {
+    return first_ > 1 ? to_.release(live::journal_program, first_) : Result<void>();
+  }
   [[nodiscard]] Result<void> add(const journal::Entry& entry) {
     if (entry.number < first_) return {};
     if (first_ > 0) VARPULIS_CHECK(give_up_before(entry.number));
@@ -32,7 +32,7 @@ class Copy {
  private:
   [[nodiscard]] Result<void> append(std::uint8_t kind, std::string_view bytes) {
     VARPULIS_TRY(const std::optional<journal::Journal::Appended> appended,
-                 to_.append(journal_program, kind, std::span(&bytes, 1)));
+                 to_.append(live::journal_program, kind, std::span(&bytes, 1)));
     if (!appended)
       return Error(ErrorCode::limit_exceeded,
                    fmt::format("there is no room for what is left of the journal: make {} bytes free", room_));
@@ -50,21 +50,10 @@ Result<void> rename(const std::string& from, const std::string& to) { return jou
 
 }  // namespace
 
-Result<void> finish_repair(const std::string& folder) {
-  std::error_code error;
-  const std::string made = folder + std::string(new_folder), journal = folder + std::string(journal_folder);
-  // Without an old one beside it, it was still being made.
-  if (fs::exists(journal, error) || !fs::exists(made, error) ||
-      !fs::exists(folder + std::string(old_folder) + "-1", error))
-    return {};
-  VARPULIS_CHECK(rename(made, journal));
-  return journal::system_disk()->sync_folder(folder);
-}
-
 Result<std::string> repair_journal(const std::string& folder, const StoredJournal& stored) {
   const std::unique_ptr<journal::Disk> disk = journal::system_disk();
   std::error_code error;
-  const std::string made = folder + std::string(new_folder);
+  const std::string made = folder + std::string(live::new_journal_folder);
   fs::remove_all(made, error);
   VARPULIS_TRY(live::GivenUp given_up, live::read_given_up(folder));
   ++given_up.repairs;
@@ -81,7 +70,7 @@ Result<std::string> repair_journal(const std::string& folder, const StoredJourna
     };
     if (stored.is_there) {
       VARPULIS_TRY([[maybe_unused]] const journal::Survey survey,
-                   journal::survey(*disk, stored.folder, journal_program, see));
+                   journal::survey(*disk, stored.folder, live::journal_program, see));
     }
     VARPULIS_CHECK(copied);
     if (stored.seen > 0) VARPULIS_CHECK(copy.give_up_before(std::max(stored.survey.next, stored.seen + 1)));
@@ -91,7 +80,7 @@ Result<std::string> repair_journal(const std::string& folder, const StoredJourna
   std::string old;
   if (stored.is_there) {
     int number = 1;
-    do old = fmt::format("{}{}-{}", folder, old_folder, number++);
+    do old = fmt::format("{}{}-{}", folder, live::damaged_journal_folder, number++);
     while (fs::exists(old, error));
     VARPULIS_CHECK(rename(stored.folder, old));
   }

@@ -7,7 +7,5 @@ namespace varpulis::app {
 /// Makes a new journal of the entries that can be read; the old one is kept beside it, in the folder that is returned. `stored` is what
 /// stored_journal() found in `folder`.
 [[nodiscard]] Result<std::string> repair_journal(const std::string& folder, const StoredJournal& stored);
-/// Ends a repair that was interrupted when the old journal had gone and the new one had not taken its place.
-[[nodiscard]] Result<void> finish_repair(const std::string& folder);
 
 }  // namespace varpulis::app

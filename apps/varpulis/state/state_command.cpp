@@ -2,11 +2,11 @@
 
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/cli/session.h"
-#include "apps/varpulis/run/run_state.h"
 #include "apps/varpulis/state/journal_repair.h"
 #include "apps/varpulis/state/stored_states.h"
 #include "apps/varpulis/text/listing.h"
 #include "apps/varpulis/text/text_table.h"
+#include "live/state_folder.h"
 
 namespace varpulis::app {
 namespace {
@@ -48,7 +48,7 @@ int show_folder(const std::string& folder, Session& session) {
 
 /// Nobody else changes the folder as long as the result lives.
 Result<std::unique_ptr<journal::Lock>> lock(journal::Disk& disk, const std::string& folder) {
-  const std::string journal = folder + std::string(journal_folder);
+  const std::string journal = folder + std::string(live::journal_folder);
   std::error_code error;
   if (!std::filesystem::exists(journal, error)) return std::unique_ptr<journal::Lock>();
   VARPULIS_TRY(journal::Disk::Locked locked, disk.lock(journal + "/journal-lock"));
@@ -57,7 +57,7 @@ Result<std::unique_ptr<journal::Lock>> lock(journal::Disk& disk, const std::stri
 }
 
 int repair(const std::string& folder, bool accepts_loss, Session& session) {
-  if (const Result<void> finished = finish_repair(folder); !finished) return fail(session, finished.error());
+  if (const Result<void> finished = live::finish_repair(folder); !finished) return fail(session, finished.error());
   const std::unique_ptr<journal::Disk> disk = journal::system_disk();
   const Result<std::unique_ptr<journal::Lock>> locked = lock(*disk, folder);
   if (!locked) return fail(session, locked.error());

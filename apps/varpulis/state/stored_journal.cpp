@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "apps/varpulis/run/run_state.h"
 #include "apps/varpulis/text/listing.h"
 #include "apps/varpulis/text/text_table.h"
 #include "live/message_lines.h"
+#include "live/state_folder.h"
 #include "report/number_text.h"
 
 namespace varpulis::app {
@@ -23,9 +23,10 @@ std::string entries_text(std::uint64_t first, std::uint64_t last) {
 
 Result<std::optional<StoredJournal>> stored_journal(const std::string& folder) {
   StoredJournal stored;
-  stored.folder = folder + std::string(journal_folder);
+  stored.folder = folder + std::string(live::journal_folder);
   std::vector<std::string> damaged;
-  VARPULIS_TRY(const std::optional<live::Checkpoint> newest, live::CheckpointFolder(folder, run_name).latest(damaged));
+  VARPULIS_TRY(const std::optional<live::Checkpoint> newest,
+               live::CheckpointFolder(folder, live::run_name).latest(damaged));
   std::uint64_t left = 0;
   if (newest) {
     const live::KnownPlaces known = live::known_places(newest->inputs);
@@ -48,7 +49,7 @@ Result<std::optional<StoredJournal>> stored_journal(const std::string& folder) {
   };
   const auto see = [&](const journal::Entry& entry) {
     if (entry.number >= expected) expect(entry.number);
-    if (entry.kind == live::receipt_entry) return;  // no input: a repair loses nothing with it
+    if (!live::is_input(entry.kind)) return;  // a repair loses nothing with it
     const bool is_behind = entry.number > stored.seen || (entry.number == stored.seen && left > 0);
     ++stored.entries;
     stored.entries_behind += is_behind ? 1 : 0;
@@ -68,7 +69,7 @@ Result<std::optional<StoredJournal>> stored_journal(const std::string& folder) {
     stored.messages_behind += is_behind ? messages : 0;
   };
   if (stored.is_there) {
-    VARPULIS_TRY(stored.survey, journal::survey(*journal::system_disk(), stored.folder, journal_program, see));
+    VARPULIS_TRY(stored.survey, journal::survey(*journal::system_disk(), stored.folder, live::journal_program, see));
   }
   expect(std::max(stored.survey.next, stored.seen + 1));
   return std::optional(std::move(stored));
@@ -140,7 +141,8 @@ std::string record_excerpt(const std::string& folder, std::uint64_t entry, std::
   const auto see = [&](const journal::Entry& each) {
     if (each.number == entry) excerpt = live::record_excerpt(each, left);
   };
-  if (!journal::survey(*journal::system_disk(), folder + std::string(journal_folder), journal_program, see)) return {};
+  if (!journal::survey(*journal::system_disk(), folder + std::string(live::journal_folder), live::journal_program, see))
+    return {};
   return excerpt;
 }
 

@@ -29,7 +29,6 @@ class Written final : public engine::OutputSink, public Outlets {
   void end_epoch(const engine::HandedOut& so_far) override { handed_out = so_far; }
 
   Result<bool> pass_on(bool at_once) override;
-  Result<bool> is_settled() override { return !is_on_its_way; }
   Result<bool> secure(std::uint64_t position) override;
   Result<std::vector<OutputPlace>> places() override;
   Result<void> go_back(const std::vector<OutputPlace>& places) override;
@@ -42,7 +41,6 @@ class Written final : public engine::OutputSink, public Outlets {
   engine::HandedOut handed_out;
   std::size_t bytes_max = SIZE_MAX;  // that the disk has room for
   bool is_read = true;
-  bool is_on_its_way = false;  // something that was written
 
  private:
   Result<void> flush();

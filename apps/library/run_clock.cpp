@@ -1,4 +1,4 @@
-#include "apps/varpulis/cli/run_clock.h"
+#include "library/run_clock.h"
 
 #include <chrono>
 #include <thread>
@@ -8,7 +8,7 @@
 #include "base/mutex.h"
 #include "live/calendar.h"
 
-namespace varpulis::app {
+namespace varpulis {
 namespace {
 
 Mutex calendar_mutex;
@@ -60,4 +60,4 @@ bool RunClock::wait_until(std::int64_t moment) {
   return false;
 }
 
-}  // namespace varpulis::app
+}  // namespace varpulis

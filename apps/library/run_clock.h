@@ -5,7 +5,7 @@
 
 #include "base/clock.h"
 
-namespace varpulis::app {
+namespace varpulis {
 
 /// The machine's clock; Ctrl-C ends its waiting.
 class RunClock final : public Clock {
@@ -27,4 +27,4 @@ class RunClock final : public Clock {
 /// Looks at it, and says what has happened to it since the last call. To be called several times a second.
 [[nodiscard]] std::vector<std::string> clock_news();
 
-}  // namespace varpulis::app
+}  // namespace varpulis

@@ -1,11 +1,12 @@
-#include "apps/varpulis/input/program_files.h"
+#include "live/program_files.h"
 
 #include <algorithm>
 #include <charconv>
 
+#include "journal/crc32c.h"
 #include "sema/secret_places.h"
 
-namespace varpulis::app {
+namespace varpulis::live {
 namespace {
 
 constexpr std::string_view packed_heading = "varpulis program 1\n", blank_characters = " \t\r\n";
@@ -43,48 +44,35 @@ std::vector<Piece> pieces_of(std::string_view program, const catalog::Catalog& c
   return pieces;
 }
 
-/// The program and what it imports, with its secrets.
-Result<std::vector<ProgramFiles::File>> texts_of(const ProgramText& program, const Session& session) {
-  std::vector<ProgramFiles::File> files = {{.name = program.name, .text = program.text}};
-  const std::vector<std::string> names = files_of(program, session);
-  for (std::size_t i = 1; i < names.size(); ++i) {
-    VARPULIS_TRY(std::string text, program.read_import(names[i]));
-    files.push_back({.name = names[i], .text = std::move(text)});
-  }
-  return files;
-}
-
 }  // namespace
 
-Result<ProgramFiles> ProgramFiles::of(const ProgramText& program, const Session& session) {
-  ProgramFiles kept;
-  VARPULIS_TRY(kept.files, texts_of(program, session));
-  for (File& file : kept.files) file.text = sema::without_secrets(file.text, session.catalog);
-  return kept;
+std::string ProgramFiles::mark(std::string_view release) const {
+  std::uint32_t mark = journal::crc32c(release);
+  for (const File& file : files) mark = journal::crc32c(file.text, mark);
+  return fmt::format("{:08x}", mark);
 }
 
-ProgramText ProgramFiles::program() const {
-  auto imports = std::make_shared<std::map<std::string, std::string>>();
-  for (std::size_t i = 1; i < files.size(); ++i) imports->emplace(files[i].name, files[i].text);
-  return {.name = files.front().name, .text = files.front().text, .imports = std::move(imports)};
+ProgramFiles ProgramFiles::without_secrets(const catalog::Catalog& catalog) const {
+  ProgramFiles kept = *this;
+  for (File& file : kept.files) file.text = sema::without_secrets(file.text, catalog);
+  return kept;
 }
 
 bool ProgramFiles::is_like(const ProgramFiles& other) const {
   return std::ranges::equal(files, other.files, {}, &File::text, &File::text);
 }
 
-Result<ProgramText> ProgramFiles::program_with_secrets_of(const ProgramText& other, const Session& session) const {
-  VARPULIS_TRY(const std::vector<File> others, texts_of(other, session));
+Result<ProgramFiles> ProgramFiles::with_secrets_of(const ProgramFiles& other, const catalog::Catalog& catalog) const {
   std::map<std::string, std::string_view> known;
-  for (const File& file : others) {
-    for (const Piece& piece : pieces_of(file.text, session.catalog)) {
+  for (const File& file : other.files) {
+    for (const Piece& piece : pieces_of(file.text, catalog)) {
       if (piece.has_secrets) known.emplace(piece.cleaned, piece.text);
     }
   }
   ProgramFiles complete = *this;
   for (File& file : complete.files) {
     std::string text;
-    for (const Piece& piece : pieces_of(file.text, session.catalog)) {
+    for (const Piece& piece : pieces_of(file.text, catalog)) {
       if (!piece.has_secrets) {
         text += piece.text;
         continue;
@@ -98,7 +86,7 @@ Result<ProgramText> ProgramFiles::program_with_secrets_of(const ProgramText& oth
     }
     file.text = std::move(text);
   }
-  return complete.program();
+  return complete;
 }
 
 std::string ProgramFiles::packed() const {
@@ -125,4 +113,4 @@ Result<ProgramFiles> ProgramFiles::unpacked(std::string_view packed) {
   return kept;
 }
 
-}  // namespace varpulis::app
+}  // namespace varpulis::live

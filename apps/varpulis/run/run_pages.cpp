@@ -1,0 +1,31 @@
+#include "apps/varpulis/run/run_pages.h"
+
+#include "sema/secret_places.h"
+
+namespace varpulis::app {
+
+RunPages::RunPages(const Invocation& invocation, const About& about, const plan::Plan& plan, engine::OutputSink& next,
+                   live::Instance::Options& options, const Session& session)
+    : first_(&next) {
+  if (invocation.has("report")) {
+    report::RunFacts facts{.command = std::string(about.command),
+                           .title = invocation.text("title"),
+                           .program_name = about.program.name,
+                           .program_text = sema::without_secrets(about.program.text, session.catalog),
+                           .inputs = about.inputs,
+                           .diagnostics = about.findings};
+    first_ = &report_.emplace(invocation.text("report"), std::move(facts), plan, *first_, about.tells_clock).sink();
+  }
+  if (invocation.has("html")) {
+    first_ = &alerts_.emplace(invocation.text("html"), plan, *first_, options.engine.stage_observer).sink();
+    options.engine.stage_observer = alerts_->observer();
+  }
+  if (!report_ && !alerts_) return;
+  options.steps.before_epoch = [this, others = std::move(options.steps.before_epoch)](const data::Epoch& epoch) {
+    if (report_) report_->look_at(epoch);
+    if (alerts_) alerts_->look_at(epoch);
+    if (others) others(epoch);
+  };
+}
+
+}  // namespace varpulis::app

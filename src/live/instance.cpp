@@ -1,0 +1,143 @@
+#include "live/instance.h"
+
+#include "live/input_declarations.h"
+#include "live/instance_exit.h"
+
+namespace varpulis::live {
+
+Instance::Instance(std::shared_ptr<const plan::Plan> plan, Surroundings surroundings, Options options)
+    : plan_(std::move(plan)),
+      surroundings_(std::move(surroundings)),
+      options_(std::move(options)),
+      exit_(std::make_unique<Exit>(*this)) {}
+
+Instance::~Instance() = default;
+
+Result<std::unique_ptr<Instance>> Instance::open(std::shared_ptr<const plan::Plan> plan, Surroundings surroundings,
+                                                 Options options) {
+  std::unique_ptr<Instance> made(new Instance(std::move(plan), std::move(surroundings), std::move(options)));
+  const Surroundings& around = made->surroundings_;
+  Options& how = made->options_;
+  if (around.journal != nullptr && how.intake && how.opens_sinks) {
+    const bool keeps = how.intake->keeps;
+    how.engine.answers = &made->answers_.emplace(
+        *around.journal, AnswerJournal::Options{.reads = asks_others(*made->plan_), .keeps = keeps});
+    // Answers stand in the journal in the order of their epochs only if threads do not run ahead.
+    how.steps.answers_at_once = true;
+    if (keeps) made->receipts_.emplace(*around.journal, *around.clock, around.cleaned);
+  }
+  if (around.tell) how.engine.late_observer = &made->late_events_;
+  if (how.steps.is_live) made->late_renewed_at_ = around.clock->now();
+  if (how.intake) { VARPULIS_TRY(made->intake_, made->open_intake(*made->plan_)); }
+  made->input_.forward_to(made->intake_ ? made->intake_.get() : how.reader.get());
+  VARPULIS_TRY(made->ports_, made->open_ports(*made->plan_));
+  made->deployment_.emplace(
+      made->make_engine(made->plan_),
+      live::Surroundings{.clock = around.clock, .outlets = made->exit_.get(), .checkpoints = around.checkpoints},
+      how.steps);
+  return made;
+}
+
+Result<std::unique_ptr<Intake>> Instance::open_intake(const plan::Plan& plan) {
+  Intake::Options options = *options_.intake;
+  use_declarations(options.input, plan);
+  options.input.bad_records = surroundings_.dead_letters;
+  options.journal = surroundings_.journal;
+  options.host = {.identity = surroundings_.identity, .permissions = surroundings_.permissions};
+  options.receipts = receipts_ ? &*receipts_ : nullptr;
+  options.answers = answers_ ? &*answers_ : nullptr;
+  options.taking = &taking_;
+  return Intake::open(plan, *surroundings_.catalog, *surroundings_.clock, std::move(options));
+}
+
+Result<std::optional<SinkPorts>> Instance::open_ports(const plan::Plan& plan) {
+  if (!options_.opens_sinks) return std::optional<SinkPorts>();
+  const auto say = [this](std::string_view text) { tell(text); };
+  const catalog::SinkHost host{.show = surroundings_.show ? surroundings_.show : say,
+                               .tell = say,
+                               .identity = surroundings_.identity,
+                               .permissions = surroundings_.permissions};
+  VARPULIS_TRY(SinkPorts ports, SinkPorts::open(plan, *surroundings_.catalog, host, *surroundings_.clock,
+                                                receipts_ ? &*receipts_ : nullptr));
+  return std::optional(std::move(ports));
+}
+
+std::unique_ptr<engine::Engine> Instance::make_engine(std::shared_ptr<const plan::Plan> plan) {
+  return std::make_unique<engine::Engine>(std::move(plan), options_.engine, *exit_);
+}
+
+Result<void> Instance::pass_on() {
+  deployment_->drain();
+  // A console that is closed ends the next step.
+  VARPULIS_CHECK(exit_->pass_on(true));
+  return {};
+}
+
+bool Instance::is_held_up() const { return exit_->full_until().has_value(); }
+
+std::optional<std::int64_t> Instance::looks_at() const {
+  const std::optional<std::int64_t> look = exit_->looks_at(), retry = exit_->full_until();
+  return look && (!retry || *look < *retry) ? look : retry;
+}
+
+Result<void> Instance::save() {
+  const Result<bool> is_saved = deployment_->save(input_);
+  if (!is_saved) return *(failure_ = is_saved.error());
+  if (!*is_saved)
+    return Error(ErrorCode::unavailable, "the state cannot be saved now: its results have not been written");
+  return {};
+}
+
+Result<void> Instance::check() const {
+  if (failure_) return *failure_;
+  return {};
+}
+
+std::vector<SinkStatistics> Instance::sink_statistics() {
+  return ports_ ? ports_->statistics() : std::vector<SinkStatistics>();
+}
+
+std::vector<std::string> Instance::losses() const { return ports_ ? ports_->losses() : std::vector<std::string>(); }
+
+void Instance::write_dead_letters(bool to_disk) {
+  codec::DeadLetterFile* const file = surroundings_.dead_letters;
+  if (ports_) ports_->hand_over_refused(file);
+  if (file == nullptr) return;
+  // Those that cannot be kept are no reason to stop: they are counted, and that is told once.
+  if (const Result<void> written = ports_ ? ports_->flush_letters(*file, to_disk) : file->flush(to_disk); !written)
+    tell(fmt::format("{}: from here on bad records are only counted", written.error().message()), Severity::warning);
+}
+
+void Instance::tell(std::string_view text, Severity severity) const {
+  if (surroundings_.tell) surroundings_.tell(severity, text);
+}
+
+/// After each step.
+void Instance::tell_news() {
+  if (intake_) {
+    for (const std::string& news : intake_->news()) tell(news);
+  }
+  // The late events of a file are told at its end, so that the notes do not depend on how it is cut into epochs.
+  if (!options_.steps.is_live && !intake_) return;
+  tell_late_events();
+  if (!options_.steps.is_live) return;
+  if (const std::int64_t now = surroundings_.clock->now(); now - late_renewed_at_ >= ns_per_minute) {
+    late_renewed_at_ = now;
+    late_events_.renew();
+  }
+}
+
+void Instance::tell_late_events() {
+  const auto origin = [this](std::uint64_t position) -> std::string {
+    if (intake_) {
+      const std::string members = intake_->origin_at(position);
+      return members.empty() ? members : fmt::format("from {{{}}}", members);
+    }
+    // Ticks of the clock have positions too.
+    const bool counts_events = engine().events() == engine().next_position();
+    return counts_events ? fmt::format("event {} of the input", position + 1) : std::string();
+  };
+  for (const std::string& note : late_events_.take_notes(origin)) tell(note);
+}
+
+}  // namespace varpulis::live

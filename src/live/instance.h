@@ -1,0 +1,175 @@
+#pragma once
+// The one life of a program: it opens its connectors, goes on from what was kept, takes steps, is changed, and ends.
+// `run`, `simulate`, `replay`, the server, scenarios and embedding programs only drive it.
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/diagnostic.h"
+#include "codec/dead_letter.h"
+#include "codec/forwarding_reader.h"
+#include "live/answer_journal.h"
+#include "live/deployment.h"
+#include "live/intake.h"
+#include "live/late_events.h"
+#include "live/sink_ports.h"
+
+namespace varpulis::live {
+
+/// Used by one thread at a time. It never waits for a sink, but in deliver().
+class Instance {
+ public:
+  using Changes = std::vector<plan::StreamChange>;
+
+  /// What the driver hands in. All of it outlives the instance; null where there is no use for it.
+  struct Surroundings {
+    engine::OutputSink& results;                // sees all that leaves the engine, rows for sinks too
+    const catalog::Catalog* catalog = nullptr;  // needed for connectors
+    Clock* clock = nullptr;                     // needed for connectors, checkpoints, and live or paced input
+    Outlets* console = nullptr;                 // where the driver writes `results`: only passed on and secured
+    CheckpointStore* checkpoints = nullptr;
+    journal::ProgramJournal* journal = nullptr;
+    codec::DeadLetterFile* dead_letters = nullptr;
+    std::string identity = {};  // identity.h; empty: nothing is kept
+    catalog::PermissionsPtr permissions = nullptr;
+    std::function<void(Severity, std::string_view)> tell = nullptr;  // a sentence for the operator
+    std::function<void(std::string_view)> show = nullptr;            // what sinks of type `console` write
+    Receipts::Cleaned cleaned = nullptr;
+  };
+
+  struct Options {
+    engine::EngineOptions engine = {};
+    Deployment::Options steps = {};
+    /// The events are those of the connectors of `.from`, read like this; journal, host, bad records and the program's
+    /// declarations are filled in here. None: they are those of `reader`.
+    std::optional<Intake::Options> intake = {};
+    std::unique_ptr<codec::EventReader> reader = nullptr;  // null: the driver feeds deployment() itself
+    bool opens_sinks = false;
+    /// What sinks get in place of rows [begin, begin + count); null: these.
+    std::function<data::Rows(const data::Rows& rows, std::size_t begin, std::size_t count)> rows_for_sinks = nullptr;
+    /// While it says so, epochs begin although a sink has no room; their rows are held for the next checkpoint.
+    std::function<bool()> must_go_on = nullptr;
+
+    /// The input is the rest of the journal, and no time passes. No sink holds it up: the version that follows may be the
+    /// one that mends its address, and sees to the rows in the checkpoint.
+    void only_journal() {
+      intake->is_replay = true;
+      must_go_on = [] { return true; };
+    }
+  };
+
+  /// Errors: a connector cannot be opened. Sources start with the first step behind the journal.
+  [[nodiscard]] static Result<std::unique_ptr<Instance>> open(std::shared_ptr<const plan::Plan> plan,
+                                                              Surroundings surroundings, Options options);
+  /// Without another checkpoint: as if the process had been killed.
+  ~Instance();
+  Instance(const Instance&) = delete;
+  Instance& operator=(const Instance&) = delete;
+
+  /// As in Deployment, with the instance's own input.
+  [[nodiscard]] Result<bool> resume() { return deployment_->resume(input_); }
+  [[nodiscard]] Result<Deployment::Step> step() { return deployment_->step(input_); }
+  /// Hands on what is held back, without taking anything.
+  [[nodiscard]] Result<void> pass_on();
+  /// Whether a sink has no room, so that step() takes nothing.
+  [[nodiscard]] bool is_held_up() const;
+  /// When pass_on() has something to do again, as Clock::now(); none: never.
+  [[nodiscard]] std::optional<std::int64_t> looks_at() const;
+  /// Saves a checkpoint, with the rows that sinks still lack. Errors: it is not there; see check().
+  [[nodiscard]] Result<void> save();
+
+  // instance_changes.cpp: between two steps, once resume() is true.
+  /// A reload is a transaction. This opens all that the other version needs, gives it the state, and saves a checkpoint;
+  /// then the driver stores the version, and calls commit() or roll_back() before anything else. On error this version
+  /// goes on, unless check() fails.
+  [[nodiscard]] Result<void> prepare(std::shared_ptr<const plan::Plan> plan);
+  /// The other version runs, and check() says whether it can go on.
+  [[nodiscard]] Changes commit();
+  void roll_back();
+  /// All of it at once, for drivers that may wait for `keep`, which stores the version.
+  [[nodiscard]] Result<Changes> reload(std::shared_ptr<const plan::Plan> plan,
+                                       const std::function<Result<void>()>& keep = nullptr);
+  /// Whether that version has another intake(). Then this one must get no guests from prepare() on.
+  [[nodiscard]] bool changes_sources(const plan::Plan& plan) const;
+  /// The state becomes that of a snapshot of an engine; events go on from where the input is. Errors as of prepare().
+  [[nodiscard]] Result<void> restore(std::string_view snapshot);
+  /// Why a change or a checkpoint has left it unable to go on.
+  [[nodiscard]] Result<void> check() const;
+
+  // instance_end.cpp: after Deployment::end(), or after an error.
+  /// Behind the end of the input it waits for all rows, as long as the clock lets it. Otherwise it waits while rows
+  /// arrive; `is_hurried`: for no sink that fails, and for the others only some seconds.
+  [[nodiscard]] Result<void> deliver(bool is_hurried);
+  struct Closed {
+    bool is_saved = true;           // false: the console is closed, so the next run has to give out the same again
+    std::vector<std::string> kept;  // for which sinks of `.to` the checkpoint has rows, a sentence each
+    std::vector<std::string> kept_alerts;
+  };
+  /// Saves the last checkpoint if `saves`. Errors: also that rows are lost, because no state is kept.
+  [[nodiscard]] Result<Closed> close(bool saves);
+  /// Deployment::end() with all left open, deliver() and close().
+  [[nodiscard]] Result<Closed> stop();
+  /// After a failure: closes the sources, so that their other sides do not send into the void. Rows still go to sinks.
+  void close_input();
+  /// Then frees the state, which checkpoints and journal still have.
+  void drop_state() { deployment_.reset(); }
+
+  [[nodiscard]] const std::shared_ptr<const plan::Plan>& plan() const { return plan_; }
+  [[nodiscard]] bool has_state() const { return deployment_.has_value(); }
+  [[nodiscard]] Deployment& deployment() { return *deployment_; }
+  [[nodiscard]] const Deployment& deployment() const { return *deployment_; }
+  [[nodiscard]] engine::Engine& engine() { return deployment_->engine(); }
+  /// Stays the same object when the sources change.
+  [[nodiscard]] codec::EventReader& input() { return input_; }
+  /// Null: the events are not those of connectors, or the input is closed.
+  [[nodiscard]] Intake* intake() { return intake_.get(); }
+  [[nodiscard]] const Taking& taking() const { return taking_; }
+  [[nodiscard]] std::vector<SinkStatistics> sink_statistics();
+  /// What has not reached sinks, a line each.
+  [[nodiscard]] std::vector<std::string> losses() const;
+  /// What could not be read, or was refused, so far is in the file of dead letters.
+  void write_dead_letters(bool to_disk = false);
+
+ private:
+  class Exit;
+  /// What prepare() has opened.
+  struct Successor {
+    std::shared_ptr<const plan::Plan> plan;
+    std::unique_ptr<Intake> intake;  // null: the same one goes on
+    std::optional<SinkPorts> ports;
+    std::unique_ptr<engine::Engine> engine;
+    Changes changes;
+  };
+
+  Instance(std::shared_ptr<const plan::Plan> plan, Surroundings surroundings, Options options);
+  [[nodiscard]] Result<std::unique_ptr<Intake>> open_intake(const plan::Plan& plan);
+  [[nodiscard]] Result<std::optional<SinkPorts>> open_ports(const plan::Plan& plan);
+  [[nodiscard]] std::unique_ptr<engine::Engine> make_engine(std::shared_ptr<const plan::Plan> plan);
+  [[nodiscard]] Result<void> load_into(Successor& next);
+  [[nodiscard]] Result<void> start_sources(Successor& next);
+  void tell(std::string_view text, Severity severity = Severity::note) const;
+  void tell_news();
+  void tell_late_events();
+
+  std::shared_ptr<const plan::Plan> plan_;
+  const Surroundings surroundings_;
+  Options options_;
+
+  // Each part stands before those that use it.
+  Taking taking_;
+  LateEvents late_events_;
+  std::int64_t late_renewed_at_ = 0;  // by the clock
+  std::optional<AnswerJournal> answers_;
+  std::optional<Receipts> receipts_;
+  std::unique_ptr<Intake> intake_;
+  codec::ForwardingReader input_;
+  std::optional<SinkPorts> ports_;
+  std::unique_ptr<Exit> exit_;
+  std::optional<Deployment> deployment_;
+  std::optional<Successor> successor_;
+  std::optional<Error> failure_;
+};
+
+}  // namespace varpulis::live

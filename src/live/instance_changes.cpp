@@ -1,0 +1,94 @@
+// Another version of a program, or another state, takes the place of the one that runs.
+#include "base/assert.h"
+#include "live/instance.h"
+
+namespace varpulis::live {
+
+bool Instance::changes_sources(const plan::Plan& plan) const { return intake_ && !Intake::asks_the_same(*plan_, plan); }
+
+Result<void> Instance::prepare(std::shared_ptr<const plan::Plan> plan) {
+  VARPULIS_ASSERT(!successor_);
+  VARPULIS_CHECK(pass_on());
+  Successor next{.plan = std::move(plan)};
+  if (changes_sources(*next.plan)) { VARPULIS_TRY(next.intake, open_intake(*next.plan)); }
+  VARPULIS_TRY(next.ports, open_ports(*next.plan));
+  VARPULIS_CHECK(load_into(next));
+  // Whichever version a crash leaves stored, it gets no event that this one has taken.
+  VARPULIS_CHECK(save());
+  const Result<void> started = intake_ ? start_sources(next) : Result<void>();
+  successor_.emplace(std::move(next));
+  if (started) return {};
+  roll_back();
+  return Error(ErrorCode::unavailable, started.error().message());
+}
+
+Result<void> Instance::load_into(Successor& next) {
+  const std::string state = engine().save();
+  next.engine = make_engine(next.plan);
+  Result<Changes> changes = next.engine->load(state);
+  if (!changes && changes.error().code() == ErrorCode::version_mismatch) {
+    // load() takes a version that has none of the streams for another program's; a reload may replace all of them.
+    next.engine = make_engine(plan_);
+    VARPULIS_CHECK(next.engine->load(state));
+    changes = next.engine->reload(next.plan);
+  }
+  VARPULIS_TRY(next.changes, std::move(changes));
+  return {};
+}
+
+/// Nothing that came is lost, and nothing is read twice.
+Result<void> Instance::start_sources(Successor& next) {
+  if (!next.intake) return intake_->start();
+  // The sources that run are closed first: the others may listen at the same address, or give a broker the same name.
+  VARPULIS_TRY(const bool is_kept, intake_->hand_over());
+  if (!is_kept)
+    return Error(ErrorCode::unavailable,
+                 "the journal has no room for what has come: make some on the disk, and try again");
+  VARPULIS_CHECK(next.intake->take_over_from(*intake_));
+  return next.intake->start();
+}
+
+Instance::Changes Instance::commit() {
+  Successor next = std::move(*successor_);
+  successor_.reset();
+  if (next.intake) {
+    tell_news();
+    intake_ = std::move(next.intake);
+    input_.forward_to(intake_.get());
+  } else if (intake_) {
+    intake_->use(*next.plan);
+  }
+  deployment_->replace(std::move(next.engine));
+  if (ports_) ports_->change_to(std::move(*next.ports));
+  plan_ = std::move(next.plan);
+  // The checkpoint before does not know where the files end that this version alone writes to.
+  if (const Result<void> saved = save(); !saved) failure_ = saved.error();
+  return std::move(next.changes);
+}
+
+void Instance::roll_back() {
+  const bool had_other_sources = successor_->intake != nullptr;
+  successor_.reset();  // first: its sources may hold an address that those of this version need
+  if (!had_other_sources || !intake_) return;
+  if (const Result<void> restarted = intake_->start(); !restarted) failure_ = restarted.error();
+}
+
+Result<Instance::Changes> Instance::reload(std::shared_ptr<const plan::Plan> plan,
+                                           const std::function<Result<void>()>& keep) {
+  VARPULIS_CHECK(prepare(std::move(plan)));
+  const Result<void> kept = keep ? keep() : Result<void>();
+  if (kept) return commit();
+  roll_back();
+  return kept.error();
+}
+
+Result<void> Instance::restore(std::string_view snapshot) {
+  VARPULIS_CHECK(pass_on());
+  VARPULIS_CHECK(deployment_->restore(make_engine(plan_), snapshot));
+  if (answers_) answers_->forget_all();
+  // Without the checkpoint a crash would bring back the state before, and give it the events that come now.
+  if (const Result<void> saved = save(); !saved) failure_ = saved.error();
+  return check();
+}
+
+}  // namespace varpulis::live

@@ -1,0 +1,98 @@
+#include "live/instance_exit.h"
+
+namespace varpulis::live {
+
+engine::OutputSink& Instance::Exit::results() {
+  std::optional<AnswerJournal>& answers = instance_.answers_;
+  if (answers && answers->has_unsafe() && !withholds_ && !answers->make_safe()) {
+    // A recovery could give other rows under the same numbers.
+    withholds_ = true;
+    instance_.ports_->withhold(true);
+  }
+  return instance_.surroundings_.results;
+}
+
+void Instance::Exit::write(std::size_t sink, const data::Rows& rows, std::size_t begin, std::size_t count) {
+  results().write(sink, rows, begin, count);
+  if (!instance_.ports_) return;
+  if (!instance_.options_.rows_for_sinks) return instance_.ports_->write(sink, rows, begin, count);
+  const data::Rows own = instance_.options_.rows_for_sinks(rows, begin, count);
+  instance_.ports_->write(sink, own, 0, own.size());
+}
+
+void Instance::Exit::note_checkpoint() {
+  instance_.answers_->note_checkpoint();
+  withholds_ = false;
+  instance_.ports_->withhold(false);
+}
+
+Result<void> Instance::Exit::check() const {
+  const journal::ProgramJournal* const journal = instance_.surroundings_.journal;
+  if (journal != nullptr && journal->is_fenced()) return journal->check();
+  if (instance_.answers_) VARPULIS_CHECK(instance_.answers_->check());
+  return instance_.check();
+}
+
+Result<bool> Instance::Exit::pass_on(bool at_once) {
+  instance_.tell_news();
+  Outlets* const console = instance_.surroundings_.console;
+  VARPULIS_TRY(const bool is_read, console == nullptr ? Result<bool>(true) : console->pass_on(at_once));
+  VARPULIS_CHECK(check());
+  if (instance_.ports_) {
+    VARPULIS_CHECK(instance_.ports_->pass_on(at_once));
+    instance_.ports_->hand_over_refused(instance_.surroundings_.dead_letters);
+  }
+  if (at_once) instance_.write_dead_letters();
+  // What the end of the input closes may ask at the position of the last event.
+  const std::uint64_t next = instance_.answers_ && instance_.has_state() ? instance_.engine().next_position() : 0;
+  if (next > 0) instance_.answers_->forget_before(next - 1);
+  return is_read;
+}
+
+std::optional<std::int64_t> Instance::Exit::full_until() const {
+  const std::optional<std::int64_t> until = instance_.ports_ ? instance_.ports_->retries_at() : std::nullopt;
+  return until && instance_.options_.must_go_on && instance_.options_.must_go_on() ? std::nullopt : until;
+}
+
+std::optional<std::int64_t> Instance::Exit::looks_at() const {
+  const std::optional<std::int64_t> ports = instance_.ports_ ? instance_.ports_->looks_at() : std::nullopt;
+  const std::optional<std::int64_t> receipts = instance_.receipts_ ? instance_.receipts_->looks_at() : std::nullopt;
+  return ports && (!receipts || *ports < *receipts) ? ports : receipts;
+}
+
+Result<bool> Instance::Exit::secure(std::uint64_t position) {
+  VARPULIS_CHECK(check());
+  if (Outlets* const console = instance_.surroundings_.console) {
+    VARPULIS_TRY(const bool is_read, console->secure(position));
+    if (!is_read) return false;
+  }
+  if (instance_.ports_) VARPULIS_CHECK(instance_.ports_->settle());
+  instance_.write_dead_letters(true);
+  return true;
+}
+
+Result<std::vector<OutputPlace>> Instance::Exit::places() {
+  return instance_.ports_ ? instance_.ports_->places() : std::vector<OutputPlace>();
+}
+
+Result<void> Instance::Exit::go_back(const std::vector<OutputPlace>& places) {
+  return instance_.ports_ ? instance_.ports_->go_back(places) : Result<void>();
+}
+
+std::vector<OutputPlace> Instance::Exit::unsent() {
+  if (!instance_.ports_) return {};
+  std::vector<OutputPlace> rows = instance_.ports_->unsent();
+  // What was refused meanwhile is not among them.
+  instance_.write_dead_letters(true);
+  return rows;
+}
+
+void Instance::Exit::take_up(const std::vector<OutputPlace>& unsent) {
+  if (instance_.ports_) instance_.ports_->take_up(unsent);
+}
+
+void Instance::Exit::repeat(const std::vector<OutputPlace>& places) {
+  if (instance_.ports_) instance_.ports_->repeat(places);
+}
+
+}  // namespace varpulis::live

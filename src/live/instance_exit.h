@@ -1,0 +1,48 @@
+#pragma once
+// All that leaves an instance passes here: to its driver, to sinks, to the file of dead letters, into checkpoints.
+#include "live/instance.h"
+
+namespace varpulis::live {
+
+class Instance::Exit final : public engine::OutputSink, public Outlets {
+ public:
+  explicit Exit(Instance& instance) : instance_(instance) {}
+
+  void output(const data::Rows& rows, std::size_t begin, std::size_t count) override {
+    results().output(rows, begin, count);
+  }
+  void print(std::string_view line) override { results().print(line); }
+  void log(catalog::LogLevel level, std::string_view stream, std::string_view line) override {
+    results().log(level, stream, line);
+  }
+  void alert(std::string_view stream, std::string_view message, std::string_view webhook) override {
+    results().alert(stream, message, webhook);
+  }
+  void alert_origin(std::uint64_t root, EventTime time) override { results().alert_origin(root, time); }
+  void warning(std::string_view stream, std::string_view message) override { results().warning(stream, message); }
+  void match(const catalog::MatchRecord& record) override { results().match(record); }
+  void write(std::size_t sink, const data::Rows& rows, std::size_t begin, std::size_t count) override;
+  void end_epoch(const engine::HandedOut& so_far) override { instance_.surroundings_.results.end_epoch(so_far); }
+
+  [[nodiscard]] Result<bool> pass_on(bool at_once) override;
+  [[nodiscard]] std::optional<std::int64_t> full_until() const override;
+  [[nodiscard]] std::optional<std::int64_t> looks_at() const override;
+  [[nodiscard]] Result<bool> secure(std::uint64_t position) override;
+  [[nodiscard]] bool awaits_checkpoint() const override { return withholds_ && instance_.answers_->check().ok(); }
+  void note_checkpoint() override;
+  [[nodiscard]] Result<std::vector<OutputPlace>> places() override;
+  [[nodiscard]] Result<void> go_back(const std::vector<OutputPlace>& places) override;
+  [[nodiscard]] std::vector<OutputPlace> unsent() override;
+  void take_up(const std::vector<OutputPlace>& unsent) override;
+  void repeat(const std::vector<OutputPlace>& places) override;
+
+ private:
+  /// The driver's sink, once the answers are safe on which the next result may depend.
+  [[nodiscard]] engine::OutputSink& results();
+  [[nodiscard]] Result<void> check() const;
+
+  Instance& instance_;
+  bool withholds_ = false;  // rows from sinks, because answers behind them are not safe
+};
+
+}  // namespace varpulis::live

@@ -1,0 +1,151 @@
+#include "live/state_folder.h"
+
+#include <cstring>
+#include <filesystem>
+
+#include <unistd.h>
+
+#include "live/identity.h"
+
+namespace varpulis::live {
+namespace {
+
+std::string repair_remedy(const std::string& folder) {
+  return fmt::format(
+      ". Put back a copy of {}; or `varpulis state repair {} --accept-loss` says what is lost, and the program goes on "
+      "with the rest",
+      folder, folder);
+}
+
+}  // namespace
+
+Result<void> finish_repair(const std::string& folder) {
+  namespace fs = std::filesystem;
+  std::error_code error;
+  const std::string made = folder + std::string(new_journal_folder), journal = folder + std::string(journal_folder);
+  // Without an old one beside it, it was still being made.
+  if (fs::exists(journal, error) || !fs::exists(made, error) ||
+      !fs::exists(folder + std::string(damaged_journal_folder) + "-1", error))
+    return {};
+  const std::unique_ptr<journal::Disk> disk = journal::system_disk();
+  VARPULIS_CHECK(disk->rename(made, journal));
+  return disk->sync_folder(folder);
+}
+
+Result<std::unique_ptr<StateFolder>> StateFolder::open(Options options, const ProgramFiles& version, Clock& clock) {
+  std::unique_ptr<StateFolder> state(new StateFolder(std::move(options)));
+  const Options& how = state->options_;
+  VARPULIS_CHECK(state->take_folder());
+  if (!how.is_live) return state;
+  VARPULIS_CHECK(finish_repair(how.folder));
+  if (how.chance) {
+    VARPULIS_TRY(state->identity_, identity_in(how.folder, [&how] { return fmt::format("{:016x}", how.chance()); }));
+  }
+  // What an earlier run has put into a journal is taken first, whatever this one does.
+  std::error_code error;
+  if (!how.keeps_messages && !std::filesystem::exists(how.folder + std::string(journal_folder), error)) return state;
+  VARPULIS_CHECK(state->open_journal(clock));
+  state->mark_ = version.mark(how.release);
+  VARPULIS_CHECK(state->look_back());
+  return state;
+}
+
+/// Two programs in one folder would each take the other's checkpoints for their own.
+Result<void> StateFolder::take_folder() {
+  const std::string& folder = options_.folder;
+  const bool is_live = options_.is_live;
+  std::error_code error;
+  std::filesystem::create_directories(folder, error);
+  if (error && is_live)
+    return Error(ErrorCode::io, fmt::format("cannot make the folder {}: {}: choose another one for the state", folder,
+                                            error.message()));
+  if (::access(folder.c_str(), R_OK | W_OK | X_OK) != 0) {
+    if (!is_live) return {};  // what it has can be read, perhaps
+    return Error(ErrorCode::permission_denied,
+                 fmt::format("cannot use the folder {}: {}: the program has to read and write there", folder,
+                             std::strerror(errno)));
+  }
+  Result<journal::Disk::Locked> locked = disk_->lock(folder + "/lock");
+  if (!locked) return is_live ? Result<void>(locked.error()) : Result<void>();
+  lock_ = std::move(locked->lock);
+  if (lock_) return {};
+  const std::string holder = locked->holder == 0 ? "another process" : fmt::format("process {}", locked->holder);
+  if (is_live)
+    return Error(ErrorCode::unavailable,
+                 fmt::format("{} is in use by {}: stop that first, or choose another folder", folder, holder));
+  options_.tell(Severity::warning, fmt::format("{} is also in use by {}, and each goes on from the other's "
+                                               "checkpoints: give each a folder of its own",
+                                               folder, holder));
+  return {};
+}
+
+Result<void> StateFolder::open_journal(Clock& clock) {
+  const std::string& folder = options_.folder;
+  Result<std::unique_ptr<journal::Journal>> opened =
+      journal::Journal::open(*disk_, folder + std::string(journal_folder), {.now = [&clock] { return clock.now(); }});
+  if (!opened && opened.error().code() == ErrorCode::invalid_data)
+    return Error(ErrorCode::invalid_data, opened.error().message() + repair_remedy(folder));
+  VARPULIS_TRY(journal_, std::move(opened));
+  syncs_ = std::make_unique<journal::SyncThread>(*journal_, options_.sync_interval);
+  entries_ = journal::SharedJournal(*journal_, syncs_.get()).take(journal_program);
+  if (const std::uint64_t cut = journal_->opened().cut_bytes; cut > 0) {
+    options_.tell(Severity::note, fmt::format("the last {} bytes of the journal in {} were not complete and are cut "
+                                              "off; the other side was not told that they are safe",
+                                              cut, folder));
+  }
+  return {};
+}
+
+Result<void> StateFolder::look_back() {
+  VARPULIS_TRY(past_, live::look_back(options_.folder, mark_, *entries_));
+  if (!past_.note || past_.note->signal == 0) return {};
+  const char* const signal = ::strsignal(past_.note->signal);
+  if (past_.ends_again) {
+    const std::string record = past_.record.empty() ? fmt::format("entry {} of the journal", past_.note->first)
+                                                    : fmt::format("the record `{}`", past_.record);
+    return Error(ErrorCode::invalid_data,
+                 fmt::format("the program crashed ({}) whenever it took {}. `varpulis state skip {}` makes that a bad "
+                             "record, and the program goes on behind it; a changed program, or another release, tries "
+                             "it again",
+                             signal, record, options_.folder));
+  }
+  options_.tell(Severity::note, fmt::format("the program had crashed ({}); what it was taking then is taken one by "
+                                            "one, to find out which record it was",
+                                            signal));
+  return {};
+}
+
+void StateFolder::set(Instance::Surroundings& surroundings, Instance::Options& options) {
+  surroundings.checkpoints = &checkpoints_;
+  surroundings.journal = entries_.get();
+  surroundings.identity = identity_;
+  if (!options.intake) return;
+  options.intake->keeps = options_.keeps_messages;
+  past_.set(*options.intake);
+}
+
+std::optional<CrashNote> StateFolder::crash_note(const Instance& instance) const {
+  if (!entries_) return std::nullopt;
+  return CrashNote(options_.folder, mark_, instance.taking());
+}
+
+Error StateFolder::with_remedy(Error error, const Intake& intake) const {
+  const std::string& folder = options_.folder;
+  if (error.code() == ErrorCode::limit_exceeded)
+    return {error.code(), error.message() + ". Make room there; the next start goes on where the newest checkpoint is"};
+  if (intake.lacks_entries()) return {error.code(), error.message() + repair_remedy(folder)};
+  if (!intake.refused() || !entries_) return error;
+  const JournalRecord& record = *intake.refused();
+  const StopNote note{.first = record.entry,
+                      .last = record.entry,
+                      .left = record.left,
+                      .is_alone = true,
+                      .signal = 0,
+                      .program = mark_};
+  if (const Result<void> written = write_stop_note(folder, note); !written) return error;
+  return {error.code(),
+          fmt::format("{}; it comes again with the next start, unless `varpulis state skip {}` makes it a bad record",
+                      error.message(), folder)};
+}
+
+}  // namespace varpulis::live

@@ -1,0 +1,73 @@
+// One version of a program after another: each takes what came to it, then there is a checkpoint, and only then the
+// next one begins.
+#include <filesystem>
+
+#include "base/text_file.h"
+#include "live/state_folder.h"
+
+namespace varpulis::live {
+
+Result<void> StateFolder::begin_version(const ProgramFiles& version, const catalog::Catalog& catalog,
+                                        const Earlier& earlier) {
+  if (!entries_) return {};
+  const Result<std::optional<ProgramFiles>> kept = kept_version();
+  if (kept && *kept && (*kept)->is_like(version.without_secrets(catalog))) return {};
+  VARPULIS_TRY(const bool has_more, has_uncovered_input());
+  // Folders of older releases do not say which version it was.
+  if (!has_more || (kept && !*kept)) return keep_version(version, catalog);
+
+  const auto compile = [&]() -> Result<std::shared_ptr<const plan::Plan>> {
+    if (!kept) return kept.error();
+    if (past_.note) return Error(ErrorCode::unavailable, "as it was, it had ended at that");
+    VARPULIS_TRY(const ProgramFiles complete, (*kept)->with_secrets_of(version, catalog));
+    mark_ = complete.mark(options_.release);
+    Result<std::shared_ptr<const plan::Plan>> plan = earlier.compile(complete);
+    if (plan) return plan;
+    return Error(plan.error().code(), "as it was, it cannot be run any more: " + plan.error().message());
+  };
+  const std::string& name = version.files.front().name;
+  const Result<std::shared_ptr<const plan::Plan>> plan = compile();
+  if (!plan) {
+    options_.tell(Severity::note, fmt::format("{} has changed, and takes as it is now what had come before: {}", name,
+                                              plan.error().message()));
+    return keep_version(version, catalog);
+  }
+  options_.tell(Severity::note, fmt::format("{} has changed: what had come before is taken first, by the program as it "
+                                            "was. Without the file {} it is taken by the one of now",
+                                            name, version_path()));
+  VARPULIS_TRY(const bool is_done, earlier.run(*plan));
+  return is_done ? keep_version(version, catalog) : Result<void>();
+}
+
+Result<void> StateFolder::keep_version(const ProgramFiles& version, const catalog::Catalog& catalog) {
+  if (!entries_) return {};
+  VARPULIS_CHECK(write_file(version_path(), version.without_secrets(catalog).packed()));
+  mark_ = version.mark(options_.release);
+  return {};
+}
+
+/// None: the folder does not say.
+Result<std::optional<ProgramFiles>> StateFolder::kept_version() const {
+  if (std::error_code error; !std::filesystem::exists(version_path(), error)) return std::optional<ProgramFiles>();
+  VARPULIS_TRY(const std::string packed, read_file(version_path()));
+  Result<ProgramFiles> kept = ProgramFiles::unpacked(packed);
+  if (!kept) return std::move(kept).error().during("reading " + version_path());
+  return std::optional(std::move(*kept));
+}
+
+/// Whether the journal has something that no checkpoint has seen.
+Result<bool> StateFolder::has_uncovered_input() {
+  std::vector<std::string> damaged;
+  VARPULIS_TRY(const std::optional<Checkpoint> newest, checkpoints_.latest(damaged));
+  const JournalRecord seen = newest ? known_places(newest->inputs).next.value_or(JournalRecord()) : JournalRecord();
+  if (seen.left > 0) return true;
+  if (entries_->next_number() <= seen.entry + 1) return false;
+  // What is wrong with the journal is told by the intake that reads it.
+  const Result<std::unique_ptr<journal::ProgramJournal::Reader>> reader = entries_->read_from(seen.entry + 1);
+  if (!reader) return true;
+  auto entry = (*reader)->next();
+  while (entry && *entry && !is_input((*entry)->kind)) entry = (*reader)->next();
+  return !entry || entry->has_value();
+}
+
+}  // namespace varpulis::live
