@@ -13,7 +13,7 @@ class Clock {
   [[nodiscard]] virtual std::int64_t date() = 0;
   /// How often the machine's time of day was seen to jump.
   [[nodiscard]] virtual std::uint64_t jumps() { return 0; }
-  /// Waits until now() would be `moment`. False: before that somebody wanted the program to stop.
+  /// Waits until now() would be `moment`. False: before that the program was asked to stop.
   [[nodiscard]] virtual bool wait_until(std::int64_t moment) = 0;
 };
 

@@ -38,7 +38,7 @@ struct Diagnostic {
   std::vector<Fix> fixes;
 };
 
-/// Collects diagnostics; nobody stops at the first.
+/// Collects diagnostics; no pass stops at the first.
 class Diagnostics {
  public:
   Diagnostic& error(std::string code, SourceSpan at, std::string message) {

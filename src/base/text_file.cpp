@@ -45,7 +45,7 @@ std::optional<std::string> replaceable(const std::string& path, struct stat& sta
   return std::string(resolved.get());
 }
 
-/// A new file in the same folder, of a name that nobody has. `path` is its name.
+/// A new file in the same folder, of an unused name. `path` is its name.
 Descriptor new_file_beside(const std::string& target, std::string& path) {
   for (int number = 0; number < 1000; ++number) {
     path = fmt::format("{}.{}-{}.new", target, ::getpid(), number);
@@ -55,7 +55,7 @@ Descriptor new_file_beside(const std::string& target, std::string& path) {
   return {};
 }
 
-/// The new file belongs to whom the old one does, and may be read by the same people.
+/// The new file gets the owner and the permissions of the old one.
 bool takes_after(const Descriptor& file, const struct stat& old) {
   struct stat status{};
   if (::fstat(file.value, &status) != 0) return false;

@@ -9,8 +9,8 @@ namespace varpulis {
 
 /// The whole file; `-` is standard input. Errors name the path.
 [[nodiscard]] Result<std::string> read_file(const std::string& path);
-/// Replaces a regular file: written aside in the same folder, then renamed, so that nobody sees half of it; owner and rights stay. Anything
-/// else (a pipe, a device, a link to nowhere) is written to in its place.
+/// Replaces a regular file: written aside in the same folder, then renamed, so that no reader sees half of it; owner
+/// and rights stay. Anything else (a pipe, a device, a link to nowhere) is written to in its place.
 [[nodiscard]] Result<void> write_file(const std::string& path, std::string_view text);
 /// The same with a text that comes in pieces: `make` hands each of them to what it is given.
 using TextPieces = std::function<void(const std::function<void(std::string_view piece)>& write)>;

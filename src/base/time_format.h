@@ -1,5 +1,5 @@
 #pragma once
-// Times in a format that somebody names, as strptime has them.
+// Times in a format that the user names, as strptime has them.
 #include <string>
 #include <string_view>
 #include <vector>

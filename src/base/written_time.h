@@ -38,8 +38,8 @@ struct WrittenTime {
 /// that do not exist.
 [[nodiscard]] std::optional<EventTime> event_time_of(const WrittenTime& written);
 
-/// The unit, in nanoseconds, of a number since 1970 whose unit nobody says: below 10^9 milliseconds, below 10^11 seconds, below 10^14
-/// milliseconds, below 10^17 microseconds, else nanoseconds.
+/// The unit, in nanoseconds, of a number since 1970 whose unit is not given: below 10^9 milliseconds, below 10^11
+/// seconds, below 10^14 milliseconds, below 10^17 microseconds, else nanoseconds.
 [[nodiscard]] constexpr std::int64_t likely_unit_ns(double magnitude) {
   if (magnitude < 1e9) return ns_per_ms;
   if (magnitude < 1e11) return ns_per_s;

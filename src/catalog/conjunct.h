@@ -7,7 +7,7 @@
 
 namespace varpulis::catalog {
 
-/// An operand of the outermost `and`s of a condition: all of them must hold. For those who tell why a condition does not, and made for them
+/// An operand of the outermost `and`s of a condition: all of them must hold. Made for explanations of why it does not
 /// only.
 struct Conjunct {
   SourceSpan at;

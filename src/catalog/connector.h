@@ -48,7 +48,7 @@ struct ConnectorDescriptor {
   /// Null: the address in `url` is all that can be tried.
   Result<std::string> (*test)(const ConnectorSettings& settings, ConnectorUse use) = nullptr;
 
-  /// Whether nobody may see the value of this parameter. Of one that is not described the name decides.
+  /// Whether the value of this parameter must stay hidden. Of one that is not described the name decides.
   [[nodiscard]] bool is_secret(std::string_view parameter) const;
 };
 

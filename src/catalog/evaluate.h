@@ -1,5 +1,5 @@
 #pragma once
-// Evaluation over rows with the bookkeeping that everybody who evaluates owes the user: what had no value and why.
+// Evaluation over rows with the bookkeeping that every evaluating operator owes the user: what had no value and why.
 #include <string_view>
 
 #include "catalog/effects.h"

@@ -63,9 +63,9 @@ struct EvaluationContext {
   FunctionLimits limits;
   std::uint64_t matches_max = 10'000;        // results of one completed match of a pattern
   std::uint64_t state_max = UINT64_MAX;      // bytes, about, that unfinished matches of one pattern may need
-  PatternObserver* pattern_observer = nullptr;           // null: nobody looks on while patterns are matched
+  PatternObserver* pattern_observer = nullptr;   // null: no observer
   std::vector<EmittedEvent>* emitted = nullptr;  // where `emit T(...)` goes; null: it has no effect here
-  // Rows (index in the evaluated Rows) whose user function ran out of fuel or depth; null: nobody asks.
+  // Rows (index in the evaluated Rows) whose user function ran out of fuel or depth; null: not collected.
   std::vector<std::pair<std::uint32_t, NoValueCause>>* exhausted = nullptr;
 };
 
@@ -74,7 +74,7 @@ struct FieldUse {
   using Names = std::set<std::string, std::less<>>;
   bool everything = false;
   Names fields;
-  // What readers of the input can do once for all who use them.
+  // What readers of the input can do once for all their consumers.
   bool passes_everything = false;  // whole events go on as they came
   Names passed;                    // these fields do
   Names searched;                  // functions look into their texts
@@ -127,7 +127,7 @@ class BoundExpression {
   /// The value if it is the same for every event (literals and what folds to them), or null.
   [[nodiscard]] virtual const data::Value* constant() const { return nullptr; }
   /// Of a condition that begins with `field == constant and`: where the field holds another text (another number, if the constant is one), the
-  /// condition is false, and nobody can notice that it is not evaluated.
+  /// condition is false, and skipping its evaluation has no visible effect.
   [[nodiscard]] virtual std::optional<Selector> selector() const { return std::nullopt; }
   /// The same expression with fields `$0`, `$1`, ... of the event (names that no program can write) in place of its literals, whose values are put
   /// behind those in `values` and count on from there: then expressions that differ in literals only are one expression, of events that hold

@@ -59,7 +59,7 @@ struct LookupSupport {
   std::string_view package;  // how to get what load() misses, in a few words
 };
 
-/// Answers that were recorded, in place of whoever gave them.
+/// Answers that were recorded, in place of the source that gave them.
 class RecordedAnswers {
  public:
   RecordedAnswers() = default;
@@ -87,7 +87,7 @@ struct BoundLookup {
   ConnectorSettings settings;
   PermissionsPtr permissions = nullptr;
   std::size_t number = 0;                                     // among those of the program
-  std::shared_ptr<const RecordedAnswers> recorded = nullptr;  // gives all answers: nobody is asked
+  std::shared_ptr<const RecordedAnswers> recorded = nullptr;  // gives all answers: no source is asked
   mutable AnswerListener* listener = nullptr;                 // set before the program takes events
 };
 

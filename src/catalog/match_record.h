@@ -10,7 +10,7 @@
 
 namespace varpulis::catalog {
 
-/// Where a match comes from: which rule, which events. Made for those who ask for it (PatternDescription::records_matches).
+/// Where a match comes from: which rule, which events. Made on request (PatternDescription::records_matches).
 struct MatchRecord {
   struct Event {
     std::uint64_t position = 0;  // in the whole input

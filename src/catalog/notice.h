@@ -33,7 +33,7 @@ struct Notice {
   static constexpr char mark = '\x1d';
 };
 
-/// Whether the text is a number as people write it: then who compares it with one means the number.
+/// Whether the text is a number as people write it: then a comparison with one means the number.
 [[nodiscard]] inline bool spells_number(std::string_view text) {
   double value = 0;
   const auto result = std::from_chars(text.data(), text.data() + text.size(), value);

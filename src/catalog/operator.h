@@ -83,7 +83,8 @@ struct OperatorContext {
   EvaluationContext& evaluation;
   const data::Epoch& epoch;
   std::string_view stream;
-  /// The number of the next current list that the stream makes in this epoch: whoever makes lists takes it and counts on.
+  /// The number of the next current list that the stream makes in this epoch: a list-making operator takes it and
+  /// counts on.
   std::uint32_t& next_list;
   /// Stream time when process() or fire() is called outside advance().
   EventTime time = EventTime::min();
@@ -100,7 +101,7 @@ struct StateUsage {
   std::uint64_t keys = 0;
   std::uint64_t rows = 0;   // or values, of windows that keep them
   std::uint64_t bytes = 0;  // approximate
-  std::uint64_t most_rows = 0;  // the most rows at a time, since the start; 0: nobody counts
+  std::uint64_t most_rows = 0;  // the most rows at a time, since the start; 0: not counted
 
   StateUsage& operator+=(const StateUsage& other);
 };
@@ -128,8 +129,8 @@ class Operator {
   /// only see rows.
   virtual void advance(TimeSteps steps, const data::Rows& rows, OperatorContext& context, Emitter& out);
   /// An operator first in a stream that reads raw types may take the rows of each type of an epoch by themselves, all of them in order of time,
-  /// so that nobody has to merge them: then process_by_type() is called in place of advance(), with the same rows. Stream time is that of the
-  /// last row. Asked where OperatorSpec::may_accept_unmerged_inputs().
+  /// so that the runtime need not merge them: then process_by_type() is called in place of advance(), with the same
+  /// rows. Stream time is that of the last row. Asked where OperatorSpec::may_accept_unmerged_inputs().
   [[nodiscard]] virtual bool accepts_unmerged_inputs(std::span<const RowsOfType> by_type);
   virtual void process_by_type(std::span<const RowsOfType> by_type, OperatorContext& context, Emitter& out);
   /// The earliest deadline (by time, then Deadline::first, first_text), whether reached or not. Graphs in which deadlines depend on each
@@ -144,7 +145,8 @@ class Operator {
   virtual void finish(OperatorContext& context, Emitter& out);
   /// After the rows of an epoch ran through all later operators of the stream: what `.on_error` acts on. `failed` are the rows reported by
   /// Effects::failed by later operators, as (position, list) pairs in ascending order, without repetition. Called if there are any, or if
-  /// this operator reported some itself. Rows given to `routed` reach consumers of their types (Rows::types or Rows::type), and nobody else.
+  /// this operator reported some itself. Rows given to `routed` reach consumers of their types (Rows::types or
+  /// Rows::type) only.
   virtual void after_epoch(std::span<const std::pair<std::uint32_t, std::uint32_t>> failed, OperatorContext& context, Emitter& routed);
 
   [[nodiscard]] virtual StateUsage usage() const { return {}; }
@@ -362,7 +364,7 @@ struct OperatorTraits {
   std::vector<std::string_view> qualifiers;  // operators that may directly follow and qualify it (fork: any, all, first)
 };
 
-/// What somebody wants who looks for an operator: the headings of its reference, in this order.
+/// What a user looks for an operator by: the headings of its reference, in this order.
 enum class OperatorTopic : std::uint8_t {
   none,  // forgotten: a test finds it
   choose_events,

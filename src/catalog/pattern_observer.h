@@ -28,8 +28,8 @@ struct Obstacle {
   std::string why;             // of a condition without value
 };
 
-/// Looks on while a pattern is matched, event by event, as those do who explain why there is no match. What it is told is what the engine does:
-/// runs are those of its matchers.
+/// Observes how a pattern is matched, event by event, to explain why there is no match. What it is told is what the
+/// engine does: runs are those of its matchers.
 class PatternObserver {
  public:
   enum class End : std::uint8_t { completed, expired, cancelled, broken, replaced, superseded, evicted, finished };

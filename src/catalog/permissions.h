@@ -1,5 +1,5 @@
 #pragma once
-// What a program may do from this machine that is run here for somebody else.
+// What a tenant's program may do from this machine.
 #include <memory>
 
 namespace varpulis::net {
@@ -8,7 +8,8 @@ class Egress;
 
 namespace varpulis::catalog {
 
-/// Connectors that are opened with permissions also follow no symbolic links: who may write into the folder of a program could lead it elsewhere.
+/// Connectors that are opened with permissions also follow no symbolic links: a user who may write into the folder of a
+/// program could lead it elsewhere.
 struct Permissions {
   std::shared_ptr<const net::Egress> egress;  // the addresses to which it may connect; never null
   bool may_listen = false;                    // connectors may take events at an address of this machine

@@ -1,5 +1,5 @@
 #pragma once
-// What of a connector's parameters is secret, so that nobody prints, stores or records it.
+// What of a connector's parameters is secret, so that it is never printed, stored or recorded.
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,8 +14,8 @@ struct SecretPart {
   friend bool operator==(const SecretPart&, const SecretPart&) = default;
 };
 
-/// What nobody may see of a parameter's value, in order: all of it, the password in an address, a header that says who asks. `${env:...}` and
-/// `${file:...}` only say where a secret is. `type` may be null.
+/// The secret parts of a parameter's value, in order: all of it, the password in an address, a header with credentials.
+/// `${env:...}` and `${file:...}` only say where a secret is. `type` may be null.
 [[nodiscard]] std::vector<SecretPart> secret_parts(const ConnectorDescriptor* type, std::string_view parameter, std::string_view value);
 
 /// The value with `***` in their place.

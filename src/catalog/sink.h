@@ -1,5 +1,5 @@
 #pragma once
-// Sinks: where `.to` sends rows. The interface between those who run a program and connector types that take its rows.
+// Sinks: where `.to` sends rows. The interface between a program's driver and connector types that take its rows.
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -69,7 +69,7 @@ class Sink {
   /// Records that were taken and will never arrive, since the last call. They count as durable.
   [[nodiscard]] virtual std::vector<Refusal> take_refusals() { return {}; }
   [[nodiscard]] virtual SinkHealth health() const { return {}; }
-  /// Somebody waits: what it holds back, to send it with what may follow, goes now.
+  /// The caller waits: what it holds back, to send it with what may follow, goes now.
   virtual void hurry() {}
 
   /// Where a later run finds the end of what is durable now, as a text for checkpoints; empty: what was written cannot be taken back.
@@ -82,7 +82,7 @@ class Sink {
 
 /// What a sink may use of the program that opens it.
 struct SinkHost {
-  std::function<void(std::string_view text)> show;  // to whoever looks at the program, between its own lines
+  std::function<void(std::string_view text)> show;            // to the user watching the program, between its own lines
   std::function<void(std::string_view text)> tell = nullptr;  // what keeps the program waiting, a sentence
   std::string identity = {};  // tells programs of one process apart, which then share no connection; empty: there are no others
   PermissionsPtr permissions = nullptr;

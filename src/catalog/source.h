@@ -1,5 +1,5 @@
 #pragma once
-// Sources: where `.from` gets events. The interface between connector types and those who run a program.
+// Sources: where `.from` gets events. The interface between connector types and a program's driver.
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -43,7 +43,7 @@ class SourcePort {
   [[nodiscard]] virtual bool take(std::span<const SourceMessage> messages, const SourcePlace& place) = 0;
   /// No more will come, ever. With a cause the program cannot go on.
   virtual void end(std::optional<Error> cause) = 0;
-  /// What somebody who looks at the program should know: "127.0.0.1:1883: connected".
+  /// What the operator on duty should know: "127.0.0.1:1883: connected".
   virtual void tell(std::string_view text) = 0;
   /// From now on the other side can be reached, or is waited for. Sources without another side never say so.
   virtual void set_connected(bool /*is_connected*/) {}
@@ -90,7 +90,7 @@ struct SourceSupport {
   bool (*matches)(const ConnectorSettings& subscription, std::string_view topic);
   /// Null: Recurrence::never.
   Recurrence (*recurrence)(const ConnectorSettings& subscription) = nullptr;
-  std::string_view format = {};  // of messages where nobody says it; empty: JSON
+  std::string_view format = {};  // of messages where no format is given; empty: JSON
 };
 
 }  // namespace varpulis::catalog

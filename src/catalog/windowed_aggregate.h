@@ -34,7 +34,7 @@ struct WindowSlide {
 /// The steps of an epoch, in order, and the columns they speak of.
 struct WindowScript {
   std::vector<WindowStep> steps;
-  std::vector<WindowSlide> slides;  // all of the steps, where every one slides and somebody has noticed; else empty
+  std::vector<WindowSlide> slides;  // all of the steps, where every one slides and that was noticed; else empty
   std::uint32_t slots = 0;     // every slot is below
   std::uint32_t added = 0;     // steps that add
   std::uint32_t evicted = 0;   // rows that leave

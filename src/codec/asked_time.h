@@ -1,5 +1,5 @@
 #pragma once
-// Times that somebody says where to find, other than by the name of a field: a path, two fields, the declaration of an event.
+// Times whose place the user gives, other than by the name of a field: a path, two fields, the declaration of an event.
 #include <functional>
 #include <optional>
 #include <string>

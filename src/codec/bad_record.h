@@ -77,8 +77,8 @@ class Faults {
   explicit Faults(Options options) : options_(std::move(options)) {}
 
   void bad(std::uint64_t line, std::uint64_t offset, std::string_view cause, std::string_view raw);
-  /// Something of a record that is not read as it is meant; whoever reports it also counts it. The record is taken all the same, unless
-  /// there is a reason to stop() afterwards.
+  /// Something of a record that is not read as it is meant; the caller also counts it. The record is taken all the
+  /// same, unless there is a reason to stop() afterwards.
   void misread(std::uint64_t line, std::string_view topic, std::string_view cause);
   /// Something to be told that is no reason to stop.
   void tell(std::string_view topic, std::string text, Severity severity = Severity::warning);

@@ -43,7 +43,7 @@ class FileSource final : public ByteSource {
     if (is_regular_) return true;
     pollfd poll_descriptor{.fd = descriptor_, .events = POLLIN, .revents = 0};
     const int count = ::poll(&poll_descriptor, 1, wait_ms);
-    if (count < 0 && errno == EINTR) return false;  // who waits may want to stop
+    if (count < 0 && errno == EINTR) return false;  // the caller may want to stop
     return count != 0;                              // on an error read() will tell
   }
   [[nodiscard]] std::optional<std::uint64_t> size() const override { return size_; }

@@ -32,7 +32,7 @@ struct PlainText {
   bool is_utf8 = false;  // it was made so, or is to be so: what is not is damaged
 };
 /// The same text with line feeds where its lines end with carriage returns alone, and in UTF-8 if it begins like UTF-16 or `encoding` names its
-/// characters. Errors: nobody knows the encoding; it is no text at all, but a workbook, an archive or the like.
+/// characters. Errors: the encoding is unknown; it is no text at all, but a workbook, an archive or the like.
 [[nodiscard]] Result<PlainText> plain_text(std::unique_ptr<ByteSource> source, const std::string& encoding = {});
 
 }  // namespace varpulis::codec

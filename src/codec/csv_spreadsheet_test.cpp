@@ -235,7 +235,7 @@ TEST(CsvSpreadsheet, takes_a_record_for_bad_that_has_a_word_for_its_time) {
     EXPECT_EQ(found.events.size(), 1U);
     EXPECT_EQ(found.bad, Lines{"3:25 `Total` is no time, as `timestamp` has in other rows | Total,1"});
   }
-  // Where nobody can read the times, all events stay.
+  // Where the times cannot be read, all events stay.
   EXPECT_EQ(read(csv_options("timestamp,v\nmorning,1\nevening,1\n")).events.size(), 2U);
 }
 

@@ -183,7 +183,7 @@ bool CsvCellWriter::write_amount(const CsvCell& cell, const CsvColumnType& type,
 
 bool CsvCellWriter::write_odd(const CsvCell& cell, const CsvColumnType& type, data::ColumnBuilder& column, std::size_t row,
                               const std::shared_ptr<const void>& owner) {
-  if (type.type == CsvType::open) return write_text(cell, column, row, owner);  // `NA`, and nobody knows for what
+  if (type.type == CsvType::open) return write_text(cell, column, row, owner);  // `NA`, of a type that is still open
   if (is_no_value(cell.text)) {
     column.null(row);
     return true;

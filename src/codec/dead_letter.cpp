@@ -74,7 +74,7 @@ void DeadLetterFile::add_refused(const RefusedRow& row) {
   write(head, options_.cleaned ? options_.cleaned(row.cause) : row.cause, row.record);
 }
 
-/// Whoever takes records out of a full file makes room for others.
+/// A full file has room again once records are taken out of it.
 bool DeadLetterFile::has_room() {
   if (options_.bytes_max == 0 || bytes_ + waiting_.size() < options_.bytes_max) return true;
   write_out();

@@ -62,9 +62,10 @@ struct DecodeOptions {
   std::vector<DeclaredTime> declared_times;       // of single event types, before all else
   std::vector<DeclaredFields> declared;           // for formats in which numbers may come as texts
   std::optional<RecordPath> records;              // the lists in JSON documents that hold the events; none: see names_read
-  std::vector<std::string> names_read;            // fields and event types that somebody reads by name: no list of that name, and no event
+  /// Fields and event types that the program reads by name: no list of that name, and no event.
+  std::vector<std::string> names_read;
                                                   // of that type, is taken apart unasked
-  bool reads_parent = false;                      // somebody reads `_parent`, the members around the lists
+  bool reads_parent = false;                      // the program reads `_parent`, the members around the lists
   bool fast_paths = true;                         // off: each record is read the general way
 
   [[nodiscard]] TimeSpelling time_spelling() const { return {.unit = time_unit, .format = time_format, .zone = time_zone}; }

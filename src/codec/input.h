@@ -9,7 +9,8 @@
 namespace varpulis::codec {
 
 /// The bytes of one input in chunks. Decoders take whole records off the front; what they leave is carried to the next chunk, so that a
-/// record always lies in one piece. Columns may keep views into a chunk by keeping its owner; chunks nobody keeps are used again.
+/// record always lies in one piece. Columns may keep views into a chunk by keeping its owner; chunks no column keeps
+/// are used again.
 /// Memory: the chunks kept, plus one of `chunk_bytes`, or of the longest record.
 class Input {
  public:
@@ -47,7 +48,7 @@ class Input {
 
   std::unique_ptr<ByteSource> source_;
   std::size_t chunk_bytes_;
-  std::vector<std::shared_ptr<Chunk>> chunks_;  // for another use once nobody else keeps them
+  std::vector<std::shared_ptr<Chunk>> chunks_;  // for another use once no column keeps them
   std::shared_ptr<Chunk> chunk_;
   std::shared_ptr<const void> owner_;
   std::size_t begin_ = 0, end_ = 0;

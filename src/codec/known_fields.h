@@ -20,7 +20,8 @@ class KnownFields {
   }
   void forget_type() { type_ = nullptr; }
 
-  /// Calls `write(column, i)` for each value that somebody reads. `name_of(i)` points to the name of its field, or is null where it is none.
+  /// Calls `write(column, i)` for each value that the program reads. `name_of(i)` points to the name of its field, or
+  /// is null where it is none.
   template <class NameOf, class Write>
   void write_row(NameOf name_of, Write write) {
     bool is_as_predicted = true;
@@ -47,7 +48,7 @@ class KnownFields {
  private:
   data::TypeBuilder* type_ = nullptr;
   std::vector<const char*> predicted_;  // TypeBuilder::predicted() for each value, where it was right
-  std::uint32_t values_read_ = 0;       // behind these nobody reads any
+  std::uint32_t values_read_ = 0;       // behind these none is read
 };
 
 }  // namespace varpulis::codec

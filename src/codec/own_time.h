@@ -18,7 +18,7 @@ struct OwnTime {
   bool is_declared = false;  // `field` is the one that the event's declaration names
 };
 
-/// The fields that hold the time where nobody says another, in the order in which they count.
+/// The fields that hold the time where the user names no other, in the order in which they count.
 inline constexpr std::string_view own_time_fields[] = {"@timestamp", "UtcTime", "TimeCreated", "_timestamp", "timestamp"};
 
 /// Gives each record of one input a time, and reports the records that have none although they should: a field that may hold the time

@@ -115,7 +115,7 @@ class ReadAhead final : public EventReader, BadRecords {
     static_cast<void>(give(std::move(portion)));
   }
 
-  /// False: nobody wants any more.
+  /// False: the consumer wants no more.
   [[nodiscard]] bool give(Portion portion) {
     MutexLock lock(mutex_);
     changed_.wait(lock, [this]() VARPULIS_REQUIRES(mutex_) { return is_stopped_ || portions_.size() < portions_max; });

@@ -11,8 +11,9 @@ namespace varpulis::codec {
 using OpenReader = std::function<Result<std::unique_ptr<EventReader>>(BadRecords* bad_records)>;
 
 /// A reader that gives the same events. Whatever it tells goes with the events given out so far, and bad records reach `bad_records` on the
-/// caller's thread, so that nobody else needs to know of the thread. For inputs that do not pause: files. read() takes an empty builder, the
-/// same one each time, and gives it one epoch, which may have more positions than were asked for this once.
+/// caller's thread, so that the caller need not know of the thread. For inputs that do not pause: files. read() takes
+/// an empty builder, the same one each time, and gives it one epoch, which may have more positions than were asked for
+/// this once.
 [[nodiscard]] Result<std::unique_ptr<EventReader>> open_read_ahead(const OpenReader& open, BadRecords* bad_records);
 
 }  // namespace varpulis::codec

@@ -57,7 +57,7 @@ class RecordSource {
   /// Settles where the times are, before any record is taken. False: a live input was silent for `wait_ms` before its first record.
   [[nodiscard]] Result<bool> look_for_times(int wait_ms);
   [[nodiscard]] Result<bool> take_sample(int wait_ms);
-  /// Whether the input is one JSON object with a list of events in it, and nobody reads that as it is.
+  /// Whether the input is one JSON object with a list of events in it, and the program does not read that as it is.
   [[nodiscard]] Result<void> look_for_list();
   [[nodiscard]] Chunk chunk() const {
     return {.bytes = input_.bytes(), .is_last = input_.at_end(), .has_paused = has_paused_, .owner = &input_.owner()};

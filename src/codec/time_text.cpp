@@ -138,7 +138,7 @@ std::optional<EventTime> TimeReader::read_unusual(std::string_view text) {
   const auto written = read_written_time(text);
   const bool is_number = !text.empty() && std::ranges::all_of(text, is_digit);
   if (written && !is_number) {
-    // Beside a format that somebody named only what can mean nothing else is read.
+    // Beside a format that the user named only what can mean nothing else is read.
     if (spelling_.format && written->has_open_order) return std::nullopt;
     return settled(*written);
   }

@@ -21,7 +21,7 @@ enum class TimeUnit { automatic, seconds, milliseconds, microseconds, nanosecond
 /// A number as it is written: decimal fractions are exact to the nanosecond. No result for anything but a finite decimal number.
 [[nodiscard]] std::optional<EventTime> time_of_digits(std::string_view text, TimeUnit unit);
 
-/// How somebody says that times are written.
+/// How the user says that times are written.
 struct TimeSpelling {
   TimeUnit unit = TimeUnit::automatic;
   std::shared_ptr<const TimeFormat> format;  // null: any that is read without being told

@@ -37,8 +37,8 @@ struct DebugListing {
 };
 [[nodiscard]] std::unique_ptr<OutputWriter> make_debug_listing_writer(DebugListing listing);
 
-/// For people who watch: time, type and `field: value`, a row a line. Columns are as wide as what they have held so far, up to a bound, so
-/// that rows of one type mostly stand below each other.
+/// For a terminal: time, type and `field: value`, a row a line. Columns are as wide as what they have held so far, up
+/// to a bound, so that rows of one type mostly stand below each other.
 [[nodiscard]] std::unique_ptr<OutputWriter> make_terminal_writer(bool has_colour);
 
 /// An aligned table with a column for each field that any of its rows has. Holds back up to table_rows_max rows, then writes a table.

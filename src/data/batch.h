@@ -89,7 +89,8 @@ struct RowTypes {
   Buffer<std::uint32_t> of_row;
 };
 
-/// Rows on their way through a stream: a batch, who they are, which of them are meant, and their type. Cheap to copy.
+/// Rows on their way through a stream: a batch, their identities, which of them are meant, and their type. Cheap to
+/// copy.
 struct Rows {
   BatchPtr batch;
   KeysPtr keys;

@@ -34,7 +34,7 @@ struct Column {
 
   // What some columns have besides, so that work is not done again (ColumnExtras).
   Buffer<NumberText> number_texts;          // number: of each row; empty: of none
-  Buffer<std::uint32_t> codes;              // text: the row of `different` that has the same; empty: nobody numbered them
+  Buffer<std::uint32_t> codes;              // text: the row of `different` that has the same; empty: not numbered
   std::shared_ptr<const Column> different;  // the texts that there are, each once
 
   [[nodiscard]] bool all_present() const { return present.empty(); }

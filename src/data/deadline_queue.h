@@ -8,8 +8,8 @@
 namespace varpulis::data {
 
 /// Deadlines of windows, earliest first; of equal times the one opened first. In-order input makes them in this order, so they wait in a
-/// FIFO queue at O(1); those that come out of order wait in a heap. Entries are not taken back: whoever reads the front has to know
-/// whether it still means something.
+/// FIFO queue at O(1); those that come out of order wait in a heap. Entries are not taken back: the caller that reads
+/// the front has to know whether it still means something.
 class DeadlineQueue {
  public:
   struct Entry {
@@ -17,7 +17,7 @@ class DeadlineQueue {
     std::uint64_t serial = 0;  // of the window, ascending
     std::int64_t first = 0;    // position of the window's first row in the whole input
     std::uint32_t slot = 0;
-    std::uint32_t key_class = 0;  // of the window's key, where somebody asks for it
+    std::uint32_t key_class = 0;  // of the window's key, where that is needed
     friend bool operator<(const Entry& a, const Entry& b) { return a.time != b.time ? a.time < b.time : a.serial < b.serial; }
   };
 

@@ -158,7 +158,7 @@ ColumnBuilder* TypeBuilder::deviating_field(std::string_view name) {
   if (known != field_index_.end() && known->second == unwanted) return nullptr;
   const std::uint32_t index = known != field_index_.end() ? known->second : make_slot(name).index;
   if (index == unwanted) {
-    unwanted_names_.pop_back();  // the layout of such a row has only fields that somebody reads
+    unwanted_names_.pop_back();  // the layout of such a row has only fields that the program reads
     return nullptr;
   }
   ColumnBuilder& column = fields_[index].column;
@@ -233,7 +233,7 @@ std::shared_ptr<Batch> TypeBuilder::finish_batch() {
   batch->columns.reserve(fields_.size());
   for (Field& field : fields_) batch->columns.push_back(field.column.finish(count));
   set_shapes(*batch);
-  // Whoever is idle keeps no input alive by it.
+  // An idle builder keeps no input alive by it.
   const auto is_slight = [](const ColumnPtr& column) { return column->owners.empty() && column->kind != ColumnKind::dynamic; };
   if (count > recycled_rows_max || !std::ranges::all_of(batch->columns, is_slight)) small_batch_.forget();
   return batch;

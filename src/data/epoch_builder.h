@@ -15,7 +15,7 @@
 
 namespace varpulis::data {
 
-/// Which fields decoders have to materialise. Fields nobody reads are skipped over; types nobody reads are only counted.
+/// Which fields decoders have to materialise. Unread fields are skipped over; unread types are only counted.
 class Projection {
  public:
   struct Type {
@@ -33,13 +33,13 @@ class Projection {
   void add_type(std::string_view type);
   void add_field(std::string_view type, std::string_view field);
   void add_everything(std::string_view type);
-  /// What somebody who reads the field can make use of, or with an empty name all fields that are read.
+  /// What a reader of the field can make use of, or with an empty name all fields that are read.
   void add_extras(std::string_view type, std::string_view field, ColumnExtras extras);
   /// All that another one reads, too.
   void add(const Projection& other);
-  /// The types that somebody reads, by name; none when that is everything.
+  /// The types that the program reads, by name; none when that is everything.
   [[nodiscard]] std::vector<std::string> types() const;
-  /// The fields of a type; null when nobody consumes it.
+  /// The fields of a type; null when no stream consumes it.
   [[nodiscard]] const Type* find(std::string_view type) const;
 
  private:
@@ -60,15 +60,16 @@ class TypeBuilder {
 
   TypeBuilder(std::string name, std::uint32_t index, const Projection::Type* wanted);
 
-  /// False: nobody reads this type; its events count as positions but get no row.
+  /// False: no stream reads this type; its events count as positions but get no row.
   [[nodiscard]] bool wanted() const { return wanted_ != nullptr; }
   [[nodiscard]] const std::string& name() const { return *name_; }
   [[nodiscard]] std::size_t rows() const { return positions_.size(); }
   /// The number of the row being built.
   [[nodiscard]] std::size_t row() const { return positions_.size(); }
 
-  /// The column of a field of the row being built, ready for one value at row(); null when nobody reads the field. A second value for
-  /// one field replaces the first and keeps its place. Fast when rows name their fields in the same order.
+  /// The column of a field of the row being built, ready for one value at row(); null when no stream reads the field. A
+  /// second value for one field replaces the first and keeps its place. Fast when rows name their fields in the same
+  /// order.
   [[nodiscard]] ColumnBuilder* field(std::string_view name);
   /// The name of the field that comes next if this row is like the ones before; empty when there is none, and for names with characters
   /// that an input format might escape or delimit names with. So a decoder may compare it with its raw input.
@@ -136,7 +137,7 @@ class TypeBuilder {
   Recycled<Keys> small_keys_;
 };
 
-/// Collects events into an epoch. Decoders call type(), field() and end_event(); whoever drives them calls finish().
+/// Collects events into an epoch. Decoders call type(), field() and end_event(); their driver calls finish().
 class EpochBuilder {
  public:
   /// `projection` outlives the builder.

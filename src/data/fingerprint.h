@@ -6,7 +6,7 @@
 namespace varpulis::data {
 
 /// The 128-bit XXH3 hash of some bytes as 32 hexadecimal digits: an identity that is the same in every run and on every machine. Not for
-/// defence against those who choose the bytes.
+/// defence against an attacker who chooses the bytes.
 [[nodiscard]] std::string fingerprint(std::string_view bytes);
 
 /// Appends a number so that no other sequence of numbers gives the same bytes.

@@ -6,7 +6,8 @@
 namespace varpulis::data {
 
 /// The smallest of one time for each occupied slot, which only grows while the slot is occupied: a heap whose entries are corrected when
-/// they come to the front. Amortised O(log n) per change; free for operators whose output_time_lower_bound() nobody asks for.
+/// they come to the front. Amortised O(log n) per change; free for operators whose output_time_lower_bound() is never
+/// called.
 class HeldTimes {
  public:
   /// A slot begins to hold something, at `time`.

@@ -108,7 +108,7 @@ std::size_t KeyTable::probe(std::uint64_t hash, Matches matches) const {
 
 template <typename Matches, typename Store>
 inline KeyTable::Found KeyTable::insert(std::uint64_t hash, Matches matches, Store store) {
-  // Small tables stay almost empty: a probe that goes on is a branch that nobody can predict.
+  // Small tables stay almost empty: a probe that goes on is a branch that the processor cannot predict.
   const std::size_t slots_per_key = slots_.size() < (std::size_t{1} << 16U) ? 8 : 2;
   if ((used_ + 1) * slots_per_key > slots_.size()) grow();
   const std::size_t slot = probe(hash, matches);

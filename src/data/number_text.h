@@ -8,11 +8,12 @@ namespace varpulis::data {
 /// Room that a number's text needs at most.
 inline constexpr std::size_t number_text_bytes_max = 32;
 
-/// How a float was written where it was read, kept only if write_real() would write it alike: who writes it again copies this.
+/// How a float was written where it was read, kept only if write_real() would write it alike: the output writer copies
+/// this.
 struct NumberText {
   static constexpr std::size_t size_max = 15;
   char bytes[size_max];  // behind the text whatever stood there
-  std::uint8_t size;     // 0: nobody kept it
+  std::uint8_t size;     // 0: not kept
 };
 static_assert(sizeof(NumberText) == 16);
 

@@ -8,7 +8,7 @@ namespace varpulis::data {
 /// worth their own, so that what is idle keeps little.
 inline constexpr std::size_t recycled_rows_max = 64;
 
-/// The last object of a kind that one made for others, which is used again when nobody else has it any more.
+/// The last object of a kind that was handed out, which is used again when no consumer holds it any more.
 template <typename T>
 class Recycled {
  public:

@@ -115,7 +115,7 @@ struct FunctionCode {
 /// Owns functions that call each other, however they do; a function that owned those it calls would own itself when they recur.
 struct FunctionGroup : std::enable_shared_from_this<FunctionGroup> {
   std::vector<std::unique_ptr<FunctionCode>> members;
-  std::shared_ptr<FunctionGroup> merged_into;  // who has the members now
+  std::shared_ptr<FunctionGroup> merged_into;  // the group that has the members now
 };
 
 }  // namespace varpulis::expr

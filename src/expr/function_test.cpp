@@ -167,7 +167,7 @@ TEST_F(Functions, run_out_of_fuel_and_keep_what_they_emitted) {
   std::vector<catalog::EmittedEvent> emitted;
   std::vector<std::pair<std::uint32_t, catalog::NoValueCause>> exhausted;
   context_.limits.fuel = 1000;
-  EXPECT_PRED2(identical, call(function, {}), missing());  // nobody listens
+  EXPECT_PRED2(identical, call(function, {}), missing());  // emitted events are not collected
   context_.emitted = &emitted;
   context_.exhausted = &exhausted;
   EXPECT_PRED2(identical, call(function, {}), missing());

@@ -1,5 +1,5 @@
 #pragma once
-// What the parts of the machine share (machine.cpp, machine_run.cpp); nobody else includes it.
+// What the parts of the machine share (machine.cpp, machine_run.cpp); no other file includes it.
 #include <vector>
 
 #include "expr/machine.h"

@@ -18,7 +18,7 @@ namespace {
 using catalog::NoValue;
 using data::Value;
 
-/// Moves the functions of `from` to `to`, so that whoever keeps either alive keeps both.
+/// Moves the functions of `from` to `to`, so that keeping either alive keeps both.
 void merge(FunctionGroup& from, FunctionGroup& to) {
   if (&from == &to) return;
   from.merged_into = to.shared_from_this();

@@ -26,7 +26,7 @@ class Calibration {
   [[nodiscard]] double brier_score() const;
   /// How many completed.
   [[nodiscard]] double base_rate() const;
-  /// The score of always forecasting the base rate, which nobody knew beforehand.
+  /// The score of always forecasting the base rate, which was not known beforehand.
   [[nodiscard]] double base_rate_score() const { return base_rate() * (1 - base_rate()); }
   /// How many outcomes were in their intervals; none where no forecast had one.
   [[nodiscard]] std::optional<double> coverage() const;

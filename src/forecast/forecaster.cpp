@@ -352,7 +352,7 @@ void Forecaster::save(state::SnapshotWriter& to, std::span<const std::uint32_t> 
     to.put(std::uint64_t{run.place});
     to.put(std::uint64_t{run.taken});
   }
-  // Who was where first.
+  // The order of the runs in each list.
   std::vector<std::uint32_t> waiting;
   for (const std::uint32_t partition : partitions) {
     for (std::uint32_t level = 0; level < pattern_.levels(); ++level) {

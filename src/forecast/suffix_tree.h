@@ -20,7 +20,7 @@ class SuffixTree {
   static constexpr double divergence_min = 0.05;         // of a leaf from its suffix, in nats; below, the leaf does not count
   static constexpr std::uint32_t observations_min = 10;  // below, a context does not count
   static constexpr std::uint32_t nodes_max = 1U << 14;   // beyond, the rarest contexts are forgotten
-  static constexpr std::uint32_t none = 0;               // no child; the root is nobody's child
+  static constexpr std::uint32_t none = 0;               // no child; the root is no node's child
 
   /// `symbols` up to symbols_max, `depth` up to depth_max.
   SuffixTree(std::uint32_t symbols, std::uint32_t depth);

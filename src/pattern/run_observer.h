@@ -5,9 +5,9 @@
 
 namespace varpulis::pattern {
 
-/// Is told what becomes of the runs of a Matcher, as it happens: for those who predict matches or explain why there is none. A run is known
-/// by its number in Matcher::runs(), which another run may get when it has ended; Run::serial stays its own. Events are those of the epoch
-/// at hand, by index, or none where a deadline or the end of input is the cause.
+/// Is told what becomes of the runs of a Matcher, as it happens: to predict matches or explain why there is none. A run
+/// is known by its number in Matcher::runs(), which another run may get when it has ended; Run::serial stays its own.
+/// Events are those of the epoch at hand, by index, or none where a deadline or the end of input is the cause.
 class RunObserver {
  public:
   /// Why a run is given up.

@@ -17,7 +17,7 @@ namespace varpulis::state {
 
 /// What finds the owner of a blob, in this program or in another version of it.
 struct BlobName {
-  std::string stream;               // empty: the program as a whole, or who drives it
+  std::string stream;               // empty: the program as a whole, or its driver
   std::string part;                 // of the stream: `stream` itself, or an operator: its word, with a number where it has namesakes, `distinct 2`
   std::uint32_t version = 1;        // of the form of the bytes
   std::uint32_t first_class = 0;    // the classes of keys (data/key_class.h) that it is about ...

@@ -32,7 +32,8 @@ class Trends {
   /// An event of a partition arrives when stream time is `now`: under a bound only events since then less the bound are live, and with them
   /// trends. True: it completes a trend that was not complete before.
   [[nodiscard]] virtual bool take(std::uint32_t partition, std::uint32_t event, std::int64_t now, const Source& source) = 0;
-  /// The events [begin, end) of an epoch, by turns, where nobody asks what they complete; for programs with windows, or without bound.
+  /// The events [begin, end) of an epoch, by turns, where the caller does not ask what they complete; for programs with
+  /// windows, or without bound.
   virtual void take_run(std::span<const std::uint32_t> partitions, std::uint32_t begin, std::uint32_t end, const Source& source) {
     for (std::uint32_t event = begin; event < end; ++event) {
       if (source.events.items[event] != 0) (void)take(partitions[event], event, INT64_MIN, source);

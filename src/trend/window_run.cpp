@@ -20,7 +20,8 @@ struct Cursor {
   }
 };
 
-/// The first event behind `next` that does not stand before `other`. Where nobody counted it is looked for near by first.
+/// The first event behind `next` that does not stand before `other`. Where `before` is null it is looked for near by
+/// first.
 std::uint32_t end_of_burst(const Cursor& cursor, std::uint32_t other) {
   const EventsOfKind& kind = *cursor.kind;
   std::uint32_t begin = cursor.next + 1;

@@ -1,6 +1,6 @@
 #pragma once
-// The windows of one partition over events that nobody has merged: what counts of a burst, events of one kind without one of another between
-// them, is how many they are.
+// The windows of one partition over unmerged events: what counts of a burst, events of one kind without one of another
+// between them, is how many they are.
 #include <cstdint>
 #include <span>
 #include <vector>
@@ -16,7 +16,7 @@ struct EventsOfKind {
   std::uint32_t size = 0;
   const std::uint32_t* position = nullptr;  // ascending; no two kinds share one
   const std::int64_t* time = nullptr;
-  const std::uint32_t* before = nullptr;  // by position: how many of them stand before it; null: nobody counted
+  const std::uint32_t* before = nullptr;  // by position: how many of them stand before it; null: not counted
 };
 
 /// A window that ended: an event at `position` came at its end or later.

@@ -21,7 +21,8 @@ inline constexpr std::size_t format_indentation = 4;
 
 class Printer {
  public:
-  /// `text`, `tokens` and `comments` belong to the caller, who keeps them; spans of tree and comments are offsets in `text`.
+  /// `text`, `tokens` and `comments` belong to the caller, which keeps them; spans of tree and comments are offsets in
+  /// `text`.
   Printer(std::string_view text, std::span<const Token> tokens, std::span<const Comment> comments)
       : text_(text), tokens_(tokens), comments_(comments) {}
 

@@ -77,7 +77,7 @@ inline std::string difference_of_ways(const std::string& text, ReaderOptions opt
   return {};
 }
 
-/// The same with what chance says of limits, of how the input is cut, and of who reads it.
+/// The same with what chance says of limits, of how the input is cut, and of which reader reads it.
 inline std::string difference_of_ways(const std::string& text, ReaderOptions options, Chance& chance, std::size_t fields_max) {
   if (chance.one_in(6)) {
     options.decode.limits = {

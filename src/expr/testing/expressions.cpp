@@ -28,7 +28,7 @@ data::ColumnPtr sum_columns(std::span<const data::ColumnPtr> arguments, std::siz
         !argument->no_nulls())
       return nullptr;
   }
-  // Words of missing rows are 0, so this gives them a sum; whoever calls takes it away.
+  // Words of missing rows are 0, so this gives them a sum; the caller takes it away.
   auto result = std::make_shared<data::Column>();
   result->kind = data::ColumnKind::number;
   result->rows = static_cast<std::uint32_t>(rows);

@@ -289,7 +289,7 @@ void Chain::enter_expiry(std::uint32_t run) {
   expiries_.push({.time = deadline_of(own.start, *program_.within), .serial = own.serial, .first = static_cast<std::int64_t>(own.position), .slot = run});
 }
 
-/// Of a run that is in no list any more. Its deadline is to be forgotten before somebody asks for the next one.
+/// Of a run that is in no list any more. Its deadline is to be forgotten before the next one is asked for.
 inline void Chain::close(std::uint32_t run) {
   const ChainRun& own = runs_[run];
   for (std::uint32_t s = 0; s < own.step && holds_rows_; ++s) {

@@ -90,7 +90,7 @@ class ChainRuns {
   [[nodiscard]] std::uint64_t number(std::uint32_t run, std::size_t number) const {
     return number == 0 ? runs_[run].word : more_numbers_[run * more_numbers_each_ + number - 1];
   }
-  /// Without a branch: nobody can predict it.
+  /// Without a branch: the processor cannot predict it.
   [[nodiscard]] bool is_open(std::uint32_t run, std::uint64_t serial) const {
     return (static_cast<unsigned>(runs_[run].serial == serial) & static_cast<unsigned>(runs_[run].step != 0)) != 0;
   }

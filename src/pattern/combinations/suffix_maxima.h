@@ -10,7 +10,8 @@
 namespace varpulis::pattern {
 
 /// The greatest of one number of candidates from each of them on, up to a limit: whether something behind it can be greater than another number, and where.
-/// The log knows the greatest of every block of candidates, so only those blocks are gone through that somebody asks about.
+/// The log knows the greatest of every block of candidates, so only those blocks are gone through that the caller asks
+/// about.
 class SuffixMaxima {
  public:
   /// The log stays as it is until the next call. O(blocks).

@@ -62,7 +62,7 @@ void Runs::take_noted(std::uint32_t run, std::uint32_t from_backlog, Events& eve
   if (taken.row != none) recent_.push_back(element);
 }
 
-/// A run that read from a place on does so no more. What nobody has to read is let go of.
+/// A run that read from a place on does so no more. What no run has to read is let go of.
 void Runs::end_reading(std::uint32_t id, std::uint64_t from, Events& events) {
   Backlog& backlog = backlogs_[id];
   std::uint64_t low = backlog.begins.begin(), high = backlog.begins.end();

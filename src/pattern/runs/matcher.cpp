@@ -206,7 +206,7 @@ std::uint64_t Matcher::shareable_steps() const {
 }
 
 /// Steps whose events runs may read later: repeated ones behind which another event has to come, where a run asks for no more than a limit of
-/// its own, and nobody notices when it takes an event.
+/// its own, and nothing observes when it takes an event.
 std::uint64_t Matcher::backlog_steps() const {
   if (!program_.fast_paths || !is_sequence_ || scans_ || one_run_ || waits_for_end_ || program_.strict || program_.emission == Emission::each ||
       program_.siblings == Siblings::apart || program_.reports_timeouts || !only_sequence().absent.empty()) {

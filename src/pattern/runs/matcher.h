@@ -19,7 +19,8 @@ class Matcher final : public Matching, public MatchElements {
  public:
   explicit Matcher(const Program& program);
 
-  /// Who is told what becomes of runs; null: nobody. Before the first event: an observed run is offered each event and takes it for itself.
+  /// Is told what becomes of runs; may be null. Before the first event: an observed run is offered each event and takes
+  /// it for itself.
   [[nodiscard]] RunObserver* observer() const { return observer_; }
   void set_observer(RunObserver* observer) {
     observer_ = observer;
@@ -72,7 +73,7 @@ class Matcher final : public Matching, public MatchElements {
   }
   [[nodiscard]] Usage usage() const override { return {.keys = runs_.partitions().size(), .rows = runs_.size(), .bytes = runs_.bytes(), .most_rows = runs_.most()}; }
 
-  // ---- What a run waits for, for those who explain it ----
+  // ---- What a run waits for, for explanations ----
   /// Whether the run has taken an event that stems from the same one.
   [[nodiscard]] bool holds_sibling(std::uint32_t run, std::uint32_t event, const Events& events) const;
   struct Reach {

@@ -212,7 +212,8 @@ class SubsetWalk {
   std::vector<Value> registers_;
 };
 
-/// 2^n - 1 for each repeated step without a relation between its events: what enumeration would give, or 0 where nobody knows.
+/// 2^n - 1 for each repeated step without a relation between its events: what enumeration would give, or 0 where that
+/// is unknown.
 std::uint64_t all_subsets(const Program& program, const Runs& runs, std::uint32_t run) {
   std::uint64_t all = 1;
   std::vector<std::uint32_t> taken;

@@ -173,7 +173,7 @@ class Runs::Loader {
     runs_.runs_[run].position = first.position;
   }
 
-  /// Of an event without a place nobody asks for more than that it is there.
+  /// Of an event without a place only its presence matters.
   void take_one(std::uint32_t run, const TakenEvents& taken, std::uint32_t row) {
     if (runs_.runs_[run].first == none) begin(run, taken);
     const bool is_placed = taken.position != unknown_place;

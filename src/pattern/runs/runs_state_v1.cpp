@@ -168,7 +168,7 @@ Result<void> Runs::load_v1(state::SnapshotReader& from, std::span<const std::uin
   return attach_backlogs_v1() ? Result<void>() : impossible_runs();
 }
 
-/// Tells the backlogs who reads them. False: a run cannot read what the snapshot says.
+/// Tells the backlogs which runs read them. False: a run cannot read what the snapshot says.
 bool Runs::attach_backlogs_v1() {
   std::vector<std::vector<std::uint64_t>> begins(backlogs_.size());
   for (const std::uint32_t run : in_order()) {

@@ -7,7 +7,8 @@
 
 namespace varpulis::pattern::testing {
 
-/// Slots and columns are called by their numbers. `rows`: the kept copies by their numbers in the snapshot. `counts`: who counts references to them; null: nobody.
+/// Slots and columns are called by their numbers. `rows`: the kept copies by their numbers in the snapshot. `counts`:
+/// counts references to them; may be null.
 class SavedRows final : public SavedEvents {
  public:
   SavedRows(const Program& program, std::vector<std::uint32_t> rows, Events* counts = nullptr) : rows_(std::move(rows)), counts_(counts) {
