@@ -25,7 +25,7 @@ function(varpulis_client name)
   set_target_properties(varpulis_client_${name} PROPERTIES
     PREFIX "" OUTPUT_NAME varpulis_${name} LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/apps/varpulis
     POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden INSTALL_RPATH_USE_LINK_PATH ON)
-  # Optional: whoever built the program alone can install it alone.
+  # Optional: a build of the program alone can be installed too.
   install(TARGETS varpulis_client_${name} LIBRARY DESTINATION lib/varpulis COMPONENT program OPTIONAL)
 endfunction()
 
@@ -99,7 +99,7 @@ if(VARPULIS_KAFKA_INCLUDE)
   file(STRINGS ${VARPULIS_KAFKA_INCLUDE}/librdkafka/rdkafka.h rdkafka_version REGEX "^#define RD_KAFKA_VERSION ")
   string(REGEX REPLACE "^.*(0x[0-9a-fA-F]+).*$" "\\1" rdkafka_version "${rdkafka_version}")
 endif()
-# Older ones are not tried by anybody.
+# Older ones are untested.
 if(VARPULIS_KAFKA AND VARPULIS_KAFKA_LIBRARY AND rdkafka_version STRGREATER_EQUAL 0x02000000)
   varpulis_client(kafka INCLUDES ${VARPULIS_KAFKA_INCLUDE} LINKS ${VARPULIS_KAFKA_LIBRARY})
   # For bench/kafka.py.

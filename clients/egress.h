@@ -15,7 +15,7 @@ namespace varpulis::clients {
 class Egress {
  public:
   explicit Egress(const varpulis_egress* table) : table_(table) {}
-  /// Somebody else's program: it may not use every address, nor any file of this process.
+  /// A tenant's program: it may not use every address, nor any file of this process.
   [[nodiscard]] bool is_limited() const { return table_ != nullptr; }
 
   /// False after saying why in `cause`.

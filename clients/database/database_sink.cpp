@@ -10,7 +10,7 @@ constexpr std::string_view numbers_table = "varpulis_outputs";
 /// All databases take that many values in one statement.
 constexpr std::size_t values_max = 30'000;
 
-/// Somebody may have changed the table, so that it takes more.
+/// The table's owner may have changed the table, so that it takes more.
 constexpr std::chrono::seconds look_up_interval{1};
 
 /// In the schema of the table for the rows: there the program may write.

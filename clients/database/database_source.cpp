@@ -7,7 +7,7 @@ namespace varpulis::clients {
 namespace {
 
 constexpr std::chrono::milliseconds interval_default{100};
-/// How long rows wait for open transactions before somebody is told.
+/// How long rows wait for open transactions before the user is told.
 constexpr std::chrono::seconds wait_told{10};
 
 std::chrono::milliseconds duration_in(const Settings& settings, const std::string& name, std::chrono::milliseconds otherwise) {

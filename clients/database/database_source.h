@@ -15,7 +15,7 @@ namespace varpulis::clients {
 /// What one `.from` reads, and how far it has.
 ///
 /// A transaction can end later than another that has taken a greater number. So a row is taken only when all those have ended that were open when
-/// somebody saw it, or a row behind it, for the first time.
+/// the reader saw it, or a row behind it, for the first time.
 class CursorReader {
  public:
   static constexpr std::size_t rows_max = 1000;

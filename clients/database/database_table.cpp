@@ -97,7 +97,7 @@ Ran DatabaseTable::look_up(DatabaseSession& session, std::span<const Json> rows,
     const std::string creation = this->creation(rows);
     if (!may_create) return {.how = Ran::How::failed, .cause = "there is no table " + name_ + ", and `create: false` forbids to make it: " + creation};
     ran = session.run(creation);
-    // Somebody else may have made it at the same moment.
+    // Another process may have made it at the same moment.
     if (const Ran again = session.run(question, &found); again.is_fine()) ran = again;
     if (!ran.is_fine()) ran.cause = "the table " + name_ + " is not there and cannot be made: " + ran.cause + "; make it by hand: " + creation;
   }
@@ -154,7 +154,7 @@ std::string DatabaseTable::creation(std::span<const Json> rows) const {
     std::size_t member = 0;
     for (const auto& [name, value] : row.items()) {
       const bool is_of_row = is_envelope(member++, name);
-      // Without a value nobody knows what it will be: it goes with the rest until somebody adds a column.
+      // Without a value its type is unknown: it goes with the rest until a column is added.
       if (value.is_null() || std::ranges::find(marks, name) != std::end(marks) || name == rest_column) continue;
       const ColumnKind kind = kind_of(value, is_of_row && member == 2);
       const auto known = std::ranges::find(columns, name, [](const auto& column) -> const std::string& { return column.first; });

@@ -45,7 +45,7 @@ std::string part(const ParsedAddress& address, CURLUPart which, unsigned flags) 
   return copy;
 }
 
-/// Scheme, host and port of an address: who is asked.
+/// Scheme, host and port of an address: the server that is asked.
 struct Origin {
   std::string scheme, host, port;
 
@@ -117,7 +117,8 @@ class Connection {
   }
 
  private:
-  /// Posts `sent`, or gets the address where that is null. Only who `is_trusted` is told headers and credentials.
+  /// Posts `sent`, or gets the address where that is null. Only a server that `is_trusted` gets headers and
+  /// credentials.
   CURLcode perform(const std::string& url, const std::string* sent, bool is_trusted, long timeout_ms) {
     CURL* const curl = handle_.get();
     curl_easy_reset(curl);  // connections stay open
@@ -222,7 +223,7 @@ class Connection {
   std::unique_ptr<CURL, FreeHandle> handle_;
   Headers own_headers_, plain_headers_;
   std::string url_, user_, password_, body_;
-  std::string host_, refusal_;  // whom the request asks; why an address may not be reached
+  std::string host_, refusal_;  // the request's host; why an address may not be reached
   std::array<char, CURL_ERROR_SIZE> error_{};
   bool posts_ = false;
 };

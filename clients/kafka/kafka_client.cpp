@@ -18,7 +18,7 @@ using Names = std::pair<std::string_view, std::string_view>;
 constexpr std::array renamed = {Names{"brokers", "bootstrap.servers"},  Names{"username", "sasl.username"},
                                 Names{"password", "sasl.password"},     Names{"ca_file", "ssl.ca.location"},
                                 Names{"certificate_file", "ssl.certificate.location"}, Names{"key_file", "ssl.key.location"}};
-/// Parameters that librdkafka is not told of, or by whoever uses it.
+/// Parameters that librdkafka is not told of, or only by the source or sink.
 constexpr std::array<std::string_view, 10> ours = {"accept_loss", "auto_offset_reset", "event_type", "exactly_once", "format", "group_id", "key", "partition", "topic", "transactional_id"};
 /// The others that belong to every program. What librdkafka knows beyond them reads files, loads code and starts commands.
 constexpr std::array<std::string_view, 6> of_everybody = {"batch_size", "compression_type", "linger_ms", "message_timeout_ms", "sasl_mechanism", "security_protocol"};
@@ -188,7 +188,7 @@ std::string Client::why(rd_kafka_resp_err_t error) {
   if (rd_kafka_fatal_error(client_, fatal.data(), fatal.size()) != RD_KAFKA_RESP_ERR_NO_ERROR) return std::string(without_times(fatal.data()));
   const MutexLock lock(mutex_);
   if (!refusal_.empty()) return refusal_;
-  // That nobody answers has a reason, which came before.
+  // That no broker answers has a reason, which came before.
   const bool is_silence = error == RD_KAFKA_RESP_ERR__TRANSPORT || error == RD_KAFKA_RESP_ERR__TIMED_OUT || error == RD_KAFKA_RESP_ERR__MSG_TIMED_OUT || error == RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN ||
                           error == RD_KAFKA_RESP_ERR__WAIT_COORD;
   return is_silence && !trouble_.empty() ? trouble_ : rd_kafka_err2str(error);

@@ -29,7 +29,7 @@ using Owned = std::unique_ptr<T, Release>;
 class Client {
  public:
   enum class Use : std::uint8_t { source, sink };
-  /// What is fixed by whoever uses it, and wins over the settings.
+  /// What is fixed by the source or sink, and wins over the settings.
   using Fixed = std::vector<std::pair<std::string, std::string>>;
 
   /// As rd_kafka_conf_set_dr_msg_cb() wants it: gets the fate of records, in rd_kafka_poll().

@@ -6,7 +6,8 @@
 
 namespace varpulis::clients::kafka {
 
-/// Rows as records, by a producer that retries without doubling or reordering them. Whoever starts it anew after a kill sends the last ones again.
+/// Rows as records, by a producer that retries without doubling or reordering them. A restart after a kill sends the
+/// last ones again.
 class Sink {
  public:
   static constexpr std::size_t records_max = 16'384;
@@ -39,7 +40,7 @@ class Sink {
 
 /// Whether it is the record that is at fault: the broker will never take it.
 [[nodiscard]] bool is_refusal(rd_kafka_resp_err_t error);
-/// In words for whoever wrote the program.
+/// In words for the program's author.
 [[nodiscard]] std::string refusal(rd_kafka_resp_err_t error, const varpulis_record& record);
 /// Hands a record over; its fate comes with `mark`.
 [[nodiscard]] rd_kafka_resp_err_t produce(Client& client, const varpulis_record& record, std::int32_t partition, void* mark);

@@ -321,7 +321,7 @@ Outcome Source::go_on_behind_loss(Partition& partition, const Taker& taker) {
   const std::string what = begin > partition.next ? where + " begins at offset " + std::to_string(begin) + " now, and the program goes on from " + next + ": " + count_of(begin - partition.next, "message") + " in between " +
                                                         (begin - partition.next == 1 ? "was" : "were") + " deleted before it could read them"
                                                   : where + " does not reach to offset " + next + " any more, from which the program goes on: the topic was made anew, or its broker has lost messages";
-  // Whoever deletes a topic before the eyes of the program means it.
+  // A topic that is deleted while the program runs was deleted on purpose.
   const bool is_new = partition.topic->was_missing && begin <= partition.next;
   if (!partition.topic->accepts_loss && !is_new) return never(what + ". Let the broker keep messages longer (`retention.ms`); with `accept_loss: true` in `.from` the program goes on with what is left");
   taker.tell(is_new ? where + " was made anew, and is read from its beginning" : what + "; it goes on with what is left");
@@ -352,7 +352,8 @@ void Source::confirm(std::uint64_t number) {
   for (; !taken_.empty() && taken_.front().last <= number; taken_.pop_front()) taken_.front().partition->confirmed = taken_.front().next;
 }
 
-/// For people who look there how far it is, and for a program that keeps no state. One request at a time, so that the answers come in their order.
+/// For monitoring of the group's offsets, and for a program that keeps no state. One request at a time, so that the
+/// answers come in their order.
 void Source::commit() {
   if (is_committing_) return;
   // The program is no member of the group, so the broker forgets each place `offsets.retention.minutes` after its last commit.

@@ -8,7 +8,8 @@
 
 namespace varpulis::clients::kafka {
 
-/// Messages of topics. How far each partition was read is known to the program, which deals them out: nobody else in the group changes that.
+/// Messages of topics. How far each partition was read is known to the program, which deals them out: no other group
+/// member changes that.
 class Source {
  public:
   static std::unique_ptr<Source> open(const std::vector<Settings>& subscriptions, const Host& host, const std::vector<Place>& places, std::string& cause);

@@ -20,7 +20,7 @@ bool is_fenced(rd_kafka_resp_err_t error) {
   return error == RD_KAFKA_RESP_ERR__FENCED || error == RD_KAFKA_RESP_ERR_PRODUCER_FENCED || error == RD_KAFKA_RESP_ERR_INVALID_PRODUCER_EPOCH;
 }
 
-/// Nobody has answered.
+/// No broker has answered.
 bool is_silence(rd_kafka_resp_err_t error) {
   return error == RD_KAFKA_RESP_ERR__MSG_TIMED_OUT || error == RD_KAFKA_RESP_ERR__TIMED_OUT || error == RD_KAFKA_RESP_ERR__TRANSPORT || error == RD_KAFKA_RESP_ERR__QUEUE_FULL;
 }
@@ -71,7 +71,8 @@ Outcome TransactionalSink::last_number(std::string_view run, std::uint64_t& last
 Outcome TransactionalSink::begin_run() {
   is_ready_ = false;
   answers_ = {};
-  // The broker shuts out whoever takes too long as it does after another process has begun; that one must not be shut out in turn.
+  // The broker shuts out a slow producer as it does after another process has begun; that one must not be shut out in
+  // turn.
   if (has_written_) {
     std::uint64_t last = 0;
     std::string writer;
@@ -140,7 +141,7 @@ TransactionalSink::Verdict TransactionalSink::commit(std::span<const varpulis_re
   begin_ = std::chrono::steady_clock::now();
   if (const Owned<rd_kafka_error_t> error(rd_kafka_begin_transaction(client_->get())); error != nullptr) return fail(*error, outcome);
   const rd_kafka_resp_err_t answer = hand_over(records);
-  // A producer that was shut out, or reaches nobody, learns it with the next request.
+  // A producer that was shut out, or reaches no broker, learns it with the next request.
   const bool is_cut_off = is_fenced(answer) || is_silence(answer) || rd_kafka_fatal_error(client_->get(), nullptr, 0) != RD_KAFKA_RESP_ERR_NO_ERROR;
   if (answer != RD_KAFKA_RESP_ERR_NO_ERROR && !is_cut_off) return take_back(answer, records, last, outcome);
   const Owned<rd_kafka_topic_partition_list_t> number = place(last);

@@ -1,5 +1,6 @@
 #pragma once
-// A connection to one of several NATS servers. It never mends itself: whoever uses it makes a new one, and begins again where it knows to be.
+// A connection to one of several NATS servers. It never mends itself: its owner makes a new one, and begins again where
+// it knows to be.
 #include <memory>
 #include <string>
 #include <string_view>

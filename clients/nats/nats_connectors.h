@@ -4,7 +4,7 @@
 
 namespace varpulis::clients {
 
-extern const varpulis_connector nats_subject_connector;  // subjects alone, which nobody stores
+extern const varpulis_connector nats_subject_connector;  // subjects alone, which NATS does not store
 extern const varpulis_connector nats_stream_connector;   // JetStream
 
 /// As varpulis_connector::reach, for both.

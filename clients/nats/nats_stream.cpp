@@ -181,7 +181,7 @@ class StreamSource {
       config.Replicas = 1;
     } else {
       consumer.name = consumer.durable;
-      // One that somebody has made stays as it is.
+      // One that exists already stays as it is.
       if (look_up(consumer)) return NATS_OK;
       config.Durable = consumer.durable.c_str();
       config.DeliverPolicy = consumer.begins_at_end ? js_DeliverNew : js_DeliverAll;
@@ -272,7 +272,7 @@ class StreamSource {
       connection_.close();
       return outcome;
     }
-    // The server has forgotten the consumer: it was restarted, or nobody asked for too long.
+    // The server has forgotten the consumer: it was restarted, or it was idle for too long.
     if (status == NATS_NO_RESPONDERS) return begin(consumer, taker);
     if (status != NATS_OK && status != NATS_TIMEOUT) return lost(status);
     if (batch.empty() && consumer.wanted > 0 && Clock::now() > consumer.asked + request_life + patience) return lost(NATS_TIMEOUT);

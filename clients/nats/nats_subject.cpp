@@ -1,4 +1,4 @@
-// Subjects alone. NATS keeps nothing: whoever is not there misses what is published.
+// Subjects alone. NATS keeps nothing: a disconnected subscriber misses what is published.
 #include <algorithm>
 #include <utility>
 

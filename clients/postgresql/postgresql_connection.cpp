@@ -35,7 +35,7 @@ PostgresConnection::End PostgresConnection::connect(const std::string& settings)
   for (const auto& [name, value] : address_.parameters) add(name.c_str(), value);
   for (const auto& [name, value] : more_) add(name.c_str(), value);
   if (egress_.is_limited()) {
-    // Else the library takes passwords, certificates and tickets of whoever runs this process.
+    // Else the library takes passwords, certificates and tickets of this process's user.
     for (const char* const name : {"passfile", "sslcert", "sslkey"}) add(name, nowhere);
     add("gssencmode", disabled);
   }

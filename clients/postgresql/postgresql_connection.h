@@ -1,5 +1,5 @@
 #pragma once
-// A connection to PostgreSQL that nobody waits for longer than he wants.
+// A connection to PostgreSQL on which the caller limits every wait.
 #include <chrono>
 #include <memory>
 #include <string>

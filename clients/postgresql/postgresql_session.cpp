@@ -16,7 +16,7 @@ constexpr Dialect postgres = {
     .key_text = "text",
     .time = "timestamptz",
     .json = "jsonb",
-    // Deferred constraints would fail with COMMIT, when nobody knows whose fault it is.
+    // Deferred constraints would fail with COMMIT, when the row at fault is unknown.
     .begin = "BEGIN; SET CONSTRAINTS ALL IMMEDIATE",
     .aborts_transactions = true,
     .oldest_writer = "txid_snapshot_xmin(txid_current_snapshot())",

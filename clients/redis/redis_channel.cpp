@@ -1,4 +1,4 @@
-// Publish and subscribe. Redis keeps nothing: whoever is not there misses what is published.
+// Publish and subscribe. Redis keeps nothing: a disconnected subscriber misses what is published.
 #include <algorithm>
 #include <utility>
 
@@ -80,7 +80,7 @@ class ChannelSource {
     messages.push_back({.payload = text(payload), .topic = text(channel), .time = varpulis_no_time, .members = {}});
   }
 
-  /// A connection that broke without a word looks like one on which nobody says anything.
+  /// A connection that broke without a word looks like an idle one.
   Outcome look_alive() {
     const Clock::time_point now = Clock::now();
     if (now - heard_ < silence_max || now - asked_ < silence_max) return {};

@@ -31,7 +31,7 @@ class RedisConnection {
  public:
   using Clock = std::chrono::steady_clock;
 
-  /// `url`, `username` and `password` say where and as whom. Does not connect.
+  /// `url`, `username` and `password` say where and as which user. Does not connect.
   RedisConnection(const Settings& settings, const Egress& egress);
 
   /// What is wrong with the settings; empty: nothing.

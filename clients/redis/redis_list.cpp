@@ -45,7 +45,7 @@ class ListSource {
     return cause.empty() ? std::move(source) : nullptr;
   }
   ~ListSource() {
-    // Nobody comes back for what a program without a stored state has left.
+    // No later run comes back for what a program without a stored state has left.
     connection_.set_limit(patience);
     if (is_for_once_ && connection_.is_open() && taken_ > confirmed_) static_cast<void>(connection_.ask({"EVAL", give_back, "2", list_, own_list_}));
   }

@@ -24,7 +24,7 @@ std::string own_consumer(const Host& host) {
   return "varpulis-" + host.connector + "-" + own_name(host);
 }
 
-/// Entries have the time of their id, unless somebody counts them: `1-1`.
+/// Entries have the time of their id, unless the producer counts them: `1-1`.
 std::int64_t time_of(std::string_view id) {
   constexpr std::int64_t first_ms = 1'000'000'000'000, ns_per_ms = 1'000'000;  // since 2001
   std::int64_t ms = 0;
@@ -248,7 +248,7 @@ class StreamSource {
       else if (!has_group()) stream.last = id;
       if ((stream.is_taking_up || are_claimed) && stream.known.contains(id)) continue;
       if (has_group()) unconfirmed_.push_back({.number = taken_ + messages.size(), .key = &stream.key, .id = id});
-      // Somebody deleted it before it was confirmed.
+      // Another client deleted it before it was confirmed.
       if (entry.element[1]->type != REDIS_REPLY_ARRAY) {
         ++deleted;
         continue;

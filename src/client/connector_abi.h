@@ -2,7 +2,8 @@
 // What a loadable part offers that gives events to `.from` or takes rows of `.to`: tables of C functions.
 //
 // A part knows one connection and waits in its calls, for about a second at most. Threads, queues, pauses between attempts, and what was sent already,
-// are the business of those who call (src/connect/loaded_source.h, loaded_sink.h). Each object is used by one thread at a time.
+// are the business of the callers (src/connect/loaded_source.h, loaded_sink.h). Each object is used by one thread at a
+// time.
 #include <cstddef>
 #include <cstdint>
 
@@ -26,7 +27,7 @@ struct varpulis_host {
 enum varpulis_result : int {
   varpulis_fine,
   varpulis_not_now,  // the text says why; it is tried again after a pause, with a new connection if need be
-  varpulis_never,    // the text says why: trying again would change nothing, and somebody has to look at it
+  varpulis_never,    // the text says why: trying again would change nothing, and the user has to act
 };
 
 /// How far one part of a source was taken, as the source finds it again: a partition, a table. Without a place the other side keeps what is not confirmed.
@@ -40,7 +41,7 @@ inline constexpr std::int64_t varpulis_no_time = INT64_MIN;
 struct varpulis_message {
   varpulis_text payload;
   varpulis_text topic;    // under which it came
-  std::int64_t time;      // when it was written, ns since 1970; varpulis_no_time: nobody says
+  std::int64_t time;      // when it was written, ns since 1970; varpulis_no_time: unknown
   varpulis_text members;  // what else is known, as members of a JSON object whose names begin with `_`: `"_key": "a", "_partition": 3`
 };
 
@@ -49,7 +50,7 @@ struct varpulis_taker {
   void* to;
   /// `place` is behind the last of the messages.
   void (*take)(void* to, const varpulis_message* messages, std::size_t count, varpulis_place place);
-  /// What somebody who looks at the program should know, a sentence.
+  /// What the operator on duty should know, a sentence.
   void (*tell)(void* to, varpulis_text text);
   /// How many messages of a part the other side has beyond those that were taken; now and then, where it is known.
   void (*behind)(void* to, varpulis_text part, std::uint64_t count);
@@ -87,7 +88,7 @@ struct varpulis_sink_client {
   varpulis_result (*last_number)(void* sink, varpulis_text run, std::uint64_t* last, varpulis_take_text take, void* to);
   /// Sends records, in their order, and waits until the other side has stored them. They have the numbers from `first` on, without gaps. `taken` becomes how
   /// many it has. With fewer than `count`, `varpulis_fine` says that it never takes the next one, and the text why: that one is passed over.
-  /// varpulis_never: somebody else writes under the same `run`, or has taken it over.
+  /// varpulis_never: another process writes under the same `run`, or has taken it over.
   varpulis_result (*send)(void* sink, const varpulis_record* records, std::size_t count, std::uint64_t first, std::size_t* taken, varpulis_take_text take, void* to);
   void (*close)(void* sink);
   std::size_t records_max;  // in one send()

@@ -36,8 +36,8 @@ enum varpulis_outcome : int {
 /// Takes the text that goes with an outcome; called once before the function returns, or not at all.
 typedef void (*varpulis_take_text)(void* to, const char* data, std::size_t size);
 
-/// Which addresses may be reached on behalf of somebody else's program. Such a program may not use the files of this process either, but for those
-/// that its settings name. Thread-safe; outlives all connections.
+/// Which addresses may be reached on behalf of a tenant's program. Such a program may not use the files of this process
+/// either, but for those that its settings name. Thread-safe; outlives all connections.
 struct varpulis_egress {
   const void* rule;
   /// Whether the program may connect to `address`, which are numbers; `host` is what it was found by. False after giving the cause to `take`.

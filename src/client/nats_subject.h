@@ -5,7 +5,7 @@
 
 namespace varpulis::client {
 
-/// Whether messages under `subject` come to those who subscribed `filter`.
+/// Whether messages under `subject` come to subscribers of `filter`.
 [[nodiscard]] constexpr bool matches_nats_subject(std::string_view filter, std::string_view subject) {
   while (!filter.empty() && !subject.empty()) {
     if (filter == ">") return true;

@@ -30,7 +30,7 @@ namespace varpulis::client {
   return is_in != is_negated;
 }
 
-/// Whether messages under `channel` come to those who subscribed `pattern`.
+/// Whether messages under `channel` come to subscribers of `pattern`.
 [[nodiscard]] constexpr bool matches_redis_pattern(std::string_view pattern, std::string_view channel) {
   // Where the last `*` was, and how much it stands for: if the rest does not match, it is one character more.
   std::string_view star_pattern, star_channel;

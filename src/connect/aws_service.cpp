@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::int64_t timeout_ms = 30'000;
 
-/// Of somebody else's program the variables of this process are none of its business.
+/// A tenant's program may not read the variables of this process.
 std::string from_environment(const char* name, bool may_read) {
   const char* const value = may_read ? std::getenv(name) : nullptr;
   return value == nullptr ? std::string() : std::string(value);

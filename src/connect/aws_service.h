@@ -1,5 +1,5 @@
 #pragma once
-// Where a service of Amazon's, or one like it, is, and who asks it.
+// Where a service of Amazon's, or one like it, is, and the credentials for it.
 #include <memory>
 #include <string>
 

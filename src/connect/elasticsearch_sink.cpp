@@ -154,7 +154,7 @@ const varpulis_sink_client elasticsearch_client = {
       peer->server.egress = egress_of_part(*host);
       return new Documents(std::move(*peer), number_of(settings, "timeout", timeout_ms));
     },
-    // The ids keep rows from coming twice: nobody has to ask.
+    // The ids keep rows from coming twice: the server need not be asked.
     .last_number = [](void* sink, varpulis_text run, std::uint64_t* /*last*/, varpulis_take_text /*take*/, void* /*to*/) {
       static_cast<Documents*>(sink)->set_run(text_of(run));
       return varpulis_fine;

@@ -17,7 +17,8 @@ namespace {
 using catalog::SinkAnswer;
 
 constexpr std::size_t notes_max = 500;  // in a mail
-/// For so long a recipient is tried again whom the server has put off while it took the others. Greylisting usually ends after five minutes.
+/// For so long a recipient is tried again that the server has put off while it took the others. Greylisting usually
+/// ends after five minutes.
 constexpr std::chrono::minutes deferral_max{15};
 
 /// Sends what is in the queue, a mail at a time.
@@ -61,7 +62,7 @@ class Mailer {
   struct Sent {
     std::size_t notes = 0;
     net::Mail owed;       // with these recipients alone
-    std::string refusal;  // who will never get it
+    std::string refusal;  // the recipients refused for good
     std::chrono::steady_clock::time_point given_up;
   };
 

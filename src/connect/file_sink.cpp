@@ -190,7 +190,7 @@ class FileSink final : public catalog::Sink {
     if (readable_.get() < 0) return std::string();
     VARPULIS_TRY(Place place, end_of_file());
     is_shared_ = is_shared_ || place.length > length_;
-    length_ = place.length;  // shorter: it was emptied by whoever keeps its beginning elsewhere
+    length_ = place.length;  // shorter: it was emptied by a log rotation that copied it
     place.is_shared = is_shared_;
     const Result<std::uint64_t> hash = hash_before(readable_.get(), place.length);
     if (!hash) return failed(hash.error().message());
@@ -247,7 +247,7 @@ class FileSink final : public catalog::Sink {
   [[nodiscard]] Result<void> find_columns() {
     if (!is_regular_) return {};
     struct stat status {};
-    // Somebody may have kept its rows elsewhere and emptied it.
+    // Another process may have copied its rows and emptied it.
     if (::fstat(file_.get(), &status) == 0) length_ = std::min(length_, static_cast<std::uint64_t>(status.st_size));
     if (has_columns_ || length_ == 0) return {};
     if (readable_.get() < 0) return failed("it has rows already and cannot be read, which would tell their columns");
@@ -264,7 +264,8 @@ class FileSink final : public catalog::Sink {
     is_regular_ = S_ISREG(status.st_mode);
     length_ = static_cast<std::uint64_t>(status.st_size);
     readable_ = is_regular_ ? open(options_.path, O_RDONLY) : OpenFile(-1);
-    // Tells others who would cut the file back that somebody writes to it. Where a file system has no locks, nobody is told.
+    // Tells processes that would cut the file back that this sink writes to it. Where a file system has no locks, they
+    // are not told.
     if (is_regular_) ::flock(file_.get(), LOCK_SH | LOCK_NB);
     if (options_.rules) day_ = last_day_of(length_);
     has_columns_ = false;
@@ -277,7 +278,7 @@ class FileSink final : public catalog::Sink {
       const ssize_t written = ::write(file_.get(), rest.data(), rest.size());
       if (written > 0) {
         rest.remove_prefix(static_cast<std::size_t>(written));
-      } else if (errno == EAGAIN) {  // somebody who shares the pipe made it non-blocking
+      } else if (errno == EAGAIN) {  // a process sharing the pipe made it non-blocking
         pollfd ready{.fd = file_.get(), .events = POLLOUT, .revents = 0};
         ::poll(&ready, 1, -1);
       } else if (errno != EINTR) {
@@ -354,7 +355,8 @@ class FileSink final : public catalog::Sink {
     return {};
   }
 
-  /// Renames the file and begins a new one. Whoever is killed in between finds no file of that name, and makes it.
+  /// Renames the file and begins a new one. After a kill in between, the next run finds no file of that name, and makes
+  /// it.
   [[nodiscard]] Result<void> put_aside() {
     struct stat own {}, named {};
     ::fstat(file_.get(), &own);
@@ -393,7 +395,8 @@ class FileSink final : public catalog::Sink {
     return files;
   }
 
-  /// The file in which the place is gets its name again, and those that came after it go. Whoever is killed meanwhile does the rest the next time.
+  /// The file in which the place is gets its name again, and those that came after it go. After a kill meanwhile, the
+  /// next run does the rest.
   [[nodiscard]] Result<void> bring_back(const Place& place) {
     const std::vector<PutAside> later = put_aside_since(place);
     if (!later.empty()) {
@@ -450,7 +453,7 @@ class FileSink final : public catalog::Sink {
     VARPULIS_TRY(const std::string bytes, bytes_at(file, length - size, size));
     return XXH3_64bits(bytes.data(), bytes.size());
   }
-  /// Whether nobody else writes to the file. A lock for it is held afterwards.
+  /// Whether no other sink writes to the file. A lock for it is held afterwards.
   [[nodiscard]] Result<void> check_alone(const Place& place) {
     const bool is_in_use = ::flock(file_.get(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK;
     if (is_in_use || place.is_shared) return refused("others write to it, too", "remove the rows yourself and give each program a file of its own");
@@ -522,7 +525,7 @@ class FileSink final : public catalog::Sink {
   OpenFile readable_{-1};  // the same file; none where it cannot be read, or not again
   bool is_regular_ = false, is_in_folder_ = false;
   bool is_shared_ = false;     // others write to it, too
-  std::uint64_t length_ = 0;   // of the file, as long as nobody else does
+  std::uint64_t length_ = 0;   // of the file, as long as it has no other writer
   std::uint64_t records_ = 0;  // written
 
   // Of a table.

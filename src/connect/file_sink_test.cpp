@@ -143,7 +143,7 @@ TEST_F(FileSinks, put_the_file_aside_and_bring_it_back) {
   ASSERT_TRUE(sink->go_back(place).ok());
   EXPECT_EQ(files(), std::vector<std::string>{"out.jsonl"});
   EXPECT_EQ(content(), row);
-  // Somebody else's lines are never removed.
+  // Another writer's lines are never removed.
   for (int i = 0; i < 3; ++i) write(*sink, row);
   append("a note\n");
   sink.reset();

@@ -166,7 +166,7 @@ Result<FollowedFile::Found> FollowedFile::read(std::vector<std::string_view>& li
   }
   offset_ += taken_;
   if (got == 0 && is_replaced) {
-    // Nobody ends the last line any more.
+    // The writer will not end the last line any more.
     if (!rest.empty()) lines.push_back(rest);
     if (lines.empty()) {
       close();

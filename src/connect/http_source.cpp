@@ -177,7 +177,7 @@ class WebHook final : public catalog::Source, net::HttpHandler {
     waiting_.insert(behind, {.request = number, .last = known.last, .count = known.count});
   }
 
-  /// What is behind our path, if somebody wants events from there.
+  /// What is behind our path, if a subscription wants events from there.
   [[nodiscard]] std::optional<std::string_view> topic_of(std::string_view path) const {
     const std::string_view own = settings_.path == "/" ? std::string_view() : std::string_view(settings_.path);
     if (!path.starts_with(own)) return std::nullopt;

@@ -6,7 +6,8 @@
 
 namespace varpulis::connect {
 
-/// The members of a JSON object that somebody answered with. Ints and floats stay apart as in events; ints beyond 64 bits become floats.
+/// The members of a JSON object that a server answered with. Ints and floats stay apart as in events; ints beyond 64
+/// bits become floats.
 /// Errors: no JSON, no object, nested too deep.
 [[nodiscard]] Result<data::Map> read_answer(std::string_view text);
 

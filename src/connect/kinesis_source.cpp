@@ -181,7 +181,7 @@ class Shards {
     std::vector<Record> texts;
     texts.reserve(records.size());
     for (const data::Map* const each : records) {
-      // What is no base64 is handed over as it is, and becomes a dead letter if nobody can read it.
+      // What is no base64 is handed over as it is, and becomes a dead letter if it cannot be decoded.
       const std::string_view data = text_in(*each, "Data");
       Record& record = texts.emplace_back();
       record.payload = from_base64(data).value_or(std::string(data));

@@ -13,7 +13,7 @@ namespace varpulis::connect {
 /// The connector `type` of the part `part` ("kafka": varpulis_kafka.so), loaded when it is asked for the first time.
 [[nodiscard]] Result<const varpulis_connector*> load_connector(std::string_view part, std::string_view type);
 
-/// Settings, and who asks, as parts get them. Owns what the tables point to.
+/// Settings, and the program's identity and permissions, as parts get them. Owns what the tables point to.
 class PartSettings {
  public:
   PartSettings(const std::vector<catalog::ConnectorSettings>& settings, std::string identity, const catalog::PermissionsPtr& permissions);

@@ -57,7 +57,7 @@ constexpr varpulis_sink_client numbered = {
             table->rows.push_back(fmt::format("{}/{} {}", text_of(records[i].topic), text_of(records[i].key), row));
             table->last = first + i;
           }
-          // It was stored, and nobody learns of it.
+          // It was stored, and the sink does not learn of it.
           if (table->one_in(4)) return told(varpulis_not_now, "connection lost", take, to);
           *taken = count;
           return varpulis_fine;
@@ -197,7 +197,7 @@ TEST(LoadedSource, hands_over_messages_from_a_place_and_pauses) {
   }
   for (;; std::this_thread::sleep_for(milliseconds(1))) {
     const MutexLock lock(taken.mutex);
-    if (taken.lag == "all 1") break;  // although nobody asks for more
+    if (taken.lag == "all 1") break;  // although no more messages are asked for
   }
   source->resume();
   wait_for("12");

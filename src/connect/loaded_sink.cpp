@@ -132,7 +132,8 @@ class LoadedSink final : public catalog::Sink {
     }
   }
 
-  /// False: the sink ends. What it has not sent by then is lost, or comes again from the checkpoint: whoever cares has waited.
+  /// False: the sink ends. What it has not sent by then is lost, or comes again from the checkpoint: a caller that
+  /// needs it sent has waited.
   bool wait_for_records() {
     MutexLock lock(mutex_);
     changed_.wait(lock, [this]() VARPULIS_REQUIRES(mutex_) { return !waiting_.empty() || is_stopped_; });

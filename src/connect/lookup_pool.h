@@ -12,9 +12,10 @@
 
 namespace varpulis::connect {
 
-/// Sends lookups through a loaded client: some threads, each with a connection of its own, take the keys in order. Who asks waits until
-/// all have been answered. A client that does not come back in time, as libraries do that keep to limits of their own, is left alone with
-/// its thread: its answer is a timeout, and another thread takes over. When it comes back, it serves again.
+/// Sends lookups through a loaded client: some threads, each with a connection of its own, take the keys in order. The
+/// caller waits until all have been answered. A client that does not come back in time, as libraries do that keep to
+/// limits of their own, is left alone with its thread: its answer is a timeout, and another thread takes over. When it
+/// comes back, it serves again.
 class LookupPool final : public catalog::LookupSource {
  public:
   /// At most `threads_max` requests are under way at a time. `egress` may be null.

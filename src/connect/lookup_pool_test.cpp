@@ -98,7 +98,7 @@ TEST_F(LookupPoolTest, keys_keep_their_kind) {
 
 TEST_F(LookupPoolTest, requests_are_under_way_together_up_to_the_bound) {
   LookupPool pool(client, settings, 4);
-  stage().meeting = std::make_unique<std::barrier<>>(4);  // nobody comes back before four are there
+  stage().meeting = std::make_unique<std::barrier<>>(4);  // no call returns before four are there
   (void)pool.request(std::vector<Value>(8, Value::text("a")), minute);
   EXPECT_EQ(stage().most_under_way, 4);
 }

@@ -9,7 +9,7 @@
 namespace varpulis::connect {
 namespace {
 
-/// With quality of service 0 nobody confirms anything.
+/// With quality of service 0 no message is confirmed.
 bool is_confirmed(const catalog::ConnectorSettings& settings) {
   const Result<std::uint8_t> qos = mqtt_qos(settings);
   return !qos || *qos > 0;

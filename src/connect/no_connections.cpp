@@ -55,7 +55,7 @@ OpenedSink open_loaded_sink(std::string_view /*part*/, const ConnectorSettings& 
 OpenedSink open_mqtt_sink(const ConnectorSettings& settings, const SinkHost& /*host*/) { return no_network(settings.connector); }
 OpenedSink open_syslog_sink(const ConnectorSettings& settings, const SinkHost& /*host*/) { return no_network(settings.connector); }
 OpenedSink open_websocket_sink(const ConnectorSettings& settings, const SinkHost& /*host*/) { return no_network(settings.connector); }
-/// Nobody has permissions: they come with the server.
+/// No program has permissions: they come with the server.
 std::shared_ptr<const varpulis_egress> egress_of_parts(std::shared_ptr<const net::Egress> /*egress*/) { return nullptr; }
 std::string target_of_email(const ConnectorSettings& settings) { return settings.connector; }
 std::string target_of_http(const ConnectorSettings& settings) { return settings.connector; }

@@ -61,7 +61,7 @@ TEST(Permissions, every_text_is_known_to_name_a_file_or_an_address_or_neither) {
   }
 }
 
-/// Somebody who listens on this machine.
+/// A socket that listens on this machine.
 class Listener {
  public:
   Listener() {

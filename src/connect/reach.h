@@ -6,12 +6,12 @@ namespace varpulis::connect {
 
 /// As catalog::ConnectorDescriptor::test.
 [[nodiscard]] Result<std::string> reach_mqtt(const catalog::ConnectorSettings& settings, catalog::ConnectorUse use);
-/// That somebody listens there. Signing in would be a mail that is broken off.
+/// That a server listens there. Signing in would be a mail that is broken off.
 [[nodiscard]] Result<std::string> reach_email(const catalog::ConnectorSettings& settings, catalog::ConnectorUse use);
 [[nodiscard]] Result<std::string> reach_to_read(const std::string& path);
 [[nodiscard]] Result<std::string> reach_file(const catalog::ConnectorSettings& settings, catalog::ConnectorUse use);
-/// Of types whose client shows only with a request whether it is welcome: that somebody listens at the address of `url`. A database in a file is
-/// looked for.
+/// Of types whose client shows only with a request whether it is welcome: that a server listens at the address of
+/// `url`. A database in a file is looked for.
 [[nodiscard]] Result<std::string> reach_url(const catalog::ConnectorSettings& settings, catalog::ConnectorUse use);
 
 }  // namespace varpulis::connect

@@ -24,7 +24,7 @@ struct RotationRules {
 struct PutAside {
   std::string day;  // 2026-03-02
   std::uint64_t number = 1;
-  std::string behind;  // what somebody has added to its name: `.gz`
+  std::string behind;  // what another tool has added to its name: `.gz`
   friend std::strong_ordering operator<=>(const PutAside& a, const PutAside& b) {
     if (const std::strong_ordering days = a.day <=> b.day; days != 0) return days;
     return a.number <=> b.number;

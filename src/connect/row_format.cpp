@@ -61,7 +61,7 @@ class MessagePackRows final : public codec::OutputWriter {
   std::string packed_;
 };
 
-/// Some fields of a row, by RFC 4180. Without a header line: whoever reads them knows the columns.
+/// Some fields of a row, by RFC 4180. Without a header line: the receiver knows the columns.
 class CsvLines final : public codec::OutputWriter {
  public:
   explicit CsvLines(std::vector<std::string> columns) : columns_(std::move(columns)) {}

@@ -3,7 +3,7 @@
 
 namespace varpulis::connect {
 
-/// Sends rows as messages of RFC 5424, by TCP, TLS or UDP. Nobody confirms them.
+/// Sends rows as messages of RFC 5424, by TCP, TLS or UDP. The receiver does not confirm them.
 [[nodiscard]] Result<std::unique_ptr<catalog::Sink>> open_syslog_sink(const catalog::ConnectorSettings& settings, const catalog::SinkHost& host);
 /// What is wrong with the settings.
 [[nodiscard]] Result<void> check_syslog(const catalog::ConnectorSettings& settings);

@@ -75,7 +75,7 @@ class SyslogSource final : public catalog::Source {
   void confirm(std::uint64_t /*number*/) override {}
 
  private:
-  /// Somebody who is connected.
+  /// A connected client.
   class Sender final : net::Connection::Events {
    public:
     Sender(SyslogSource& source, std::shared_ptr<net::Accepted> accepted) : source_(source), connection_(network(), std::move(accepted), static_cast<net::Connection::Events&>(*this)) {}

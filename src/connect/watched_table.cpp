@@ -18,7 +18,7 @@ namespace {
 
 /// A file that changed so shortly ago may still be written to.
 constexpr std::chrono::nanoseconds settled_after = std::chrono::milliseconds(200);
-/// More than there are epochs on their way at a time, so that nobody asks for one that is forgotten.
+/// More than there are epochs on their way at a time, so that no caller asks for one that is forgotten.
 constexpr std::size_t versions_kept = 16;
 
 Result<std::string> bytes_of(const std::string& path, bool follows_links) {

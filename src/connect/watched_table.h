@@ -12,7 +12,8 @@
 
 namespace varpulis::connect {
 
-/// The table in a file as one run sees it: what is found out at the begin of an epoch counts from there on, for all who ask. Thread-safe.
+/// The table in a file as one run sees it: what is found out at the begin of an epoch counts from there on, for all
+/// callers. Thread-safe.
 class WatchedTable {
  public:
   struct Version {
@@ -22,13 +23,14 @@ class WatchedTable {
     std::string trouble;                 // why the table is that of the version before; empty: it is not
   };
 
-  /// The one of this file in this run: all who ask get the same as long as one of them keeps it. `run` is any address that only they share.
+  /// The one of this file in this run: all callers get the same as long as one of them keeps it. `run` is any address
+  /// that only they share.
   [[nodiscard]] static std::shared_ptr<WatchedTable> of(const void* run, const std::string& path, bool follows_links);
   WatchedTable(std::string path, bool follows_links) : path_(std::move(path)), follows_links_(follows_links) {}
 
   /// Tables without these columns are of no use, and the one before stays.
   void need(const std::string& key, std::span<const std::string> fields);
-  /// The version for an epoch. The first who asks for an epoch looks at the file.
+  /// The version for an epoch. The first call for an epoch looks at the file.
   [[nodiscard]] Version at(std::uint64_t first_position);
 
   /// Reads the file as it is. Errors: it cannot be read, or holds no table.

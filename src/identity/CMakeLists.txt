@@ -1,7 +1,7 @@
 varpulis_library(identity DEPS base net)
 
 if(VARPULIS_TESTS)
-  # Somebody who signs in, whom tests in Python drive through standard input, with a real provider.
+  # A client that signs in, which tests in Python drive through standard input, with a real provider.
   add_executable(sign_in_client ${PROJECT_SOURCE_DIR}/tests/identity/sign_in_client.cpp)
   target_link_libraries(sign_in_client PRIVATE varpulis_identity)
   add_test(NAME varpulis_identity_oidc COMMAND python3 oidc_test.py $<TARGET_FILE:sign_in_client> WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}/tests/identity)

@@ -1,5 +1,5 @@
 #pragma once
-// Signing in with GitHub, which speaks OAuth 2.0 and says who somebody is in a document of its own.
+// Signing in with GitHub, which speaks OAuth 2.0 and describes the user in a document of its own.
 #include <memory>
 #include <string>
 

@@ -1,5 +1,5 @@
 #pragma once
-// What a provider says about somebody who has signed in there (OpenID Connect Core 1.0, section 3.1.3.7).
+// What a provider says about a user who has signed in there (OpenID Connect Core 1.0, section 3.1.3.7).
 #include <chrono>
 #include <string>
 #include <string_view>

@@ -13,7 +13,7 @@ constexpr std::size_t told_bytes_max = 200;
 
 Error refused(std::string why) { return {ErrorCode::permission_denied, std::move(why)}; }
 
-/// What somebody else says, for a message of ours.
+/// What a provider says, for a message of ours.
 std::string told(std::string_view text) {
   std::string plain;
   for (const char c : text.substr(0, told_bytes_max)) plain += c >= 0x20 && c < 0x7f ? c : '?';

@@ -22,7 +22,7 @@ using FormFields = std::initializer_list<std::pair<std::string_view, std::string
 /// `code_challenge` for a verifier, by the method S256.
 [[nodiscard]] std::string code_challenge(std::string_view verifier);
 
-/// Where we are known to a provider, and as whom.
+/// Where we are known to a provider, and as which client.
 struct ClientSettings {
   std::string client_id;
   std::string client_secret;  // empty: none
@@ -35,7 +35,7 @@ struct ClientSettings {
 /// With what the browser has come back.
 struct Callback {
   std::string code, state;
-  std::string issuer;   // of whom the answer is (RFC 9207); may be empty
+  std::string issuer;   // the provider that answered (RFC 9207); may be empty
   std::string refusal;  // of the provider; empty: there is a code
 
   /// Errors: too long, a field twice, no state, neither code nor refusal.

@@ -34,10 +34,10 @@ Result<void> check_settings(const OidcSettings& settings) {
 
 /// All requests belong to `web`, so that nothing comes back after the end of it.
 struct OidcProvider::Work {
-  /// Those who wait for the same document.
+  /// The callbacks that wait for the same document.
   class Waiting {
    public:
-    /// Whether somebody has to ask for it.
+    /// Whether the caller has to ask for it.
     [[nodiscard]] bool join(Next next) {
       if (all_.size() >= waiting_max) {
         next(Error(ErrorCode::limit_exceeded, "too many are signing in at this moment: try again"));
@@ -128,7 +128,7 @@ struct OidcProvider::Work {
     if (!may_have_new_keys) return attempt->done(claims.error());
     with_new_keys(on_success(attempt, [this, attempt] { check_token(attempt); }));
   }
-  /// Many providers have only the subject in the token, and tell the rest to whoever brings the other token.
+  /// Many providers have only the subject in the token, and tell the rest to a client that brings the other token.
   void ask_for_user(const SharedAttempt& attempt, const UntrustedJson& claims) {
     const bool is_complete = claims.has("name") && claims.has("email") && claims.has(settings.groups_claim);
     if (is_complete || metadata.user_info.empty() || attempt->access_token.empty()) return attempt->done(user_of(claims, {}));

@@ -15,7 +15,7 @@ struct OidcSettings {
   std::string scope = "openid profile email";
   std::string groups_claim = "groups";
   RoleRules roles;
-  std::string ca_file;  // whom to believe that it is the provider; empty: the authorities that the system knows
+  std::string ca_file;  // authorities for the provider's certificate; empty: the authorities that the system knows
 };
 
 class OidcProvider final : public SignInProvider {

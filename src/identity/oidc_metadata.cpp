@@ -8,7 +8,7 @@ namespace {
 Result<std::string> address_of(const UntrustedJson& document, std::string_view name, std::string_view issuer) {
   VARPULIS_TRY(std::string address, document.text(name));
   VARPULIS_TRY(const net::HttpUrl url, protected_url(address));
-  // Somebody elsewhere has no business with what listens on this machine.
+  // A remote provider has no business with what listens on this machine.
   if (issuer.starts_with("https://") && !url.server.tls) return Error(ErrorCode::invalid_data, fmt::format("its `{}` does not begin with https://", name));
   return address;
 }

@@ -91,7 +91,7 @@ Result<bool> is_password(std::string_view given, std::string_view stored) {
   const std::optional<Stored> with = is_somebody ? read(stored) : Stored{.cost = {}, .salt = std::string(salt_bytes, '\0'), .hash = std::string(hash_bytes, '\0')};
   if (!with) return Error(ErrorCode::invalid_data, "the stored password is no text of scrypt in the PHC string format");
   if (!is_allowed(with->cost)) return Error(ErrorCode::limit_exceeded, "the stored password costs more to check than is allowed");
-  // Nobody could have stored one as long as that.
+  // No stored password is as long as that.
   VARPULIS_TRY(const std::string hash, scrypt(given.substr(0, password_bytes_max + 1), *with));
   return net::is_same_secret(hash, with->hash) && is_somebody;
 }

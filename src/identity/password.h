@@ -21,7 +21,7 @@ inline constexpr std::size_t password_bytes_max = 1024;
 /// What to store of a new password. Takes about 0.2 s and 32 MB, so it is not for the network thread. Errors: too short, too long.
 [[nodiscard]] Result<std::string> stored_password(std::string_view password, const RandomBytes& random, const ScryptCost& cost = {});
 /// Whether it is the password that was stored. Costs the same for a user who does not exist, whose `stored` is empty, so that the time
-/// does not tell who does. Errors: the stored text cannot be read, or asks for more than 256 MB.
+/// does not tell which users exist. Errors: the stored text cannot be read, or asks for more than 256 MB.
 [[nodiscard]] Result<bool> is_password(std::string_view given, std::string_view stored);
 /// Whether it costs less to guess than one stored today. The next time that the user gives it, it can be stored anew.
 [[nodiscard]] bool is_weakly_stored(std::string_view stored);

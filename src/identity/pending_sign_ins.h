@@ -23,7 +23,8 @@ struct PendingSignIn {
 class PendingSignIns {
  public:
   static constexpr std::chrono::minutes lifetime{10};
-  /// More than a provider answers meanwhile. Anybody can begin attempts, so the oldest makes room, and its user is told to begin again.
+  /// More than a provider answers meanwhile. Any client can begin attempts, so the oldest makes room, and its user is
+  /// told to begin again.
   static constexpr std::size_t pending_max = 10'000;
 
   [[nodiscard]] const PendingSignIn& begin(std::chrono::sys_seconds now, const RandomBytes& random);

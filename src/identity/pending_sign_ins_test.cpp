@@ -26,7 +26,7 @@ TEST(PendingSignIns, AreOfOneBrowser) {
   const PendingSignIn one = pending.begin(now, counted), other = pending.begin(now, counted);
   EXPECT_EQ(pending.take(one.state, other.cookie, now).error().message(),
             "this attempt to sign in was begun in another browser, or cookies are turned off: begin again here");
-  EXPECT_FALSE(pending.take(one.state, one.cookie, now));  // nobody tries twice
+  EXPECT_FALSE(pending.take(one.state, one.cookie, now));  // an attempt counts once
   EXPECT_TRUE(pending.take(other.state, other.cookie, now));
 }
 

@@ -1,5 +1,6 @@
 #pragma once
-// Who is signed in, from where on, and until when. A token of ours (token.h) counts as long as the session that it names.
+// Which users are signed in, from where on, and until when. A token of ours (token.h) counts as long as the session
+// that it names.
 #include <chrono>
 #include <map>
 #include <string>
@@ -36,7 +37,8 @@ class Sessions {
   };
   /// Errors: as many sessions of all users as there may be.
   [[nodiscard]] Result<Begun> begin(std::string_view user_id, std::string_view auth_method, std::chrono::sys_seconds now, const RandomBytes& random);
-  /// To be called for every request of somebody who is signed in: checks both limits, and starts the idle time anew. Errors: sign in again.
+  /// To be called for every request of a signed-in user: checks both limits, and starts the idle time anew. Errors:
+  /// sign in again.
   [[nodiscard]] Result<Session> use(std::string_view id, std::chrono::sys_seconds now);
   /// Of a user, the oldest first.
   [[nodiscard]] std::vector<Session> of_user(std::string_view user_id, std::chrono::sys_seconds now) const;

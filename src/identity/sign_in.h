@@ -1,5 +1,5 @@
 #pragma once
-// Signing in with somebody else's account: the browser goes to a provider, and comes back with a code for us.
+// Signing in with an account at another provider: the browser goes to a provider, and comes back with a code for us.
 #include <chrono>
 #include <functional>
 #include <string>
@@ -11,7 +11,7 @@
 
 namespace varpulis::identity {
 
-/// Who somebody is by the word of a provider.
+/// A user's identity by the word of a provider.
 struct ExternalUser {
   std::string provider;  // the address of the provider; with `subject` it tells users apart, as names and addresses change hands
   std::string subject;
@@ -27,7 +27,7 @@ struct RoleRules {
     std::string group, role;
   };
   std::vector<Rule> rules;  // the first that fits counts
-  std::string otherwise;    // empty: nobody else may sign in
+  std::string otherwise;    // empty: no other user may sign in
 
   /// Errors: permission_denied where there is none.
   [[nodiscard]] Result<std::string> role_of(const std::vector<std::string>& groups) const;
@@ -35,8 +35,8 @@ struct RoleRules {
 
 struct SignInStart {
   std::string address;  // where the browser goes
-  /// Has to come back from the same browser, in a cookie (HttpOnly, SameSite=Lax, ten minutes). Without it, somebody could lead others into
-  /// an account of his own.
+  /// Has to come back from the same browser, in a cookie (HttpOnly, SameSite=Lax, ten minutes). Without it, an attacker
+  /// could lead others into an account of his own.
   std::string cookie;
 };
 

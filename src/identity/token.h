@@ -1,5 +1,5 @@
 #pragma once
-// The tokens that this server gives to those who have signed in (JSON Web Tokens, RFC 7519).
+// The tokens that this server gives to signed-in users (JSON Web Tokens, RFC 7519).
 #include <chrono>
 #include <string>
 #include <string_view>
@@ -21,7 +21,7 @@ struct TokenClaims {
 
 inline constexpr std::size_t token_secret_bytes_min = 32;  // as many as the signature has (RFC 7518, section 3.2)
 
-/// Signs tokens, and checks that it was it who did.
+/// Signs tokens, and checks its own signatures.
 class TokenSigner {
  public:
   /// Errors: a secret that is too short.

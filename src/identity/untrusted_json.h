@@ -1,5 +1,5 @@
 #pragma once
-// JSON objects of people whom we do not trust yet: tokens, answers of providers.
+// JSON objects from untrusted senders: tokens, answers of providers.
 #include <chrono>
 #include <initializer_list>
 #include <memory>

@@ -34,9 +34,9 @@ class WebRequests {
   };
   using Done = std::function<void(Result<Answer>)>;
 
-  /// `ca_file`: whom to believe; empty: the authorities that the system knows. `loop` outlives it.
+  /// `ca_file`: the authorities to trust; empty: the system's. `loop` outlives it.
   WebRequests(net::Loop& loop, std::string ca_file);
-  ~WebRequests();  // ends them; nobody is called after it
+  ~WebRequests();  // ends them; no callback runs after it
   WebRequests(const WebRequests&) = delete;
   WebRequests& operator=(const WebRequests&) = delete;
 

@@ -20,7 +20,8 @@ class File {
   [[nodiscard]] virtual Result<std::size_t> read(std::uint64_t offset, std::span<char> into) = 0;
   /// How many of the bytes were written: at least one, perhaps not all; see write_all().
   [[nodiscard]] virtual Result<std::size_t> write(std::uint64_t offset, std::string_view bytes) = 0;
-  /// What was written is on the disk when this returns. After an error nobody knows what is there, and a second call proves nothing.
+  /// What was written is on the disk when this returns. After an error the content is unknown, and a second call proves
+  /// nothing.
   [[nodiscard]] virtual Result<void> sync() = 0;
   /// The file has at least so many bytes, and the disk the room for them; new ones are zeros.
   [[nodiscard]] virtual Result<void> reserve(std::uint64_t bytes) = 0;
@@ -51,7 +52,7 @@ class Disk {
   /// Names in a folder, sorted.
   [[nodiscard]] virtual Result<std::vector<std::string>> list(const std::string& folder) = 0;
   struct Locked {
-    std::unique_ptr<Lock> lock;  // null: somebody else has it
+    std::unique_ptr<Lock> lock;  // null: another process has it
     std::int64_t holder = 0;     // whose process id this is; 0: unknown
   };
   /// Locks by means of a file of this path, which stays.

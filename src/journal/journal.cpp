@@ -14,9 +14,9 @@ constexpr std::uint64_t first_segment_bytes = 1 << 20;
 constexpr std::uint64_t parts_of_free = 16;
 /// Of Options::left_free_bytes so much is left on the smallest disk.
 constexpr std::uint64_t left_free_least = 8 << 20;
-/// Who appends beyond that without write() or sync() has it written.
+/// An append beyond that writes what is pending, without write() or sync().
 constexpr std::uint64_t pending_bytes_max = 4 << 20;
-/// Such entries are copied before anybody has to wait for it, and written by themselves.
+/// Such entries are copied before the lock is taken, and written by themselves.
 constexpr std::uint64_t large_entry_bytes = 64 << 10;
 /// Kept in each segment for the record that ends it.
 constexpr std::uint64_t end_bytes = record_bytes(0);
@@ -183,7 +183,7 @@ Result<std::uint64_t> Journal::flush_and_sync(std::uint64_t& entries) {
   {
     const MutexLock files(files_);
     {
-      // What is appended between here and flush() may be on the disk, too; nobody counts on it.
+      // What is appended between here and flush() may be on the disk, too; no caller counts on it.
       const MutexLock lock(mutex_);
       end = current_->end();
       entries = entries_;
@@ -291,7 +291,8 @@ Result<bool> Journal::make_segment(std::uint64_t record) {
   }
   header.bytes = std::max(header.bytes, unused_bytes_);
 
-  // Where nobody needs anything, no checkpoint would make room: then the journal goes on beyond its limits, by one segment.
+  // Where no program needs anything, no checkpoint would make room: then the journal goes on beyond its limits, by one
+  // segment.
   if (is_needed) {
     const std::uint64_t left_free = std::min(options_.left_free_bytes, std::max((free + held) / 2, left_free_least));
     if (taken + header.bytes > options_.room_bytes || free < header.bytes + left_free) {

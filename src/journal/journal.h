@@ -42,7 +42,7 @@ class Journal {
   /// Locks the folder for the life of the journal, and makes it if need be; a second process is refused. Cuts a torn end and tells it (opened()).
   /// Damage below what was synced is an error that names file and place; nothing is changed then.
   [[nodiscard]] static Result<std::unique_ptr<Journal>> open(Disk& disk, std::string folder, Options options);
-  /// Syncs what was appended. Who wants to know whether that went well calls sync() before.
+  /// Syncs what was appended. To learn whether that went well, call sync() before.
   ~Journal();
   Journal(const Journal&) = delete;
   Journal& operator=(const Journal&) = delete;
@@ -64,7 +64,8 @@ class Journal {
   /// Any thread. Everything that was appended before the call is on the disk when it returns; callers at the same time share one sync, and appends
   /// go on meanwhile. After an error nothing is ever written again, and every call gives that error.
   [[nodiscard]] Result<void> sync();
-  /// The same in two steps: who waits for the first need not wait for the second, which makes the next file where it will soon be needed.
+  /// The same in two steps: a caller that waits for the first need not wait for the second, which makes the next file
+  /// where it will soon be needed.
   [[nodiscard]] Result<void> sync_entries();
   [[nodiscard]] Result<void> make_ahead();
   /// Any thread. Everything that was appended before the call is with the operating system: it survives the process, not the machine.
@@ -101,7 +102,7 @@ class Journal {
   /// Goes on across restarts, even where all entries of the program were released.
   [[nodiscard]] std::uint64_t next_number(std::uint32_t program) const;
   /// What the program has before `number` is not needed any more. With a `number` beyond next_number() the program's numbers go on from there.
-  /// Segments that nobody needs are used again or removed; then, once in a segment, it waits for the disk.
+  /// Segments that no program needs are used again or removed; then, once in a segment, it waits for the disk.
   [[nodiscard]] Result<void> release(std::uint32_t program, std::uint64_t number);
   /// The journal can't get another segment: programs should take a checkpoint and release what is before it, first the one that holds_back.
   [[nodiscard]] bool room_needed() const { return room_needed_; }
@@ -119,7 +120,7 @@ class Journal {
     std::int64_t last_sync_ns = 0;     // how long it took
     std::int64_t last_sync_at = 0;     // by Options::now
     std::int64_t longest_sync_ns = 0, all_syncs_ns = 0;
-    std::uint32_t holds_back = 0;      // the program that needs the oldest segment; 0: nobody does
+    std::uint32_t holds_back = 0;  // the program that needs the oldest segment; 0: none
   };
   [[nodiscard]] Statistics statistics() const;
 
@@ -167,9 +168,9 @@ class Journal {
   std::unique_ptr<Lock> lock_;
   Opened opened_;
 
-  // Both are taken before mutex_. Nobody waits for a sync because the next file is being made.
-  Mutex files_;                                                 // who writes records
-  Mutex names_;                                                 // who makes, renames and removes files
+  // Both are taken before mutex_. No thread waits for a sync because the next file is being made.
+  Mutex files_;                                                 // held to write records
+  Mutex names_;                                                 // held to make, rename and remove files
   std::uint64_t unused_bytes_ VARPULIS_GUARDED_BY(names_) = 0;  // of unused_path(); 0: there is no such file
 
   mutable Mutex mutex_;

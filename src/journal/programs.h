@@ -35,7 +35,7 @@ class Programs {
   bool release(std::uint32_t program, std::uint64_t number);
   /// What has to be read for the entries from `number` on. Empty with `number` < next(): it is not there any more.
   [[nodiscard]] std::vector<Stretch> stretches(std::uint32_t program, std::uint64_t number) const;
-  /// A program that needs this segment; 0: nobody does.
+  /// A program that needs this segment; 0: none.
   [[nodiscard]] std::uint32_t who_needs(const Segment& segment) const;
 
   using Needs = std::map<std::uint32_t, std::uint64_t>;  // by program: the first number that it has not released

@@ -67,7 +67,7 @@ struct Segment {
   std::uint64_t known_from = 0;               // place from which on it needs no older segment: behind the numbers of all programs
   std::uint32_t needed_by = 0;                // programs (programs.h)
   bool is_full = false;                       // nothing more may be added
-  bool is_dirty = false;                      // written since the last sync; belongs to who writes
+  bool is_dirty = false;                      // written since the last sync; belongs to the writing thread
 
   [[nodiscard]] std::uint64_t end() const { return header.first + used; }
 };

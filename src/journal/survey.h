@@ -1,6 +1,6 @@
 #pragma once
-// What a journal holds, read without locking or changing it: for people who look at it, also while a program writes to it, and for what is left of a
-// damaged one.
+// What a journal holds, read without locking or changing it: for inspection, also while a program writes to it, and for
+// what is left of a damaged one.
 #include <functional>
 #include <string>
 #include <vector>

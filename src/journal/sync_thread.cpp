@@ -41,7 +41,7 @@ void SyncThread::run() {
     if (waiting_.empty()) return;
     served_ = std::exchange(waiting_, {});
     lock.unlock();
-    // A failure is told by the journal itself, to all who use it.
+    // A failure is told by the journal itself, to all its callers.
     static_cast<void>(journal_.sync_entries());
     {
       const MutexLock telling(telling_);

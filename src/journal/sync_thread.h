@@ -1,5 +1,5 @@
 #pragma once
-// The disk takes its time, and whoever appends has other work meanwhile.
+// The disk takes its time, and the appending thread has other work meanwhile.
 #include <condition_variable>
 #include <thread>
 #include <vector>
@@ -9,7 +9,7 @@
 
 namespace varpulis::journal {
 
-/// Syncs a journal beside those who append to it: what came while one sync went on has the next one together.
+/// Syncs a journal beside the threads that append to it: what came while one sync went on has the next one together.
 class SyncThread {
  public:
   /// Waits for a sync. Called on the thread, must not block.

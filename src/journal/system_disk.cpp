@@ -23,11 +23,12 @@ Error disk_error(std::string_view what, const std::string& path, int number) {
   return Error(code, fmt::format("cannot {} {}: {}", what, path, std::strerror(number)));
 }
 
-/// A process that was killed can be gone a moment before the system has closed its files and so given back its locks: somebody else may be looking at them.
-/// A lock that somebody else holds without being seen, on another machine or in another container, is not waited for longer than five seconds.
+/// A process that was killed can be gone a moment before the system has closed its files and so given back its locks:
+/// another process may be looking at them. A lock that another process holds without being seen, on another machine or
+/// in another container, is not waited for longer than five seconds.
 constexpr int lock_attempts_max = 500, lock_pause_ms = 10;
 
-/// Nobody knows of a process without a number: it is about to write that.
+/// A process without a number cannot be looked up: it is about to write that.
 bool is_there(std::int64_t process) { return process != 0 && (::kill(static_cast<pid_t>(process), 0) == 0 || errno != ESRCH); }
 
 class OpenFile {

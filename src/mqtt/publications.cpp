@@ -109,7 +109,8 @@ void Publications::fill(std::string& out, std::size_t bytes_max) {
       publication.packet[publication.id_place + 1] = static_cast<char>(publication.id & 0xff);
       if (unknown_ids_ > 0) {
         --unknown_ids_;
-        // Else a message of ours that somebody left there half done would make the broker take this one for a repetition.
+        // Else a message of ours that an earlier client left there half done would make the broker take this one for a
+        // repetition.
         if (publication.qos == 2) write(out, PacketType::pubrel, Acknowledgement{.id = publication.id}, version_);
       }
       out += publication.packet;
@@ -134,7 +135,7 @@ void Publications::take(PacketType type, const Acknowledgement& packet, std::str
   const bool is_refused = packet.reason >= first_failure;
   if (type == PacketType::pubrec && !is_refused)
     write(out, PacketType::pubrel, Acknowledgement{.id = packet.id}, version_);
-  if (publication == nullptr || publication->step == Step::done) return;  // of a session that somebody else began
+  if (publication == nullptr || publication->step == Step::done) return;  // of a session that an earlier client began
   if (type == PacketType::pubrec && publication->qos == 2 && !is_refused) {
     publication->step = Step::released;
   } else if (type == PacketType::pubcomp ? publication->step == Step::released

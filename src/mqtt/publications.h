@@ -95,7 +95,7 @@ class Publications {
   std::vector<std::uint64_t> leaving_;  // with QoS 0, given out by the last fill()
   std::uint64_t suspect_ = 0;           // the oldest publication when a connection was lost
   int fruitless_ = 0;                   // connections that were lost since then, and it was not confirmed
-  std::size_t unknown_ids_ = 0;  // so many identifiers to come may be in use in a session that somebody else began
+  std::size_t unknown_ids_ = 0;  // so many identifiers to come may be in use in a session that an earlier client began
   bool is_first_connection_ = true;
   std::vector<Refusal> refusals_;
   std::size_t freed_bytes_ = 0;

@@ -15,7 +15,7 @@ namespace varpulis::mqtt {
 /// Lives as long as the Client, over all its connections.
 class Session {
  public:
-  /// `events` outlives the Session. It never hears disconnected(): that is for who has the connection.
+  /// `events` outlives the Session. It never hears disconnected(): that is for the connection's owner.
   Session(ClientOptions options, std::vector<Subscription> subscriptions, ClientEvents& events);
 
   /// A connection stands: CONNECT is the first thing to be written.

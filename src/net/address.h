@@ -11,7 +11,7 @@ class Egress;
 
 /// Files in PEM format.
 struct Tls {
-  std::string ca_file;           // whom to believe; empty: the authorities that the system knows. For a server: see Listener::open()
+  std::string ca_file;           // the authorities to trust; empty: the system's. For a server: see Listener::open()
   std::string certificate_file;  // our own, with those that vouch for it; empty: none
   std::string key_file;          // empty: the key stands in certificate_file too
   bool is_client_certificate_optional = false;  // for a server with a ca_file: others may come too, and have no name

@@ -20,7 +20,7 @@ using Failure = boost::system::error_code;
 
 }  // namespace
 
-/// Operations of Asio end after the Connection is gone: they keep this alive, and find nobody to tell.
+/// Operations of Asio end after the Connection is gone: they keep this alive, and find no `events` to call.
 struct Connection::State : std::enable_shared_from_this<State> {
   State(Loop& loop, Address to, Events& listener)
       : address(std::move(to)), events(&listener), resolver(loop.context()), stream(loop.context()), limit(loop) {}
@@ -28,7 +28,7 @@ struct Connection::State : std::enable_shared_from_this<State> {
       : address(accepted.peer), events(&listener), resolver(loop.context()), stream(std::move(accepted.socket)), limit(loop) {}
 
   Address address;
-  Events* events;  // null: nobody listens any more
+  Events* events;  // null: no more calls
   Resolver resolver;
   Stream stream;
   Timer limit;
@@ -84,7 +84,7 @@ struct Connection::State : std::enable_shared_from_this<State> {
   void prepare() {
     Failure ignored;
     stream.socket().set_option(boost::asio::ip::tcp::no_delay(true), ignored);
-    // Who waits for the other side to speak finds out after two minutes that it is gone, and not after hours.
+    // A reader that waits for the other side to speak finds out after two minutes that it is gone, and not after hours.
     stream.socket().set_option(boost::asio::socket_base::keep_alive(true), ignored);
 #ifdef TCP_KEEPIDLE
     for (const auto& [option, value] : {std::pair(TCP_KEEPIDLE, 60), std::pair(TCP_KEEPINTVL, 20), std::pair(TCP_KEEPCNT, 3)}) {
@@ -152,7 +152,7 @@ struct Connection::State : std::enable_shared_from_this<State> {
     boost::asio::async_write(
         stream, boost::asio::buffer(out), [self = shared_from_this()](const Failure& failure, std::size_t) {
           if (self->events == nullptr) return;
-          // The other side may have said why before it closed: who reads comes to it, and to the end.
+          // The other side may have said why before it closed: the pending read comes to it, and to the end.
           if (self->is_reading &&
               (failure == boost::asio::error::broken_pipe || failure == boost::asio::error::connection_reset)) {
             return;
@@ -184,7 +184,7 @@ struct Connection::State : std::enable_shared_from_this<State> {
       if (is_paused) return;
       const std::size_t taken = events->received({buffer.get() + begin, end - begin});
       if (events == nullptr) return;
-      if (!is_open) {  // secure() was called, and what came in the clear could be from anybody
+      if (!is_open) {  // secure() was called, and what came in the clear could be from an attacker
         begin = end = 0;
         return;
       }

@@ -11,7 +11,7 @@
 
 namespace varpulis::net {
 
-struct Accepted;  // a connection that somebody made to us, see Listener
+struct Accepted;  // a connection that a client made to us, see Listener
 
 /// Made, used and destroyed on the network thread.
 class Connection {
@@ -33,7 +33,7 @@ class Connection {
 
   /// Begins to connect. `events` outlives the Connection.
   Connection(Loop& loop, Address address, Events& events);
-  /// Goes on with one that somebody made to us.
+  /// Goes on with one that a client made to us.
   Connection(Loop& loop, std::shared_ptr<Accepted> accepted, Events& events);
   ~Connection();  // closes; no event comes after it
   Connection(const Connection&) = delete;

@@ -5,7 +5,8 @@
 
 namespace varpulis::net {
 
-/// Whether they are equal. Takes the same time wherever they differ, so that nobody finds a key letter by letter.
+/// Whether they are equal. Takes the same time wherever they differ, so that an attacker cannot find a key letter by
+/// letter.
 [[nodiscard]] bool is_same_secret(std::string_view given, std::string_view expected);
 /// A name or password as it stands in an address, where `%40` is an `@`.
 [[nodiscard]] std::string without_escapes(std::string_view text);

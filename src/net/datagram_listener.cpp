@@ -30,7 +30,7 @@ struct DatagramListener::State : std::enable_shared_from_this<State> {
   std::uint16_t port = 0;
   std::string buffer;
   udp::endpoint sender;
-  std::function<void(std::string_view, const std::string&)> take;  // null: nobody listens
+  std::function<void(std::string_view, const std::string&)> take;  // null: no callback
   bool is_reading = true, is_waiting = false;
 };
 

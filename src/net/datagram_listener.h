@@ -20,7 +20,7 @@ class DatagramListener {
   DatagramListener& operator=(const DatagramListener&) = delete;
 
   [[nodiscard]] std::uint16_t port() const;
-  /// On the network thread, as are the calls of `take`, with the address of who sent it.
+  /// On the network thread, as are the calls of `take`, with the sender's address.
   void start(std::function<void(std::string_view datagram, const std::string& from)> take);
   /// Whether to take in what comes. Meanwhile the system keeps some, and drops the others.
   void set_reading(bool is_reading);

@@ -17,7 +17,7 @@ struct Datagrams::State {
       : address(std::move(to)), ready(std::move(call)), resolver(loop.context()), socket(loop.context()) {}
 
   Address address;
-  std::function<void(const std::string&)> ready;  // null: nobody listens any more
+  std::function<void(const std::string&)> ready;  // null: no more calls
   Resolver resolver;
   Udp::socket socket;
 

@@ -19,7 +19,7 @@ class Datagrams {
   Datagrams(const Datagrams&) = delete;
   Datagrams& operator=(const Datagrams&) = delete;
 
-  /// Once it is ready. Returns why it did not leave; empty: it did, and nobody says whether it arrives.
+  /// Once it is ready. Returns why it did not leave; empty: it did, and its arrival is not confirmed.
   [[nodiscard]] std::string send(std::string_view datagram);
 
  private:

@@ -1,5 +1,5 @@
 #pragma once
-// Which addresses may be reached on behalf of somebody else's program.
+// Which addresses may be reached on behalf of a tenant's program.
 #include <string>
 #include <string_view>
 #include <vector>

@@ -112,7 +112,7 @@ struct HttpClient::Work final : Connection::Events {
     out += request;
   }
   std::size_t received(std::string_view bytes) override {
-    if (!is_waiting || !is_sent) {  // nobody has asked
+    if (!is_waiting || !is_sent) {  // no request is waiting
       connection.reset();
       return bytes.size();
     }

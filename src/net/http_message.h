@@ -5,7 +5,7 @@
 
 namespace varpulis::net {
 
-/// The headers of a message that somebody sent, as long as the message is there.
+/// The headers of a message that was received, as long as the message is there.
 class HttpHeaders {
  public:
   explicit HttpHeaders(const void* fields) : fields_(fields) {}

@@ -9,7 +9,7 @@
 
 namespace varpulis::net {
 
-/// A sentence for who sent more.
+/// A sentence for a client that sent more.
 [[nodiscard]] std::string body_limit_text(std::size_t bytes_max);
 
 class HttpRequestReader {

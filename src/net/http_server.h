@@ -78,7 +78,8 @@ class HttpServer {
     std::size_t message_bytes_max = std::size_t{1} << 20U;  // that come by a WebSocket
     std::chrono::seconds ping_interval{30};                 // a client that has not answered one until the next has gone
   };
-  /// Takes the address; nobody is served before start(). `loop` and `handler` outlive the server. Errors as for Listener.
+  /// Takes the address; no client is served before start(). `loop` and `handler` outlive the server. Errors as for
+  /// Listener.
   [[nodiscard]] static Result<std::unique_ptr<HttpServer>> open(Loop& loop, Options options, HttpHandler& handler);
   /// Closes all connections. The handler is not called afterwards. Not on the network thread.
   ~HttpServer();
@@ -97,10 +98,11 @@ class HttpServer {
   void begin(std::uint64_t number, const HttpAnswer& head);
   void send(std::uint64_t number, std::string_view bytes);
   void end(std::uint64_t number);
-  /// Bytes that the client has not taken yet. They are in memory: who sends without end has to look.
+  /// Bytes that the client has not taken yet. They are in memory: a caller that sends without end has to look.
   [[nodiscard]] std::size_t unsent(std::uint64_t number) const;
 
-  /// Whether a request asks for a WebSocket. Browsers send one from every page that somebody looks at: the header `Origin` says which.
+  /// Whether a request asks for a WebSocket. Browsers send one from every page that the user opens: the header `Origin`
+  /// says which.
   [[nodiscard]] static bool is_upgrade(const HttpRequest& request);
   /// Makes a WebSocket of such a request; others are refused. It ends with close() or gone(). `headers` are further ones, each with its line end:
   /// `Sec-WebSocket-Protocol`, if the client named some and one of them was chosen. There are no extensions, and messages are text.
@@ -110,8 +112,8 @@ class HttpServer {
   /// `code` is one of RFC 6455, such as 1000 at the end and 1001 when the server stops. The reason may have 123 bytes; what is longer is cut.
   void close(std::uint64_t number, std::uint16_t code, std::string_view why);
 
-  /// For an end in good order. Nobody can connect any more, idle connections are closed, and the others after their answer. Streams and
-  /// WebSockets go on until the caller ends them. On the network thread.
+  /// For an end in good order. No client can connect any more, idle connections are closed, and the others after their
+  /// answer. Streams and WebSockets go on until the caller ends them. On the network thread.
   void stop_accepting();
   /// How many connections have a request that is not answered, or an answer that has not arrived completely. On the network thread.
   [[nodiscard]] std::size_t busy() const;

@@ -8,7 +8,7 @@ namespace varpulis::net {
 namespace {
 
 constexpr std::uint64_t passed_over_max = 64 * 1024;  // of the body of a refused request; where more follows the connection ends
-constexpr std::size_t unsent_max = 256 * 1024;        // who does not take its answers is not listened to
+constexpr std::size_t unsent_max = 256 * 1024;        // beyond it, no more requests are read
 constexpr std::chrono::seconds opening_limit{10}, leaving_limit{2}, farewell_limit{10};
 constexpr std::uint64_t never = UINT64_MAX;
 

@@ -21,7 +21,7 @@ Result<boost::asio::ip::address> own_address(const std::string& host) {
   return address;
 }
 
-/// Who comes by IPv4 to an address of IPv6 is the same client.
+/// A client that comes by IPv4 to an address of IPv6 is the same client.
 std::string text_of(const boost::asio::ip::address& address) {
   if (!address.is_v6() || !address.to_v6().is_v4_mapped()) return address.to_string();
   return boost::asio::ip::make_address_v4(boost::asio::ip::v4_mapped, address.to_v6()).to_string();
@@ -47,10 +47,10 @@ struct Listener::State : std::enable_shared_from_this<State> {
 
   Loop& loop;
   const std::optional<Tls> tls_files;
-  std::uint16_t port = 0;  // set before anybody else knows this
+  std::uint16_t port = 0;  // set before another thread else knows this
   tcp::acceptor acceptor;
   std::shared_ptr<boost::asio::ssl::context> tls;
-  std::function<void(std::shared_ptr<Accepted>)> accepted;  // null: nobody listens any more
+  std::function<void(std::shared_ptr<Accepted>)> accepted;  // null: no more calls
   std::optional<Timer> pause;
 
   void accept() {

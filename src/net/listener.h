@@ -17,8 +17,9 @@ struct Accepted;  // for Connection
 
 class Listener {
  public:
-  /// Takes the address: `localhost` or numbers; port 0 is any free one, and `tls` names our certificate. With a `ca_file`, those who connect need
-  /// a certificate of an authority in it. Any thread. Errors: it is taken, it is not of this machine, a file cannot be read.
+  /// Takes the address: `localhost` or numbers; port 0 is any free one, and `tls` names our certificate. With a
+  /// `ca_file`, clients need a certificate of an authority in it. Any thread. Errors: it is taken, it is not of this
+  /// machine, a file cannot be read.
   [[nodiscard]] static Result<std::unique_ptr<Listener>> open(Loop& loop, const Address& address);
   ~Listener();  // on the network thread, if it was started
   Listener(const Listener&) = delete;

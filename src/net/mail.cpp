@@ -112,7 +112,7 @@ void MailDelivery::take(const Reply& reply) {
       if (!reply.is_fine()) return finish(reply, "the mail");
       return finish({.kind = MailOutcome::Kind::sent, .cause = left_out_, .deferred = deferred_, .deferral = deferral_});
   }
-  // Somebody may correct that at the server.
+  // The server's administrator may correct that.
   finish({.kind = MailOutcome::Kind::try_again, .cause = fmt::format("{} does not let `{}` in: {}: check `username` and `password`", server_.address.text(), server_.user, told(reply))});
 }
 

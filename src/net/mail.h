@@ -15,7 +15,7 @@ namespace varpulis::net {
 struct MailServer {
   Address address;               // with `tls`: it speaks TLS from the first byte
   std::optional<Tls> start_tls;  // it has to change to TLS before it is told anything
-  std::string user, password;    // no user: nobody signs in
+  std::string user, password;    // no user: no signing in
   std::chrono::milliseconds timeout{30'000};  // for each answer but the one to the whole mail
 };
 
@@ -28,7 +28,7 @@ struct Mail {
 struct MailOutcome {
   enum class Kind : std::uint8_t { sent, try_again, refused };
   Kind kind = Kind::sent;
-  std::string cause;  // a sentence; where it was sent: who will never get it
+  std::string cause;                       // a sentence; where it was sent: the recipients refused for good
   std::vector<std::string> deferred = {};  // where it was sent: recipients that the server may take later
   std::string deferral = {};               // what it said of them
 };
@@ -69,8 +69,8 @@ class MailDelivery final : Connection::Events {
   bool is_secure_;
   std::string out_;
   std::size_t asked_ = 0, accepted_ = 0;  // recipients
-  std::string left_out_;                  // who does not get it, and why
-  std::vector<std::string> deferred_;     // who may be accepted later
+  std::string left_out_;                  // recipients that do not get it, and why
+  std::vector<std::string> deferred_;     // recipients that may be accepted later
   std::string deferral_;                  // and why not now
   Timer limit_;
   std::unique_ptr<Connection> connection_;

@@ -41,7 +41,8 @@ class RateLimit {
   std::uint64_t forgotten_ = 0;
 };
 
-/// The key for the address of a client. Who has one address of IPv6 has a network of them, which counts as one.
+/// The key for the address of a client. A client that has one address of IPv6 has a network of them, which counts as
+/// one.
 [[nodiscard]] std::string rate_key(std::string_view address);
 
 }  // namespace varpulis::net

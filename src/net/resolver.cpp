@@ -10,7 +10,8 @@
 
 namespace varpulis::net {
 
-/// Lives with the io_context. Each question has a thread of its own, which may outlive both, and then finds nobody to tell.
+/// Lives with the io_context. Each question has a thread of its own, which may outlive both, and then finds no handler
+/// to call.
 class Resolver::Service final : public boost::asio::execution_context::service {
  public:
   static inline boost::asio::execution_context::id id;

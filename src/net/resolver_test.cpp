@@ -53,7 +53,7 @@ TEST(Resolver, TheEndDoesNotWaitForTheNameService) {
     });
     closed.get_future().wait();
   }
-  answered.set_value();  // nobody would come here
+  answered.set_value();  // not reached if closing waited for the answer
 }
 
 }  // namespace

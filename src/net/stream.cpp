@@ -35,7 +35,7 @@ void believe_system(::SSL_CTX* context) {
 }
 
 Result<void> use_certificate(::SSL_CTX* context, const Tls& tls) {
-  // Nobody is there to be asked for the password of a key.
+  // No user is there to be asked for the password of a key.
   ::SSL_CTX_set_default_passwd_cb(context, [](char*, int, int, void*) { return -1; });
   const std::string& key = tls.key_file.empty() ? tls.certificate_file : tls.key_file;
   if (::SSL_CTX_use_certificate_chain_file(context, tls.certificate_file.c_str()) != 1)
@@ -45,7 +45,7 @@ Result<void> use_certificate(::SSL_CTX* context, const Tls& tls) {
   return {};
 }
 
-/// For a server: of those who connect.
+/// For a server: of its clients.
 Result<void> ask_for_certificates(::SSL_CTX* context, const Tls& tls) {
   STACK_OF(X509_NAME)* const names = ::SSL_load_client_CA_file(tls.ca_file.c_str());
   if (names == nullptr || ::SSL_CTX_load_verify_locations(context, tls.ca_file.c_str(), nullptr) != 1)

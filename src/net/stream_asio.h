@@ -59,7 +59,7 @@ class Stream {
   std::optional<boost::asio::ssl::stream<Socket&>> secure_;
 };
 
-/// A connection that somebody made to us.
+/// A connection that a client made to us.
 struct Accepted {
   Stream::Socket socket;
   Address peer;

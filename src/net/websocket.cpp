@@ -123,7 +123,8 @@ struct WebSocket::Work final : Connection::Events {
   WebSocket::Events& events;
   Timer timer;  // for the answer, then for the heartbeat
   std::string key, out;
-  WebSocketReader reader{{.is_masked = false, .message_bytes_max = message_bytes_max, .checks_text = false}};  // who decodes the text finds what is wrong
+  // The decoder checks the text.
+  WebSocketReader reader{{.is_masked = false, .message_bytes_max = message_bytes_max, .checks_text = false}};
   bool is_open = false, is_paused = false, has_heard = true;
   std::unique_ptr<Connection> connection;
 };

@@ -12,7 +12,7 @@ namespace varpulis::net {
 [[nodiscard]] std::string websocket_accept(std::string_view key);
 /// Whether the request asks for a WebSocket.
 [[nodiscard]] bool asks_for_websocket(const HttpRequest& request);
-/// Why a request that asks for one cannot have it, whoever sends it.
+/// Why a request that asks for one cannot have it, from any client.
 [[nodiscard]] std::optional<HttpAnswer> refuse_handshake(const HttpRequest& request);
 
 }  // namespace varpulis::net
