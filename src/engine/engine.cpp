@@ -30,7 +30,7 @@ struct Engine::Implementation final : runtime::EffectSink {
                                                                                  .step_everything = options.step_everything});
   }
 
-  /// Those who look on are called by one thread.
+  /// Observers are called by one thread.
   [[nodiscard]] static bool looks_on(const EngineOptions& options) { return options.stage_observer != nullptr || options.pattern_observer != nullptr; }
   [[nodiscard]] std::string_view name(std::uint32_t stage) const { return plan->stages[stage].name; }
 

@@ -56,7 +56,7 @@ struct EngineOptions {
   std::size_t cores = 0;                    // above 0: `.concurrent` asks for threads itself, up to so many; else it only sets limits
   bool use_contexts = false;                // each `.context` that has streams gets a thread; results never depend on it
   bool step_everything = false;             // run deadlines one by one even where it is not needed: slow, the same results
-  runtime::StageObserver* stage_observer = nullptr;        // outlives the engine; null: nobody looks on
+  runtime::StageObserver* stage_observer = nullptr;      // outlives the engine; null: no observer
   catalog::PatternObserver* pattern_observer = nullptr;  // of patterns; likewise
 };
 
@@ -115,7 +115,8 @@ class Engine {
   [[nodiscard]] std::uint64_t events() const;
   /// The engine clock at which, if no other event comes, something may happen: a deadline falls due, a timer ticks, a watermark lets rows go. None: nothing
   /// ever will. Always later than clock(), perhaps too early, never too late. Until then a tick would do nothing but show in now() how the input happened to
-  /// arrive. For whoever has nothing to feed; to be asked again after each epoch. Waits as drain() does, and looks at each operator, not at each key.
+  /// arrive. For a driver that has nothing to feed; to be asked again after each epoch. Waits as drain() does, and
+  /// looks at each operator, not at each key.
   [[nodiscard]] std::optional<EventTime> wakes_at() const;
   /// Positions fed so far, and the engine clock: where an EpochBuilder resumes after load().
   [[nodiscard]] std::uint64_t next_position() const;

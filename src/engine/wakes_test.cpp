@@ -259,7 +259,7 @@ TEST(WakesAt, names_every_moment_at_which_silence_makes_something_happen) {
       if (way.restarts && wakes < 5) woken.restart();
       const std::optional<EventTime> next = woken.engine().wakes_at();
       ASSERT_TRUE(!next || *next > clock);
-      // Whoever looks at the clock every 100 ms is that late.
+      // A driver that looks at the clock every 100 ms is that late.
       clock = next && *next < end ? EventTime{begin.ns + (next->ns - begin.ns + tick - 1) / tick * tick} : end;
       woken.tick(clock);
       woken.feed();

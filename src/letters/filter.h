@@ -9,7 +9,7 @@
 
 namespace varpulis::letters {
 
-/// Which letters somebody means. What is empty is not asked.
+/// Which letters the user means. What is empty is not asked.
 struct Filter {
   std::vector<std::string> ids;
   std::string connector;                 // or the source

@@ -32,7 +32,7 @@ class Descriptor {
 
 Error failed(std::string_view what, const std::string& path) { return {ErrorCode::io, fmt::format("cannot {} {}: {}", what, path, std::strerror(errno))}; }
 
-/// Calls `see` with each line. Without `with_last` one that has no end yet is left out: somebody may be writing it.
+/// Calls `see` with each line. Without `with_last` one that has no end yet is left out: the program may be writing it.
 Result<void> read_lines(const Descriptor& file, const std::string& path, bool with_last, const std::function<Result<void>(std::string_view line)>& see) {
   std::string text;
   for (;;) {
@@ -57,7 +57,7 @@ class Successor {
   Successor(const std::string& path, const Descriptor& old) : path_(path), own_path_(path + ".new"), file_(::open(own_path_.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, S_IRUSR | S_IWUSR)) {
     struct stat before {};
     if (!file_.is_open() || ::fstat(old.number(), &before) != 0) return;
-    // Where this is not allowed, it belongs to who takes letters out.
+    // Where this is not allowed, it belongs to the user who takes letters out.
     if (::fchown(file_.number(), before.st_uid, before.st_gid) == 0) static_cast<void>(::fchmod(file_.number(), before.st_mode & 07777U));
   }
   ~Successor() {
@@ -129,7 +129,7 @@ Result<std::uint64_t> Letters::remove_lines(const std::function<bool(std::string
     const Descriptor file(::open(path_.c_str(), O_RDONLY | O_CLOEXEC));
     if (!file.is_open() && errno == ENOENT) return std::uint64_t{0};
     if (!file.is_open()) return failed("open", path_);
-    if (!codec::lock_file(file.number(), path_)) continue;  // somebody else has just replaced it
+    if (!codec::lock_file(file.number(), path_)) continue;  // another process has just replaced it
     Successor successor(path_, file);
     std::uint64_t gone = 0, kept = 0;
     VARPULIS_CHECK(read_lines(file, path_, true, [&](std::string_view line) -> Result<void> {

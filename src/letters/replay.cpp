@@ -18,7 +18,7 @@ Result<Replayed> replay(const Letters& letters, const Filter& filter, const std:
   while (done.left > 0 && may_go_on()) {
     VARPULIS_TRY(const Letters::Page page, letters.read(filter, done.failed, std::min<std::uint64_t>(letters_at_once, done.left)));
     if (page.letters.empty()) {
-      done.left = 0;  // somebody else has taken them out
+      done.left = 0;  // another process has taken them out
       break;
     }
     const std::vector<Fate> fates = give(page.letters);

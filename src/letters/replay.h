@@ -16,7 +16,7 @@ struct Fate {
 struct Replayed {
   std::uint64_t accepted = 0;  // and are no dead letters any more
   std::uint64_t failed = 0;    // stay where they are
-  std::uint64_t left = 0;      // nobody came to them
+  std::uint64_t left = 0;      // not attempted
   struct Failure {
     std::string id, cause;
   };

@@ -117,7 +117,7 @@ void Sender::send(Way& way, const std::vector<Letter>& letters, const std::vecto
     const auto refused = std::ranges::find_if(taken, [&](std::size_t i) { return fates[i].is_accepted && letters[i].record == refusal.record; });
     if (refused != taken.end()) fates[*refused] = {.cause = refusal.cause};
   }
-  // It may have failed for good, or still be busy with what nobody waits for: another time it begins anew.
+  // It may have failed for good, or still be busy with what is no longer waited for: another time it begins anew.
   if (!trouble.empty()) {
     way.opened.reset();
     way.taken = 0;

@@ -12,7 +12,7 @@ namespace varpulis::letters {
 /// Sends rows that a connector had refused to where they were to go, over connections of its own. One thread.
 class Sender {
  public:
-  /// `pause` waits a moment; false: nobody waits any longer. `catalog` outlives the sender.
+  /// `pause` waits a moment; false: stop waiting. `catalog` outlives the sender.
   Sender(std::shared_ptr<const plan::Plan> plan, const catalog::Catalog& catalog, catalog::SinkHost host, std::function<bool()> pause);
   ~Sender();
   Sender(const Sender&) = delete;

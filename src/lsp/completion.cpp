@@ -150,7 +150,7 @@ class Completion {
       add(each.name, class_name, each.declarations.empty() ? "event" : each.declarations.front().keyword, description(program_, each, sema::StaticKind::unknown));
     }
   }
-  /// The word at the cursor is no name that somebody else uses.
+  /// The word at the cursor is no name that is used elsewhere.
   [[nodiscard]] bool is_being_written(const Symbol& symbol) const {
     return std::ranges::none_of(program_.names().occurrences(), [&](const Occurrence& each) {
       return &program_.names().symbol(each) == &symbol && (each.at.file != 0 || each.at.begin != word_begins_);

@@ -1,5 +1,5 @@
 #pragma once
-// JSON as the protocol has it. Who makes or reads some includes <nlohmann/json.hpp>.
+// JSON as the protocol has it. A file that makes or reads some includes <nlohmann/json.hpp>.
 #include <nlohmann/json_fwd.hpp>
 
 #include "lsp/document.h"

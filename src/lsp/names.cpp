@@ -121,7 +121,7 @@ class Collector {
   }
   void declare_aliases(const std::vector<const vpl::Step*>& steps) {
     for (const vpl::Step* step : steps) {
-      // Events that nobody declares have a name as well.
+      // Undeclared events have a name as well.
       static_cast<void>(symbol(SymbolKind::rows, step->type.text));
       if (step->alias) declare(SymbolKind::alias, *step->alias, step->type.text, statement_, step->at);
     }

@@ -40,7 +40,7 @@ std::vector<OpenCall> open_calls(std::string_view text, const std::vector<vpl::T
   std::vector<Open> open;
   for (std::size_t i = 0; i < tokens.size() && tokens[i].kind != Kind::end && tokens[i].end <= offset; ++i) {
     const Kind kind = tokens[i].kind;
-    // Brackets that nobody has closed do not reach into the next statement.
+    // Unclosed brackets do not reach into the next statement.
     if (kind == Kind::name && tokens[i].first_on_line && begins_statement(text_of(text, tokens[i])) && (tokens[i].begin == 0 || text[tokens[i].begin - 1] == '\n')) open.clear();
     if (opens(kind)) open.push_back({.bracket = i, .argument_begins = i + 1});
     if (closes(kind) && !open.empty()) open.pop_back();

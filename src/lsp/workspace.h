@@ -31,7 +31,7 @@ struct ProgramView {
   sema::Notes notes;
   mutable std::optional<Names> known_names = {};
 
-  /// Made when somebody asks: findings do without.
+  /// Made on first use: findings do without.
   [[nodiscard]] const Names& names() const;
 
   /// Of a file that the program consists of; null: it has no place in it.
@@ -44,7 +44,7 @@ struct ProgramView {
 [[nodiscard]] std::string path_of(const std::string& uri);
 [[nodiscard]] std::string uri_of_path(const std::string& path);
 
-/// The open files. Imports are read as they stand in the editor, and from the disk where nobody has opened them.
+/// The open files. Imports are read as they stand in the editor, and from the disk where they are not open.
 class Workspace {
  public:
   explicit Workspace(const Host& host) : host_(host) {}

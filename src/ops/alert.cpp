@@ -1,5 +1,6 @@
 // .alert(webhook: url, to: connector, message: template): says a line for every event, sends it on if it is told where to, and passes the event on.
-// Nothing here waits for an alert: what is sent is a row of type `alert`, and whoever takes the engine's effects sees to the rest.
+// Nothing here waits for an alert: what is sent is a row of type `alert`, and the driver that takes the engine's
+// effects sees to the rest.
 #include "data/column_builder.h"
 #include "data/text.h"
 #include "ops/rows/derived_rows.h"

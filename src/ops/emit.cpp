@@ -25,7 +25,7 @@ class Emit final : public Operator {
   }
 
  private:
-  /// Where most rows pass and only go out, their fields are not copied: whoever writes them looks them up.
+  /// Where most rows pass and only go out, their fields are not copied: the output writer looks them up.
   [[nodiscard]] data::Rows projected(const data::Rows& rows, OperatorContext& context) const {
     if (!copies_always_ && !context.is_read && rows.size() * 2 > rows.batch->rows) {
       if (data::BatchPtr events = projection_->renamed(*rows.batch)) {

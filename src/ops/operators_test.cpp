@@ -16,7 +16,7 @@ TEST(Operators, are_described_completely) {
     EXPECT_TRUE(each->summary.ends_with('.'));
     EXPECT_FALSE(each->details.empty());
     EXPECT_NE(each->topic, catalog::OperatorTopic::none);
-    // Nobody has the model of its example.
+    // The model of the example of `score` does not exist.
     EXPECT_EQ(each->example_input.empty(), each->name == "score");
     const bool is_function = each->name.ends_with(')');  // `prev(x)`
     const std::string as_written = each->name == "->" ? "->"

@@ -56,7 +56,7 @@ class WriteToSink final : public Operator {
     return sent.where(has_topic);
   }
 
-  /// The column is in no shape, so that whoever writes rows passes it over.
+  /// The column is in no shape, so that the output writer passes it over.
   [[nodiscard]] static data::BatchPtr with_column(const data::Batch& batch, data::ColumnPtr topics) {
     auto result = std::make_shared<data::Batch>(batch);
     std::vector<std::string> names = batch.schema->names();

@@ -17,7 +17,8 @@ namespace varpulis::plan {
 /// not the rows of each, where every stream would be visited once for each worker.
 [[nodiscard]] std::size_t workers_kept_busy(const Plan& plan);
 
-/// Why no rows are divided by a field that somebody wants them divided by, in words; empty where some are, or may be divided in any way.
+/// Why no rows are divided by a field that the user wants them divided by, in words; empty where some are, or may be
+/// divided in any way.
 [[nodiscard]] std::string obstacle_to_division_by(const Plan& plan, std::string_view field);
 
 /// Warns of `.concurrent` where rows cannot be divided, and says why.

@@ -107,7 +107,7 @@ catalog::FieldUse fields_read(Stage& stage, catalog::FieldUse of_output) {
   return use;
 }
 
-/// Notices that are nobody's yet are the stage's.
+/// Notices that have no owner yet are the stage's.
 void take_notices(catalog::FieldUse& use, const Stage& stage) {
   std::vector<catalog::Notice> own;
   for (const std::string& name : use.fields) {

@@ -27,7 +27,7 @@ struct Finding {
   std::uint64_t root = 0;      // data::Rows::root of what stems from it
   std::uint64_t number = 0;    // in the order in which they came
 
-  /// Whether somebody is to be told of it.
+  /// Whether the user is to be told of it.
   [[nodiscard]] bool is_alert() const { return !outputs.empty() || !messages.empty(); }
   /// By the field `severity` of an output: 4 critical, 3 high, 2 medium or none, 1 low, 0 information.
   [[nodiscard]] int severity() const;
@@ -41,7 +41,7 @@ class AlertLog final : public engine::OutputSink, public runtime::StageObserver 
   static constexpr std::size_t held_back_max = 50;   // the latest
   static constexpr std::size_t waiting_max = 1'000;  // matches that may still come out, the latest
 
-  /// All outlive it; `observer`: who else looks on, or null.
+  /// All outlive it; `observer`: a further observer, or null.
   AlertLog(const plan::Plan& plan, engine::OutputSink& next, runtime::StageObserver* observer);
   /// Another version of the program takes over.
   void use(const plan::Plan& plan);

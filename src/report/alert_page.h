@@ -32,7 +32,7 @@ struct AlertPageFacts {
   std::uint64_t events = 0;
   std::string failure;                   // why the run ended early; empty: it did not
   std::vector<WhyNot> why_not;
-  std::string why_not_note;              // why nobody looked, or not at all rules; empty: somebody did
+  std::string why_not_note;  // why near misses were not looked for, or not in all rules; empty: they were
   std::map<std::string, std::vector<std::string>> stop_reasons;  // by match, with the values: "count(again) >= 2: 1 is 1 below 2"
 };
 

@@ -71,7 +71,7 @@ void Collector::add_events(const data::Epoch& epoch) {
     if (epoch.type_of_position[position] == data::Epoch::no_type) continue;  // only the clock moved
     Type& type = types[epoch.type_of_position[position]];
     const data::KeysPtr& keys = epoch.types[epoch.type_of_position[position]].keys;
-    // Types that nobody reads need not have rows; then the clock tells about when it was.
+    // Types that no stream reads need not have rows; then the clock tells about when it was.
     const std::int64_t time =
         within_reach(keys && type.next < keys->time.size() ? keys->time[type.next] : epoch.clock[position]);
     ++type.next;

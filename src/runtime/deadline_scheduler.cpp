@@ -279,7 +279,7 @@ std::uint32_t DeadlineScheduler::stretch(const Arrivals& arrivals, std::uint32_t
   std::uint32_t end = begin;
   do {
     const std::uint32_t type = epoch.type_of_position[end];
-    if (type < epoch.types.size() && !epoch.types[type].empty()) {  // of types that nobody reads there is no time
+    if (type < epoch.types.size() && !epoch.types[type].empty()) {  // of types that no stream reads there is no time
       for (const Place place : closing_) {
         const catalog::OperatorSpec& spec = *state_.plan->stages[place.rank].operators[place.op].spec;
         bound = std::min(bound, spec.earliest_deadline({arrivals.time[end]}));

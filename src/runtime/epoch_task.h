@@ -58,7 +58,7 @@ struct EpochTask {
   const data::Epoch& epoch;
   Arrivals arrivals;
   StageObserver* stage_observer;
-  bool in_order = false;               // no event is earlier than one before it; not looked at where nobody asks
+  bool in_order = false;               // no event is earlier than one before it; checked only where needed
   RawRows raw;                         // of the epoch, and of ticks that fall into it
   std::list<std::vector<SelectedRows>> selected_rows;  // what `selected` points at
   std::vector<const SelectedRows*> selected;  // by rank; null, or the vector empty: the stage looks at all rows of its types

@@ -5,7 +5,8 @@
 
 namespace varpulis::runtime {
 
-/// Runs the first of some equal streams; the others get copies of its events, and when somebody asks, of its counters and its state.
+/// Runs the first of some equal streams; the others get copies of its events, and on request, of its counters and its
+/// state.
 class EqualStreamsGroup final : public StageGroup {
  public:
   EqualStreamsGroup(GraphState& state, plan::EqualStreams streams);

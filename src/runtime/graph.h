@@ -55,7 +55,8 @@ class Graph {
   [[nodiscard]] catalog::Globals& globals() { return state_.globals; }
   [[nodiscard]] const catalog::Globals& globals() const { return state_.globals; }
 
-  /// The state holds how many shards rows were divided among: whoever loads it goes on with as many, on however many threads.
+  /// The state holds how many shards rows were divided among: a run that loads it goes on with as many, on however many
+  /// threads.
   void save(state::SavedStateWriter& to) const;
   /// Goes on with what this program, or another version of it, has kept; what becomes of each stream. Before the first epoch.
   [[nodiscard]] Result<std::vector<plan::StreamChange>> load(const state::SavedState& from);
@@ -69,7 +70,8 @@ class Graph {
   void run_stage(ShardOfStage stage, EpochTask& task);
   void prepare(EpochTask& task);
   void deliver(EpochTask& task, EffectSink& sink);
-  /// The state, after the stages that were run together with others got to know theirs: whoever looks at stages from outside does it through this.
+  /// The state, after the stages that were run together with others got to know theirs: callers look at stages only
+  /// through this.
   [[nodiscard]] const GraphState& synced() const;
   void find_wake_up_of(std::uint32_t rank, WakeUp& wake_up);
   [[nodiscard]] Result<void> load_program(const state::SavedState& from);

@@ -99,7 +99,7 @@ Result<void> Graph::load_program(const state::SavedState& from) {
     VARPULIS_CHECK(program.get(initial));
     VARPULIS_CHECK(program.get(value));
     const auto entry = std::ranges::find(state_.globals.entries, name, &catalog::Globals::Entry::name);
-    // Whoever writes another value into the program wants that one.
+    // A user who writes another value into the program wants that one.
     const bool goes_on = entry != state_.globals.entries.end() && entry->is_mutable && entry->value.kind() == initial.kind() && data::equal(entry->value, initial);
     if (goes_on) entry->value = std::move(value);
   }

@@ -48,7 +48,7 @@ void RawRows::add_ticks(data::Rows rows) {
 
 void RawRows::add(std::uint32_t type, const data::Rows& rows) {
   constexpr std::size_t few = 8;
-  if (type == RawTypes::none) return;  // nobody reads it
+  if (type == RawTypes::none) return;  // no stream reads it
   rows_.push_back({.rows = &rows, .type = type});
   if (is_indexed()) rows_.back().next = std::exchange(first_[type], static_cast<std::uint32_t>(rows_.size() - 1));
   else if (rows_.size() > few) index();

@@ -4,7 +4,7 @@
 namespace varpulis::runtime {
 
 /// Stages of streams that are alike, run together (docs/adr/0010, 0011). What each gives, counts and keeps is what it would by itself: the graph does not
-/// run the stages that a group has marked as done, and calls sync() before anybody looks at a stage.
+/// run the stages that a group has marked as done, and calls sync() before a stage is read.
 class StageGroup {
  public:
   StageGroup() = default;

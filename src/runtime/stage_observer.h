@@ -5,7 +5,7 @@
 
 namespace varpulis::runtime {
 
-/// Looks on while an epoch runs; for `--trace`, with epochs of one event, and for those who ask where rows stay.
+/// Observes an epoch as it runs; for `--trace`, with epochs of one event, and to find out where rows stay.
 class StageObserver {
  public:
   virtual ~StageObserver() = default;

@@ -12,12 +12,12 @@
 
 namespace varpulis::runtime {
 
-/// The events of an epoch by position, for whoever follows time.
+/// The events of an epoch by position, for stages that follow time.
 struct Arrivals {
   /// Without `with_times`, for graphs in which nothing asks for it, `time` stays empty.
   Arrivals(const data::Epoch& from, bool with_times);
   const data::Epoch& epoch;
-  data::Buffer<std::int64_t> time;  // event time by position; undefined where the type has no rows (nobody reads it)
+  data::Buffer<std::int64_t> time;  // event time by position; undefined where the type has no rows (no stream reads it)
 };
 
 /// Stream time of one stage (docs/reference/semantics.md#stream-time): the running maximum of event time over the raw types from

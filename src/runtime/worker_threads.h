@@ -37,7 +37,7 @@ struct WorkerPlan {
 
 class WorkerThreads {
  public:
-  /// Epochs on their way at once; whoever feeds more waits.
+  /// Epochs on their way at once; a caller that feeds more waits.
   static constexpr std::size_t epochs_in_flight_max = 4;
   /// Runs one stage of a task in one shard.
   using RunStage = std::function<void(ShardOfStage stage, EpochTask& task)>;

@@ -34,7 +34,7 @@ struct Outside {
   std::function<Result<std::string>(std::string_view reference)> credential = nullptr;
   /// Null: connectors are without theirs.
   std::function<Result<CredentialProfile>(const std::string& name)> profile = nullptr;
-  /// Is told every secret with which a connector will be opened, so that nobody shows it.
+  /// Is told every secret with which a connector will be opened, so that it is never shown.
   std::function<void(std::string_view secret)> keep_secret = nullptr;
   /// Answers all lookups: what it would take to ask need not be here.
   std::shared_ptr<const catalog::RecordedAnswers> answers = nullptr;
@@ -48,7 +48,7 @@ struct AnalysisOptions {
   bool records_matches = false;  // catalog::PatternDescription::records_matches
   Outside outside = {};
   bool explains = false;         // conditions are also taken apart (catalog::Conjuncts): findings about them come several times
-  Notes* notes = nullptr;        // for editors; null: nobody wants them
+  Notes* notes = nullptr;        // for editors; null: not collected
 };
 
 /// Names, types, binding, lints. Adds every finding to `diagnostics` (a syntax error elsewhere does not stop it: it analyses what was

@@ -38,7 +38,7 @@ TEST(ConfinedFiles, of_every_connector_are_those_of_the_program) {
       const std::string wrong = declaration(*type, parameter.name, fmt::format("{}/elsewhere/a", before));
       const testing::Analyzed refused = testing::analyze_text(wrong, Purpose::check, confined());
       ASSERT_TRUE(refused.has("E260")) << refused.summary();
-      EXPECT_FALSE(testing::analyze_text(wrong).has("E260"));  // of whoever runs the process
+      EXPECT_FALSE(testing::analyze_text(wrong).has("E260"));  // of the user who runs the process
       for (const Diagnostic& each : refused.diagnostics.all()) {
         if (each.code != "E260") continue;
         EXPECT_EQ(each.help, "not that one");

@@ -147,7 +147,7 @@ bool GivenSettings::has(std::string_view name) const { return std::ranges::find(
 
 /// Of a program that may not use every file.
 void GivenSettings::place_files() {
-  // Whoever opens the connector could read a parameter that nobody has checked.
+  // The connector could read an unchecked parameter when it is opened.
   std::erase_if(parameters_, [&](const auto& given) { return std::ranges::find(type_->parameters, given.first, &ConnectorParameter::name) == type_->parameters.end(); });
   bool has_file = false, takes_file = false;
   for (const ConnectorParameter& parameter : type_->parameters) {

@@ -59,7 +59,7 @@ struct Scope {
   Table<Alias> aliases;
   Locals* locals = nullptr;
   std::size_t globals_visible = static_cast<std::size_t>(-1);  // initialisers: slots below it are set
-  bool in_function = false;       // the event is that of whoever calls: nothing is known about its fields
+  bool in_function = false;  // the event is the caller's: nothing is known about its fields
   /// In a function called with events whose fields hide top-level names of the program: these names.
   const std::set<std::string, std::less<>>* hidden_variables = nullptr;
   bool is_pattern = false;        // count(a), sum(a.f) ... over step aliases, a[i], a.LEN

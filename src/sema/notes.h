@@ -1,6 +1,6 @@
 #pragma once
-// What the analysis has understood of a program, for those who look at it while it is written: what each name in an expression means, and what can
-// be named at one place.
+// What the analysis has understood of a program, for editors while it is written: what each name in an expression
+// means, and what can be named at one place.
 #include <map>
 #include <optional>
 #include <string>

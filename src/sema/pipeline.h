@@ -11,7 +11,7 @@ namespace varpulis::sema {
 /// Where a chain stands.
 struct Pipeline {
   std::string stream;
-  Scope scope;                       // names; its shape is set by whoever lowers
+  Scope scope;                       // names; its shape is set by the code that lowers
   Shape shape;                       // the events at this point
   Table<StaticType> argument_types;  // of the fields that the call just bound makes
   catalog::PatternPtr pattern;       // of a pattern stream

@@ -1,5 +1,5 @@
 #pragma once
-// Who reads whom: order of binding, cycles, routes by emitted type.
+// Which stream reads which: order of binding, cycles, routes by emitted type.
 #include "sema/analysis.h"
 
 namespace varpulis::sema {

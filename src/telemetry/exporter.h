@@ -15,10 +15,11 @@
 
 namespace varpulis::telemetry {
 
-/// Nobody waits for the collector: records go into bounded queues, from which the network thread sends them. What finds no room is counted as lost.
+/// No caller waits for the collector: records go into bounded queues, from which the network thread sends them. What
+/// finds no room is counted as lost.
 class Exporter final : public RecordSink {
  public:
-  static constexpr std::chrono::seconds metrics_interval{60};  // for whoever calls add_metrics()
+  static constexpr std::chrono::seconds metrics_interval{60};  // for the caller of add_metrics()
 
   /// `clock` is asked on all threads; `tell` is called on the network thread, with a sentence about trouble or its end. All but the settings outlive
   /// the exporter.

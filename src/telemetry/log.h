@@ -34,7 +34,7 @@ class Log {
     LogFilter filter{LogLevel::info};
     LogFormat format = LogFormat::text;
     std::function<void(std::string_view line)> write;  // with its line end; never by two threads at a time
-    RecordSink* also = nullptr;                        // gets the same lines as records; null: nobody does
+    RecordSink* also = nullptr;                        // gets the same lines as records; null: none
   };
   /// `clock` is asked on all threads. It and Options::also outlive the log.
   Log(Clock& clock, Options options) : clock_(clock), options_(std::move(options)) {}

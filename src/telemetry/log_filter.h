@@ -12,7 +12,7 @@ namespace varpulis::telemetry {
 
 class LogFilter {
  public:
-  /// From this level on, whoever speaks.
+  /// From this level on, for every part that logs.
   explicit LogFilter(LogLevel level) : level_(level) {}
   /// `info`, or with levels for targets: `info,http=debug`. `http` also stands for `http.client`; the longest one counts. Errors: a level that is
   /// none.

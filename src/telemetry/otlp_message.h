@@ -16,7 +16,7 @@ struct OtlpMessage {
   std::size_t records = 0;  // spans, lines, or values of metrics in it
 };
 
-/// Who speaks: in all messages.
+/// The attributes of the sending process: in all messages.
 class OtlpResource {
  public:
   explicit OtlpResource(std::span<const Attribute> attributes, std::string_view version);

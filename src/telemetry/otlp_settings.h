@@ -16,7 +16,7 @@ namespace varpulis::telemetry {
 struct OtlpSettings {
   net::HttpUrl collector;           // its target ends with `/`
   std::string headers;              // of requests, each with its line end
-  std::vector<Attribute> resource;  // who we are
+  std::vector<Attribute> resource;  // describes this process
   Sampler sampler;
 
   /// `lookup` gives the value of a variable. None: OTEL_EXPORTER_OTLP_ENDPOINT is not set, and nothing leaves. Errors name the variable that is

@@ -11,7 +11,8 @@ class Sampler {
  public:
   /// All of them, but those that another program has left out.
   Sampler() = default;
-  /// What OTEL_TRACES_SAMPLER and OTEL_TRACES_SAMPLER_ARG say; empty texts are not set. Errors: nobody knows the sampler, or the share is none.
+  /// What OTEL_TRACES_SAMPLER and OTEL_TRACES_SAMPLER_ARG say; empty texts are not set. Errors: the sampler is unknown,
+  /// or the share is none.
   [[nodiscard]] static Result<Sampler> parse(std::string_view name, std::string_view argument);
 
   /// `parent`: null where the trace begins.

@@ -14,7 +14,7 @@ using SpanId = std::array<std::uint8_t, 8>;
 struct TraceContext {
   TraceId trace_id{};
   SpanId span_id{};         // of the work in whose name others are asked
-  bool is_sampled = false;  // somebody records the trace
+  bool is_sampled = false;  // the trace is recorded
   std::string state;        // `tracestate`, as it came
 
   /// As the header `traceparent` has it.

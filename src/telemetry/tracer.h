@@ -19,7 +19,7 @@ class Span {
  public:
   static constexpr std::size_t attributes_max = 64;
 
-  /// Nobody is told.
+  /// Is not recorded.
   Span() = default;
   Span(Span&& other) noexcept = default;
   Span& operator=(Span&& other) noexcept;
@@ -27,7 +27,7 @@ class Span {
 
   /// For what is done or asked for in its name, and for logs. Null: it belongs to no trace.
   [[nodiscard]] const TraceContext* context() const { return context_ ? &*context_ : nullptr; }
-  /// Whether somebody is told: else there is no need to find out what set() is to say.
+  /// Whether it is recorded: else there is no need to find out what set() is to say.
   [[nodiscard]] bool is_recorded() const { return record_ != nullptr; }
   void set_name(std::string_view name);
   void set(std::string_view name, std::string_view value);
@@ -43,7 +43,7 @@ class Span {
   void add(Attribute attribute);
 
   std::optional<TraceContext> context_;
-  std::unique_ptr<SpanRecord> record_;  // null: nobody is told
+  std::unique_ptr<SpanRecord> record_;  // null: not recorded
   Tracer* tracer_ = nullptr;
   std::int64_t begun_ = 0;  // by Clock::now()
 };
@@ -51,7 +51,7 @@ class Span {
 /// Any thread.
 class Tracer {
  public:
-  /// Tells nobody: spans have the context of their parent.
+  /// Records nothing: spans have the context of their parent.
   Tracer() = default;
   /// `seed` is random. `clock` is asked on all threads. Both it and `sink` outlive the Tracer.
   Tracer(RecordSink& sink, Clock& clock, Sampler sampler, std::array<std::uint64_t, 2> seed)

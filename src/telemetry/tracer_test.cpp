@@ -22,7 +22,7 @@ TEST(Tracer, spans_of_one_trace_know_their_parents) {
   clock.pass(5);
   {
     Span work = tracer.begin("deploy", SpanKind::internal, request.context());
-    clock.date_at_start += 1'000'000;  // somebody sets the clock
+    clock.date_at_start += 1'000'000;  // the system's clock is set
     clock.pass(7);
     work.fail("no such program");
   }

@@ -4,7 +4,7 @@
 
 namespace varpulis::whynot {
 
-/// Whoever looks on while a program runs over the input.
+/// An observer while a program runs over the input.
 class Spectator : public engine::OutputSink, public runtime::StageObserver {
  public:
   /// An epoch is about to run; false: that is enough.

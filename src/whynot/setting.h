@@ -14,7 +14,8 @@ struct Edit {
   std::string text;
 };
 
-/// The program with some texts replaced, compiled to be looked at. Findings are those of the program as it is: whoever asks has seen them.
+/// The program with some texts replaced, compiled to be looked at. Findings are those of the program as it is: the user
+/// has seen them.
 [[nodiscard]] engine::Compilation compile(const Case& of, const engine::Compilation* original, const std::vector<Edit>& edits);
 
 /// What takes `.selection(...)` out of a stream.

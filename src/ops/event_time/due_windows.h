@@ -7,9 +7,10 @@
 
 namespace varpulis::ops {
 
-/// Next windows of keys, in the order (deadline, timestamp of the first row, text of the key). Entries are not taken back: whoever uses
-/// them says whether one still means something. Ends that were made in order wait in a FIFO queue at O(1), others in a heap; texts are
-/// looked at only among windows that are equal in the rest, once these come to the front.
+/// Next windows of keys, in the order (deadline, timestamp of the first row, text of the key). Entries are not taken
+/// back: the operator that uses them says whether one still means something. Ends that were made in order wait in a
+/// FIFO queue at O(1), others in a heap; texts are looked at only among windows that are equal in the rest, once these
+/// come to the front.
 class DueWindows {
  public:
   struct Entry {

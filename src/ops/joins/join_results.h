@@ -17,7 +17,8 @@ class JoinResults {
   void add(std::span<const std::uint32_t> ids) {
     for (std::size_t s = 0; s < ids.size(); ++s) ids_[s].push_back(ids[s]);
   }
-  /// Makes room for so many results, or takes those back that are more, for whoever writes the rows of a source by itself.
+  /// Makes room for so many results, or takes those back that are more, for a caller that writes the rows of a source
+  /// by itself.
   void resize(std::size_t size) {
     for (std::vector<std::uint32_t>& ids : ids_) ids.resize(size);
   }

@@ -165,7 +165,7 @@ class Enrich final : public Operator {
     use(rows, i, key, asked.answers[id], added, context);
   }
 
-  /// Only of the fields that were asked for: others are nobody's business.
+  /// Only of the fields that were asked for: others must not be recorded.
   void tell(AnswerListener& listener, std::uint64_t position, const data::Value& key, const LookupAnswer& answer) const {
     LookupAnswer told{.outcome = answer.outcome, .fields = {}, .cause = answer.cause, .latency_ms = answer.latency_ms};
     for (const std::string& field : plan_->fields) {
@@ -245,7 +245,8 @@ std::string name_of_key(const BoundArgument& key) {
   return std::ranges::all_of(text, belongs_to_name) && !name.empty() && !is_digit(name[0]) ? name : std::string();
 }
 
-/// Before a run: whether there is somebody to ask. Of tables also what is wrong with the question, which takes no more than the program.
+/// Before a run: whether there is a source to ask. Of tables also what is wrong with the question, which takes no more
+/// than the program.
 bool check_source(const BoundCall& call, EnrichPlan& plan, Diagnostics& diagnostics) {
   const LookupSupport& support = *plan.lookup->support;
   const bool will_ask = call.will_run && !plan.lookup->recorded;
@@ -285,7 +286,7 @@ OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
   EnrichPlan plan;
   const BoundArgument* connector = call.find("connector");
   plan.lookup = connector->lookup;
-  if (plan.lookup == nullptr) return nullptr;  // a connector of a type that nobody knows, which `check` only warns about
+  if (plan.lookup == nullptr) return nullptr;  // a connector of an unknown type, which `check` only warns about
   plan.key = call.find("key")->expression;
   plan.key_name = name_of_key(*call.find("key"));
   if (const BoundArgument* fields = call.find("fields")) {

@@ -71,7 +71,7 @@ catalog::StateUsage EpochMatchOperator::usage() const {
 void EpochMatchOperator::save(state::SnapshotWriter& to) const {
   roots_.save(to);
   to.put(time_);
-  to.put(false);  // nothing comes out by time, so that nobody asks whether that went on while the input was idle
+  to.put(false);  // nothing comes out by time, so that it does not matter whether that went on while the input was idle
   EventsWriter events(to);
   save_events(events);
   matching_.save(to);

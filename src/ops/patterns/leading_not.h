@@ -18,7 +18,8 @@ class LeadingNot {
   /// One event, before the pattern takes it: the items that it may stand for. With the bit of the silence among them it
   /// opens no run.
   [[nodiscard]] std::uint64_t take(std::uint32_t event, MatchEvents& events);
-  /// Events that came later than they happened, when nobody could tell any more what had come before them; they begin nothing.
+  /// Events that came later than they happened, when it was no longer known what had come before them; they begin
+  /// nothing.
   [[nodiscard]] std::uint64_t take_out_of_order() { return std::exchange(out_of_order_, 0); }
   /// Behind MatchEvents::end().
   void end_epoch(const MatchEvents& events);

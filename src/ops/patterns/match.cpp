@@ -25,7 +25,7 @@ class MatchSpec final : public OperatorSpec {
   };
   MatchSpec(PatternPtr pattern, FieldUse of_output, const Settings& settings, RootNumbers roots, std::shared_ptr<const std::string> type)
       : pattern_(std::move(pattern)), of_output_(std::move(of_output)), settings_(settings), roots_(roots), type_(std::move(type)) {
-    // Of matches that are recorded somebody wants an explanation, and may change the pattern for that before it runs.
+    // Recorded matches are to be explained, and the pattern may be changed for that before it runs.
     if (settings.is_whole && !pattern_->records_matches) plan_ = compile();
   }
 

@@ -370,7 +370,7 @@ Result<void> MatchOperator::load(state::SnapshotReader& from) {
   for (pattern::Matcher& matcher : matchers_) VARPULIS_CHECK(matcher.load(from, stored, events_));
   for (LeadingNot& silence : silences_) VARPULIS_CHECK(silence.load(from, stored));
   stored.forget_others();
-  quiet_until_ = EventTime::min().ns;  // until somebody asks
+  quiet_until_ = EventTime::min().ns;  // until the next deadline is looked up
   return {};
 }
 

@@ -90,7 +90,7 @@ class MatchOperator : public catalog::Operator {
   std::uint32_t evicted_at_ = 0;
   std::uint32_t list_ = 0;                   // causes so far in this epoch
   std::vector<data::Buffer<std::uint32_t>> partitions_;  // by matching, of the epoch's events
-  std::unique_ptr<PatternReporter> watch_;        // null: nobody looks on
+  std::unique_ptr<PatternReporter> watch_;               // null: no observer
 };
 
 }  // namespace varpulis::ops

@@ -319,7 +319,7 @@ void MatchPlan::compile_condition(std::uint32_t item, pattern::Condition& to, co
     using Op = StepCondition::Comparison::Op;
     to.limit = {.column = add_column(from.limit->candidate), .negated = from.limit->op == Op::less || from.limit->op == Op::less_equal};
   }
-  // A field alone: to read it of events that nobody asks about has no effect, and of kept ones it lies there as it came.
+  // A field alone: to read it of events that are not compared has no effect, and of kept ones it lies there as it came.
   if (!compares_numbers() || !from.comparison || !is_field(*from.comparison->candidate)) return;
   to.comparison = {.order = order_of(from.comparison->op), .slot = from.comparison->slot, .column = add_column(from.comparison->candidate)};
 }

@@ -11,7 +11,7 @@ class OneRunOperator final : public EpochMatchOperator {
 
   void process(const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out) override;
   void advance(catalog::TimeSteps steps, const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out) override;
-  /// Rows of one type: then nobody has to find stream time at each of them.
+  /// Rows of one type: then stream time need not be found at each of them.
   [[nodiscard]] bool accepts_unmerged_inputs(std::span<const catalog::RowsOfType> by_type) override;
   void process_by_type(std::span<const catalog::RowsOfType> by_type, catalog::OperatorContext& context, catalog::Emitter& out) override;
 

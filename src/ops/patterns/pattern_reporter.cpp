@@ -12,7 +12,7 @@ using data::Value;
 /// Passes on what becomes of the runs of one matcher, and remembers which of them took the event at hand.
 class PatternReporter::Listener final : public pattern::RunObserver {
  public:
-  /// Whoever observed the matcher before goes on doing so.
+  /// The matcher's previous observer is still called.
   Listener(std::uint32_t alternative, const pattern::Matcher& matcher, PatternObserver& pattern_observer)
       : alternative_(alternative), matcher_(matcher), pattern_observer_(pattern_observer), next_(matcher.observer()) {}
 

@@ -24,7 +24,7 @@ class TimeQueue {
   }
   [[nodiscard]] bool empty() const { return first_ == in_order_.size() && late_.empty(); }
   [[nodiscard]] const Item& front() const { return late_is_first() ? late_.front() : in_order_[first_]; }
-  /// What is likely to be in front when `items` more have gone; null: nobody knows.
+  /// What is likely to be in front when `items` more have gone; null: unknown.
   [[nodiscard]] const Item* behind(std::size_t items) const { return items < in_order_.size() - first_ ? &in_order_[first_ + items] : nullptr; }
   void pop() {
     if (late_is_first()) {

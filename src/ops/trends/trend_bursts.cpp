@@ -1,5 +1,5 @@
-// Trends of windows over rows that nobody has merged. Queries that read the same types share the rows of an epoch in this way, and where their
-// bursts end; none has events of its own.
+// Trends of windows over unmerged rows. Queries that read the same types share the rows of an epoch in this way, and
+// where their bursts end; none has events of its own.
 #include <algorithm>
 
 #include "ops/trends/trend_operator.h"

@@ -24,7 +24,7 @@ struct alignas(32) OpenWindow {  // two of them in a cache line
 
 /// `Kind` says how windows begin and end:
 ///   static constexpr bool inclusive                     whether stream time == end closes
-///   std::int64_t start(std::int64_t time)               of the same, for whoever asks when the window began
+///   std::int64_t start(std::int64_t time)               of the same, for telling when the window began
 ///   std::int64_t span_end(const OpenWindow&)            and when it ends
 ///   std::int64_t end(std::int64_t time)                 of a window that a row at `time` opens
 ///   void extend(OpenWindow&, std::int64_t time)         a row joins
@@ -134,7 +134,7 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
       entry.serial = window.serial;
       entry.slot = static_cast<std::uint32_t>(slot);
       queue_.push(entry);
-      Start start{.time = window.last};  // of a window that was opened when nobody asked
+      Start start{.time = window.last};  // of a window that was opened before starts were kept
       if (has_starts) {
         VARPULIS_CHECK(from.get(start.time));
         VARPULIS_CHECK(from.get(start.result));
@@ -160,7 +160,7 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
   static constexpr std::uint64_t with_starts = std::uint64_t{1} << 63U;    // in the saved `opened_`: windows have a Start
   static constexpr std::uint32_t early_entry = std::uint32_t{1} << 31U;    // in DeadlineQueue::Entry::key_class: only a result, the window goes on
 
-  /// What is kept of an open window where somebody asks when it began, or for early results.
+  /// What is kept of an open window where the program asks when it began, or for early results.
   struct Start {
     std::int64_t time = 0;
     std::int64_t result = EventTime::min().ns;  // the last early result, or the next one

@@ -42,7 +42,7 @@ class CountWindows final : public WindowPolicy {
       Window& window = windows_.emplace_back();
       VARPULIS_CHECK(from.get(window.rows));
       VARPULIS_CHECK(from.get(window.last));
-      std::int64_t first = window.last;  // of a window that was opened when nobody asked
+      std::int64_t first = window.last;  // of a window that was opened before starts were kept
       if (has_first) VARPULIS_CHECK(from.get(first));
       if (tells_spans_) first_.push_back(first);
       open_ += window.rows == 0 ? 0U : 1U;

@@ -74,7 +74,7 @@ class SlidingCountWindows final : public WindowPolicy {
       VARPULIS_CHECK(from.get(window.arrived));
       VARPULIS_CHECK(from.get(window.since));
       VARPULIS_CHECK(window.last.load(from));
-      std::deque<std::int64_t> times;  // from the first row on that came when somebody asked
+      std::deque<std::int64_t> times;  // from the first row on that came while times were kept
       std::uint64_t count = 0;
       if (has_times) VARPULIS_CHECK(from.get(count));
       for (std::uint64_t row = 0; row < count; ++row) VARPULIS_CHECK(from.get(times.emplace_back()));

@@ -258,7 +258,8 @@ class SlidingWindows final : public TimedWindows<SlidingWindows> {
     constexpr unsigned slot_bits = 20;
     return static_cast<std::uint64_t>(first) << slot_bits | std::min(slot, (std::uint32_t{1} << slot_bits) - 1);
   }
-  /// The position in the whole input, of which only the last 32 bits are kept: rows as far back as that are in no order that anybody sees.
+  /// The position in the whole input, of which only the last 32 bits are kept: rows as far back as that are in no
+  /// visible order.
   [[nodiscard]] std::int64_t position_of(std::uint32_t kept) const {
     return newest_ - static_cast<std::int64_t>(static_cast<std::uint32_t>(newest_) - kept);
   }

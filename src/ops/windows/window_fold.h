@@ -1,6 +1,7 @@
 #pragma once
 // Turns what happens to the windows of an epoch into events: runs every aggregate call over the window script and evaluates the items of
-// `.aggregate` over their results. Whoever decides about windows (ops/window_policy.h, windows under `.watermark`) makes the script.
+// `.aggregate` over their results. The code that decides about windows (ops/window_policy.h, windows under
+// `.watermark`) makes the script.
 #include "catalog/windowed_aggregate.h"
 #include "ops/windows/aggregate_plan.h"
 
@@ -44,7 +45,8 @@ class WindowFold {
   /// The text of an argument, which names it in saved states.
   [[nodiscard]] const std::string& argument_text(std::size_t argument) const { return arguments_[argument].text; }
   /// Tells the calls that load() did not find of the rows that are in windows: `rows` adds them, and `values[a]` holds argument a of each, null where
-  /// nobody has kept it. Without steps such a call begins with the next row. Calls that have missed some of the values begin anew likewise. True: some call lacks values.
+  /// it was not kept. Without steps such a call begins with the next row. Calls that have missed some of the values
+  /// begin anew likewise. True: some call lacks values.
   [[nodiscard]] bool catch_up(const catalog::WindowScript& rows, std::span<const data::ColumnPtr> values);
   /// After load(), of values of an argument that are in windows: WindowedAggregate::has_missed() of some call.
   [[nodiscard]] bool has_missed(std::size_t argument, const data::Column& held) const;

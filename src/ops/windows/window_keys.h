@@ -14,7 +14,7 @@ class WindowKeys {
   /// The slot of each row; keys not seen yet take one. Null without partition. Valid until the next call.
   const std::uint32_t* slots(const data::Rows& rows, catalog::OperatorContext& context);
   /// True from the first row on whose key is equal to that of its slot but not the same value: 1.0 and 1. Then key() and keys_of() say how
-  /// some row spelled it, and whoever shows keys follows the spelling row by row.
+  /// some row spelled it, and an operator that shows keys follows the spelling row by row.
   [[nodiscard]] bool spellings_differ() const { return spellings_differ_; }
   /// The keys of the rows that slots() was last called for.
   [[nodiscard]] const data::Column& column() const { return *column_; }

@@ -1,6 +1,6 @@
 #pragma once
 // `window_start` and `window_end`: when the window began and ended that an event comes from. They go along with the events of a window as
-// columns that are in no event's order of fields: whoever names them reads them, and nobody else sees them.
+// columns that are in no event's order of fields: only an expression that names them sees them.
 #include <array>
 #include <string_view>
 
@@ -9,7 +9,7 @@
 
 namespace varpulis::ops {
 
-/// By row; null where nobody asks.
+/// By row; null where the program does not read it.
 struct WindowSpan {
   data::ColumnPtr start, end;
   explicit operator bool() const { return start != nullptr; }
