@@ -1,7 +1,7 @@
 // How long an event takes from its arrival until everything that it causes has come out. Events come one by one, each when the one before is done, or
 // at a fixed rate: then all that have come meanwhile are the next epoch, as a live program takes them, and a delay counts for each of them. Counters:
 // nanoseconds, writing the event into columns and reading the clock included, the median of what five runs say. Pauses of the machine count as ours;
-// `nothing` shows them: events that nobody looks at.
+// `nothing` shows them: events that no stream looks at.
 #include <algorithm>
 #include <chrono>
 

@@ -15,7 +15,7 @@ struct Event {
   std::int64_t price = 0;
 };
 
-/// `noise`: one event in twenty is of a type that nobody reads.
+/// `noise`: one event in twenty is of a type that no query reads.
 std::vector<Event> round_of_bursts(std::size_t events, bool noise) {
   std::vector<Event> made;
   Random random;

@@ -4,7 +4,7 @@ if(CPACK_GENERATOR STREQUAL "TGZ")
 endif()
 if(CPACK_GENERATOR STREQUAL "DEB")
   # The program itself needs the C library alone; each loadable part needs a library more, under a name that differs between distributions.
-  # apt installs what is recommended, and whoever wants less can say so.
+  # apt installs what is recommended, and the user can opt out.
   set(recommended "")
   set(suggested "")
   file(GLOB parts ${CPACK_VARPULIS_PROGRAM_FOLDER}/varpulis_*.so)

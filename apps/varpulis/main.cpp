@@ -16,7 +16,7 @@ std::atomic<bool> interrupted = false;
 std::atomic<bool> hung_up = false;
 std::atomic<bool> questioned = false;
 
-// The first Ctrl-C ends the work in an orderly way, the second one the program. Somebody may send both kinds.
+// The first Ctrl-C ends the work in an orderly way, the second one the program. The two may be different signals.
 constexpr std::array<int, 2> interrupts = {SIGINT, SIGTERM};
 std::array<std::atomic<bool>, 2> are_caught = {false, false};
 

@@ -17,7 +17,8 @@ struct RunOptions {
   bool stepped = false;           // deadlines run one by one
   std::size_t workers = 1;        // threads: rows are divided among them where the pattern allows it
   bool fast_paths = true;         // engine::CompileOptions::fast_paths
-  bool changes_settings = false;  // who goes on after a restart has others: fast paths or not, another number of threads, matches recorded or not
+  /// The settings differ after a restart: fast paths or not, another number of threads, matches recorded or not.
+  bool changes_settings = false;
 };
 
 /// Takes the outputs of a run.

@@ -17,7 +17,7 @@ case $preset in
   bench) require bench ;;
 esac
 [ "$preset" = release ] || require test
-# Whoever names targets wants these alone.
+# A developer who names targets wants these alone.
 [ "$preset" = release ] && [ ${#targets[@]} -gt 0 ] || require clients
 build "$preset" "${targets[@]}"
 

@@ -3,7 +3,7 @@
 
 namespace varpulis::app {
 
-/// 32 hexadecimal digits that nobody guesses.
+/// 32 hexadecimal digits that cannot be guessed.
 [[nodiscard]] std::string random_text();
 
 }  // namespace varpulis::app

@@ -33,7 +33,7 @@ bool DescriptorOutput::flush() {
     const ssize_t written = ::write(descriptor_, rest.data(), rest.size());
     if (written > 0) {
       rest.remove_prefix(static_cast<std::size_t>(written));
-    } else if (errno == EAGAIN) {  // somebody who shares the descriptor made it non-blocking
+    } else if (errno == EAGAIN) {  // a process sharing the descriptor made it non-blocking
       pollfd ready{.fd = descriptor_, .events = POLLOUT, .revents = 0};
       ::poll(&ready, 1, -1);
     } else if (errno != EINTR) {

@@ -28,7 +28,7 @@ class Output {
   /// A person looks at it: readable layouts, progress.
   [[nodiscard]] virtual bool is_terminal() const = 0;
   [[nodiscard]] virtual bool is_colored() const = 0;
-  /// How wide it is, in characters; a usual width where nobody knows.
+  /// How wide it is, in characters; a usual width where it is unknown.
   [[nodiscard]] virtual std::size_t columns() const { return 100; }
   /// A line with texts of events as it may stand here: a terminal would obey control characters in them.
   [[nodiscard]] std::string shown(std::string_view line) const { return is_terminal() ? one_line(line) : std::string(line); }
@@ -94,7 +94,7 @@ struct Session {
   std::atomic<bool>& (*catch_hangup)() = nullptr;
   /// The same with SIGUSR1, for the wish to hear how a program is doing.
   std::atomic<bool>& (*catch_question)() = nullptr;
-  /// With which connectors are opened. Null: nobody needs to know.
+  /// Collects the secrets with which connectors are opened; may be null.
   KnownSecrets* secrets = nullptr;
   /// The file of their profiles; empty: there is none.
   std::string credentials = {};

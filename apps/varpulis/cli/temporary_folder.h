@@ -5,7 +5,7 @@
 
 namespace varpulis::app {
 
-/// A folder for the time being, which nobody else can read.
+/// A folder for the time being, which no other user can read.
 class TemporaryFolder {
  public:
   [[nodiscard]] static Result<TemporaryFolder> make(const Session& session);

@@ -19,7 +19,7 @@ struct GeneratedEvent {
   bool is_anomaly = false;  // injected
 };
 
-/// Makes the i-th event of an endless sequence. The time of the events is set by whoever asks for them.
+/// Makes the i-th event of an endless sequence. The time of the events is set by the caller.
 class Workload {
  public:
   Workload() = default;

@@ -1,5 +1,5 @@
 #pragma once
-// Alerts: output rows of rules, as those who run many rules look at them.
+// Alerts: output rows of rules, as shown to a user who runs many rules.
 #include <string>
 #include <utility>
 #include <vector>

@@ -27,8 +27,8 @@ class Detection {
   Detection(const std::vector<RuleFile>& files, const Options& options);
   ~Detection();
 
-  /// Reads to the end of the input, or to Ctrl-C, which counts as the end, or until nobody reads the output any more. Once only. Alerts
-  /// come in the order of (position, deadline, rule file); of an input that fails, those before the error.
+  /// Reads to the end of the input, or to Ctrl-C, which counts as the end, or until the output is closed. Once only.
+  /// Alerts come in the order of (position, deadline, rule file); of an input that fails, those before the error.
   [[nodiscard]] Result<Pass> run(codec::EventReader& reader, const AlertUse& use, Session& session);
 
   struct Count {

@@ -1,5 +1,6 @@
 #pragma once
-// Types that a program reads and the input does not have, while it has others that nobody reads: mostly a name written in two ways.
+// Types that a program reads and the input does not have, while it has others that no stream reads: mostly a name
+// written in two ways.
 #include <string>
 #include <vector>
 

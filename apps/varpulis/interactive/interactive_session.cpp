@@ -22,7 +22,7 @@ using Json = InteractiveSession::Json;
 
 constexpr std::int64_t passed_seconds_max = 24 * 60 * 60;  // at once
 constexpr std::int64_t generator_interval = 50 * ns_per_ms;
-constexpr std::uint64_t generated_at_once_max = 100'000;  // whoever comes late gets these; what he has missed is not made up
+constexpr std::uint64_t generated_at_once_max = 100'000;  // after a delay; the rest is skipped
 
 std::string text_in(const Json& command, const char* name) {
   const auto found = command.find(name);

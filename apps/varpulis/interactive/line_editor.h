@@ -1,5 +1,6 @@
 #pragma once
-// A line that somebody types on a terminal, with history and completion. Results of the program may come in between: the line steps aside.
+// A line that the user types on a terminal, with history and completion. Results of the program may come in between:
+// the line steps aside.
 #include <functional>
 #include <optional>
 #include <string>

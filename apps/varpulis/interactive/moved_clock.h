@@ -3,7 +3,7 @@
 
 namespace varpulis::app {
 
-/// Another clock, which somebody can move on: what waits for time need not be waited for.
+/// Another clock, which the user can move on: what waits for time need not be waited for.
 class MovedClock final : public Clock {
  public:
   /// `clock` outlives this.

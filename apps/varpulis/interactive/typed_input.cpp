@@ -30,7 +30,7 @@ Result<bool> TypedInput::read(data::EpochBuilder& builder, std::size_t positions
     last_at_ = clock_.now();
     waiting_.pop_front();
   }
-  return true;  // somebody may type more
+  return true;  // the user may type more
 }
 
 }  // namespace varpulis::app

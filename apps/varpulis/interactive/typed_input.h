@@ -16,7 +16,8 @@ struct TypedEvent {
   std::optional<EventTime> time = {};  // none: now
 };
 
-/// Events that somebody types, and files that are read in between. Time goes on from the last event, whatever day it was of.
+/// Events that the user types, and files that are read in between. Time goes on from the last event, whatever day it
+/// was of.
 class TypedInput final : public codec::EventReader {
  public:
   explicit TypedInput(Clock& clock) : clock_(clock) {}

@@ -32,7 +32,7 @@ std::string declared_by(const vpl::Statement& statement) { return std::visit(Dec
 
 std::string with_statements(std::string_view program, std::string_view added, const catalog::Catalog& catalog) {
   const vpl::ParserOptions options = sema::parser_options(catalog);
-  Diagnostics ignored;  // whoever compiles the result tells what is wrong
+  Diagnostics ignored;  // compiling the result tells what is wrong
   std::set<std::string> replaced;
   for (const vpl::Statement& statement : vpl::parse(added, options, ignored).statements) replaced.insert(declared_by(statement));
   replaced.erase("");

@@ -32,7 +32,8 @@ std::string shown(const ConnectorParameter& parameter) {
   return fmt::format("{}: {}", parameter.name, parameter.kind == ParameterKind::integer ? "0" : "true");
 }
 
-/// Tries which parameters, alone or with another one, change what `promise_of` says. So a page knows what the type does, not what somebody wrote about it.
+/// Tries which parameters, alone or with another one, change what `promise_of` says. So a page knows what the type
+/// does, not what its description says.
 std::vector<Way> ways(const ConnectorDescriptor& type, const std::function<std::string_view(const ConnectorSettings&)>& promise_of) {
   const auto with = [&](std::initializer_list<const ConnectorParameter*> given) {
     ConnectorSettings settings{.connector = "C", .type = std::string(type.name), .parameters = {}};

@@ -27,7 +27,7 @@ struct Request {
   McpServer::Headers headers;
 };
 
-/// What is wrong with a request before anybody has read its message.
+/// What is wrong with a request before its message is read.
 net::HttpAnswer refusal(int status, std::string_view why, std::string headers = {}) {
   std::string body = R"({"jsonrpc": "2.0", "id": null, "error": {"code": -32000, "message": )";
   data::append_json_text(body, why);
@@ -53,7 +53,7 @@ class Requests final : public net::HttpHandler {
 
  private:
   std::optional<net::HttpAnswer> check(const net::HttpRequest& request) override {
-    // A page that somebody opens could call us under a name of its own that leads to this machine.
+    // A page that the user opens could call us under a name of its own that leads to this machine.
     if (is_for_this_machine_ && !server::is_local_host(request.headers["Host"])) return refusal(403, "this server is for its own machine: call it by 127.0.0.1 or localhost");
     const std::string_view origin = request.headers["Origin"];
     if (!origins_.allows(origin)) return refusal(403, "pages of other machines may not call this server");

@@ -5,7 +5,8 @@
 
 namespace varpulis::app {
 
-/// Serves until somebody stops the program, and gives the exit code. Whoever asks needs a key; one is made up where none is given.
+/// Serves until the program is stopped, and gives the exit code. Clients need a key; one is made up where none is
+/// given.
 [[nodiscard]] int serve_mcp_by_http(const Invocation& invocation, Session& session, McpServer& server);
 
 }  // namespace varpulis::app

@@ -53,7 +53,7 @@ struct GivenProgram {
     if (is_file) return read_program(path);
     return Error(ErrorCode::not_found, "a text has no files beside it: write what it imports into it");
   }
-  /// No credentials, no files but imports, and nobody to ask.
+  /// No credentials, no files but imports, and no outside services.
   [[nodiscard]] static sema::Outside outside() {
     sema::Outside none;
     none.file = [](std::string_view /*path*/) -> Result<std::string> { return not_here("files"); };

@@ -35,7 +35,7 @@ McpServer::Answer refusal(const Json& id, int code, std::string_view message, in
   return {.text = text_of({{"jsonrpc", "2.0"}, {"id", id}, {"error", std::move(error)}}), .status = status};
 }
 
-/// None: this is no JSON, or so deep that nobody means it.
+/// None: this is no JSON, or so deep that it cannot be meant seriously.
 std::optional<Json> parsed(std::string_view text) {
   bool is_too_deep = false;
   Json message = Json::parse(text, [&](int depth, Json::parse_event_t /*event*/, Json& /*value*/) { return !(is_too_deep = is_too_deep || depth > depth_max); }, false);

@@ -15,7 +15,8 @@ class McpSessions {
  public:
   using Json = nlohmann::ordered_json;
   static constexpr std::size_t sessions_max = 16;
-  static constexpr std::size_t kept_max = 10'000;  // outputs that nobody has fetched, and as many other responses
+  /// Outputs that the client has not fetched, and as many other responses.
+  static constexpr std::size_t kept_max = 10'000;
   static constexpr std::int64_t idle_max = 10 * 60 * ns_per_s;
 
   /// What a session has said, the oldest first.
@@ -35,11 +36,11 @@ class McpSessions {
   /// Both outlive this.
   McpSessions(const Session& session, Clock& clock) : session_(session), clock_(clock) {}
 
-  /// The id is by chance: who does not know it has no part in the session. Errors: there are too many.
+  /// The id is random: a client without it cannot use the session. Errors: there are too many.
   [[nodiscard]] Result<std::pair<std::string, Writing*>> begin();
   /// Errors: there is none.
   [[nodiscard]] Result<Writing*> find(const std::string& id);
-  /// Those that were idle for too long, and such as somebody has ended.
+  /// Those that were idle for too long, and those that were ended.
   void remove_ended();
 
  private:

@@ -65,7 +65,7 @@ install_missing() {
 }
 
 # A server that tests start and no distribution has, in a folder of its own. Version 8 runs with the Node of Debian 12. Its packages are five hundred,
-# so it is only tried where somebody has Node already.
+# so it is only tried where Node is installed.
 node_servers() {
   local folder=build/node
   [ -d "$folder/node_modules/oidc-provider" ] && return
@@ -99,7 +99,7 @@ request_maker() {
   say "pip could not install schemathesis: the interface over HTTP is not tried with requests that it makes up"
 }
 
-# The official clients of the Model Context Protocol, in Python and, where somebody has Node already, in TypeScript.
+# The official clients of the Model Context Protocol, in Python and, where Node is installed, in TypeScript.
 assistant_clients() {
   local folder=build/mcp
   if [ ! -d "$folder/python/mcp" ]; then
@@ -113,7 +113,8 @@ assistant_clients() {
     { rm -rf "$folder/node_modules"; say "npm could not install @modelcontextprotocol/sdk: assistants are not tried with it"; }
 }
 
-# A broker of Kafka and a client that is not ours, in folders of their own. Only tried where somebody has Java and Maven already.
+# A broker of Kafka and a client that is not ours, in folders of their own. Only tried where Java and Maven are
+# installed.
 kafka_server() {
   local folder=build/kafka without="connectors of type kafka are not tried"
   [ -d "$folder/server" ] && [ -d "$folder/python" ] && return
@@ -145,7 +146,8 @@ editor_tools() {
   say "npm could not install packages: $without"
 }
 
-# Other engines that are measured beside ours, in folders of their own, and what feeds them. Only tried where somebody has Java and Maven already.
+# Other engines that are measured beside ours, in folders of their own, and what feeds them. Only tried where Java and
+# Maven are installed.
 peer_engines() {
   local folder=build/peers engine without="only our own engine is measured"
   command -v javac >/dev/null && command -v mvn >/dev/null || { say "javac or mvn is not here: $without"; return; }
