@@ -65,9 +65,9 @@ struct EvaluationContext {
   FunctionLimits limits;
   std::uint64_t matches_max = 10'000;        // results of one completed match of a pattern
   std::uint64_t state_max = UINT64_MAX;      // bytes, about, that unfinished matches of one pattern may need
-  PatternObserver* pattern_observer = nullptr;           // null: no observer
-  AnswerLog* answers = nullptr;                          // null: those of lookups and models are not kept
-  LateObserver* late_observer = nullptr;                 // null: late rows are only counted
+  PatternObserver* pattern_observer = nullptr;   // null: no observer
+  AnswerLog* answers = nullptr;                  // null: those of lookups and models are not kept
+  LateObserver* late_observer = nullptr;         // null: late rows are only counted
   std::vector<EmittedEvent>* emitted = nullptr;  // where `emit T(...)` goes; null: it has no effect here
   // Rows (index in the evaluated Rows) whose user function ran out of fuel or depth; null: not collected.
   std::vector<std::pair<std::uint32_t, NoValueCause>>* exhausted = nullptr;

@@ -15,7 +15,7 @@ void watch_crashes();
 /// While it lives, this thread runs a program.
 class RunningHere {
  public:
-  /// `note` may change, and outlives it. None in it: nobody could do anything with one.
+  /// `note` may change, and outlives it. None in it: the program keeps no state.
   explicit RunningHere(const std::optional<live::CrashNote>& note);
   ~RunningHere();
   RunningHere(const RunningHere&) = delete;

@@ -10,7 +10,7 @@
 namespace varpulis::hosting {
 namespace {
 
-/// Who uses more than this part of a processor, but for a short while, uses much.
+/// A group that uses more than this part of a processor, but for a short while, uses much.
 constexpr std::int64_t modest_share = 4;
 constexpr std::int64_t beyond_allowed = 20 * ns_per_ms, beyond_max = 100 * ns_per_ms;
 constexpr int low_priority = 10;
@@ -82,7 +82,7 @@ void Executor::set_alarm(Task& task, std::optional<std::int64_t> moment) {
   task.alarm_ = moment;
   if (!moment) return;
   const auto alarm = alarms_.insert({*moment, &task}).first;
-  if (alarm == alarms_.begin()) lanes_.front().came.notify_one();  // whoever waits for a later one
+  if (alarm == alarms_.begin()) lanes_.front().came.notify_one();  // a thread may wait for a later one
 }
 
 /// Queues what is due, and gives the time until the next alarm.

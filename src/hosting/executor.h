@@ -27,7 +27,7 @@ class Executor {
 
    private:
     friend class Executor;
-    std::int64_t used_ = 0;      // ns; who has used least comes first
+    std::int64_t used_ = 0;      // ns; the group that has used least comes first
     std::size_t running_ = 0;    // tasks
     std::deque<Task*> ready_;
     std::int64_t beyond_ = 0;    // ns used lately beyond modest_share

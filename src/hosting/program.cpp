@@ -79,14 +79,14 @@ void Program::end() {
   surroundings_.executor.remove(*this);
   saver_.reset();
   if (state_ != State::stopped) stop(Error(ErrorCode::unavailable, fmt::format("{} has ended", who_.name)));
-  // Whoever has asked for something waits for an answer.
+  // Callers of between_steps() still wait for their answers.
   const std::scoped_lock ended(after_end_);
   {
     const MutexLock lock(mutex_);
     has_ended_ = true;
     is_closing_ = false;
   }
-  // Those who still follow its results keep this object alive, while its successor needs the memory and the files.
+  // Listeners to its results keep this object alive, while its successor needs the memory and the files.
   abandon_reload();
   drop_state();
   instance_.reset();
@@ -331,14 +331,14 @@ Program::Next Program::throttle() {
   return std::min(throttled_until_, instance_->looks_at().value_or(INT64_MAX));
 }
 
-/// Smaller epochs where they take long, larger ones where they do not. They begin small: nobody knows yet what an event costs.
+/// Smaller epochs where they take long, larger ones where they do not. They begin small: what an event costs is not known yet.
 void Program::note_time(std::int64_t used, std::uint64_t positions) {
   if (used > time_slice && positions > 0) positions_max_ = std::max<std::size_t>(positions * static_cast<std::uint64_t>(time_slice) / static_cast<std::uint64_t>(used), 1);
   else if (positions >= positions_max_ && positions_max_ < positions_most && used < time_slice / 2) positions_max_ *= 2;
   instance_->deployment().set_positions_max(positions_max_);
 }
 
-/// To those who wait for them, and to all who listen.
+/// To the requests that wait for them, and to all listeners.
 void Program::give_results(std::uint64_t bad_records) {
   Results results = sink_->take();
   events_ = instance_->engine().events();

@@ -37,7 +37,7 @@ struct Limits {
 struct Allowance {
   std::int64_t wait_ns = 0;                // then it asks again; 0: it may go on
   std::size_t events_max = SIZE_MAX;       // in its next step
-  std::string why = {};                    // it waits: a sentence for whoever looks after the program
+  std::string why = {};                    // it waits: a sentence for the operator
 };
 
 /// What all programs of a process use. Outlives them.
@@ -60,7 +60,7 @@ struct Surroundings {
   bool opens_first = false;      // its sources start before it takes what the journal has: a version that cannot run then changes nothing
 };
 
-/// Who a program is, for ever.
+/// The names and places of a program, which never change.
 struct Identity {
   std::string id, name;
   std::uint32_t number = 0;  // under which the journal of this machine has its entries
@@ -68,7 +68,7 @@ struct Identity {
   std::string folder;        // for its checkpoints and dead letters; empty: nothing is kept
   Executor::Group* group = nullptr;  // whose time it uses
   Executor::Group* saving_group = nullptr;  // likewise, of the savers
-  ResultFeed* owner = nullptr;       // gets its results, too; null: nobody does
+  ResultFeed* owner = nullptr;              // gets its results, too; may be null
   std::string tenant = {};           // whose memory it uses
 };
 
@@ -83,7 +83,7 @@ class Program final : Executor::Task {
     std::vector<live::SinkStatistics> sinks;
     live::Measured measured = {};
     std::optional<std::int64_t> checkpoint_age = {};  // ns for which the newest checkpoint has lacked something; none: nothing is kept
-    double queue_pressure = 0;                        // how full the queue of events that somebody hands over is, 0 to 1
+    double queue_pressure = 0;                        // how full the queue of events of requests is, 0 to 1
     std::shared_ptr<const plan::Plan> plan = {};
   };
 
@@ -94,7 +94,7 @@ class Program final : Executor::Task {
   Program(const Program&) = delete;
   Program& operator=(const Program&) = delete;
 
-  /// What came of events that somebody handed over: `{"event_type", "timestamp", "data"}`, a line each.
+  /// What came of the events of a request: `{"event_type", "timestamp", "data"}`, a line each.
   struct Answer {
     std::string results;
     std::uint64_t bad_records = 0;
@@ -217,7 +217,7 @@ class Program final : Executor::Task {
   ResultFeed results_;
   std::atomic<State> state_ = State::starting;
   std::atomic<bool> ends_soon_ = false;
-  std::atomic<bool> is_held_up_ = false;  // by somebody else
+  std::atomic<bool> is_held_up_ = false;  // by a sink or a source
   std::atomic<std::uint64_t> events_ = 0, outputs_ = 0, bad_records_ = 0;
 
   // Of the thread that runs it.

@@ -1,5 +1,5 @@
 #pragma once
-// What programs give out, on its way to those who watch them.
+// What programs give out, on its way to listeners.
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -17,7 +17,7 @@ struct Results {
   enum class Kind : std::uint8_t {
     events,  // JSON Lines: {"event_type": ..., "timestamp": ..., "data": {...}}
     alert,   // the same form, with `stream` and `message`
-    note,    // a sentence for whoever looks after the program
+    note,    // a sentence for the operator
   };
   Kind kind = Kind::events;
   std::string text;
@@ -26,7 +26,7 @@ struct Results {
 };
 using ResultsPtr = std::shared_ptr<const Results>;
 
-/// Hands them to all who listen, and keeps the last ones. Any thread.
+/// Hands them to all listeners, and keeps the last ones. Any thread.
 class ResultFeed {
  public:
   static constexpr std::size_t lines_kept_max = 50;        // of each kind

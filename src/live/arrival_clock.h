@@ -5,7 +5,7 @@
 namespace varpulis::live {
 
 /// The times at which records came: those of the calendar, but never earlier than the one before. When the calendar is set back, they go on by
-/// the clock that nobody sets.
+/// the monotonic clock.
 class ArrivalClock {
  public:
   explicit ArrivalClock(std::int64_t last = INT64_MIN) : last_(last) {}

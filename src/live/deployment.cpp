@@ -30,7 +30,7 @@ std::string fingerprint_of(const std::vector<OutputPlace>& unsent) {
 }
 
 EventTime first_time(const data::Epoch& epoch) {
-  // Epochs of paced runs hold one event; its type may have no rows when nobody reads it, then the clock tells the time.
+  // Epochs of paced runs hold one event; its type may have no rows when no stream reads it, then the clock tells the time.
   for (const data::Rows& rows : epoch.types) {
     if (rows.keys && !rows.keys->time.empty()) return {rows.keys->time[0]};
   }

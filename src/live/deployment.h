@@ -31,15 +31,15 @@ class Deployment {
   /// Calls work(0) to work(count - 1), on whatever threads and in any order, and returns when all are done.
   using Executor = std::function<void(std::size_t count, const std::function<void(std::size_t)>& work)>;
 
-  /// Does work that waits for the disk, while the caller goes on. It takes up the next step() when it has: nobody looks for that.
+  /// Does work that waits for the disk, while the caller goes on. When that is done it has step() called: wakes_at() does not cover it.
   using Writer = std::function<std::future<Result<void>>(std::function<Result<void>()> work)>;
 
   struct Options {
     engine::EpochSize epoch_size = engine::EpochSize::for_streams(1);
-    bool answers_at_once = false;    // somebody waits for what comes out
+    bool answers_at_once = false;    // outputs leave after each epoch
     bool is_paced = false;           // each event when its time has come, counted from the first one's
     bool is_live = false;            // while the input pauses, timers and deadlines that wait follow the clock
-    bool reads_everything = false;   // also fields that no engine reads: somebody looks at the events
+    bool reads_everything = false;   // also fields that no engine reads: an observer shows the events
     std::int64_t checkpoint_interval = 60 * ns_per_s;
     bool saves_aside = false;        // a copy of the process writes checkpoints while this one goes on; for an engine without threads
     Writer writer = nullptr;         // likewise, on another thread, with the state as it is now
@@ -71,7 +71,7 @@ class Deployment {
     went_on,
     held_up,  // nothing was taken, since a sink has no room: see wakes_at()
     input_ended,
-    unread,   // nobody reads the outputs any more
+    unread,   // the outputs are closed
     stopped,  // while it waited for the time of an event
   };
   /// Takes events as far as they are there, feeds them, hands out what came of them, and saves a checkpoint if one is due. After an error
@@ -100,7 +100,7 @@ class Deployment {
   /// Waits for what threads have not handed out yet.
   void drain();
 
-  /// For owners who have events and no reader: they write them into the builder and feed them.
+  /// For drivers that have events and no reader: they write them into the builder and feed them.
   [[nodiscard]] data::EpochBuilder& builder() { return *builder_; }
   void feed();
   void finish();

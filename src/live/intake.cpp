@@ -101,7 +101,7 @@ Intake::Intake(Clock& clock, Options options) : clock_(clock), options_(std::mov
 }
 
 Intake::~Intake() {
-  // What is in the journal is safe, although nobody has read it: the next run does.
+  // What is in the journal is safe, although it was not read: the next run does.
   if (!kept_.empty() && keeps() && options_.journal->sync()) confirm_kept();
   if (options_.journal != nullptr) options_.journal->forget(*this);
   // Sources go first: their threads use the rest.

@@ -64,7 +64,8 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
     std::optional<std::int64_t> until = {};        // of a replay: messages that came later are left out
     std::size_t waiting_bytes_max = 64U << 20U;    // of messages that wait for the journal; then the sources pause
     std::size_t kept_bytes_max = 16U << 20U;       // of messages that are on their way through it
-    std::function<void()> wake = nullptr;          // any thread: there may be something to read, where nobody waits in read()
+    std::function<void()> wake =
+        nullptr;  // any thread: there may be something to read, for drivers that do not wait in read()
     const Receipts* receipts = nullptr;            // read() pauses no longer than until their sinks are to be asked again
     AnswerJournal* answers = nullptr;              // places() say from which entry a later run needs them
     Taking* taking = nullptr;                      // is kept up to date
@@ -86,7 +87,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
     return options_.journal != nullptr && options_.journal->needs_room();
   }
 
-  /// Events that somebody hands over himself, with Options::takes_guests: JSON objects that name their type. No epoch holds others with them, so
+  /// Events that the driver hands over itself, with Options::takes_guests: JSON objects that name their type. No epoch holds others with them, so
   /// that what comes of them can be told. Any thread. Gives the number of the last one.
   [[nodiscard]] std::uint64_t take(std::span<const std::string_view> events);
   /// False: so many wait already that no more should come. Any thread.
@@ -251,7 +252,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
 
   Clock& clock_;
   Options options_;
-  std::unique_ptr<codec::BadRecords> bad_records_;     // adds to each where it came from; null: nobody wants them
+  std::unique_ptr<codec::BadRecords> bad_records_;  // adds to each where it came from; null: they are only counted
   codec::DecodeOptions decoding_;
   bool reads_topics_ = false, reads_members_ = false;  // of messages
   bool notes_origins_ = false;                         // of events, for origin_at()

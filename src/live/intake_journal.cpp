@@ -88,7 +88,7 @@ Result<bool> Intake::enter(Kept& kept, std::uint8_t kind, std::string_view bytes
 Result<void> Intake::sync() { return keeps() ? options_.journal->sync_soon(*this) : Result<void>(); }
 
 void Intake::synced() {
-  { const MutexLock lock(mutex_); }  // whoever is about to wait does
+  { const MutexLock lock(mutex_); }  // so that a reader that is about to wait gets the signal
   came();
 }
 

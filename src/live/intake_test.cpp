@@ -257,7 +257,7 @@ TEST(Intake, waits_while_the_journal_has_no_room_and_says_so) {
     for (std::string& each : intake->news()) news.push_back(std::move(each));
     // What a checkpoint does.
     if (news.size() % 2 == 1) {
-      // Nobody knows whether it is silent while messages wait.
+      // It is not known whether it is silent while messages wait.
       EXPECT_FALSE(*intake->note_tick(EventTime{date}));
       ASSERT_TRUE(intake->forget_before(intake->places()).ok());
     }

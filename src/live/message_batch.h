@@ -16,7 +16,7 @@ enum EntryKind : std::uint8_t {
   end_entry = 3,       // of a recording: the run ended its input here
   left_out_entry =
       4,           // of a recording: JournalRecord::left of the records of the next entry that the program did without
-  lost_entry = 5,  // it was damaged or missing, and whoever keeps the journal has said to go on without it
+  lost_entry = 5,  // it was damaged or missing, and the operator has said to go on without it
   described_messages_entry = 6,  // MessageBatch whose messages have times or members of their own
   receipt_entry = 7,             // rows that a sink has confirmed (receipts.h); no input
   answers_entry = 8,             // what lookups and models have answered (answer_journal.h); no input

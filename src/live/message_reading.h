@@ -12,7 +12,7 @@ namespace varpulis::live {
 
 /// The parameters `format`, `columns`, `decimal`, `encoding`, `time_field`, `time_format` and `time_zone`.
 struct MessageReading {
-  /// Null: none is given, so messages are JSON. `input` says what counts for all, `usual_format` how messages are written where nobody says it. Errors: a value that nobody knows.
+  /// Null: none is given, so messages are JSON. `input` says what counts for all, `usual_format` how messages are written where no parameter says it. Errors: an unknown value.
   [[nodiscard]] static Result<std::shared_ptr<const MessageReading>> of(const catalog::ConnectorSettings& subscription, const codec::ReaderOptions& input,
                                                                               std::string_view usual_format = {});
 

@@ -1,5 +1,5 @@
 #pragma once
-// What is counted of a program for those who watch over it.
+// What is counted of a program for its metrics.
 #include <cstdint>
 #include <map>
 #include <string>

@@ -8,7 +8,7 @@
 
 namespace varpulis::live {
 
-/// The end of what was written to one place, as whoever writes there finds it again.
+/// The end of what was written to one place, as its sink finds it again.
 struct OutputPlace {
   std::string sink, text;
   friend bool operator==(const OutputPlace&, const OutputPlace&) = default;
@@ -22,7 +22,7 @@ class Outlets {
   Outlets& operator=(const Outlets&) = delete;
   virtual ~Outlets() = default;
 
-  /// After each epoch. `at_once`: somebody waits for what was held back to be written together. False: nobody reads the outputs any more, which
+  /// After each epoch. `at_once`: also what was held back to be written together. False: the outputs are closed, which
   /// ends the program and is no failure.
   [[nodiscard]] virtual Result<bool> pass_on(bool at_once) = 0;
   /// A sink has no room, so no epoch begins: when pass_on() is to try again, as Clock::now(). None: all have room.

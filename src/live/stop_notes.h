@@ -8,7 +8,7 @@
 
 namespace varpulis::live {
 
-/// Where the program ended although nobody had told it to.
+/// Where the program ended although it was not stopped.
 struct StopNote {
   std::uint64_t first = 0, last = 0;  // entries of the journal that it was taking; 0: none
   std::uint64_t left = 0;             // JournalRecord, if is_alone

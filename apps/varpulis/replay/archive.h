@@ -6,7 +6,7 @@
 
 namespace varpulis::app {
 
-/// Packs the files at and below a folder; in the archive the folder is called `name`. Nobody else may read the archive.
+/// Packs the files at and below a folder; in the archive the folder is called `name`. Only its owner may read the archive.
 [[nodiscard]] Result<void> pack(const std::string& folder, std::string_view name, const std::string& path);
 /// Unpacks the files into a folder that is empty, without the folder that they share. Errors: it is no such archive, or has anything but plain files with plain
 /// names.

@@ -105,7 +105,7 @@ Result<Copied> copy(journal::ProgramJournal& from, journal::ProgramJournal& to, 
   }
 }
 
-/// Runs the program over a journal, from a state, as far as `until`, and lets somebody look at what it is then.
+/// Runs the program over a journal, from a state, as far as `until`, and calls `use` with it.
 template <typename Use>
 Result<void> run_over(journal::ProgramJournal& journal, live::CheckpointStore* start,
                       const std::shared_ptr<const plan::Plan>& plan, std::optional<std::int64_t> until,

@@ -1,5 +1,5 @@
 #pragma once
-// `varpulis replay FOLDER --export FILE`: a part of a recording in one file, for somebody else.
+// `varpulis replay FOLDER --export FILE`: a part of a recording in one file, to pass on.
 #include <optional>
 
 #include "apps/varpulis/replay/recording.h"

@@ -1,5 +1,5 @@
 #pragma once
-// What `.enrich` got during a live run, kept beside its events: a replay has nobody to ask.
+// What `.enrich` got during a live run, kept beside its events: a replay asks no connector.
 #include <functional>
 #include <map>
 #include <memory>
@@ -14,7 +14,7 @@ namespace varpulis::app {
 /// Writes the answers into the journal of a recording, each when it is not what the same key got before.
 class AnswerRecorder final : public catalog::AnswerListener {
  public:
-  /// `cleaned`: takes secrets out of the messages of those who were asked. `journal` outlives the recorder.
+  /// `cleaned`: takes secrets out of the messages of the other side. `journal` outlives the recorder.
   AnswerRecorder(journal::Journal& journal, std::function<std::string(std::string_view)> cleaned) : journal_(journal), cleaned_(std::move(cleaned)) {}
 
   /// Of a new recording, so that it is known to have all answers, even where there are none.

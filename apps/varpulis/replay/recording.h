@@ -33,7 +33,7 @@ class Recording {
   [[nodiscard]] Result<void> keep_start(live::Instance& instance);
 
   [[nodiscard]] const ProgramText& program() const { return program_; }
-  /// Its program, with somebody else to answer its lookups.
+  /// Its program, with other answers to its lookups.
   [[nodiscard]] ProgramText program_with(std::shared_ptr<const catalog::RecordedAnswers> answers) const;
   /// What lookups got; null: that was not kept.
   [[nodiscard]] const std::shared_ptr<AnswerPlayer>& answers() const { return answers_; }

@@ -1,5 +1,5 @@
 #pragma once
-// Where a replay stops: at the first match, or after each event until somebody wants the next one.
+// Where a replay stops: at the first match, or after each event until the user wants the next one.
 #include <functional>
 
 #include "apps/varpulis/cli/session.h"
@@ -52,7 +52,7 @@ class ResultWatch final : public engine::OutputSink {
   bool has_result_ = false;
 };
 
-/// How far somebody wants to go: a line for each answer, from a terminal or a pipe.
+/// How far the user wants to go: a line for each answer, from a terminal or a pipe.
 class StepQuestions {
  public:
   explicit StepQuestions(Session& session) : session_(session) {}

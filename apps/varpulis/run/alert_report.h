@@ -10,11 +10,11 @@ namespace varpulis::app {
 
 class AlertReport {
  public:
-  /// All outlive it. `observer`: who else looks on while the engine runs, or null.
+  /// All outlive it. `observer`: another observer of the engine, or null.
   AlertReport(std::string path, const plan::Plan& plan, engine::OutputSink& next, runtime::StageObserver* observer)
       : path_(std::move(path)), collector_(plan), recorder_(collector_, next), log_(plan, recorder_, observer), observer_(observer) {}
 
-  /// What the engine has to write to, and who looks on while it runs; null: nobody has to.
+  /// What the engine has to write to, and its observer; null: none is needed.
   [[nodiscard]] engine::OutputSink& sink() { return log_; }
   [[nodiscard]] runtime::StageObserver* observer() { return log_.has_to_look_on() ? &log_ : observer_; }
   /// Before each epoch is fed.

@@ -66,7 +66,7 @@ Result<LoopResult> run_loop(live::Deployment& deployment, codec::EventReader& re
   }
   progress.clear();
   deployment.drain();
-  // Whoever interrupts a pipe often closes it at the same moment: the interrupt counts.
+  // Ctrl-C in a pipeline often closes the pipe at the same moment: the interrupt counts.
   const bool reached_end = step == Step::input_ended && !session.interrupted;
   LoopResult result{.events = deployment.events(), .resumed_after = deployment.resumed().after, .passed_over = deployment.resumed().inputs.passed_over};
   if (reached_end && result.resumed_after == 0 && options.tells_absent_types) {

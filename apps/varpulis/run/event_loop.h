@@ -1,5 +1,5 @@
 #pragma once
-// Drives a deployed program until its input ends, Ctrl-C, or nobody reads the output any more.
+// Drives a deployed program until its input ends, Ctrl-C, or its output is closed.
 #include <chrono>
 #include <functional>
 
@@ -19,7 +19,7 @@ struct LoopOptions {
   std::function<void()> after_resume = nullptr;         // before anything is read
   std::function<bool()> stays_open = nullptr;           // at the end of the input: more was to come, and what is open is not closed
   bool tells_absent_types = true;                       // that the program reads and the input does not have
-  bool draws_progress = true;                           // false: somebody types on that terminal
+  bool draws_progress = true;                           // false: the user types on that terminal
   ProgressLine* line = nullptr;                         // where progress is drawn; null: one of its own
   std::function<std::string()> status = nullptr;        // what stands there; null: how many events were read
 };

@@ -3,7 +3,7 @@
 
 namespace varpulis::app {
 
-/// Passes everything on: for those who look at some of it.
+/// Passes everything on: for observers of some of it.
 class ForwardingSink : public engine::OutputSink {
  public:
   /// `next` outlives it.

@@ -16,8 +16,7 @@ namespace varpulis::app {
 namespace {
 
 constexpr std::size_t connections_max = 32;
-constexpr std::chrono::seconds fresh_for{
-    1};  // numbers; whoever asks more often gets the same ones, and the run its peace
+constexpr std::chrono::seconds fresh_for{1};        // numbers; a client that asks more often gets the same ones
 constexpr std::chrono::milliseconds patience{500};  // for the run to give new ones
 
 /// Lives on the network thread, from start() on.

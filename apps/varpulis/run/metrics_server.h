@@ -8,7 +8,7 @@
 
 namespace varpulis::app {
 
-/// Answers `GET /metrics` and `GET /health`. The run gives it new numbers between two steps, when somebody has asked for them.
+/// Answers `GET /metrics` and `GET /health`. The run gives it new numbers between two steps, when a client has asked for them.
 class MetricsServer {
  public:
   MetricsServer() = default;
@@ -22,7 +22,7 @@ class MetricsServer {
 
   /// `http://127.0.0.1:9090/metrics`
   [[nodiscard]] virtual std::string url() const = 0;
-  /// Nobody is served before.
+  /// No request is answered before.
   virtual void start(telemetry::ProgramNumbers numbers) = 0;
   [[nodiscard]] virtual bool is_asked() const = 0;
   virtual void give(telemetry::ProgramNumbers numbers) = 0;

@@ -74,7 +74,7 @@ Result<void> ProgramRun::open() {
   }
   if (invocation_.has("metrics")) {
     VARPULIS_TRY(metrics_, MetricsServer::open(invocation_.text("metrics")));
-    // Opening the rest may wait for somebody.
+    // Opening the rest may wait for input or a connector.
     metrics_->start({.program = short_name(program_), .taken = std::chrono::steady_clock::now()});
     tell(fmt::format("metrics are at {}", metrics_->url()));
   }

@@ -25,10 +25,10 @@ namespace varpulis::app {
 
 class ProgramRun {
  public:
-  /// `findings`: what was found out about the program, for its report. `screen`: null where nobody watches. All outlive the run.
+  /// `findings`: what was found out about the program, for its report. `screen`: null without a terminal. All outlive the run.
   ProgramRun(const Invocation& invocation, ProgramText program, std::shared_ptr<const plan::Plan> plan,
              std::string findings, Session& session, LiveScreen* screen);
-  /// Runs until the input ends or somebody stops it, and gives the exit code.
+  /// Runs until the input ends or a signal stops it, and gives the exit code.
   [[nodiscard]] int go();
 
  private:

@@ -38,7 +38,7 @@ int run_program_of(const Invocation& invocation, Session& terminal) {
   if (is_typed) terminal.error.write("Reading events from the terminal, as JSON Lines or .evt text; Ctrl-D ends.\n");
   terminal.error.flush();
   std::optional<LiveScreen> screen;
-  // A line below would stand in what somebody types.
+  // A line below would stand in what the user types.
   if (terminal.error.is_terminal() && !is_typed) screen.emplace(terminal);
   return ProgramRun(invocation, std::move(*program), std::move(plan), std::move(findings),
                     screen ? screen->session() : terminal, screen ? &*screen : nullptr)

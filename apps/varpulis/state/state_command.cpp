@@ -46,7 +46,7 @@ int show_folder(const std::string& folder, Session& session) {
   return fail(session, fmt::format("no run goes on from here. Put back a copy of {}; or `varpulis state repair {} --accept-loss`, and the program goes on with the rest", folder, folder));
 }
 
-/// Nobody else changes the folder as long as the result lives.
+/// No other process changes the folder as long as the result lives.
 Result<std::unique_ptr<journal::Lock>> lock(journal::Disk& disk, const std::string& folder) {
   const std::string journal = folder + std::string(live::journal_folder);
   std::error_code error;

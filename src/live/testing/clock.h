@@ -5,7 +5,7 @@
 
 namespace varpulis::live::testing {
 
-/// Time passes where somebody waits, and where the test says so.
+/// Time passes where the program waits, and where the test says so.
 class TestClock final : public Clock {
  public:
   [[nodiscard]] std::int64_t now() override { return now_; }
@@ -17,7 +17,7 @@ class TestClock final : public Clock {
   }
   void pass(std::int64_t ns) { now_ += ns; }
   std::int64_t date_at_start = 0;
-  std::int64_t stopped_at = INT64_MAX;  // then somebody wants the program to stop
+  std::int64_t stopped_at = INT64_MAX;  // then the program is asked to stop
 
  private:
   std::int64_t now_ = 0;
