@@ -96,16 +96,14 @@ class Workers(Program):
     def test_a_program_that_takes_over_reads_its_own_fields(self) -> None:
         events = self.path("orders.jsonl", orders() * 20)
         rules = pathlib.Path(self.path("watched.vpl", "stream Seen = Order .emit(id: id)\n"))
-        out = pathlib.Path(self.folder.name, "out.jsonl")
-        with out.open("wb") as file:
-            process = subprocess.Popen([self.program, "run", str(rules), events, "--watch", "--workers", "2"], stdout=file, stdin=subprocess.DEVNULL,
-                                       stderr=subprocess.PIPE, text=True, cwd=self.folder.name)
-            while process.poll() is None and out.stat().st_size == 0:
-                time.sleep(0.001)
-            rules.write_text("stream Seen = Order .emit(id: id, user: user)\n", encoding="utf-8")
-            _, told = process.communicate(timeout=60)
-        self.assertEqual(process.returncode, 0, told)
-        rows = [json.loads(line) for line in out.read_text(encoding="utf-8").splitlines()]
+        run = self.start("run", str(rules), events, "--watch", "--workers", "2")
+        first = run.output.readline()
+        rules.write_text("stream Seen = Order .emit(id: id, user: user)\n", encoding="utf-8")
+        # The full pipe holds the run up, however fast the machine is, until it is time for its next look at the program.
+        time.sleep(0.5)
+        rows = [json.loads(line) for line in (first, *run.output)]
+        told = run.end()
+        self.assertEqual(run.process.returncode, 0, told)
         self.assertEqual(len(rows), 20 * EVENTS)
         changed = next((i for i, row in enumerate(rows) if "user" in row), len(rows))
         self.assertLess(changed, len(rows), "the file was read before the program changed")
