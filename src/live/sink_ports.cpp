@@ -13,6 +13,8 @@ constexpr std::int64_t delay_first = ns_per_s / 100, delay_max = ns_per_s;
 /// While rows are on their way: what arrives between two looks has no receipt yet.
 constexpr std::int64_t delay_arriving = ns_per_ms, delay_on_the_way_max = 50 * ns_per_ms;
 
+constexpr std::int64_t trouble_told_after = 2 * ns_per_s;
+
 /// Behind the first `count` lines.
 std::size_t end_of_lines(std::string_view text, std::size_t count) {
   std::size_t at = 0;
@@ -51,6 +53,7 @@ Result<void> SinkPort::check() const {
 
 Result<void> SinkPort::flush() {
   if (!on_the_way_.empty()) take_answers();
+  tell_failing();
   VARPULIS_CHECK(check());
   Result<void> written = write();
   if (!written) failure_ = written.error();
@@ -173,12 +176,27 @@ Result<void> SinkPort::write() {
   return {};
 }
 
+/// A sink that has room holds up nothing, and its rows would be missing without a word.
+void SinkPort::tell_failing() {
+  if (on_the_way_.empty() || sink_->health().failures == failures_before_) {
+    failing_since_.reset();
+    if (std::exchange(has_told_failing_, false) && !has_told_)
+      host_.tell(fmt::format("{}: rows arrive again", connector_));
+    return;
+  }
+  if (!failing_since_) failing_since_ = clock_.now();
+  if (has_told_failing_ || has_told_ || !host_.tell || clock_.now() - *failing_since_ < trouble_told_after) return;
+  has_told_failing_ = true;
+  host_.tell(
+      fmt::format("{}: rows do not arrive; they are held, and the program goes on while there is room for more: {}",
+                  connector_, sink_->state()));
+}
+
 void SinkPort::tell_wait(std::string_view cause) {
-  static constexpr std::int64_t told_after = 2 * ns_per_s;
   const std::string state = sink_->state();
   if (!state.empty()) cause = state;
   if (waiting_since_ == 0) waiting_since_ = clock_.now();
-  if (has_told_ || !host_.tell || clock_.now() - waiting_since_ < told_after) return;
+  if (has_told_ || !host_.tell || clock_.now() - waiting_since_ < trouble_told_after) return;
   has_told_ = true;
   host_.tell(fmt::format("{}: the program waits until it takes rows: {}", connector_, cause));
 }

@@ -52,6 +52,7 @@ class SinkPort final : public Port {
   void take_answers();
   void note_durable(std::uint64_t durable);
   void tell_wait(std::string_view cause);
+  void tell_failing();
   void note_refusals();
   void end_wait();
 
@@ -65,6 +66,8 @@ class SinkPort final : public Port {
   std::string retry_cause_;
   std::int64_t waiting_since_ = 0;  // 0: it is not
   bool has_told_ = false;           // that it waits
+  std::optional<std::int64_t> failing_since_;  // attempts to deliver what the sink has taken
+  bool has_told_failing_ = false;
   std::string lines_;        // held back
   std::size_t records_ = 0;  // in them
   std::uint64_t taken_ = 0;  // by the sink

@@ -165,7 +165,7 @@ class Watched(Changed):
             self.path("said", "")
             options = ("--watch", "--state-dir", way, "--checkpoint-interval", "10ms")
             run = Run(self, *options)
-            wait_until(lambda run=run: "the program waits" in run.said(), "it waits for the sink")  # type: ignore[misc]
+            wait_until(lambda run=run: "Hook: rows do not arrive" in run.said(), "it says so")  # type: ignore[misc]
             if way == "restarted":
                 run.kill()
             self.path("rules.vpl", self.SOURCE + to_hook(receiver.server_port, version=2))
