@@ -173,6 +173,62 @@ TEST(Program, lets_another_version_take_over) {
   EXPECT_NE(results.find(R"("event_type": "All")"), std::string::npos) << results;
 }
 
+TEST(Program, takes_no_event_and_no_thread_until_the_store_has_answered) {
+  SteadyClock clock;
+  const std::unique_ptr<Host> host = Host::open(extensions(), clock, {.threads = 1}).value();
+  const std::shared_ptr<Program> program =
+      host->start("owner", "a", "a", 1, plan_of("stream S = T .emit(version: 1)")).value();
+  const std::shared_ptr<Program> other = host->start("owner", "b", "b", 2, plan_of(counts)).value();
+  for (const bool is_stored : {false, true}) {
+    std::promise<std::function<void(Result<void>)>> asked;
+    std::promise<bool> done;
+    program->reload(
+        plan_of("stream S = T .emit(version: 2)"), [&](auto kept) { asked.set_value(std::move(kept)); },
+        [&](const auto& changes) { done.set_value(changes.ok()); });
+    const std::function<void(Result<void>)> answer = asked.get_future().get();
+    std::promise<std::string> results;
+    program->take({R"({"event_type": "T"})"},
+                  [&](const Result<Program::Answer>& got) { results.set_value(got->results); });
+    EXPECT_EQ(outcome(*other, {R"({"event_type": "T", "v": 1})"}), "");
+    answer(is_stored ? Result<void>() : Error(ErrorCode::io, "the disk is full"));
+    EXPECT_EQ(done.get_future().get(), is_stored);
+    EXPECT_NE(results.get_future().get().find(is_stored ? R"("version": 2)" : R"("version": 1)"), std::string::npos);
+  }
+}
+
+TEST(Program, may_end_before_the_store_has_answered) {
+  SteadyClock clock;
+  const std::unique_ptr<Host> host = Host::open(extensions(), clock, {}).value();
+  std::promise<std::function<void(Result<void>)>> asked;
+  std::string why;
+  host->start("owner", "a", "counts", 1, plan_of(counts))
+      .value()
+      ->reload(
+          plan_of(counts), [&](auto kept) { asked.set_value(std::move(kept)); },
+          [&](const auto& changes) { why = changes.error().message(); });
+  const std::function<void(Result<void>)> answer = asked.get_future().get();
+  host->end("a");
+  EXPECT_EQ(why, "counts has ended");
+  answer({});
+}
+
+TEST(Program, keeps_its_identity_under_another_number) {
+  SteadyClock clock;
+  const TestFolder folder;
+  const auto identity = [&](const std::string& id, std::uint32_t number) {
+    const std::unique_ptr<Host> host = Host::open(extensions(), clock, {.folder = folder / "state"}).value();
+    return host->start("owner", id, id, number, plan_of(counts)).value()->who().state_id;
+  };
+  const std::string first = identity("a", 1);
+  EXPECT_EQ(first.size(), 16U);
+  EXPECT_EQ(identity("a", 2), first);
+  EXPECT_NE(identity("b", 1), first);
+  // As release 0.2 has left it.
+  std::filesystem::create_directories(folder / "state/programs/old");
+  EXPECT_EQ(identity("old", 26), "0000001a");
+  EXPECT_EQ(identity("old", 3), "0000001a");
+}
+
 TEST(Program, stops_where_its_state_grows_beyond_what_it_may_use) {
   SteadyClock clock;
   std::promise<std::string> stopped;
