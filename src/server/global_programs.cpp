@@ -29,13 +29,13 @@ Result<GlobalPrograms::ProgramPtr> GlobalPrograms::add(const std::string& name, 
     command.tenant.id = command.key.tenant = tenancy::administration;
     // So that its key opens nothing, and nothing runs there.
     command.tenant.state = tenancy::Tenant::State::suspended;
-    VARPULIS_CHECK(directory_.apply(command));
+    VARPULIS_CHECK(directory_.apply_and_wait(command));
   }
   const tenancy::Made made = tenancy::make_program({.tenant = std::string(tenancy::administration), .name = name, .source = source}, clock_.date(), chance_);
   {
     const std::lock_guard lock(mutex_);
     VARPULIS_CHECK(try_for_tenants(made.id, name, source));
-    VARPULIS_CHECK(directory_.apply(made.command));
+    VARPULIS_CHECK(directory_.apply_and_wait(made.command));
   }
   spread();
   return directory_.program(made.id);
@@ -45,7 +45,7 @@ Result<GlobalPrograms::ProgramPtr> GlobalPrograms::change(const std::string& id,
   {
     const std::lock_guard lock(mutex_);
     if (const ProgramPtr before = find(id); before && source) VARPULIS_CHECK(try_for_tenants(id, name.value_or(before->name), *source));
-    VARPULIS_CHECK(directory_.apply(tenancy::ChangeProgram{.id = id, .changed_at = clock_.date(), .name = std::move(name), .source = std::move(source)}));
+    VARPULIS_CHECK(directory_.apply_and_wait(tenancy::ChangeProgram{.id = id, .changed_at = clock_.date(), .name = std::move(name), .source = std::move(source)}));
   }
   spread();
   return directory_.program(id);
@@ -83,7 +83,7 @@ std::string GlobalPrograms::trouble_of(const tenancy::Program& original) const {
 }
 
 Result<void> GlobalPrograms::remove(const std::string& id) {
-  VARPULIS_CHECK(directory_.apply(tenancy::RemoveProgram{.id = id}));
+  VARPULIS_CHECK(directory_.apply_and_wait(tenancy::RemoveProgram{.id = id}));
   spread();
   return {};
 }
@@ -118,7 +118,7 @@ void GlobalPrograms::bring_up_to_date(const tenancy::Program& original, const st
     programs_.tell(fmt::format("the program {} of the administration does not run for the tenant {}: {}", original.name, tenant, cause));
   };
   if (copy && copy->source == original.source) {
-    const Result<void> renamed = directory_.apply(tenancy::ChangeProgram{.id = id, .changed_at = clock_.date(), .name = original.name});
+    const Result<void> renamed = directory_.apply_and_wait(tenancy::ChangeProgram{.id = id, .changed_at = clock_.date(), .name = original.name});
     if (!renamed) give_up(renamed.error().message());
     return;
   }

@@ -73,7 +73,7 @@ void Programs::note_reason(const std::string& id, std::string_view reason) {
   const std::shared_ptr<const tenancy::Program> program = directory_.program(id);
   reason = codec::utf8_prefix(reason, tenancy::text_bytes_max);
   if (!program || program->reason == reason) return;
-  const Result<void> noted = directory_.apply(tenancy::ChangeProgram{.id = id, .changed_at = program->changed_at, .reason = std::string(reason)});
+  const Result<void> noted = directory_.apply_and_wait(tenancy::ChangeProgram{.id = id, .changed_at = program->changed_at, .reason = std::string(reason)});
   if (!noted) tell(noted.error().message());
 }
 
@@ -134,7 +134,7 @@ Programs::Deployed Programs::deploy_copy(tenancy::Program program, Copying copyi
   if (!compiled.plan) return {.program = nullptr, .mistakes = std::move(compiled.mistakes), .error = {}};
   const std::string id = program.id;
   program.created_at = program.changed_at = clock_.date();
-  if (const Result<void> added = directory_.apply(tenancy::AddProgram{std::move(program)}); !added) return {.program = nullptr, .mistakes = {}, .error = added.error()};
+  if (const Result<void> added = directory_.apply_and_wait(tenancy::AddProgram{std::move(program)}); !added) return {.program = nullptr, .mistakes = {}, .error = added.error()};
   const std::shared_ptr<const tenancy::Program> kept = directory_.program(id);
   const Result<std::shared_ptr<hosting::Program>> started = host_.start(kept->tenant, id, kept->name, kept->number, compiled.plan);
   Result<void> runs = started ? Result<void>() : started.error();
@@ -174,7 +174,7 @@ void Programs::deploy(const std::string& tenant, const std::string& name, const 
   if (!compiled.plan) return done({.program = nullptr, .mistakes = std::move(compiled.mistakes), .error = {}});
   if (Result<void> allowed = check_quota(tenant, *compiled.plan); !allowed) return done({.program = nullptr, .mistakes = {}, .error = allowed.error()});
   const tenancy::Made made = tenancy::make_program({.tenant = tenant, .name = name, .source = source}, clock_.date(), chance_);
-  if (const Result<void> added = directory_.apply(made.command); !added) return done({.program = nullptr, .mistakes = {}, .error = added.error()});
+  if (const Result<void> added = directory_.apply_and_wait(made.command); !added) return done({.program = nullptr, .mistakes = {}, .error = added.error()});
   const std::shared_ptr<const tenancy::Program> program = directory_.program(made.id);
   const Result<std::shared_ptr<hosting::Program>> started = host_.start(tenant, made.id, name, program->number, compiled.plan);
   const auto end = [this, program, done = std::move(done)](const Result<void>& result) {
@@ -202,7 +202,7 @@ void Programs::reload(const tenancy::Program& program, const std::string& source
   }
   running->between_steps([this, running, plan = compiled.plan, id = program.id, source, is_decided, done = std::move(done)] {
     if (is_decided && is_decided->exchange(true)) return;
-    const auto keep = [&] { return directory_.apply(tenancy::ChangeProgram{.id = id, .changed_at = clock_.date(), .source = source}); };
+    const auto keep = [&] { return directory_.apply_and_wait(tenancy::ChangeProgram{.id = id, .changed_at = clock_.date(), .source = source}); };
     const Result<std::vector<plan::StreamChange>> changes = running->reload(plan, keep);
     if (!changes) return done({.program = nullptr, .mistakes = {}, .error = changes.error()});
     done(reloaded(id));
@@ -222,7 +222,7 @@ void Programs::start_anew(const tenancy::Program& program, const std::string& so
   if (!started) return refuse(started.error());
   (*started)->when_started([this, id = program.id, source, refuse, done = std::move(done)](const Result<void>& result) {
     Result<void> kept = result;
-    if (kept) kept = directory_.apply(tenancy::ChangeProgram{.id = id, .changed_at = clock_.date(), .source = source, .is_stopped = false, .reason = std::string()});
+    if (kept) kept = directory_.apply_and_wait(tenancy::ChangeProgram{.id = id, .changed_at = clock_.date(), .source = source, .is_stopped = false, .reason = std::string()});
     if (!kept) return refuse(kept.error());
     done(reloaded(id));
   });
@@ -246,7 +246,7 @@ Result<void> Programs::remove(const tenancy::Program& program) {
 
 Result<void> Programs::forget(const tenancy::Program& program) {
   // First it is forgotten: what a restart finds then is a folder that nobody needs.
-  VARPULIS_CHECK(directory_.apply(tenancy::RemoveProgram{.id = program.id}));
+  VARPULIS_CHECK(directory_.apply_and_wait(tenancy::RemoveProgram{.id = program.id}));
   return host_.remove(program.id, program.number);
 }
 
@@ -259,7 +259,7 @@ Result<void> Programs::remove_tenant(const std::string& id) {
   for (const std::string& each : family) {
     for (std::shared_ptr<const tenancy::Program>& program : directory_.programs(each)) programs.push_back(std::move(program));
   }
-  VARPULIS_CHECK(directory_.apply(tenancy::RemoveTenant{.id = id}));
+  VARPULIS_CHECK(directory_.apply_and_wait(tenancy::RemoveTenant{.id = id}));
   Result<void> done;
   for (const std::shared_ptr<const tenancy::Program>& program : programs) {
     if (Result<void> removed = host_.remove(program->id, program->number); !removed) done = std::move(removed);

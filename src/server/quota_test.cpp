@@ -16,7 +16,7 @@ class QuotasTest : public ::testing::Test {
     const tenancy::Made made = tenancy::make_tenant("Plant", "", quota, 0, [&](std::span<std::uint8_t> bytes) {
       for (std::uint8_t& byte : bytes) byte = ++number;
     });
-    EXPECT_TRUE(directory_->apply(made.command).ok());
+    EXPECT_TRUE(directory_->apply_and_wait(made.command).ok());
     return made.id;
   }
 
@@ -56,7 +56,7 @@ TEST_F(QuotasTest, let_connectors_wait_and_leave_room_for_others) {
   allowance = quotas_.allow(tenant, 100);
   EXPECT_NE(allowance.why.find("all 200 of this one are used"), std::string::npos) << allowance.why;
   EXPECT_EQ(allowance.wait_ns, ns_per_s);
-  ASSERT_TRUE(directory_->apply(tenancy::ChangeTenant{.id = tenant, .quota = tenancy::Quota{}}).ok());
+  ASSERT_TRUE(directory_->apply_and_wait(tenancy::ChangeTenant{.id = tenant, .quota = tenancy::Quota{}}).ok());
   EXPECT_EQ(quotas_.allow(tenant, 0).wait_ns, 0);
 }
 

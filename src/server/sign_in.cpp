@@ -73,9 +73,9 @@ Result<SignIn::SignedIn> SignIn::as(const identity::ExternalUser& external, std:
   const tenancy::User::Role role = tenancy::role_named(external.role).value_or(tenancy::User::Role::viewer);
   UserPtr user = directory_.user(id);
   if (!user) {
-    VARPULIS_CHECK(directory_.apply(tenancy::AddUser{{.id = id, .tenant = {}, .name = name, .email = external.email, .password_hash = {}, .role = role, .created_at = clock_.date()}}));
+    VARPULIS_CHECK(directory_.apply_and_wait(tenancy::AddUser{{.id = id, .tenant = {}, .name = name, .email = external.email, .password_hash = {}, .role = role, .created_at = clock_.date()}}));
   } else if (user->name != name || user->email != external.email || user->role != role) {
-    VARPULIS_CHECK(directory_.apply(tenancy::ChangeUser{.id = id, .name = name, .email = external.email, .password_hash = {}, .role = role, .is_disabled = {}}));
+    VARPULIS_CHECK(directory_.apply_and_wait(tenancy::ChangeUser{.id = id, .name = name, .email = external.email, .password_hash = {}, .role = role, .is_disabled = {}}));
   }
   user = directory_.user(id);
   if (!user || !is_open(*user)) return Error(ErrorCode::permission_denied, "your account here is closed: ask an administrator");
@@ -87,10 +87,10 @@ Result<SignIn::SignedIn> SignIn::with_new_account(const std::string& name, std::
   if (directory_.user_named(name)) return Error(ErrorCode::already_exists, fmt::format("there is a user '{}' already", name));
   constexpr std::string_view tier = "free";
   const tenancy::Made tenant = tenancy::make_tenant(organisation.empty() ? name : std::move(organisation), std::string(tier), settings_.quota_of(tier), clock_.date(), chance_);
-  VARPULIS_CHECK(directory_.apply(tenant.command));
+  VARPULIS_CHECK(directory_.apply_and_wait(tenant.command));
   Result<UserPtr> user = insert({.id = {}, .tenant = tenant.id, .name = name, .email = std::move(email), .password_hash = {}, .role = tenancy::User::Role::admin}, password);
   if (!user) {
-    VARPULIS_CHECK(directory_.apply(tenancy::RemoveTenant{tenant.id}));
+    VARPULIS_CHECK(directory_.apply_and_wait(tenancy::RemoveTenant{tenant.id}));
     return std::move(user).error();
   }
   return begin(*user, "local");
@@ -180,7 +180,7 @@ Result<UserPtr> SignIn::add(tenancy::User user, std::string_view password) {
 Result<UserPtr> SignIn::insert(tenancy::User user, std::string_view password) {
   VARPULIS_TRY(user.password_hash, stored(password));
   const tenancy::Made made = tenancy::make_user(std::move(user), clock_.date(), chance_);
-  VARPULIS_CHECK(directory_.apply(made.command));
+  VARPULIS_CHECK(directory_.apply_and_wait(made.command));
   return UserPtr(std::make_shared<const tenancy::User>(std::get<tenancy::AddUser>(made.command).user));
 }
 
@@ -190,7 +190,7 @@ Result<void> SignIn::change(const tenancy::User& user, const Change& change, std
     if (is_external(user)) return Error(ErrorCode::invalid_argument, "this user signs in with a provider, and has no password here");
     VARPULIS_TRY(command.password_hash, stored(*change.password));
   }
-  VARPULIS_CHECK(directory_.apply(command));
+  VARPULIS_CHECK(directory_.apply_and_wait(command));
   if (change.password || change.is_disabled.value_or(false)) end_all(user.id, kept_session);
   return {};
 }

@@ -1,8 +1,8 @@
 #include "tenancy/audit.h"
 
 #include <charconv>
-#include <mutex>
 
+#include "base/mutex.h"
 #include "tenancy/lines_backwards.h"
 
 namespace varpulis::tenancy {
@@ -34,27 +34,27 @@ struct AuditLog::State {
   /// The file that entries go to.
   struct Newest {
     std::unique_ptr<journal::File> file;
-    std::mutex syncing;
-    std::uint64_t synced = 0;    // bytes, guarded by `syncing`
-    std::optional<Error> error;  // of a sync, likewise: a later one proves nothing
+    Mutex syncing;
+    std::uint64_t synced VARPULIS_GUARDED_BY(syncing) = 0;    // bytes
+    std::optional<Error> error VARPULIS_GUARDED_BY(syncing);  // of a sync: a later one proves nothing
   };
 
   journal::Disk& disk;
   std::string folder;
   AuditLimits limits;
 
-  mutable std::mutex guard;                      // of what follows
-  std::map<std::uint64_t, std::uint64_t> files;  // bytes by number
-  std::shared_ptr<Newest> newest;                // null: the next entry begins a file
-  bool wants_line_end = false;                   // before the next entry
-  bool wants_new_file = false;                   // nobody knows what is in the newest one
+  mutable Mutex guard;
+  std::map<std::uint64_t, std::uint64_t> files VARPULIS_GUARDED_BY(guard);  // bytes by number
+  std::shared_ptr<Newest> newest VARPULIS_GUARDED_BY(guard);                // null: the next entry begins a file
+  bool wants_line_end VARPULIS_GUARDED_BY(guard) = false;                   // before the next entry
+  bool wants_new_file VARPULIS_GUARDED_BY(guard) = false;                   // it is unknown what is in the newest one
 
   State(journal::Disk& on, std::string in, AuditLimits at_most) : disk(on), folder(std::move(in)), limits(at_most) {}
 
   [[nodiscard]] std::string path(std::uint64_t number) const { return fmt::format("{}/{}{:08}{}", folder, name_begin, number, name_end); }
 
   /// Goes on at the end of the newest file.
-  Result<void> go_on() {
+  Result<void> go_on() VARPULIS_REQUIRES(guard) {
     if (files.empty()) return {};
     auto& [number, bytes] = *files.rbegin();
     auto opened = std::make_shared<Newest>();
@@ -66,7 +66,7 @@ struct AuditLog::State {
     return {};
   }
 
-  Result<void> begin_file() {
+  Result<void> begin_file() VARPULIS_REQUIRES(guard) {
     const std::uint64_t number = files.empty() ? 1 : files.rbegin()->first + 1;
     auto created = std::make_shared<Newest>();
     // Until its name is on the disk, nothing in it is.
@@ -81,7 +81,7 @@ struct AuditLog::State {
   }
 
   /// Removes the oldest files as long as there are too many bytes; how many went.
-  std::size_t trim() {
+  std::size_t trim() VARPULIS_REQUIRES(guard) {
     std::uint64_t bytes = 0;
     for (const auto& [number, size] : files) bytes += size;
     std::size_t removed = 0;
@@ -94,7 +94,7 @@ struct AuditLog::State {
     return removed;
   }
 
-  Result<void> write(std::string line) {
+  Result<void> write(std::string line) VARPULIS_REQUIRES(guard) {
     line += '\n';
     if (wants_line_end) line.insert(0, 1, '\n');
     std::uint64_t& bytes = files.rbegin()->second;
@@ -109,7 +109,7 @@ struct AuditLog::State {
     return {};
   }
 
-  Result<void> write(const AuditEntry& entry) {
+  Result<void> write(const AuditEntry& entry) VARPULIS_REQUIRES(guard) {
     if (!newest && !wants_new_file) VARPULIS_CHECK(go_on());
     std::string line = to_json(entry);
     if (!newest || files.rbegin()->second + line.size() >= limits.file_bytes_max) {
@@ -131,6 +131,7 @@ Result<std::unique_ptr<AuditLog>> AuditLog::open(journal::Disk& disk, std::strin
   VARPULIS_CHECK(disk.make_folder(folder));
   auto state = std::make_unique<State>(disk, std::move(folder), limits);
   VARPULIS_TRY(const std::vector<std::string> names, disk.list(state->folder));
+  MutexLock lock(state->guard);
   for (const std::string& name : names) {
     const std::optional<std::uint64_t> number = file_number(name);
     if (!number) continue;
@@ -140,6 +141,7 @@ Result<std::unique_ptr<AuditLog>> AuditLog::open(journal::Disk& disk, std::strin
   // A process that ended early has perhaps made the newest file without coming to this.
   VARPULIS_CHECK(disk.sync_folder(state->folder));
   VARPULIS_CHECK(state->go_on());
+  lock.unlock();
   return std::unique_ptr<AuditLog>(new AuditLog(std::move(state)));
 }
 
@@ -147,23 +149,23 @@ Result<void> AuditLog::add(const AuditEntry& entry) {
   std::shared_ptr<State::Newest> file;
   std::uint64_t end = 0;
   {
-    const std::scoped_lock lock(state_->guard);
+    const MutexLock lock(state_->guard);
     VARPULIS_CHECK(state_->write(entry));
     file = state_->newest;
     end = state_->files.rbegin()->second;
   }
-  const std::scoped_lock syncing(file->syncing);
+  const MutexLock syncing(file->syncing);
   if (file->error) return *file->error;
   if (file->synced >= end) return {};
   std::uint64_t written = end;
   {
     // What others have written since goes along.
-    const std::scoped_lock lock(state_->guard);
+    const MutexLock lock(state_->guard);
     if (state_->newest == file) written = state_->files.rbegin()->second;
   }
   if (const Result<void> done = file->file->sync(); !done) {
     file->error = done.error();
-    const std::scoped_lock lock(state_->guard);
+    const MutexLock lock(state_->guard);
     state_->newest.reset();
     state_->wants_new_file = true;
     return done;
@@ -175,7 +177,7 @@ Result<void> AuditLog::add(const AuditEntry& entry) {
 Result<AuditPage> AuditLog::read(const AuditFilter& filter, std::size_t entries_max, std::string_view from) const {
   std::map<std::uint64_t, std::uint64_t> files;
   {
-    const std::scoped_lock lock(state_->guard);
+    const MutexLock lock(state_->guard);
     files = state_->files;
   }
   if (!from.empty()) {

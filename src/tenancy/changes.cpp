@@ -144,15 +144,18 @@ struct Decision {
     Program program = command.program;
     const auto tenant = now.tenants.find(program.tenant);
     if (!tenant) return no_such("tenant", program.tenant);
-    VARPULIS_CHECK(check_new("program", program.id, now.programs));
+    VARPULIS_CHECK(check_new("pipeline", program.id, now.programs));
     VARPULIS_CHECK(check_program(program));
     const std::size_t programs = programs_of_family(program.tenant);
     if (tenant->quota.programs_max != 0 && !is_copy(program.id) && programs >= tenant->quota.programs_max) {
-      return Error(ErrorCode::limit_exceeded, fmt::format("the tenant has {} programs, and its quota allows {}: remove one, or ask for a higher quota",
-                                                          programs, tenant->quota.programs_max));
+      return Error(
+          ErrorCode::limit_exceeded,
+          fmt::format("the tenant has {} pipelines, and its quota allows {}: remove one, or ask for a higher quota",
+                      programs, tenant->quota.programs_max));
     }
     if (now.next_program > std::numeric_limits<std::uint32_t>::max()) {
-      return Error(ErrorCode::limit_exceeded, "there have been as many programs as the journal has numbers: begin a new state folder");
+      return Error(ErrorCode::limit_exceeded,
+                   "there have been as many pipelines as the journal has numbers: begin a new state folder");
     }
     program.number = static_cast<std::uint32_t>(now.next_program);
     return Changes{std::make_shared<const Program>(std::move(program)), NextProgram{now.next_program + 1}};
@@ -160,7 +163,7 @@ struct Decision {
 
   Result<Changes> operator()(const ChangeProgram& command) const {
     const auto old = now.programs.find(command.id);
-    if (!old) return no_such("program", command.id);
+    if (!old) return no_such("pipeline", command.id);
     Program program = *old;
     program.changed_at = command.changed_at;
     replace(program.name, command.name);
@@ -172,7 +175,7 @@ struct Decision {
   }
 
   Result<Changes> operator()(const RemoveProgram& command) const {
-    if (!now.programs.find(command.id)) return no_such("program", command.id);
+    if (!now.programs.find(command.id)) return no_such("pipeline", command.id);
     return Changes{Removed<Program>{command.id}};
   }
 
@@ -274,9 +277,9 @@ struct Decision {
   }
 
   static Result<void> check_program(const Program& program) {
-    VARPULIS_CHECK(check_name("the name of the program", program.name));
+    VARPULIS_CHECK(check_name("the name of the pipeline", program.name));
     VARPULIS_CHECK(check_text("the program", program.source));
-    return check_text("the reason why the program stopped", program.reason);
+    return check_text("the reason why the pipeline stopped", program.reason);
   }
 
   Result<void> check_user(const User& user) const {

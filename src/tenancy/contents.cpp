@@ -11,7 +11,11 @@ struct Taker {
     to.keys.put(key);
     to.keys_by_hash[key->hash] = key;
   }
-  void operator()(const std::shared_ptr<const Program>& program) { to.programs.put(program); }
+  void operator()(const std::shared_ptr<const Program>& program) {
+    forget_program_name(program->id);
+    to.programs.put(program);
+    to.program_names.emplace(program->tenant, program->name, program->id);
+  }
   void operator()(const std::shared_ptr<const User>& user) {
     forget_name(user->id);
     to.users.put(user);
@@ -22,7 +26,10 @@ struct Taker {
     if (const auto key = to.keys.find(removed.id)) to.keys_by_hash.erase(key->hash);
     to.keys.remove(removed.id);
   }
-  void operator()(const Removed<Program>& removed) { to.programs.remove(removed.id); }
+  void operator()(const Removed<Program>& removed) {
+    forget_program_name(removed.id);
+    to.programs.remove(removed.id);
+  }
   void operator()(const Removed<User>& removed) {
     forget_name(removed.id);
     to.users.remove(removed.id);
@@ -36,6 +43,9 @@ struct Taker {
     if (found->second.empty()) to.usage.erase(found);
   }
 
+  void forget_program_name(const std::string& id) {
+    if (const auto program = to.programs.find(id)) to.program_names.erase({program->tenant, program->name, id});
+  }
   void forget_name(const std::string& id) {
     if (const auto user = to.users.find(id)) to.user_ids.erase(user->name);
   }

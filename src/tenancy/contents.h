@@ -2,6 +2,8 @@
 // What a directory holds, in memory, and what a command changes in it: no disk, no threads.
 #include <map>
 #include <memory>
+#include <set>
+#include <tuple>
 #include <unordered_map>
 #include <variant>
 #include <vector>
@@ -38,6 +40,7 @@ struct Contents {
   Table<User> users;
   std::unordered_map<std::string, std::shared_ptr<const StoredKey>> keys_by_hash;
   std::map<std::string, std::string, std::less<>> user_ids;  // by name
+  std::set<std::tuple<std::string, std::string, std::string>> program_names;  // tenant, name, id
   std::uint64_t next_program = 1;
 
   std::map<std::string, std::map<std::int64_t, std::uint64_t>, std::less<>> usage;  // events by tenant and month

@@ -1,17 +1,18 @@
 #include "tenancy/directory.h"
 
+#include <future>
 #include <mutex>
 #include <shared_mutex>
 
-#include "tenancy/store.h"
+#include "base/assert.h"
+#include "tenancy/writer.h"
 
 namespace varpulis::tenancy {
 
 struct Directory::State {
-  std::unique_ptr<Store> store;
-  std::mutex writing;               // held by whoever changes something, for as long as the disk takes
   mutable std::shared_mutex guard;  // of `contents`; taken alone only for moments
   Contents contents;
+  std::optional<Writer> writer;
 
   template <typename Read>
   auto read(const Read& read) const {
@@ -21,12 +22,21 @@ struct Directory::State {
 };
 
 Directory::Directory(std::unique_ptr<State> state) : state_(std::move(state)) {}
-Directory::~Directory() = default;
+// The answers to the last commands may still read the directory, and add commands.
+Directory::~Directory() { drain(); }
 
 Result<std::unique_ptr<Directory>> Directory::open(const std::string& path) {
+  VARPULIS_TRY(std::unique_ptr<Store> store, open_sqlite_store(path));
+  return open(std::move(store));
+}
+
+Result<std::unique_ptr<Directory>> Directory::open(std::unique_ptr<Store> store) {
   auto state = std::make_unique<State>();
-  VARPULIS_TRY(state->store, Store::open(path));
-  VARPULIS_TRY(state->contents, state->store->read());
+  VARPULIS_TRY(state->contents, store->read());
+  state->writer.emplace(std::move(store), state->contents, [own = state.get()](const std::vector<Change>& changes) {
+    const std::unique_lock lock(own->guard);
+    for (const Change& change : changes) own->contents.take(change);
+  });
   return std::unique_ptr<Directory>(new Directory(std::move(state)));
 }
 
@@ -68,6 +78,20 @@ std::shared_ptr<const Program> Directory::program(std::string_view id) const {
 std::vector<std::shared_ptr<const Program>> Directory::programs(std::string_view tenant) const {
   return state_->read([tenant](const Contents& contents) { return tenant.empty() ? contents.programs.all() : contents.programs.of(tenant); });
 }
+std::vector<std::shared_ptr<const Program>> Directory::programs_named(const std::string& tenant,
+                                                                      const std::string& name) const {
+  std::vector<std::shared_ptr<const Program>> named = state_->read([&](const Contents& contents) {
+    std::vector<std::shared_ptr<const Program>> found;
+    for (auto at = contents.program_names.lower_bound({tenant, name, {}}); at != contents.program_names.end(); ++at) {
+      const auto& [its_tenant, its_name, id] = *at;
+      if (its_tenant != tenant || its_name != name) break;
+      found.push_back(contents.programs.find(id));
+    }
+    return found;
+  });
+  std::ranges::stable_sort(named, {}, &Program::created_at);
+  return named;
+}
 
 std::shared_ptr<const User> Directory::user(std::string_view id) const {
   return state_->read([id](const Contents& contents) { return contents.users.find(id); });
@@ -86,14 +110,18 @@ std::uint64_t Directory::events_of(std::string_view tenant, std::int64_t month) 
   return state_->read([&](const Contents& contents) { return contents.events_of(tenant, month); });
 }
 
-Result<void> Directory::apply(const Command& command) {
-  const std::scoped_lock writing(state_->writing);
-  // Only we change the contents, so that they can be read here without the guard.
-  VARPULIS_TRY(const std::vector<Change> changes, changes_of(command, state_->contents));
-  VARPULIS_CHECK(state_->store->write(changes));
-  const std::unique_lock lock(state_->guard);
-  for (const Change& change : changes) state_->contents.take(change);
-  return {};
+void Directory::apply(Command command, std::function<void(Result<void>)> done) {
+  state_->writer->add(std::move(command), std::move(done));
 }
+
+Result<void> Directory::apply_and_wait(Command command) {
+  VARPULIS_ASSERT(!state_->writer->is_here());
+  const auto answer = std::make_shared<std::promise<Result<void>>>();
+  std::future<Result<void>> result = answer->get_future();
+  apply(std::move(command), [answer](Result<void> done) { answer->set_value(std::move(done)); });
+  return result.get();
+}
+
+std::uint64_t Directory::drain() { return state_->writer->drain(); }
 
 }  // namespace varpulis::tenancy

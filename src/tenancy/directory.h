@@ -2,6 +2,7 @@
 // The tenants of a server, with their keys, programs and users.
 //
 // Everything is in memory for those who read, and in a file for the next start. What somebody was given stays as it was, whatever changes later.
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -13,12 +14,16 @@
 
 namespace varpulis::tenancy {
 
-/// Any thread may call everything. Those who read never wait for the disk.
+class Store;
+
+/// Any thread may call everything. Readers never wait for the disk, and see a change only once it is written.
 class Directory {
  public:
   /// Opens the file, or makes it in a folder that is there; nobody else can open it as long as the directory lives. An empty path: in memory alone.
   /// Errors: `unavailable` where another process has it, `version_mismatch` where a newer release has written it, `invalid_data` for damage.
   [[nodiscard]] static Result<std::unique_ptr<Directory>> open(const std::string& path);
+  [[nodiscard]] static Result<std::unique_ptr<Directory>> open(std::unique_ptr<Store> store);
+  /// After all commands that wait.
   ~Directory();
   Directory(const Directory&) = delete;
   Directory& operator=(const Directory&) = delete;
@@ -34,6 +39,9 @@ class Directory {
   [[nodiscard]] std::shared_ptr<const Program> program(std::string_view id) const;
   /// An empty tenant: of all.
   [[nodiscard]] std::vector<std::shared_ptr<const Program>> programs(std::string_view tenant) const;
+  /// Cost: that of finding one by its id.
+  [[nodiscard]] std::vector<std::shared_ptr<const Program>> programs_named(const std::string& tenant,
+                                                                           const std::string& name) const;
   [[nodiscard]] std::shared_ptr<const User> user(std::string_view id) const;
   [[nodiscard]] std::shared_ptr<const User> user_named(std::string_view name) const;
   /// An empty tenant: those of the server as a whole.
@@ -42,9 +50,15 @@ class Directory {
   /// Events that a tenant took in during a month, counted from January 1970, as far as they were saved (meter.h).
   [[nodiscard]] std::uint64_t events_of(std::string_view tenant, std::int64_t month) const;
 
-  /// Does all of a command or nothing; on disk when it returns. Errors: `not_found`, `already_exists`, `limit_exceeded` (a quota, or a length, which
-  /// the sentence names), `invalid_argument`; and of the disk: `unavailable` (try again), `io` (nothing changes any more before a new start).
-  [[nodiscard]] Result<void> apply(const Command& command);
+  /// Does all of a command or nothing, in the order of the calls, and returns at once. `done` is called on the thread
+  /// of the directory when the change is on disk: readers see it then, and no later one yet. `done` must not wait.
+  /// Errors: `not_found`, `already_exists`, `limit_exceeded` (a quota, or a length, which the sentence names),
+  /// `invalid_argument`; of the disk: `unavailable` (try again), `io` (nothing changes any more before a new start).
+  void apply(Command command, std::function<void(Result<void>)> done);
+  /// The same for a thread that may wait for the disk: not that of a program, of the network or of the directory.
+  [[nodiscard]] Result<void> apply_and_wait(Command command);
+  /// Waits until all commands are answered. Gives how many there have been.
+  std::uint64_t drain();
 
  private:
   struct State;

@@ -24,12 +24,12 @@ class DirectoryTest : public ::testing::Test {
   }
   /// The id of what was made.
   std::string apply(const Made& made) {
-    const Result<void> done = directory_->apply(made.command);
+    const Result<void> done = directory_->apply_and_wait(made.command);
     EXPECT_TRUE(done) << done.error().message();
     return made.id;
   }
   void apply(const Command& command) {
-    const Result<void> done = directory_->apply(command);
+    const Result<void> done = directory_->apply_and_wait(command);
     EXPECT_TRUE(done) << done.error().message();
   }
   std::string add_tenant(const std::string& name, const Quota& quota = {}, std::int64_t now = march) {
@@ -47,7 +47,7 @@ class DirectoryTest : public ::testing::Test {
 TEST_F(DirectoryTest, has_one_tenant_with_the_name_of_the_server) {
   const std::string own = add_tenant("default"), other = add_tenant("Plant");
   for (const Command& command : {make_tenant("default", "free", {}, march, chance_).command, Command(ChangeTenant{.id = other, .name = "default"}), Command(ChangeTenant{.id = own, .name = "Ours"})}) {
-    const Result<void> done = directory_->apply(command);
+    const Result<void> done = directory_->apply_and_wait(command);
     ASSERT_FALSE(done);
     EXPECT_EQ(done.error().code(), ErrorCode::already_exists);
   }
@@ -79,7 +79,8 @@ TEST_F(DirectoryTest, takes_any_text_as_a_key_and_tells_nothing_of_it) {
   apply(plant);
   EXPECT_EQ(directory_->caller_of("it's me", march)->key_id, directory_->keys(plant.id)[0]->id);
   EXPECT_EQ(directory_->keys(plant.id)[0]->prefix, "");
-  const Result<void> again = directory_->apply(make_tenant("Other", "", {}, march, chance_, "it's me").command);
+  const Result<void> again =
+      directory_->apply_and_wait(make_tenant("Other", "", {}, march, chance_, "it's me").command);
   EXPECT_EQ(again.error().code(), ErrorCode::already_exists);
 }
 
@@ -118,10 +119,12 @@ TEST_F(DirectoryTest, gives_programs_numbers_that_no_other_ever_has) {
 TEST_F(DirectoryTest, refuses_a_program_beyond_the_quota_and_says_so) {
   const std::string plant = add_tenant("Plant", {.programs_max = 1});
   add_program(plant, "Heat");
-  const Result<void> refused = directory_->apply(make_program({.tenant = plant, .name = "Cold"}, march, chance_).command);
+  const Result<void> refused =
+      directory_->apply_and_wait(make_program({.tenant = plant, .name = "Cold"}, march, chance_).command);
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code(), ErrorCode::limit_exceeded);
-  EXPECT_EQ(refused.error().message(), "the tenant has 1 programs, and its quota allows 1: remove one, or ask for a higher quota");
+  EXPECT_EQ(refused.error().message(),
+            "the tenant has 1 pipelines, and its quota allows 1: remove one, or ask for a higher quota");
   apply(ChangeTenant{.id = plant, .quota = Quota{}});
   add_program(plant, "Cold");
 }
@@ -174,8 +177,10 @@ TEST_F(DirectoryTest, finds_users_by_a_name_that_is_theirs_alone) {
   const std::string plant = add_tenant("Plant");
   const std::string ada = apply(make_user({.tenant = plant, .name = "ada", .role = User::Role::operator_}, march, chance_));
   const std::string root = apply(make_user({.name = "root", .role = User::Role::admin}, march, chance_));
-  EXPECT_EQ(directory_->apply(make_user({.name = "ada"}, march, chance_).command).error().code(), ErrorCode::already_exists);
-  EXPECT_EQ(directory_->apply(ChangeUser{.id = root, .name = "ada"}).error().code(), ErrorCode::already_exists);
+  EXPECT_EQ(directory_->apply_and_wait(make_user({.name = "ada"}, march, chance_).command).error().code(),
+            ErrorCode::already_exists);
+  EXPECT_EQ(directory_->apply_and_wait(ChangeUser{.id = root, .name = "ada"}).error().code(),
+            ErrorCode::already_exists);
   apply(ChangeUser{.id = ada, .name = "eva"});
   EXPECT_FALSE(directory_->user_named("ada"));
   EXPECT_EQ(directory_->user_named("eva")->id, ada);
@@ -190,15 +195,20 @@ TEST_F(DirectoryTest, refuses_what_is_not_there_and_texts_that_are_none) {
                                                      RemoveProgram{"a"}, ChangeUser{.id = "a"}, RemoveUser{"a"},
                                                      make_key({.tenant = "a"}, march, chance_).command,
                                                      make_program({.tenant = "a", .name = "b"}, march, chance_).command}) {
-    EXPECT_EQ(directory_->apply(command).error().code(), ErrorCode::not_found) << command.index();
+    EXPECT_EQ(directory_->apply_and_wait(command).error().code(), ErrorCode::not_found) << command.index();
   }
   for (const std::string& name : {std::string(), std::string("a\nb"), std::string("a\0", 2), std::string("\xff")}) {
-    EXPECT_EQ(directory_->apply(make_tenant(name, "", {}, march, chance_).command).error().code(), ErrorCode::invalid_argument);
+    EXPECT_EQ(directory_->apply_and_wait(make_tenant(name, "", {}, march, chance_).command).error().code(),
+              ErrorCode::invalid_argument);
   }
-  EXPECT_EQ(directory_->apply(make_tenant(std::string(name_bytes_max + 1, 'a'), "", {}, march, chance_).command).error().code(), ErrorCode::limit_exceeded);
+  EXPECT_EQ(
+      directory_->apply_and_wait(make_tenant(std::string(name_bytes_max + 1, 'a'), "", {}, march, chance_).command)
+          .error()
+          .code(),
+      ErrorCode::limit_exceeded);
   Made made = make_tenant("Plant", "", {}, march, chance_);
   std::get<AddTenant>(made.command).tenant.id = "../a";
-  EXPECT_EQ(directory_->apply(made.command).error().code(), ErrorCode::invalid_argument);
+  EXPECT_EQ(directory_->apply_and_wait(made.command).error().code(), ErrorCode::invalid_argument);
   EXPECT_TRUE(directory_->tenants().empty());
 }
 
@@ -206,18 +216,18 @@ TEST_F(DirectoryTest, old_keys_make_room_for_new_ones) {
   Result<std::unique_ptr<Directory>> opened = Directory::open("");
   Directory& directory = **opened;
   const Made plant = make_tenant("Plant", "", {}, march, chance_);
-  ASSERT_TRUE(directory.apply(plant.command));
+  ASSERT_TRUE(directory.apply_and_wait(plant.command));
   std::vector<std::string> keys;
   for (std::size_t i = 1; i < keys_max; ++i) {
     const Made made = make_key({.tenant = plant.id}, march, chance_);
-    ASSERT_TRUE(directory.apply(made.command));
+    ASSERT_TRUE(directory.apply_and_wait(made.command));
     keys.push_back(made.id);
   }
   const Made more = make_key({.tenant = plant.id}, march + 9, chance_);
-  EXPECT_EQ(directory.apply(more.command).error().code(), ErrorCode::limit_exceeded);
-  ASSERT_TRUE(directory.apply(RevokeKey{.id = keys[7], .revoked_at = march + 2}));
-  ASSERT_TRUE(directory.apply(RevokeKey{.id = keys[5], .revoked_at = march + 1}));
-  ASSERT_TRUE(directory.apply(more.command));
+  EXPECT_EQ(directory.apply_and_wait(more.command).error().code(), ErrorCode::limit_exceeded);
+  ASSERT_TRUE(directory.apply_and_wait(RevokeKey{.id = keys[7], .revoked_at = march + 2}));
+  ASSERT_TRUE(directory.apply_and_wait(RevokeKey{.id = keys[5], .revoked_at = march + 1}));
+  ASSERT_TRUE(directory.apply_and_wait(more.command));
   EXPECT_FALSE(directory.key(keys[5]));
   EXPECT_TRUE(directory.key(keys[7]));
 }

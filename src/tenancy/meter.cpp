@@ -3,6 +3,7 @@
 #include <mutex>
 #include <shared_mutex>
 
+#include "base/mutex.h"
 #include "base/time.h"
 
 namespace varpulis::tenancy {
@@ -38,21 +39,22 @@ struct Meter::State {
   };
 
   struct Account {
-    std::mutex guard;
-    Month month;
-    std::uint64_t events = 0;                        // of this month, those that are not in the directory yet included
-    std::map<std::int64_t, std::uint64_t> unsaved;   // by month
-    std::int64_t bucket_is_full_at = 0;              // by the clock that never goes back
+    Mutex guard;
+    Month month VARPULIS_GUARDED_BY(guard);
+    std::uint64_t events VARPULIS_GUARDED_BY(guard) =
+        0;  // of this month, those that are not in the directory yet included
+    std::map<std::int64_t, std::uint64_t> unsaved VARPULIS_GUARDED_BY(guard);  // by month
+    std::int64_t bucket_is_full_at VARPULIS_GUARDED_BY(guard) = 0;             // by the clock that never goes back
 
     /// Makes `month` that of a date.
-    void turn_to(std::int64_t date, std::string_view tenant, const Directory& directory) {
+    void turn_to(std::int64_t date, std::string_view tenant, const Directory& saved) VARPULIS_REQUIRES(guard) {
       if (date >= month.begin && date < month.end) return;
       month = Month::of(date);
-      count_anew(tenant, directory);
+      count_anew(tenant, saved);
     }
-    void count_anew(std::string_view tenant, const Directory& directory) {
+    void count_anew(std::string_view tenant, const Directory& saved) VARPULIS_REQUIRES(guard) {
       const auto waiting = unsaved.find(month.number);
-      events = directory.events_of(tenant, month.number) + (waiting == unsaved.end() ? 0 : waiting->second);
+      events = saved.events_of(tenant, month.number) + (waiting == unsaved.end() ? 0 : waiting->second);
     }
   };
   using AccountPointer = std::shared_ptr<Account>;
@@ -60,7 +62,7 @@ struct Meter::State {
   Directory& directory;
   mutable std::shared_mutex guard;  // of the map alone
   std::map<std::string, AccountPointer, std::less<>> accounts;
-  std::mutex flushing;
+  Mutex flushing;
 
   explicit State(Directory& of) : directory(of) {}
 
@@ -87,7 +89,7 @@ Admission Meter::take(std::string_view tenant, std::uint64_t events, Moment at) 
   if (!known) return {.answer = Admission::Answer::no_tenant};
   const Quota& quota = known->quota;
   const State::AccountPointer account = state_->find_or_make(tenant);
-  const std::scoped_lock lock(account->guard);
+  const MutexLock lock(account->guard);
   account->turn_to(at.date, tenant, state_->directory);
 
   Admission admission;
@@ -116,7 +118,7 @@ Admission Meter::count(std::string_view tenant, std::uint64_t events, Moment at)
   if (!known) return {.answer = Admission::Answer::no_tenant};
   const Quota& quota = known->quota;
   const State::AccountPointer account = state_->find_or_make(tenant);
-  const std::scoped_lock lock(account->guard);
+  const MutexLock lock(account->guard);
   account->turn_to(at.date, tenant, state_->directory);
   if (events > 0) {
     account->events += events;
@@ -137,13 +139,13 @@ Admission Meter::count(std::string_view tenant, std::uint64_t events, Moment at)
 std::uint64_t Meter::usage(std::string_view tenant, std::int64_t date) const {
   const State::AccountPointer account = state_->find(tenant);
   if (!account) return state_->directory.events_of(tenant, State::Month::of(date).number);
-  const std::scoped_lock lock(account->guard);
+  const MutexLock lock(account->guard);
   account->turn_to(date, tenant, state_->directory);
   return account->events;
 }
 
 Result<void> Meter::flush() {
-  const std::scoped_lock flushing(state_->flushing);
+  const MutexLock flushing(state_->flushing);
   std::map<std::string, State::AccountPointer, std::less<>> accounts;
   {
     const std::unique_lock lock(state_->guard);
@@ -152,16 +154,16 @@ Result<void> Meter::flush() {
   }
   AddUsage command;
   for (const auto& [tenant, account] : accounts) {
-    const std::scoped_lock lock(account->guard);
+    const MutexLock lock(account->guard);
     for (const auto& [month, events] : account->unsaved) {
       if (events != 0) command.usage.push_back({.tenant = tenant, .month = month, .events = events});
     }
   }
   if (command.usage.empty()) return {};
-  VARPULIS_CHECK(state_->directory.apply(command));
+  VARPULIS_CHECK(state_->directory.apply_and_wait(command));
   for (const Usage& saved : command.usage) {
     State::Account& account = *accounts[saved.tenant];
-    const std::scoped_lock lock(account.guard);
+    const MutexLock lock(account.guard);
     const auto unsaved = account.unsaved.find(saved.month);
     unsaved->second -= saved.events;
     if (unsaved->second == 0) account.unsaved.erase(unsaved);

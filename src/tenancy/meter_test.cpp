@@ -20,7 +20,7 @@ class MeterTest : public ::testing::Test {
 
   std::string add_tenant(const Quota& quota) {
     const Made made = make_tenant("Plant", "", quota, march, chance_);
-    EXPECT_TRUE(directory_->apply(made.command));
+    EXPECT_TRUE(directory_->apply_and_wait(made.command));
     return made.id;
   }
 
@@ -55,7 +55,7 @@ TEST_F(MeterTest, follows_a_quota_that_changes) {
   Meter meter(*directory_);
   EXPECT_EQ(meter.take(plant, 1, {.now = 0, .date = march}).answer, Answer::taken);
   EXPECT_EQ(meter.take(plant, 1, {.now = 0, .date = march}).answer, Answer::too_fast);
-  ASSERT_TRUE(directory_->apply(ChangeTenant{.id = plant, .quota = Quota{}}));
+  ASSERT_TRUE(directory_->apply_and_wait(ChangeTenant{.id = plant, .quota = Quota{}}));
   EXPECT_EQ(meter.take(plant, 1'000'000'000'000, {.now = 0, .date = march}).answer, Answer::taken);
   EXPECT_EQ(meter.take("nobody", 1, {}).answer, Answer::no_tenant);
 }
@@ -100,7 +100,7 @@ TEST_F(MeterTest, goes_on_with_what_was_saved) {
     EXPECT_EQ(meter.take(plant, 400, {.date = march}).answer, Answer::taken);
     EXPECT_EQ(meter.take(plant, 5, {.date = april}).answer, Answer::taken);
     EXPECT_EQ(meter.take(gone, 1, {.date = march}).answer, Answer::taken);
-    ASSERT_TRUE(directory_->apply(RemoveTenant{gone}));
+    ASSERT_TRUE(directory_->apply_and_wait(RemoveTenant{gone}));
     EXPECT_EQ(directory_->events_of(plant, month_of_march), 300U);
     ASSERT_TRUE(meter.flush());
     ASSERT_TRUE(meter.flush());
@@ -138,7 +138,7 @@ TEST_F(MeterTest, counts_every_event_of_many_threads_while_it_is_saved) {
 TEST_F(MeterTest, keeps_the_newest_months) {
   const std::string plant = add_tenant({});
   for (std::int64_t month = 1; month <= 40; ++month) {
-    ASSERT_TRUE(directory_->apply(AddUsage{{{.tenant = plant, .month = month, .events = 1}}}));
+    ASSERT_TRUE(directory_->apply_and_wait(AddUsage{{{.tenant = plant, .month = month, .events = 1}}}));
   }
   EXPECT_EQ(directory_->events_of(plant, 4), 0U);
   EXPECT_EQ(directory_->events_of(plant, 5), 1U);

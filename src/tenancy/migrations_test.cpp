@@ -42,7 +42,7 @@ TEST(Migrations, bring_every_older_schema_to_the_newest_with_all_that_it_holds) 
     EXPECT_EQ(*(*directory)->user("ada"), (User{.id = "ada", .tenant = "plant", .name = "ada", .email = "ada@example.org", .password_hash = "x",
                                                 .role = User::Role::admin, .created_at = 9, .is_disabled = true}));
     EXPECT_EQ((*directory)->events_of("plant", 674), schema >= 2 ? 17U : 0U);
-    ASSERT_TRUE((*directory)->apply(AddProgram{{.id = "cold", .tenant = "plant", .name = "Cold"}}));
+    ASSERT_TRUE((*directory)->apply_and_wait(AddProgram{{.id = "cold", .tenant = "plant", .name = "Cold"}}));
     EXPECT_EQ((*directory)->program("cold")->number, 42U);
   }
 }

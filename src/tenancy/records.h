@@ -88,8 +88,8 @@ struct Program {
   std::int64_t created_at = 0;
   std::int64_t changed_at = 0;
   std::uint32_t number = 0;  // in the journal: from 1, and never that of another program, removed ones included
-  bool is_stopped = false;
-  std::string reason;  // why it stopped; empty: somebody wanted it
+  bool is_stopped = false;   // it is paused, and no start of the server takes it up
+  std::string reason;        // why it could not be started; empty: it could
 
   bool operator==(const Program&) const = default;
 };

@@ -1,26 +1,20 @@
 #pragma once
 #include "tenancy/contents.h"
-#include "tenancy/database.h"
 
 namespace varpulis::tenancy {
 
-/// The contents of a directory in SQLite. One thread at a time.
+/// Keeps the contents of a directory for the next start. One thread at a time, which waits for it.
 class Store {
  public:
-  /// An empty path: in memory.
-  [[nodiscard]] static Result<std::unique_ptr<Store>> open(const std::string& path);
+  virtual ~Store() = default;
 
-  [[nodiscard]] Result<Contents> read();
-  /// All of them or none; on disk when it returns. After an error of the disk nobody knows what is there, so all further calls give it again.
-  [[nodiscard]] Result<void> write(const std::vector<Change>& changes);
-
- private:
-  explicit Store(Database database) : database_(std::move(database)) {}
-  struct Writer;
-  Result<Statement*> statement(const std::string& text);
-  Database database_;
-  std::map<std::string, Statement> statements_;
-  std::optional<Error> broken_;
+  [[nodiscard]] virtual Result<Contents> read() = 0;
+  /// All of them or none; safe when it returns. After an `io` error it is unknown what is there, so all further calls
+  /// give that error again.
+  [[nodiscard]] virtual Result<void> write(const std::vector<Change>& changes) = 0;
 };
+
+/// In a file of SQLite; an empty path: in memory.
+[[nodiscard]] Result<std::unique_ptr<Store>> open_sqlite_store(const std::string& path);
 
 }  // namespace varpulis::tenancy

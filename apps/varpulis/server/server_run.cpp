@@ -205,7 +205,7 @@ Result<void> ServerRun::find_default_tenant() {
   }
   if (!tenant) {
     const tenancy::Made made = tenancy::make_tenant(std::string(tenancy::own_tenant_name), "enterprise", quotas_->tiers.quota_of("enterprise"), now, &fill_by_chance, administrator_key_);
-    VARPULIS_CHECK(directory_->apply(made.command));
+    VARPULIS_CHECK(directory_->apply_and_wait(made.command));
     tenant = directory_->tenant(made.id);
   }
   services_->own_tenant = tenant->id;
@@ -219,9 +219,9 @@ Result<void> ServerRun::find_default_tenant() {
   }
   // It has another one since the last start.
   for (const std::shared_ptr<const tenancy::Key>& key : directory_->keys(tenant->id)) {
-    if (key->prefix.empty() && key->revoked_at == 0) VARPULIS_CHECK(directory_->apply(tenancy::RevokeKey{.id = key->id, .revoked_at = now}));
+    if (key->prefix.empty() && key->revoked_at == 0) VARPULIS_CHECK(directory_->apply_and_wait(tenancy::RevokeKey{.id = key->id, .revoked_at = now}));
   }
-  VARPULIS_CHECK(directory_->apply(tenancy::make_key({.tenant = tenant->id, .name = std::string(default_key), .rights = tenancy::Rights::all()}, now, &fill_by_chance, administrator_key_).command));
+  VARPULIS_CHECK(directory_->apply_and_wait(tenancy::make_key({.tenant = tenant->id, .name = std::string(default_key), .rights = tenancy::Rights::all()}, now, &fill_by_chance, administrator_key_).command));
   if (const auto caller = directory_->caller_of(administrator_key_, now)) services_->own_key = caller->key_id;
   return {};
 }

@@ -13,7 +13,7 @@ constexpr std::int64_t trial_time = 30 * ns_per_day;
 /// Changes a tenant; what it runs follows from the state that it has then.
 void change(Services& services, const CallPtr& call, const tenancy::ChangeTenant& command, std::string detail) {
   call->entry->detail = std::move(detail);
-  if (const Result<void> changed = services.directory.apply(command); !changed) return call->refuse(changed.error());
+  if (const Result<void> changed = services.directory.apply_and_wait(command); !changed) return call->refuse(changed.error());
   services.programs.end_closed();
   for (const std::shared_ptr<const tenancy::Tenant>& each : services.directory.tenants()) {
     if (each->id == command.id || tenancy::family_of(each->id) == command.id) services.programs.take_up(each->id);

@@ -23,7 +23,7 @@ Result<tenancy::Made> add_with_administrator(Services& services, const Call& cal
   VARPULIS_TRY(const std::optional<std::string> tier, body.text_if_given("tier"));
   const std::string chosen = tier.value_or("default");
   tenancy::Made made = tenancy::make_tenant(name, chosen, services.quotas.tiers.quota_of(chosen), services.clock.date(), services.chance);
-  VARPULIS_CHECK(services.directory.apply(made.command));
+  VARPULIS_CHECK(services.directory.apply_and_wait(made.command));
   const Result<UserPtr> added = services.sign_in->add({.tenant = made.id, .name = user, .email = email.value_or(""), .role = tenancy::User::Role::admin}, password);
   if (added) return made;
   VARPULIS_CHECK(services.programs.remove_tenant(made.id));
@@ -44,7 +44,7 @@ void add_sub_tenant(Services& services, const CallPtr& call) {
   const Result<std::string> name = body ? body->text("name") : Result<std::string>(body.error());
   if (!name) return call->refuse(name.error());
   const tenancy::Made made = tenancy::make_sub_tenant(*tenant, *name, services.clock.date(), services.chance);
-  if (const Result<void> added = services.directory.apply(made.command); !added) return call->refuse(added.error());
+  if (const Result<void> added = services.directory.apply_and_wait(made.command); !added) return call->refuse(added.error());
   call->answer(201, organisation_object(*services.directory.tenant(made.id)).set("api_key", made.secret).text());
 }
 

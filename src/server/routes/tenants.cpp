@@ -65,7 +65,7 @@ void add_tenant(Services& services, const CallPtr& call) {
   if (!tier) return call->refuse(tier.error());
   const std::string chosen = tier->value_or("default");
   const tenancy::Made made = tenancy::make_tenant(*name, chosen, services.quotas.tiers.quota_of(chosen), services.clock.date(), services.chance);
-  if (const Result<void> added = services.directory.apply(made.command); !added) return call->refuse(added.error());
+  if (const Result<void> added = services.directory.apply_and_wait(made.command); !added) return call->refuse(added.error());
   call->answer(201, description(*services.directory.tenant(made.id), made.secret).text());
 }
 
@@ -87,7 +87,7 @@ void change_tenant(Services& services, const CallPtr& call) {
   if (!tenant) return;
   const Result<tenancy::ChangeTenant> change = change_in(services, *tenant, call->body);
   if (!change) return call->refuse(change.error());
-  if (const Result<void> changed = services.directory.apply(*change); !changed) return call->refuse(changed.error());
+  if (const Result<void> changed = services.directory.apply_and_wait(*change); !changed) return call->refuse(changed.error());
   show_tenant(services, call);
 }
 

@@ -1,6 +1,7 @@
-#include "tenancy/store.h"
-
+// The contents of a directory in SQLite.
+#include "tenancy/database.h"
 #include "tenancy/migrations.h"
+#include "tenancy/store.h"
 
 namespace varpulis::tenancy {
 namespace {
@@ -44,8 +45,10 @@ Result<void> read_table(Database& database, Contents& into) {
     VARPULIS_CHECK(get_field(*record, rows));
     if constexpr (!std::same_as<Record, Tenant>) {
       if (!record->tenant.empty() && !into.tenants.find(record->tenant)) {
-        return Error(ErrorCode::invalid_data, fmt::format("the database of tenants has {} of the tenant '{}', which it does not have: restore a copy",
-                                                          table_of<Record>(), record->tenant));
+        return Error(
+            ErrorCode::invalid_data,
+            fmt::format("the database of tenants has {} of the tenant '{}', which it does not have: restore a copy",
+                        table_of<Record>(), record->tenant));
       }
     }
     if constexpr (std::same_as<Record, Usage>) into.take(std::move(*record));
@@ -53,15 +56,30 @@ Result<void> read_table(Database& database, Contents& into) {
   }
 }
 
+class SqliteStore final : public Store {
+ public:
+  explicit SqliteStore(Database database) : database_(std::move(database)) {}
+
+  [[nodiscard]] Result<Contents> read() override;
+  [[nodiscard]] Result<void> write(const std::vector<Change>& changes) override;
+
+ private:
+  struct Writer;
+  Result<Statement*> statement(const std::string& text);
+  Database database_;
+  std::map<std::string, Statement> statements_;
+  std::optional<Error> broken_;
+};
+
 }  // namespace
 
-Result<std::unique_ptr<Store>> Store::open(const std::string& path) {
+Result<std::unique_ptr<Store>> open_sqlite_store(const std::string& path) {
   VARPULIS_TRY(Database database, Database::open(path));
   VARPULIS_CHECK(migrate(database));
-  return std::unique_ptr<Store>(new Store(std::move(database)));
+  return std::unique_ptr<Store>(std::make_unique<SqliteStore>(std::move(database)));
 }
 
-Result<Contents> Store::read() {
+Result<Contents> SqliteStore::read() {
   Contents contents;
   VARPULIS_CHECK(read_table<Tenant>(database_, contents));
   VARPULIS_CHECK(read_table<StoredKey>(database_, contents));
@@ -74,8 +92,8 @@ Result<Contents> Store::read() {
 }
 
 /// Writes one change.
-struct Store::Writer {
-  Store& store;
+struct SqliteStore::Writer {
+  SqliteStore& store;
 
   template <typename Record>
   Result<void> operator()(const std::shared_ptr<const Record>& record) const {
@@ -89,7 +107,8 @@ struct Store::Writer {
   }
   template <typename Record>
   Result<void> operator()(const Removed<Record>& removed) const {
-    VARPULIS_TRY(Statement * statement, store.statement(fmt::format("DELETE FROM {} WHERE id = ?", table_of<Record>())));
+    VARPULIS_TRY(Statement * statement,
+                 store.statement(fmt::format("DELETE FROM {} WHERE id = ?", table_of<Record>())));
     return run(*statement, removed.id);
   }
   Result<void> operator()(const NextProgram& next) const {
@@ -106,7 +125,7 @@ struct Store::Writer {
   }
 };
 
-Result<void> Store::write(const std::vector<Change>& changes) {
+Result<void> SqliteStore::write(const std::vector<Change>& changes) {
   if (broken_) return *broken_;
   if (changes.empty()) return {};
   Result<void> done = database_.execute("BEGIN IMMEDIATE");
@@ -118,12 +137,13 @@ Result<void> Store::write(const std::vector<Change>& changes) {
   // SQLite has perhaps done so already.
   (void)database_.execute("ROLLBACK");
   if (done.error().code() == ErrorCode::io) {
-    broken_ = Error(ErrorCode::io, done.error().message() + "; nothing is changed any more until the server starts again");
+    broken_ =
+        Error(ErrorCode::io, done.error().message() + "; nothing is changed any more until the server starts again");
   }
   return done;
 }
 
-Result<Statement*> Store::statement(const std::string& text) {
+Result<Statement*> SqliteStore::statement(const std::string& text) {
   const auto found = statements_.find(text);
   if (found != statements_.end()) return &found->second;
   VARPULIS_TRY(Statement prepared, database_.prepare(text));
