@@ -20,7 +20,8 @@ LAYERS = [
     ["runtime"],
     ["engine"],
     ["live"],
-    ["letters", "scenario", "report", "whynot", "telemetry", "lsp", "mcp", "tenancy", "hosting", "cluster"],
+    ["letters", "scenario", "report", "whynot", "telemetry", "lsp", "mcp", "tenancy"],
+    ["hosting", "cluster"],
     ["server", "sim"],
 ]
 LAYER_OF = {folder: level for level, folders in enumerate(LAYERS) for folder in folders}

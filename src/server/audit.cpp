@@ -15,7 +15,7 @@ Result<void> Audit::keep_in(const std::string& folder) {
 void Audit::add(tenancy::AuditEntry entry, std::function<void()> done) {
   entry.at = clock_.date();
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     waiting_.push_back({.entry = std::move(entry), .done = std::move(done)});
   }
   work_.add([this] { write(); });
@@ -23,7 +23,7 @@ void Audit::add(tenancy::AuditEntry entry, std::function<void()> done) {
 
 void Audit::add_denied(tenancy::AuditEntry entry) {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (const std::int64_t minute = clock_.date() / ns_per_minute; minute != minute_) {
       minute_ = minute;
       // Those that were left out are told of with the next entry of their key.
@@ -45,15 +45,15 @@ void Audit::add_denied(tenancy::AuditEntry entry) {
 void Audit::write() {
   std::vector<Waiting> waiting;
   {
-    const std::lock_guard writing(writing_);
+    const MutexLock writing(writing_);
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       waiting = std::exchange(waiting_, {});
     }
     for (const Waiting& each : waiting) {
       const Result<void> written = write(each.entry);
       if (written) continue;
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       ++lost_;
       trouble_ = written.error().message();
     }
@@ -75,7 +75,7 @@ Result<void> Audit::write(const tenancy::AuditEntry& entry) {
 Result<tenancy::AuditPage> Audit::read(const tenancy::AuditFilter& filter, std::size_t entries_max, std::string_view from) {
   write();
   if (log_) return log_->read(filter, entries_max, from);
-  const std::lock_guard writing(writing_);
+  const MutexLock writing(writing_);
   return read_memory(filter, entries_max, from);
 }
 
@@ -104,7 +104,7 @@ Result<tenancy::AuditPage> Audit::read_memory(const tenancy::AuditFilter& filter
 }
 
 std::string Audit::take_trouble() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const std::uint64_t lost = std::exchange(lost_, 0);
   return lost == 0 ? std::string() : fmt::format("{} entries of the audit log could not be written: {}", lost, trouble_);
 }

@@ -4,12 +4,12 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <vector>
 
 #include "base/clock.h"
-#include "server/work_queue.h"
+#include "base/mutex.h"
+#include "hosting/work_queue.h"
 #include "tenancy/audit.h"
 
 namespace varpulis::server {
@@ -22,7 +22,7 @@ class Audit {
   static constexpr std::size_t keys_max = 10'000;               // whose denials are counted apart from those of others
 
   /// Both outlive it.
-  Audit(WorkQueue& work, Clock& clock) : work_(work), clock_(clock) {}
+  Audit(hosting::WorkQueue& work, Clock& clock) : work_(work), clock_(clock) {}
 
   /// Before the first entry: they are kept in files of this folder, not in memory.
   [[nodiscard]] Result<void> keep_in(const std::string& folder);
@@ -47,24 +47,25 @@ class Audit {
     std::size_t written = 0, left_out = 0;
   };
   void write();
-  [[nodiscard]] Result<void> write(const tenancy::AuditEntry& entry);
-  [[nodiscard]] Result<tenancy::AuditPage> read_memory(const tenancy::AuditFilter& filter, std::size_t entries_max, std::string_view from) const;
+  [[nodiscard]] Result<void> write(const tenancy::AuditEntry& entry) VARPULIS_REQUIRES(writing_);
+  [[nodiscard]] Result<tenancy::AuditPage> read_memory(const tenancy::AuditFilter& filter, std::size_t entries_max,
+                                                       std::string_view from) const VARPULIS_REQUIRES(writing_);
 
-  WorkQueue& work_;
+  hosting::WorkQueue& work_;
   Clock& clock_;
 
-  std::mutex writing_;  // held by who writes or reads entries; taken before mutex_
+  Mutex writing_;  // taken before mutex_
   std::unique_ptr<journal::Disk> disk_;
   std::unique_ptr<tenancy::AuditLog> log_;  // null: in memory
-  std::deque<tenancy::AuditEntry> recent_;
-  std::uint64_t forgotten_ = 0;  // entries before those
+  std::deque<tenancy::AuditEntry> recent_ VARPULIS_GUARDED_BY(writing_);
+  std::uint64_t forgotten_ VARPULIS_GUARDED_BY(writing_) = 0;  // entries before those
 
-  std::mutex mutex_;
-  std::vector<Waiting> waiting_;
-  std::map<std::string, Denials> denials_;  // by key, of this minute
-  std::int64_t minute_ = 0;
-  std::uint64_t lost_ = 0;  // entries
-  std::string trouble_;
+  Mutex mutex_;
+  std::vector<Waiting> waiting_ VARPULIS_GUARDED_BY(mutex_);
+  std::map<std::string, Denials> denials_ VARPULIS_GUARDED_BY(mutex_);  // by key, of this minute
+  std::int64_t minute_ VARPULIS_GUARDED_BY(mutex_) = 0;
+  std::uint64_t lost_ VARPULIS_GUARDED_BY(mutex_) = 0;  // entries
+  std::string trouble_ VARPULIS_GUARDED_BY(mutex_);
 };
 
 }  // namespace varpulis::server

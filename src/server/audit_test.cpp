@@ -24,7 +24,7 @@ TEST(Audit, gives_the_newest_entries_first_from_memory_and_from_files) {
   live::testing::TestClock clock;
   const TestFolder folder;
   for (const bool is_kept : {false, true}) {
-    WorkQueue work(2);
+    hosting::WorkQueue work(2);
     Audit audit(work, clock);
     EXPECT_TRUE(!is_kept || audit.keep_in(folder / "audit").ok());
     std::atomic<int> done = 0;
@@ -40,7 +40,7 @@ TEST(Audit, gives_the_newest_entries_first_from_memory_and_from_files) {
 
 TEST(Audit, forgets_the_oldest_entries_where_it_has_no_folder) {
   live::testing::TestClock clock;
-  WorkQueue work(1);
+  hosting::WorkQueue work(1);
   Audit audit(work, clock);
   for (std::size_t i = 0; i < Audit::entries_in_memory_max + 2; ++i) audit.add({.target = std::to_string(i)}, nullptr);
   const tenancy::AuditPage page = audit.read({}, Audit::entries_in_memory_max + 2, "").value();
@@ -50,7 +50,7 @@ TEST(Audit, forgets_the_oldest_entries_where_it_has_no_folder) {
 
 TEST(Audit, counts_who_is_turned_away_again_and_again) {
   live::testing::TestClock clock;
-  WorkQueue work(1);
+  hosting::WorkQueue work(1);
   Audit audit(work, clock);
   for (std::size_t i = 0; i < Audit::denials_max + 5; ++i) audit.add_denied({.actor = "noisy", .detail = "no", .key_id = "n"});
   audit.add_denied({.actor = "other", .detail = "no", .key_id = "o"});

@@ -16,6 +16,7 @@ Condition condition_of(Health health) {
     case Health::starting: return Condition::degraded;
     case Health::silent:
     case Health::fine:
+    case Health::paused:
     case Health::stopped: break;
   }
   return Condition::up;
@@ -27,7 +28,7 @@ struct ConnectorState {
 };
 
 /// By name: a connector may have sources and sinks.
-std::map<std::string, ConnectorState> connectors_of(const hosting::Program::Numbers& numbers) {
+std::map<std::string, ConnectorState> connectors_of(const hosting::Numbers& numbers) {
   std::map<std::string, ConnectorState> all;
   const auto note = [&all](const std::string& name, Condition condition, std::string detail) {
     ConnectorState& state = all[name];
@@ -65,12 +66,12 @@ Condition HealthReport::worst() const {
 }
 
 std::optional<HealthReport> ComponentHealth::fresh(std::int64_t now) const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return now - renewed_at_ < fresh_ns ? std::optional(report_) : std::nullopt;
 }
 
 HealthReport ComponentHealth::latest() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return report_;
 }
 
@@ -81,36 +82,36 @@ HealthReport ComponentHealth::renew(Services& services) {
     if (trouble.condition != Condition::up) report.troubles.push_back(std::move(trouble));
   };
   const std::vector<std::shared_ptr<const tenancy::Program>> programs = services.directory.programs({});
-  std::vector<std::shared_ptr<hosting::Program>> running;
-  for (const std::shared_ptr<const tenancy::Program>& program : programs) {
-    if (std::shared_ptr<hosting::Program> each = services.host.find(program->id)) running.push_back(std::move(each));
-  }
-  const std::vector<KnownNumbers::Known> known = services.numbers.ask(running);
-  std::size_t next = 0;
-  for (const std::shared_ptr<const tenancy::Program>& program : programs) {
-    const bool is_here = next < running.size() && running[next]->who().id == program->id;
-    const std::size_t own = is_here ? next++ : 0;
-    if (program->is_stopped) continue;  // nobody expects it to run
+  const std::vector<KnownNumbers::Known> known = services.numbers.ask(programs);
+  for (std::size_t own = 0; own < programs.size(); ++own) {
+    const std::shared_ptr<const tenancy::Program>& program = programs[own];
+    const std::optional<hosting::Status>& status = known[own].status;
+    if (Programs::is_paused(*program, status)) continue;
     Trouble trouble{.type = "pipeline", .name = program->name, .pipeline = program->name, .tenant_id = program->tenant, .detail = {}};
-    if (!is_here) {
+    if (!status) {
       trouble.detail = fmt::format("it does not run: {}", program->reason.empty() ? "the server has said why when it started" : program->reason);
       add(report.pipelines, std::move(trouble));
       continue;
     }
-    const std::string failure = Programs::failure_of(*program, running[own].get());
-    const Judgement judgement = judge({.name = program->name, .state = running[own]->state(), .failure = failure, .numbers = known[own].numbers.get(), .unanswered = known[own].unanswered, .stalls = known[own].stalls},
+    const std::string failure = Programs::failure_of(*program, status);
+    const Judgement judgement = judge({.name = program->name,
+                                       .state = status->state,
+                                       .failure = failure,
+                                       .numbers = known[own].numbers.get(),
+                                       .unanswered = known[own].unanswered,
+                                       .stalls = known[own].stalls},
                                       services.clock.date());
     trouble.condition = condition_of(judgement.health);
     trouble.detail = judgement.status;
     add(report.pipelines, trouble);
-    if (!known[own].numbers || running[own]->state() == hosting::Program::State::stopped) continue;
+    if (!known[own].numbers || !status->is_active()) continue;
     for (const auto& [connector, state] : connectors_of(*known[own].numbers)) {
       add(report.connectors, {.type = "connector", .name = connector, .pipeline = program->name, .tenant_id = program->tenant, .condition = state.condition, .detail = state.detail});
     }
   }
   std::ranges::stable_sort(report.troubles, std::greater(), &Trouble::condition);
   if (report.troubles.size() > HealthReport::troubles_max) report.troubles.resize(HealthReport::troubles_max);
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   renewed_at_ = services.clock.now();
   report_ = report;
   return report;

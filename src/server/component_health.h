@@ -2,12 +2,12 @@
 // How the parts of the server are: each program, and each connector of it. The worst one counts for all.
 #include <array>
 #include <cstdint>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "base/mutex.h"
 #include "base/time.h"
 
 namespace varpulis::server {
@@ -49,9 +49,9 @@ class ComponentHealth {
   [[nodiscard]] HealthReport renew(Services& services);
 
  private:
-  mutable std::mutex mutex_;
-  HealthReport report_;
-  std::int64_t renewed_at_ = INT64_MIN / 2;
+  mutable Mutex mutex_;
+  HealthReport report_ VARPULIS_GUARDED_BY(mutex_);
+  std::int64_t renewed_at_ VARPULIS_GUARDED_BY(mutex_) = INT64_MIN / 2;
 };
 
 }  // namespace varpulis::server

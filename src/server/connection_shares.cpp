@@ -12,7 +12,7 @@ constexpr std::size_t reserved_share = 8, new_share = 16;
 }  // namespace
 
 void ConnectionCounts::refused(Limit limit, std::string who) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   ++refused_[static_cast<std::size_t>(limit)];
   ++untold_;
   last_ = std::move(who);
@@ -20,13 +20,13 @@ void ConnectionCounts::refused(Limit limit, std::string who) {
 
 telemetry::ConnectionNumbers ConnectionCounts::numbers() const {
   telemetry::ConnectionNumbers numbers{.busy = busy, .most = most, .closed = closed};
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (std::size_t i = 0; i < names.size(); ++i) numbers.refused.emplace_back(names[i], refused_[i]);
   return numbers;
 }
 
 std::string ConnectionCounts::take_news() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   std::vector<std::string> parts;
   if (untold_ > 0)
     parts.push_back(fmt::format("{} connections were refused, the last one {}", std::exchange(untold_, 0), last_));

@@ -4,12 +4,12 @@
 #include <atomic>
 #include <cstdint>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <unordered_map>
 
+#include "base/mutex.h"
 #include "net/http_server.h"
 #include "telemetry/process_numbers.h"
 
@@ -31,10 +31,11 @@ class ConnectionCounts {
  private:
   static constexpr std::array<std::string_view, 5> names = {"key", "tenant", "address", "server", "bodies"};
 
-  mutable std::mutex mutex_;
-  std::array<std::uint64_t, names.size()> refused_{};
-  std::uint64_t untold_ = 0, told_closed_ = 0;
-  std::string last_;
+  mutable Mutex mutex_;
+  std::array<std::uint64_t, names.size()> refused_ VARPULIS_GUARDED_BY(mutex_){};
+  std::uint64_t untold_ VARPULIS_GUARDED_BY(mutex_) = 0;
+  std::uint64_t told_closed_ VARPULIS_GUARDED_BY(mutex_) = 0;
+  std::string last_ VARPULIS_GUARDED_BY(mutex_);
 };
 
 /// Counts the connections that have a request under way, a stream or a WebSocket. Idle ones do not count:

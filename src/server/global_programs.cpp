@@ -33,7 +33,7 @@ Result<GlobalPrograms::ProgramPtr> GlobalPrograms::add(const std::string& name, 
   }
   const tenancy::Made made = tenancy::make_program({.tenant = std::string(tenancy::administration), .name = name, .source = source}, clock_.date(), chance_);
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     VARPULIS_CHECK(try_for_tenants(made.id, name, source));
     VARPULIS_CHECK(directory_.apply_and_wait(made.command));
   }
@@ -43,9 +43,10 @@ Result<GlobalPrograms::ProgramPtr> GlobalPrograms::add(const std::string& name, 
 
 Result<GlobalPrograms::ProgramPtr> GlobalPrograms::change(const std::string& id, std::optional<std::string> name, std::optional<std::string> source) {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (const ProgramPtr before = find(id); before && source) VARPULIS_CHECK(try_for_tenants(id, name.value_or(before->name), *source));
-    VARPULIS_CHECK(directory_.apply_and_wait(tenancy::ChangeProgram{.id = id, .changed_at = clock_.date(), .name = std::move(name), .source = std::move(source)}));
+    VARPULIS_CHECK(directory_.apply_and_wait(tenancy::ChangeProgram{
+        .id = id, .changed_at = clock_.date(), .name = std::move(name), .source = std::move(source)}));
   }
   spread();
   return directory_.program(id);
@@ -73,8 +74,8 @@ std::string GlobalPrograms::trouble_of(const tenancy::Program& original) const {
     if (!tenant->is_open(clock_.date())) continue;
     const std::string id = copy_id(original.id, tenant->id);
     const ProgramPtr copy = directory_.program(id);
-    std::string cause = copy ? Programs::failure_of(*copy, host_.find(id).get()) : std::string();
-    const std::lock_guard lock(given_up_mutex_);
+    std::string cause = copy ? Programs::failure_of(*copy, worker_.status(id)) : std::string();
+    const MutexLock lock(given_up_mutex_);
     const auto given_up = given_up_.find({id, original.changed_at});
     if (given_up != given_up_.end() && (!copy || copy->source != original.source)) cause = given_up->second;
     if (!cause.empty()) return fmt::format("it does not run for the tenant {}: {}", tenant->id, cause);
@@ -89,7 +90,7 @@ Result<void> GlobalPrograms::remove(const std::string& id) {
 }
 
 void GlobalPrograms::spread() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const std::vector<ProgramPtr> originals = all();
   if (originals.empty() && !has_copies_) return;
   std::set<std::string> wanted;
@@ -103,29 +104,34 @@ void GlobalPrograms::spread() {
   }
   for (const ProgramPtr& program : directory_.programs({})) {
     if (!tenancy::is_copy(program->id) || wanted.contains(program->id)) continue;
-    if (const Result<void> removed = programs_.remove(*program); !removed) programs_.tell(removed.error().message());
+    if (const Result<void> removed = programs_.remove(program); !removed) programs_.tell(removed.error().message());
   }
   has_copies_ = !originals.empty();
 }
 
 void GlobalPrograms::bring_up_to_date(const tenancy::Program& original, const std::string& tenant, const std::string& id) {
-  if (given_up_.contains({id, original.changed_at})) return;
+  {
+    const MutexLock lock(given_up_mutex_);
+    if (given_up_.contains({id, original.changed_at})) return;
+  }
   const ProgramPtr copy = directory_.program(id);
   if (copy && copy->source == original.source && copy->name == original.name) return;
   const auto give_up = [&](const std::string& cause) {
-    const std::lock_guard lock(given_up_mutex_);
+    const MutexLock lock(given_up_mutex_);
     given_up_.emplace(std::pair(id, original.changed_at), cause);
-    programs_.tell(fmt::format("the program {} of the administration does not run for the tenant {}: {}", original.name, tenant, cause));
+    programs_.tell(fmt::format("the pipeline {} of the administration does not run for the tenant {}: {}",
+                               original.name, tenant, cause));
   };
   if (copy && copy->source == original.source) {
-    const Result<void> renamed = directory_.apply_and_wait(tenancy::ChangeProgram{.id = id, .changed_at = clock_.date(), .name = original.name});
+    const Result<void> renamed =
+        directory_.apply_and_wait(tenancy::ChangeProgram{.id = id, .changed_at = clock_.date(), .name = original.name});
     if (!renamed) give_up(renamed.error().message());
     return;
   }
-  const std::shared_ptr<hosting::Program> running = copy ? host_.find(id) : nullptr;
-  const bool can_take_over = running && running->state() != hosting::Program::State::stopped;
+  const std::optional<hosting::Status> status = copy ? worker_.status(id) : std::nullopt;
+  const bool can_take_over = status && status->is_active();
   if (copy && !can_take_over) {
-    if (const Result<void> removed = programs_.remove(*copy); !removed) return give_up(removed.error().message());
+    if (const Result<void> removed = programs_.remove(copy); !removed) return give_up(removed.error().message());
   }
   const Programs::Deployed done = can_take_over ? programs_.reload_copy(*copy, original.source, Programs::Copying::for_good)
                                                 : programs_.deploy_copy({.id = id, .tenant = tenant, .name = original.name, .source = original.source}, Programs::Copying::for_good);

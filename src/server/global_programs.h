@@ -2,10 +2,10 @@
 // Programs that the administration runs for all tenants: each tenant has a copy with a state of its own, which it can feed and watch, but not change.
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <vector>
 
+#include "base/mutex.h"
 #include "server/programs.h"
 
 namespace varpulis::server {
@@ -14,8 +14,9 @@ namespace varpulis::server {
 class GlobalPrograms {
  public:
   /// All outlive it.
-  GlobalPrograms(tenancy::Directory& directory, hosting::Host& host, Clock& clock, Programs& programs, tenancy::Chance chance)
-      : directory_(directory), host_(host), clock_(clock), programs_(programs), chance_(std::move(chance)) {}
+  GlobalPrograms(tenancy::Directory& directory, const hosting::Worker& worker, Clock& clock, Programs& programs,
+                 tenancy::Chance chance)
+      : directory_(directory), worker_(worker), clock_(clock), programs_(programs), chance_(std::move(chance)) {}
 
   using ProgramPtr = std::shared_ptr<const tenancy::Program>;
   [[nodiscard]] std::vector<ProgramPtr> all() const { return directory_.programs(tenancy::administration); }
@@ -36,19 +37,22 @@ class GlobalPrograms {
   [[nodiscard]] static std::string_view original_of(std::string_view copy);
 
  private:
-  [[nodiscard]] Result<void> try_for_tenants(const std::string& original, const std::string& name, const std::string& source);
-  void bring_up_to_date(const tenancy::Program& original, const std::string& tenant, const std::string& id);
+  [[nodiscard]] Result<void> try_for_tenants(const std::string& original, const std::string& name,
+                                             const std::string& source) VARPULIS_REQUIRES(mutex_);
+  void bring_up_to_date(const tenancy::Program& original, const std::string& tenant, const std::string& id)
+      VARPULIS_REQUIRES(mutex_);
 
   tenancy::Directory& directory_;
-  hosting::Host& host_;
+  const hosting::Worker& worker_;
   Clock& clock_;
   Programs& programs_;
   tenancy::Chance chance_;
 
-  std::mutex mutex_;        // held while copies are made, changed or removed
-  bool has_copies_ = true;  // perhaps, from an earlier start
-  mutable std::mutex given_up_mutex_;
-  std::map<std::pair<std::string, std::int64_t>, std::string> given_up_;  // why copies did not run, of the original of that time
+  Mutex mutex_;                                         // held while copies are made, changed or removed
+  bool has_copies_ VARPULIS_GUARDED_BY(mutex_) = true;  // perhaps, from an earlier start
+  mutable Mutex given_up_mutex_;
+  std::map<std::pair<std::string, std::int64_t>, std::string> given_up_
+      VARPULIS_GUARDED_BY(given_up_mutex_);  // why copies did not run, of the original of that time
 };
 
 }  // namespace varpulis::server

@@ -5,44 +5,53 @@
 
 namespace varpulis::server {
 
-std::vector<KnownNumbers::Known> KnownNumbers::ask(std::span<const std::shared_ptr<hosting::Program>> programs) {
-  std::unique_lock lock(shared_->mutex);
-  std::erase_if(shared_->entries, [](const auto& each) { return each.second->program.expired(); });
+std::vector<KnownNumbers::Known> KnownNumbers::ask(std::span<const std::shared_ptr<const tenancy::Program>> programs) {
+  constexpr std::int64_t sweep_interval = 10 * ns_per_s;
   const std::int64_t begun = clock_.now();
   std::vector<std::shared_ptr<Entry>> asked;
-  for (const std::shared_ptr<hosting::Program>& program : programs) {
-    const std::shared_ptr<Entry>& entry = asked.emplace_back(entry_of(program));
-    if (entry->asked_at || (entry->numbers && begun - entry->told_at < fresh_ns)) continue;
-    entry->asked_at = begun;
-    // Without a share in the program, which would otherwise end on its own thread.
-    program->between_steps([shared = shared_, entry, &clock = clock_, own = program.get()] {
-      hosting::Program::Numbers numbers = own->numbers();
-      {
-        const std::lock_guard guard(shared->mutex);
-        take(*entry, std::move(numbers), clock.now(), clock.date());
-      }
-      shared->answered.notify_all();
-    });
+  for (const std::shared_ptr<const tenancy::Program>& program : programs) asked.push_back(ask_one(program->id, begun));
+  MutexLock lock(shared_->mutex);
+  if (begun - shared_->swept_at >= sweep_interval) {
+    shared_->swept_at = begun;
+    std::erase_if(shared_->entries, [this](const auto& each) { return !worker_.status(each.first); });
   }
-  const auto is_awaited = [begun](const std::shared_ptr<Entry>& entry) { return entry->asked_at && begun - *entry->asked_at < patience_ns; };
+  const auto is_awaited = [begun](const std::shared_ptr<Entry>& entry) {
+    return entry && entry->asked_at && begun - *entry->asked_at < patience_ns;
+  };
   shared_->answered.wait_for(lock, std::chrono::nanoseconds(patience_ns), [&] { return std::ranges::none_of(asked, is_awaited); });
   std::vector<Known> all;
   all.reserve(asked.size());
-  for (const std::shared_ptr<Entry>& entry : asked) all.push_back(known(*entry, clock_.now()));
+  for (const std::shared_ptr<Entry>& entry : asked) all.push_back(entry ? known(*entry, clock_.now()) : Known());
+  lock.unlock();
+  for (std::size_t i = 0; i < all.size(); ++i) all[i].status = worker_.status(programs[i]->id);
   return all;
 }
 
-const std::shared_ptr<KnownNumbers::Entry>& KnownNumbers::entry_of(const std::shared_ptr<hosting::Program>& program) {
-  std::shared_ptr<Entry>& entry = shared_->entries[program->who().id];
-  // Another program may have had the id before.
-  if (!entry || entry->program.owner_before(program) || program.owner_before(entry->program)) {
-    entry = std::make_shared<Entry>();
-    entry->program = program;
+std::shared_ptr<KnownNumbers::Entry> KnownNumbers::ask_one(const std::string& id, std::int64_t now) {
+  const std::optional<hosting::Status> status = worker_.status(id);
+  if (!status) return nullptr;
+  MutexLock lock(shared_->mutex);
+  std::shared_ptr<Entry>& kept = shared_->entries[id];
+  if (!kept || kept->run != status->run) {
+    kept = std::make_shared<Entry>();
+    kept->run = status->run;
   }
+  std::shared_ptr<Entry> entry = kept;
+  if (entry->asked_at || (entry->numbers && now - entry->told_at < fresh_ns)) return entry;
+  entry->asked_at = now;
+  lock.unlock();  // the worker may answer on this thread
+  worker_.numbers(id, [shared = shared_, entry, &clock = clock_](Result<hosting::Numbers> numbers) {
+    {
+      const MutexLock guard(shared->mutex);
+      if (numbers) take(*entry, std::move(*numbers), clock.now(), clock.date());
+      entry->asked_at.reset();
+    }
+    shared->answered.notify_all();
+  });
   return entry;
 }
 
-void KnownNumbers::take(Entry& entry, hosting::Program::Numbers numbers, std::int64_t now, std::int64_t date) {
+void KnownNumbers::take(Entry& entry, hosting::Numbers numbers, std::int64_t now, std::int64_t date) {
   const std::vector<Progress> before = std::exchange(entry.sinks, {});
   for (const live::SinkStatistics& sink : numbers.sinks) {
     Progress progress{.settled = sink.sent + sink.refused, .is_waiting = sink.waiting > 0, .since = now};
@@ -53,10 +62,9 @@ void KnownNumbers::take(Entry& entry, hosting::Program::Numbers numbers, std::in
     }
     entry.sinks.push_back(progress);
   }
-  entry.numbers = std::make_shared<const hosting::Program::Numbers>(std::move(numbers));
+  entry.numbers = std::make_shared<const hosting::Numbers>(std::move(numbers));
   entry.told_at = now;
   entry.date = date;
-  entry.asked_at.reset();
 }
 
 KnownNumbers::Known KnownNumbers::known(const Entry& entry, std::int64_t now) {

@@ -8,7 +8,9 @@
 #include "engine/compile.h"
 #include "functions/register.h"
 #include "hosting/host.h"
+#include "hosting/local_worker.h"
 #include "ops/register.h"
+#include "server/awaited.h"
 
 namespace varpulis::server {
 namespace {
@@ -33,12 +35,21 @@ TEST(KnownNumbers, of_a_busy_program_are_those_before_and_hide_no_others) {
   const auto plan = engine::compile("main.vpl", "stream All = T .emit(v: v)", catalog, {.purpose = sema::Purpose::run}).plan;
   ManualClock clock;
   const std::unique_ptr<hosting::Host> host = hosting::Host::open(catalog, clock, {.threads = 2}).value();
-  const std::vector<std::shared_ptr<hosting::Program>> programs{host->start("owner", "a", "busy", 1, plan).value(), host->start("another", "b", "free", 2, plan).value()};
-  KnownNumbers numbers(clock);
+  hosting::LocalWorker worker(*host, clock, {});
+  std::vector<std::shared_ptr<const tenancy::Program>> programs;
+  for (const std::string id : {"a", "b"}) {
+    programs.push_back(std::make_shared<const tenancy::Program>(tenancy::Program{.id = id}));
+    const hosting::Assignment program{
+        .id = id, .name = id, .owner = id, .number = static_cast<std::uint32_t>(programs.size()), .plan = plan};
+    ASSERT_TRUE(awaited<Result<hosting::Recovery>>([&](auto done) {
+      worker.start(program, hosting::Worker::Start::as_stored, [](const Result<void>&) {}, done);
+    }));
+  }
+  KnownNumbers numbers(worker, clock);
   EXPECT_TRUE(numbers.ask(programs)[0].numbers);
 
   std::promise<void> end, begun;
-  programs[0]->between_steps([&] {
+  host->find("a")->between_steps([&] {
     begun.set_value();
     end.get_future().wait();
   });

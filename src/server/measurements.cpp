@@ -9,7 +9,7 @@ namespace {
 
 std::chrono::steady_clock::time_point moment_of(std::int64_t now) { return std::chrono::steady_clock::time_point(std::chrono::nanoseconds(now)); }
 
-void add_numbers(telemetry::ProgramNumbers& to, const hosting::Program::Numbers& numbers) {
+void add_numbers(telemetry::ProgramNumbers& to, const hosting::Numbers& numbers) {
   to.engine = numbers.engine;
   to.read = numbers.read;
   to.live.input = numbers.input;
@@ -34,11 +34,7 @@ std::string label_of(const tenancy::Program& program, std::set<std::pair<std::st
 
 std::vector<telemetry::ProgramNumbers> measure_programs(Services& services, const std::string& tenant) {
   const std::vector<std::shared_ptr<const tenancy::Program>> programs = services.directory.programs(tenant);
-  std::vector<std::shared_ptr<hosting::Program>> running;
-  for (const std::shared_ptr<const tenancy::Program>& program : programs) {
-    if (std::shared_ptr<hosting::Program> each = services.host.find(program->id)) running.push_back(std::move(each));
-  }
-  const std::vector<KnownNumbers::Known> known = services.numbers.ask(running);
+  const std::vector<KnownNumbers::Known> known = services.numbers.ask(programs);
   const std::int64_t now = services.clock.now();
   std::set<std::pair<std::string, std::string>> taken;
   std::vector<telemetry::ProgramNumbers> all;
@@ -48,10 +44,11 @@ std::vector<telemetry::ProgramNumbers> measure_programs(Services& services, cons
     numbers.program = numbers.pipeline = label_of(*program, taken);
     numbers.tenant_id = program->tenant;
     numbers.taken = moment_of(now);
-    const bool is_here = next < running.size() && running[next]->who().id == program->id;
-    if (!program->is_stopped) numbers.is_up = is_here && running[next]->state() != hosting::Program::State::stopped;
-    if (!is_here) continue;
     const KnownNumbers::Known& own = known[next++];
+    numbers.is_paused = Programs::is_paused(*program, own.status);
+    // Counters that stand still would fire the alerts of a pipeline that gets nothing.
+    if (numbers.is_paused) continue;
+    numbers.is_up = own.status && own.status->is_active();
     if (!own.numbers) continue;
     add_numbers(numbers, *own.numbers);
     numbers.taken = moment_of(own.told_at);
@@ -68,10 +65,10 @@ telemetry::TenantNumbers measure_tenant(Services& services, const std::string& i
   return numbers;
 }
 
-std::optional<telemetry::JournalNumbers> measure_journal(const Services& services) {
-  const journal::Journal* const journal = services.host.journal();
-  if (journal == nullptr) return std::nullopt;
-  telemetry::JournalNumbers numbers{.statistics = journal->statistics(), .sync_age = {}};
+std::optional<telemetry::JournalNumbers> measure_journal(const Services& services,
+                                                         const hosting::WorkerNumbers& worker) {
+  if (!worker.journal) return std::nullopt;
+  telemetry::JournalNumbers numbers{.statistics = *worker.journal, .sync_age = {}};
   if (numbers.statistics.syncs > 0) numbers.sync_age = services.clock.now() - numbers.statistics.last_sync_at;
   return numbers;
 }
@@ -79,7 +76,7 @@ std::optional<telemetry::JournalNumbers> measure_journal(const Services& service
 }  // namespace
 
 double TenantRates::rate(const std::string& tenant, std::uint64_t events, std::int64_t now) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto [known, is_new] = tenants_.try_emplace(tenant, Counted{.events = events, .at = now});
   Counted& counted = known->second;
   if (is_new || now - counted.at < least_interval) return counted.rate;
@@ -102,14 +99,16 @@ Measurements measure(Services& services, std::string_view tenant) {
     all.process.server->tenants.push_back(measure_tenant(services, std::string(tenant), active));
     return all;
   }
-  all.process.journal = measure_journal(services);
+  const hosting::WorkerNumbers worker = services.worker.own_numbers();
+  all.process.journal = measure_journal(services, worker);
   for (const std::shared_ptr<const tenancy::Tenant>& each : services.directory.tenants()) all.process.server->tenants.push_back(measure_tenant(services, each->id, active));
   all.process.server->requests = services.reports.counts();
   all.process.server->websocket_connections = services.sockets;
   all.process.server->connections = services.connections.numbers();
-  if (const hosting::DiskRoom* const disk = services.host.disk_room()) all.process.server->disk = {.free_bytes = disk->free_bytes(), .is_full = disk->is_full()};
-  const hosting::MemoryBudget& memory = services.host.memory();
-  all.process.server->memory = {.used_bytes = memory.used(), .limit_bytes = memory.limits().server, .stopped_programs = memory.stopped()};
+  if (worker.disk) all.process.server->disk = {.free_bytes = worker.disk->free_bytes, .is_full = worker.disk->is_full};
+  all.process.server->memory = {.used_bytes = worker.memory_bytes,
+                                .limit_bytes = worker.memory_bytes_max,
+                                .stopped_programs = worker.stopped_for_memory};
   if (services.exports) all.process.exports = services.exports();
   return all;
 }

@@ -1,12 +1,12 @@
 #pragma once
 // The numbers of programs, tenants and the server itself, for Prometheus and OpenTelemetry.
 #include <map>
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "base/clock.h"
+#include "base/mutex.h"
 #include "telemetry/process_numbers.h"
 #include "telemetry/program_numbers.h"
 
@@ -35,8 +35,8 @@ class TenantRates {
     std::int64_t at = 0;
     double rate = 0;
   };
-  std::mutex mutex_;
-  std::map<std::string, Counted, std::less<>> tenants_;
+  Mutex mutex_;
+  std::map<std::string, Counted, std::less<>> tenants_ VARPULIS_GUARDED_BY(mutex_);
 };
 
 }  // namespace varpulis::server

@@ -81,13 +81,19 @@ std::string_view name(Health health) {
     case Health::starting: return "starting";
     case Health::silent: return "silent";
     case Health::fine: return "fine";
+    case Health::paused: return "paused";
     case Health::stopped: return "stopped";
   }
   return {};
 }
 
 Judgement judge(const ProgramFacts& facts, std::int64_t date) {
-  using State = hosting::Program::State;
+  using State = hosting::Status::State;
+  if (facts.state == State::paused) {
+    return {.health = Health::paused,
+            .status = fmt::format("Paused: `varpulis resume {}` lets it go on", facts.name),
+            .cause = {}};
+  }
   if (facts.state == State::stopped && facts.failure.empty()) return {.health = Health::stopped, .status = "Stopped", .cause = {}};
   if (facts.state == State::stopped) return {.health = Health::failed, .status = fmt::format("Stopped with an error: {}", facts.failure), .cause = {}};
   if (facts.state == State::starting) return {.health = Health::starting, .status = "Starting: it takes up what it had accepted", .cause = {}};
@@ -101,26 +107,31 @@ Judgement judge(const ProgramFacts& facts, std::int64_t date) {
 }
 
 std::string summary(std::span<const JudgedProgram> programs) {
-  if (programs.empty()) return "No program is deployed yet";
+  if (programs.empty()) return "No pipeline is deployed yet";
   std::vector<std::string> failed, causes;
-  std::size_t late = 0, starting = 0, stopped = 0;
+  std::size_t late = 0, starting = 0, paused = 0, stopped = 0;
   for (const JudgedProgram& each : programs) {
     const Judgement& judgement = each.judgement;
     if (judgement.health == Health::failed) failed.push_back(fmt::format("`{}`", each.name));
     late += judgement.health == Health::late ? 1 : 0;
     starting += judgement.health == Health::starting ? 1 : 0;
+    paused += judgement.health == Health::paused ? 1 : 0;
     stopped += judgement.health == Health::stopped ? 1 : 0;
     if (!judgement.cause.empty() && std::ranges::find(causes, judgement.cause) == causes.end()) causes.push_back(judgement.cause);
   }
-  const std::size_t fine = programs.size() - failed.size() - late - starting - stopped;
+  const std::size_t fine = programs.size() - failed.size() - late - starting - paused - stopped;
   std::vector<std::string> parts;
   // The first part says what is counted.
-  const auto programs_of = [&](std::size_t count) { return parts.empty() ? counted(count, "program") : grouped(count); };
+  const auto programs_of = [&](std::size_t count) {
+    return parts.empty() ? counted(count, "pipeline") : grouped(count);
+  };
   if (!failed.empty()) parts.push_back(fmt::format("{} stopped with an error: {}", programs_of(failed.size()), some(failed)));
   if (late > 0) parts.push_back(fmt::format("{} late: {}", programs_of(late), some(causes)));
   if (starting > 0) parts.push_back(fmt::format("{} starting", programs_of(starting)));
-  if (fine == programs.size()) parts.push_back(fine == 1 ? "The program keeps up" : fmt::format("All {} programs keep up", grouped(fine)));
+  if (fine == programs.size())
+    parts.push_back(fine == 1 ? "The pipeline keeps up" : fmt::format("All {} pipelines keep up", grouped(fine)));
   else if (fine > 0) parts.push_back(fmt::format("{} keep{} up", programs_of(fine), fine == 1 ? "s" : ""));
+  if (paused > 0) parts.push_back(fmt::format("{} paused", programs_of(paused)));
   if (stopped > 0) parts.push_back(fmt::format("{} stopped", programs_of(stopped)));
   return fmt::format("{}", fmt::join(parts, "; "));
 }
@@ -148,7 +159,7 @@ Sums& Sums::operator+=(const Sums& other) {
   return *this;
 }
 
-Sums sums_of(const hosting::Program::Numbers& numbers) {
+Sums sums_of(const hosting::Numbers& numbers) {
   Sums sums{.events = numbers.engine.events, .results = numbers.engine.outputs, .bad_records = numbers.read.bad_records};
   for (const engine::StreamStatistics& stream : numbers.engine.streams) {
     for (const engine::OperatorStatistics& each : stream.operators) {

@@ -6,20 +6,20 @@
 #include <string_view>
 #include <vector>
 
-#include "hosting/program.h"
+#include "hosting/worker_values.h"
 
 namespace varpulis::server {
 
 /// The worst first.
-enum class Health : std::uint8_t { failed, late, starting, silent, fine, stopped };
+enum class Health : std::uint8_t { failed, late, starting, silent, fine, paused, stopped };
 [[nodiscard]] std::string_view name(Health health);
 
 /// What is known of a program.
 struct ProgramFacts {
   std::string_view name;
-  hosting::Program::State state = hosting::Program::State::running;
+  hosting::Status::State state = hosting::Status::State::running;
   std::string_view failure;                              // why it has stopped; empty: somebody wanted it
-  const hosting::Program::Numbers* numbers = nullptr;  // null: it has not told any yet
+  const hosting::Numbers* numbers = nullptr;             // null: it has not told any yet
   std::int64_t unanswered = 0;                           // ns since it was asked for newer ones; 0: it has answered
   /// For each sink of the numbers, for how many ns no row has arrived although some wait.
   std::span<const std::int64_t> stalls = {};
@@ -37,7 +37,7 @@ struct JudgedProgram {
   std::string name;
   Judgement judgement;
 };
-/// All of them in a sentence: "2 programs late: sink `alerts` is slow".
+/// All of them in a sentence: "2 pipelines late: sink `alerts` is slow".
 [[nodiscard]] std::string summary(std::span<const JudgedProgram> programs);
 
 /// How far the time of a program has come.
@@ -61,6 +61,6 @@ struct Sums {
 
   Sums& operator+=(const Sums& other);
 };
-[[nodiscard]] Sums sums_of(const hosting::Program::Numbers& numbers);
+[[nodiscard]] Sums sums_of(const hosting::Numbers& numbers);
 
 }  // namespace varpulis::server

@@ -5,8 +5,8 @@
 namespace varpulis::server {
 namespace {
 
-using State = hosting::Program::State;
-using Numbers = hosting::Program::Numbers;
+using State = hosting::Status::State;
+using Numbers = hosting::Numbers;
 
 constexpr std::int64_t date = 1'700'000'000 * ns_per_s;
 
@@ -76,12 +76,14 @@ TEST(Overview, sums_programs_up_in_a_sentence) {
   const JudgedProgram failed{.name = "broken", .judgement = {.health = Health::failed, .status = {}, .cause = {}}};
   const JudgedProgram stopped{.name = "old", .judgement = {.health = Health::stopped, .status = {}, .cause = {}}};
   const auto text = [](const std::vector<JudgedProgram>& programs) { return summary(programs); };
-  EXPECT_EQ(text({}), "No program is deployed yet");
-  EXPECT_EQ(text({fine}), "The program keeps up");
-  EXPECT_EQ(text({fine, fine, fine}), "All 3 programs keep up");
-  EXPECT_EQ(text({late, late}), "2 programs late: sink `alerts` is slow");
-  EXPECT_EQ(text({fine, late, failed, stopped}), "1 program stopped with an error: `broken`; 1 late: sink `alerts` is slow; 1 keeps up; 1 stopped");
-  EXPECT_EQ(text({failed, failed, failed, failed, failed}), "5 programs stopped with an error: `broken`, `broken`, `broken` and 2 more");
+  EXPECT_EQ(text({}), "No pipeline is deployed yet");
+  EXPECT_EQ(text({fine}), "The pipeline keeps up");
+  EXPECT_EQ(text({fine, fine, fine}), "All 3 pipelines keep up");
+  EXPECT_EQ(text({late, late}), "2 pipelines late: sink `alerts` is slow");
+  EXPECT_EQ(text({fine, late, failed, stopped}),
+            "1 pipeline stopped with an error: `broken`; 1 late: sink `alerts` is slow; 1 keeps up; 1 stopped");
+  EXPECT_EQ(text({failed, failed, failed, failed, failed}),
+            "5 pipelines stopped with an error: `broken`, `broken`, `broken` and 2 more");
 }
 
 TEST(Overview, names_who_holds_time_back) {

@@ -7,7 +7,7 @@
 
 #include "base/clock.h"
 #include "base/result.h"
-#include "server/work_queue.h"
+#include "hosting/work_queue.h"
 
 namespace varpulis::server {
 
@@ -30,7 +30,7 @@ class Playground {
   Clock& clock_;
   std::atomic<std::size_t> waiting_ = 0;
   std::atomic<bool> ends_ = false;
-  WorkQueue runs_{2};
+  hosting::WorkQueue runs_{2};
 };
 
 struct PlaygroundExample {

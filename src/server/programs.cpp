@@ -1,36 +1,71 @@
 #include "server/programs.h"
 
-#include <future>
-
 #include "codec/utf8.h"
-#include "engine/compile.h"
-#include "server/confinement.h"
+#include "server/awaited.h"
 #include "tenancy/limits.h"
-#include "vpl/render_json.h"
-#include "vpl/render_text.h"
 
 namespace varpulis::server {
 namespace {
 
-constexpr std::chrono::seconds copy_patience{5};  // with the copy of a program of the administration
+using Start = hosting::Worker::Start;
 
-void write_line(telemetry::Log* log, const tenancy::Program& program, std::string_view what, telemetry::LogLevel level = telemetry::LogLevel::info) {
-  if (log != nullptr) log->write(level, "programs", fmt::format("{} {}", program.name, what), {{"pipeline_id", program.id}, {"tenant_id", program.tenant}});
-}
+constexpr std::chrono::seconds copy_patience{5};  // with the copy of a pipeline of the administration
 
 }  // namespace
 
-Programs::Programs(tenancy::Directory& directory, hosting::Host& host, Clock& clock, WorkQueue& work, tenancy::Chance chance)
-    : directory_(directory), host_(host), clock_(clock), work_(work), chance_(std::move(chance)) {}
+Programs::Programs(tenancy::Directory& directory, hosting::Worker& worker, const Compiler& compiler, Clock& clock,
+                   hosting::WorkQueue& work, tenancy::Chance chance)
+    : directory_(directory),
+      worker_(worker),
+      compiler_(compiler),
+      clock_(clock),
+      chance_(std::move(chance)),
+      turns_(work) {}
 
-Programs::Compiled Programs::compile(const std::string& tenant, const std::string& name, const std::string& source) const {
-  engine::CompileOptions options;
-  options.outside = confinement_of(tenant, host_);
-  const engine::Compilation compilation = engine::compile(name + ".vpl", source, host_.catalog(), options);
-  if (compilation.plan) return {.plan = compilation.plan, .mistakes = {}};
-  return {.plan = nullptr,
-          .mistakes = {.message = vpl::render_text(compilation.diagnostics, compilation.sources, {.layout = vpl::TextLayout::check_short}),
-                       .diagnostics = vpl::render_json(compilation.diagnostics, compilation.sources)}};
+hosting::Assignment Programs::assignment_of(const tenancy::Program& program) {
+  return {.id = program.id,
+          .name = program.name,
+          .owner = program.tenant,
+          .number = program.number,
+          .source = program.source};
+}
+
+Error Programs::gone(const std::string& id) {
+  return {ErrorCode::not_found, fmt::format("there is no pipeline '{}'", id)};
+}
+
+void Programs::log(telemetry::Log* to, const tenancy::Program& program, std::string_view what,
+                   telemetry::LogLevel level) {
+  if (to == nullptr) return;
+  to->write(level, "programs", fmt::format("{} {}", program.name, what),
+            {{"pipeline_id", program.id}, {"tenant_id", program.tenant}});
+}
+
+void Programs::log_recovery(telemetry::Log* to, const tenancy::Program& program, const hosting::Recovery& recovery) {
+  for (const std::string& path : recovery.damaged) {
+    log(to, program, fmt::format("has passed over the damaged checkpoint {}", path), telemetry::LogLevel::warn);
+  }
+  log(to, program,
+      fmt::format("has recovered: {} events from its checkpoint, {} from the journal", recovery.saved_events,
+                  recovery.journalled_events));
+}
+
+bool Programs::is_paused(const tenancy::Program& program, const std::optional<hosting::Status>& status) {
+  return program.is_stopped || (status && status->state == hosting::Status::State::paused);
+}
+
+std::string Programs::failure_of(const tenancy::Program& program, const std::optional<hosting::Status>& status) {
+  return status && (program.reason.empty() || status->is_active()) ? status->failure : program.reason;
+}
+
+std::vector<std::string> Programs::take_troubles() {
+  const MutexLock lock(mutex_);
+  return std::exchange(troubles_, {});
+}
+
+void Programs::tell(std::string trouble) {
+  const MutexLock lock(mutex_);
+  troubles_.push_back(std::move(trouble));
 }
 
 Result<void> Programs::check_quota(const std::string& tenant, const plan::Plan& plan) const {
@@ -41,112 +76,136 @@ Result<void> Programs::check_quota(const std::string& tenant, const plan::Plan& 
   return Error(ErrorCode::limit_exceeded, fmt::format("quota exceeded: pipeline has {} streams, max is {}", plan.stages.size(), most));
 }
 
-Result<void> Programs::start_again(const tenancy::Program& program) {
-  Compiled compiled;
-  VARPULIS_CHECK(host_.prepare(program.id, [&] { compiled = compile(program.tenant, program.name, program.source); }));
-  if (!compiled.plan) return Error(ErrorCode::invalid_data, compiled.mistakes.message);
-  VARPULIS_TRY(const std::shared_ptr<hosting::Program> running, host_.start(program.tenant, program.id, program.name, program.number, compiled.plan));
-  if (running->state() == hosting::Program::State::stopped) return Error(ErrorCode::unavailable, running->failure());
-  // Without a share in the program, which would otherwise end on its own thread.
-  running->when_started([log = log_, program, own = running.get()](const Result<void>& started) {
-    if (!started) return;
-    const hosting::Program::Recovered& recovered = own->recovered();
-    for (const std::string& path : recovered.damaged) write_line(log, program, fmt::format("has passed over the damaged checkpoint {}", path), telemetry::LogLevel::warn);
-    write_line(log, program, fmt::format("has recovered: {} events from its checkpoint, {} from the journal", recovered.saved_events, recovered.journalled_events));
-  });
-  return {};
+std::optional<Mistakes> Programs::mistakes_in(const std::string& tenant, const std::string& name,
+                                              const std::string& source) const {
+  Compiler::Compiled compiled = compiler_.compile(tenant, name, source);
+  return compiled.plan ? std::optional<Mistakes>() : std::optional(std::move(compiled.mistakes));
+}
+
+Result<void> Programs::check_connectors(const std::string& tenant, const std::string& name,
+                                        const std::string& source) const {
+  return awaited<Result<void>>(
+      [&](Done done) { worker_.check({.id = {}, .name = name, .owner = tenant, .source = source}, std::move(done)); });
+}
+
+std::string Programs::stored_reason(std::string_view reason) {
+  return std::string(codec::utf8_prefix(reason, tenancy::text_bytes_max));
+}
+
+void Programs::note_reason(const std::string& id, std::string_view reason, std::function<void()> done) {
+  const ProgramPtr program = directory_.program(id);
+  std::string stored = stored_reason(reason);
+  if (!program || program->reason == stored) return done();
+  directory_.apply(tenancy::ChangeProgram{.id = id, .changed_at = program->changed_at, .reason = std::move(stored)},
+                   [this, done = std::move(done)](const Result<void>& noted) {
+                     if (!noted) tell(noted.error().message());
+                     done();
+                   });
+}
+
+void Programs::start(hosting::Assignment program, Start how, hosting::Worker::Done<hosting::Recovery> done) {
+  const auto opened = [done](const Result<void>& result) {
+    if (!result) done(result.error());
+  };
+  worker_.start(std::move(program), how, opened, done);
+}
+
+void Programs::start_again(const std::string& id) {
+  const Turn turn = turns_.try_take(id);
+  const ProgramPtr program = directory_.program(id);
+  std::optional<hosting::Status> status = worker_.status(id);
+  if (!turn || !program || program->is_stopped || (status && status->is_active())) return;
+  const auto started = [to = log_, program](const Result<hosting::Recovery>& recovery) {
+    if (recovery) log_recovery(to, *program, *recovery);
+  };
+  const auto opened = awaited<Result<void>>(
+      [&](Done done) { worker_.start(assignment_of(*program), Start::as_stored, std::move(done), started); });
+  status = worker_.status(id);
+  const std::string reason = !opened ? opened.error().message() : status ? status->failure : std::string();
+  static_cast<void>(awaited<bool>([&](auto done) { note_reason(id, reason, [done] { done(true); }); }));
+  if (!reason.empty()) tell(fmt::format("the pipeline {} ({}) does not run: {}", program->name, id, reason));
 }
 
 void Programs::take_up(const std::string& tenant) {
-  const std::lock_guard lives(lives_);
-  for (const std::shared_ptr<const tenancy::Program>& program : directory_.programs(tenant)) {
+  const MutexLock lives(lives_);
+  for (const ProgramPtr& program : directory_.programs(tenant)) {
     const std::shared_ptr<const tenancy::Tenant> owner = directory_.tenant(program->tenant);
-    if (program->is_stopped || !owner || !owner->is_open(clock_.date()) || host_.find(program->id)) continue;
-    const Result<void> started = start_again(*program);
-    note_reason(program->id, started ? std::string() : started.error().message());
-    if (started) continue;
-    tell(fmt::format("the program {} ({}) does not run: {}", program->name, program->id, started.error().message()));
+    if (owner && owner->is_open(clock_.date()) && !worker_.status(program->id)) start_again(program->id);
   }
-}
-
-void Programs::note_reason(const std::string& id, std::string_view reason) {
-  const std::shared_ptr<const tenancy::Program> program = directory_.program(id);
-  reason = codec::utf8_prefix(reason, tenancy::text_bytes_max);
-  if (!program || program->reason == reason) return;
-  const Result<void> noted = directory_.apply_and_wait(tenancy::ChangeProgram{.id = id, .changed_at = program->changed_at, .reason = std::string(reason)});
-  if (!noted) tell(noted.error().message());
 }
 
 void Programs::retry_after_full_disk() {
   constexpr std::int64_t pause_min = ns_per_s, pause_max = ns_per_minute;
   const std::int64_t now = clock_.now();
+  const MutexLock lives(lives_);
   std::erase_if(retries_, [now](const auto& each) { return now - each.second.at > 10 * pause_max; });
-  const std::lock_guard lives(lives_);
-  for (const std::shared_ptr<hosting::Program>& stopped : host_.programs()) {
-    if (stopped->state() != hosting::Program::State::stopped || !hosting::DiskRoom::is_cause_of(stopped->failure())) continue;
-    const std::shared_ptr<const tenancy::Program> program = directory_.program(stopped->who().id);
-    Retry& retry = retries_[stopped->who().id];
-    if (!program || now < retry.at) continue;
+  for (const hosting::Reported& stopped : worker_.report()) {
+    if (!stopped.status.lacked_disk) continue;
+    Retry& retry = retries_[stopped.id];
+    if (now < retry.at) continue;
     // What it writes may still be more than the room that there is.
     retry.pause = std::clamp(2 * retry.pause, pause_min, pause_max);
     retry.at = now + retry.pause;
-    host_.end(program->id);
-    const Result<void> started = start_again(*program);
-    note_reason(program->id, started ? std::string() : started.error().message());
-    if (!started) tell(fmt::format("the program {} ({}) does not run: {}", program->name, program->id, started.error().message()));
+    start_again(stopped.id);
   }
 }
 
 void Programs::end_closed() {
-  const std::lock_guard lives(lives_);
-  for (const std::shared_ptr<hosting::Program>& running : host_.programs()) {
-    const std::string& id = running->who().id;
-    const std::shared_ptr<const tenancy::Program> program = directory_.program(id);
+  const MutexLock lives(lives_);
+  for (const hosting::Reported& here : worker_.report()) {
+    const ProgramPtr program = directory_.program(here.id);
     const std::shared_ptr<const tenancy::Tenant> tenant = program ? directory_.tenant(program->tenant) : nullptr;
     if (tenant && tenant->is_open(clock_.date())) continue;
-    host_.end(id);
     if (program) {
-      write_line(log_, *program, "was stopped: its tenant is suspended, or its trial is over");
+      static_cast<void>(awaited<bool>([&](auto done) { worker_.end(here.id, [done] { done(true); }); }));
+      log(log_, *program, "was stopped: its tenant is suspended, or its trial is over");
       continue;
     }
-    // It was deployed while its tenant was removed.
-    if (const Result<void> removed = host_.remove(id, running->who().number); !removed) tell(removed.error().message());
+    // It was started while it was removed, or its tenant was. Or its removal waits for a long step, which this need not.
+    worker_.remove(here.id, here.number, [this](const Result<void>& removed) {
+      if (!removed) tell(removed.error().message());
+    });
   }
 }
 
-std::vector<std::string> Programs::take_troubles() {
-  const std::lock_guard lock(mutex_);
-  return std::exchange(troubles_, {});
+void Programs::add(tenancy::Program program, const Plan& plan, bool waits_for_start, Answer done) {
+  const std::string id = program.id;
+  directory_.apply(tenancy::AddProgram{std::move(program)}, [this, id, plan, waits_for_start,
+                                                             done = std::move(done)](const Result<void>& added) {
+    if (!added) return done({.error = added.error()});
+    const ProgramPtr kept = directory_.program(id);
+    const auto end = [this, kept, streams = plan->stages.size(), done](const auto& result) {
+      if (result) return done({.program = kept, .streams = streams});
+      forget(*kept, [done, error = result.error()](const Result<void>& /*removed*/) { done({.error = error}); });
+    };
+    hosting::Assignment version = assignment_of(*kept);
+    version.plan = plan;
+    if (waits_for_start) start(std::move(version), Start::as_stored, end);
+    else worker_.start(std::move(version), Start::as_stored, end, [](const Result<hosting::Recovery>& /*started*/) {});
+  });
 }
 
-void Programs::tell(std::string trouble) {
-  const std::lock_guard lock(mutex_);
-  troubles_.push_back(std::move(trouble));
-}
-
-std::optional<Mistakes> Programs::mistakes_in(const std::string& tenant, const std::string& name, const std::string& source) const {
-  Compiled compiled = compile(tenant, name, source);
-  return compiled.plan ? std::optional<Mistakes>() : std::optional(std::move(compiled.mistakes));
+void Programs::deploy(const std::string& tenant, const std::string& name, const std::string& source, Answer done) {
+  Compiler::Compiled compiled = compiler_.compile(tenant, name, source);
+  if (!compiled.plan) return done({.mistakes = std::move(compiled.mistakes)});
+  if (Result<void> allowed = check_quota(tenant, *compiled.plan); !allowed) return done({.error = allowed.error()});
+  tenancy::Made made =
+      tenancy::make_program({.tenant = tenant, .name = name, .source = source}, clock_.date(), chance_);
+  add(std::move(std::get<tenancy::AddProgram>(made.command).program), compiled.plan, true,
+      [this, turn = turns_.try_take(made.id), done = std::move(done)](Deployed deployed) {
+        if (deployed.program) log(log_, *deployed.program, "was deployed");
+        done(std::move(deployed));
+      });
 }
 
 Programs::Deployed Programs::deploy_copy(tenancy::Program program, Copying copying) {
-  Compiled compiled = compile(program.tenant, program.name, program.source);
-  if (!compiled.plan) return {.program = nullptr, .mistakes = std::move(compiled.mistakes), .error = {}};
-  const std::string id = program.id;
+  Compiler::Compiled compiled = compiler_.compile(program.tenant, program.name, program.source);
+  if (!compiled.plan) return {.mistakes = std::move(compiled.mistakes)};
   program.created_at = program.changed_at = clock_.date();
-  if (const Result<void> added = directory_.apply_and_wait(tenancy::AddProgram{std::move(program)}); !added) return {.program = nullptr, .mistakes = {}, .error = added.error()};
-  const std::shared_ptr<const tenancy::Program> kept = directory_.program(id);
-  const Result<std::shared_ptr<hosting::Program>> started = host_.start(kept->tenant, id, kept->name, kept->number, compiled.plan);
-  Result<void> runs = started ? Result<void>() : started.error();
-  if (runs && copying == Copying::trial) {
-    const auto answer = std::make_shared<std::promise<Result<void>>>();
-    (*started)->when_started([answer](const Result<void>& result) { answer->set_value(result); });
-    runs = answer->get_future().get();
-  }
-  if (runs) write_line(log_, *kept, "was deployed by the administration");
-  if (runs) return {.program = kept, .mistakes = {}, .error = {}};
-  static_cast<void>(forget(*kept));
-  return {.program = nullptr, .mistakes = {}, .error = runs.error()};
+  auto deployed = awaited<Deployed>(
+      [&](Answer done) { add(std::move(program), compiled.plan, copying == Copying::trial, std::move(done)); });
+  if (deployed.program) log(log_, *deployed.program, "was deployed by the administration");
+  return deployed;
 }
 
 Programs::Deployed Programs::reload_copy(const tenancy::Program& program, const std::string& source, Copying copying) {
@@ -155,99 +214,94 @@ Programs::Deployed Programs::reload_copy(const tenancy::Program& program, const 
   std::future<Deployed> deployed = answer->get_future();
   reload(program, source, is_decided, [answer](Deployed result) { answer->set_value(std::move(result)); });
   if (deployed.wait_for(copy_patience) == std::future_status::ready) return deployed.get();
-  if (copying == Copying::for_good) return {.program = nullptr, .mistakes = {}, .error = Error(ErrorCode::unavailable, "it is busy, and takes over when it has time")};
+  if (copying == Copying::for_good)
+    return {.error = Error(ErrorCode::unavailable, "it is busy, and takes over when it has time")};
   if (is_decided->exchange(true)) return deployed.get();
-  return {.program = nullptr, .mistakes = {}, .error = Error(ErrorCode::unavailable, fmt::format("{} is busy with one step: try again", program.name))};
+  return {.error = Error(ErrorCode::unavailable, fmt::format("{} is busy with one step: try again", program.name))};
 }
 
-Result<void> Programs::check_connectors(const std::string& tenant, const std::string& name, const std::string& source) const {
-  const Compiled compiled = compile(tenant, name, source);
-  if (!compiled.plan) return Error(ErrorCode::invalid_data, compiled.mistakes.message);
-  const catalog::PermissionsPtr& permissions = host_.options().permissions;
-  VARPULIS_CHECK(live::Intake::open(*compiled.plan, host_.catalog(), clock_, {.input = {}, .host = {.identity = {}, .permissions = permissions}}));
-  VARPULIS_CHECK(live::SinkPorts::open(*compiled.plan, host_.catalog(), {.show = [](std::string_view) {}, .permissions = permissions}, clock_));
-  return {};
+void Programs::reload(const tenancy::Program& program, const std::string& source,
+                      std::shared_ptr<std::atomic<bool>> is_decided, Answer done) {
+  Compiler::Compiled compiled = compiler_.compile(program.tenant, program.name, source);
+  if (!compiled.plan) return done({.mistakes = std::move(compiled.mistakes)});
+  Result<void> allowed = check_quota(program.tenant, *compiled.plan);
+  if (allowed && program.is_stopped) allowed = check_successor(program, *compiled.plan);
+  if (!allowed) return done({.error = allowed.error()});
+  hosting::Assignment version = assignment_of(program);
+  version.source = source;
+  version.plan = compiled.plan;
+  turns_.take(program.id, [this, version = std::move(version), is_decided = std::move(is_decided),
+                           done = std::move(done)](const Turn& turn) {
+    const auto end = [this, id = version.id, streams = version.plan->stages.size(), turn,
+                      done](const Result<void>& result) {
+      const ProgramPtr now = directory_.program(id);
+      if (!result || !now) return done({.error = result ? gone(id) : result.error()});
+      log(log_, *now, now->is_stopped ? "was reloaded, and stays paused" : "was reloaded");
+      done({.program = now, .streams = streams});
+    };
+    const ProgramPtr before = directory_.program(version.id);
+    if (!before) return end({});
+    if (before->is_stopped) return replace_paused(version, end);
+    const std::optional<hosting::Status> status = worker_.status(version.id);
+    if (status && status->is_active()) return replace_running(version, is_decided, end);
+    if (!is_decided || !is_decided->exchange(true)) replace_stopped(*before, version, end);
+  });
 }
 
-void Programs::deploy(const std::string& tenant, const std::string& name, const std::string& source, std::function<void(Deployed)> done) {
-  Compiled compiled = compile(tenant, name, source);
-  if (!compiled.plan) return done({.program = nullptr, .mistakes = std::move(compiled.mistakes), .error = {}});
-  if (Result<void> allowed = check_quota(tenant, *compiled.plan); !allowed) return done({.program = nullptr, .mistakes = {}, .error = allowed.error()});
-  const tenancy::Made made = tenancy::make_program({.tenant = tenant, .name = name, .source = source}, clock_.date(), chance_);
-  if (const Result<void> added = directory_.apply_and_wait(made.command); !added) return done({.program = nullptr, .mistakes = {}, .error = added.error()});
-  const std::shared_ptr<const tenancy::Program> program = directory_.program(made.id);
-  const Result<std::shared_ptr<hosting::Program>> started = host_.start(tenant, made.id, name, program->number, compiled.plan);
-  const auto end = [this, program, done = std::move(done)](const Result<void>& result) {
-    if (result) write_line(log_, *program, "was deployed");
-    if (result) return done({.program = program, .mistakes = {}, .error = {}});
-    // Not here: this is its own thread, and it ends with it.
-    work_.add([this, program, done, error = result.error()] {
-      static_cast<void>(forget(*program));
-      done({.program = nullptr, .mistakes = {}, .error = error});
+void Programs::replace_running(const hosting::Assignment& version, std::shared_ptr<std::atomic<bool>> is_decided,
+                               Done done) {
+  const auto keep = [this, id = version.id, source = version.source](Done kept) {
+    directory_.apply(tenancy::ChangeProgram{.id = id, .changed_at = clock_.date(), .source = source}, std::move(kept));
+  };
+  if (!is_decided) return worker_.reload(version, keep, std::move(done));
+  // The numbers come once the pipeline has time.
+  worker_.numbers(version.id, [this, version, keep, is_decided = std::move(is_decided),
+                               done = std::move(done)](const Result<hosting::Numbers>& /*numbers*/) {
+    if (!is_decided->exchange(true)) worker_.reload(version, keep, done);
+  });
+}
+
+/// Only a start shows whether the version can run, and it may take events at once. So it is written first, and taken
+/// back if it cannot, together with the reason why the version before does not run.
+void Programs::replace_stopped(const tenancy::Program& before, const hosting::Assignment& version, Done done) {
+  const tenancy::ChangeProgram back{.id = before.id,
+                                    .changed_at = before.changed_at,
+                                    .source = before.source,
+                                    .reason = stored_reason(failure_of(before, worker_.status(before.id)))};
+  const auto started = [this, back, done](const Result<hosting::Recovery>& result) {
+    if (result) return done({});
+    directory_.apply(back, [this, done, error = result.error()](const Result<void>& undone) {
+      if (!undone) tell(fmt::format("a version that cannot run stays stored: {}", undone.error().message()));
+      done(error);
     });
   };
-  if (!started) return end(started.error());
-  (*started)->when_started(end);
+  directory_.apply(
+      tenancy::ChangeProgram{
+          .id = before.id, .changed_at = clock_.date(), .source = version.source, .reason = std::string()},
+      [this, version, started, done](const Result<void>& written) {
+        if (written) start(version, Start::new_attempt, started);
+        else done(written);
+      });
 }
 
-void Programs::reload(const tenancy::Program& program, const std::string& source, std::shared_ptr<std::atomic<bool>> is_decided, std::function<void(Deployed)> done) {
-  const auto fail = [&done](const Error& error) { done({.program = nullptr, .mistakes = {}, .error = error}); };
-  Compiled compiled = compile(program.tenant, program.name, source);
-  if (!compiled.plan) return done({.program = nullptr, .mistakes = std::move(compiled.mistakes), .error = {}});
-  if (const Result<void> allowed = check_quota(program.tenant, *compiled.plan); !allowed) return fail(allowed.error());
-  const std::shared_ptr<hosting::Program> running = host_.find(program.id);
-  if (!running || running->state() == hosting::Program::State::stopped) {
-    if (is_decided) *is_decided = true;
-    return start_anew(program, source, compiled.plan, std::move(done));
-  }
-  running->between_steps([this, running, plan = compiled.plan, id = program.id, source, is_decided, done = std::move(done)] {
-    if (is_decided && is_decided->exchange(true)) return;
-    const auto keep = [&] { return directory_.apply_and_wait(tenancy::ChangeProgram{.id = id, .changed_at = clock_.date(), .source = source}); };
-    const Result<std::vector<plan::StreamChange>> changes = running->reload(plan, keep);
-    if (!changes) return done({.program = nullptr, .mistakes = {}, .error = changes.error()});
-    done(reloaded(id));
+void Programs::forget(const tenancy::Program& program, Done done) {
+  // It takes no turn: a change that never ends must not keep a pipeline. A crash in between leaves an unused folder.
+  directory_.apply(tenancy::RemoveProgram{.id = program.id}, [this, id = program.id, number = program.number,
+                                                              done = std::move(done)](const Result<void>& written) {
+    if (written) worker_.remove(id, number, done);
+    else done(written);
   });
 }
 
-void Programs::start_anew(const tenancy::Program& program, const std::string& source, std::shared_ptr<const plan::Plan> plan, std::function<void(Deployed)> done) {
-  const std::lock_guard lives(lives_);
-  // Unless this version starts, the one that is stored stays, and so does the reason why that does not run.
-  if (const std::shared_ptr<hosting::Program> stopped = host_.find(program.id)) note_reason(program.id, stopped->failure());
-  const std::optional<live::StopNote> crash = host_.forgive(program.id);
-  const auto refuse = [this, id = program.id, crash, done](const Error& error) {
-    if (const Result<void> noted = crash ? host_.blame(id, *crash) : Result<void>(); !noted) tell(noted.error().message());
-    done({.program = nullptr, .mistakes = {}, .error = error});
-  };
-  const Result<std::shared_ptr<hosting::Program>> started = host_.start(program.tenant, program.id, program.name, program.number, std::move(plan), true);
-  if (!started) return refuse(started.error());
-  (*started)->when_started([this, id = program.id, source, refuse, done = std::move(done)](const Result<void>& result) {
-    Result<void> kept = result;
-    if (kept) kept = directory_.apply_and_wait(tenancy::ChangeProgram{.id = id, .changed_at = clock_.date(), .source = source, .is_stopped = false, .reason = std::string()});
-    if (!kept) return refuse(kept.error());
-    done(reloaded(id));
+void Programs::remove(const ProgramPtr& program, Done done) {
+  forget(*program, [this, program, done = std::move(done)](const Result<void>& removed) {
+    if (removed) log(log_, *program, "was removed");
+    done(removed);
   });
 }
 
-std::string Programs::failure_of(const tenancy::Program& program, const hosting::Program* running) {
-  return running != nullptr && (program.reason.empty() || running->state() != hosting::Program::State::stopped) ? running->failure() : program.reason;
-}
-
-Programs::Deployed Programs::reloaded(const std::string& id) const {
-  const std::shared_ptr<const tenancy::Program> program = directory_.program(id);
-  if (program) write_line(log_, *program, "was reloaded");
-  return {.program = program, .mistakes = {}, .error = {}};
-}
-
-Result<void> Programs::remove(const tenancy::Program& program) {
-  VARPULIS_CHECK(forget(program));
-  write_line(log_, program, "was removed");
-  return {};
-}
-
-Result<void> Programs::forget(const tenancy::Program& program) {
-  // First it is forgotten: what a restart finds then is a folder that nobody needs.
-  VARPULIS_CHECK(directory_.apply_and_wait(tenancy::RemoveProgram{.id = program.id}));
-  return host_.remove(program.id, program.number);
+Result<void> Programs::remove(const ProgramPtr& program) {
+  return awaited<Result<void>>([&](Done done) { remove(program, std::move(done)); });
 }
 
 Result<void> Programs::remove_tenant(const std::string& id) {
@@ -255,21 +309,23 @@ Result<void> Programs::remove_tenant(const std::string& id) {
   for (const std::shared_ptr<const tenancy::Tenant>& tenant : directory_.tenants()) {
     if (tenant->id != id && tenancy::family_of(tenant->id) == id) family.push_back(tenant->id);
   }
-  std::vector<std::shared_ptr<const tenancy::Program>> programs;
+  std::vector<ProgramPtr> programs;
   for (const std::string& each : family) {
-    for (std::shared_ptr<const tenancy::Program>& program : directory_.programs(each)) programs.push_back(std::move(program));
+    for (ProgramPtr& program : directory_.programs(each)) programs.push_back(std::move(program));
   }
   VARPULIS_CHECK(directory_.apply_and_wait(tenancy::RemoveTenant{.id = id}));
-  Result<void> done;
-  for (const std::shared_ptr<const tenancy::Program>& program : programs) {
-    if (Result<void> removed = host_.remove(program->id, program->number); !removed) done = std::move(removed);
-    write_line(log_, *program, "was removed with its tenant");
+  Result<void> result;
+  for (const ProgramPtr& program : programs) {
+    auto removed =
+        awaited<Result<void>>([&](Done done) { worker_.remove(program->id, program->number, std::move(done)); });
+    if (!removed) result = std::move(removed);
+    log(log_, *program, "was removed with its tenant");
   }
   end_closed();
   for (const std::string& each : family) {
-    if (Result<void> removed = remove_files_of(each, host_); !removed) done = std::move(removed);
+    if (Result<void> removed = compiler_.remove_files_of(each); !removed) result = std::move(removed);
   }
-  return done;
+  return result;
 }
 
 }  // namespace varpulis::server

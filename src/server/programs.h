@@ -1,102 +1,152 @@
 #pragma once
-// Deploying, changing and removing programs: what is compiled, what is kept, and what runs.
+// Deploying, changing, pausing and removing pipelines. Each change is in the directory before the worker makes it.
 #include <atomic>
 #include <functional>
 #include <map>
-#include <mutex>
+#include <optional>
 #include <string>
 #include <vector>
 
-#include "hosting/host.h"
-#include "server/work_queue.h"
+#include "base/mutex.h"
+#include "hosting/worker.h"
+#include "server/compiler.h"
+#include "server/turns.h"
 #include "telemetry/log.h"
 #include "tenancy/directory.h"
 
 namespace varpulis::server {
 
-/// A program that was refused, with all that is wrong with it.
-struct Mistakes {
-  std::string message;           // the errors, for people
-  std::string diagnostics = {};  // as JSON
-};
-
+/// Functions with `done` compile at most, and call it on any thread; it must not wait. Those that change something and
+/// have no `done` wait for the directory and the worker: they are for the main thread and slow handlers.
 class Programs {
  public:
-  /// All outlive this.
-  Programs(tenancy::Directory& directory, hosting::Host& host, Clock& clock, WorkQueue& work, tenancy::Chance chance);
+  using ProgramPtr = std::shared_ptr<const tenancy::Program>;
+  using Done = std::function<void(Result<void>)>;
 
-  /// Starts what ran when the server ended, or when the tenant was closed; an empty one: of all. Errors stop a program, not the server: they are among
-  /// the troubles.
+  /// All outlive this.
+  Programs(tenancy::Directory& directory, hosting::Worker& worker, const Compiler& compiler, Clock& clock,
+           hosting::WorkQueue& work, tenancy::Chance chance);
+
+  /// Starts what ran when the server ended, or when the tenant was closed; an empty one: of all. Errors stop a
+  /// pipeline, not the server: they are among the troubles.
   void take_up(const std::string& tenant = {});
   /// Ends what runs of tenants that are closed, or gone.
   void end_closed();
-  /// Starts programs again that a write without room has stopped, at growing intervals. Now and then, on one thread, while the disk is not full.
+  /// Starts pipelines again that a write without room has stopped, at growing intervals. Now and then, while the disk
+  /// is not full.
   void retry_after_full_disk();
   /// What went wrong since the last call, a sentence each.
   [[nodiscard]] std::vector<std::string> take_troubles();
 
   struct Deployed {
-    std::shared_ptr<const tenancy::Program> program;  // null: it was not
-    std::optional<Mistakes> mistakes;
-    std::optional<Error> error;
+    ProgramPtr program = nullptr;  // null: it was not
+    std::optional<Mistakes> mistakes = {};
+    std::optional<Error> error = {};
+    std::size_t streams = 0;
   };
+  using Answer = std::function<void(Deployed)>;
   /// What is wrong with a program; nothing: all is well. It is not deployed.
-  [[nodiscard]] std::optional<Mistakes> mistakes_in(const std::string& tenant, const std::string& name, const std::string& source) const;
-  /// `done` is called when it takes events, on any thread.
-  void deploy(const std::string& tenant, const std::string& name, const std::string& source, std::function<void(Deployed)> done);
-  /// Another version takes over, with all of the state that still has a meaning. One that cannot be opened is refused as by deploy(), and the
-  /// version before stays as it is.
-  void reload(const tenancy::Program& program, const std::string& source, std::function<void(Deployed)> done) { reload(program, source, nullptr, std::move(done)); }
-  /// The same for copies of a program of the administration, whose ids are given; these wait for the answer. A trial is no more than that: unless
+  [[nodiscard]] std::optional<Mistakes> mistakes_in(const std::string& tenant, const std::string& name,
+                                                    const std::string& source) const;
+  /// `done` is called when it takes events.
+  void deploy(const std::string& tenant, const std::string& name, const std::string& source, Answer done);
+  /// Another version takes over, with all of the state that still has a meaning. One that cannot be opened is refused
+  /// as by deploy(), and the version before stays as it is. A paused pipeline stays paused, and resumes with it.
+  void reload(const tenancy::Program& program, const std::string& source, Answer done) {
+    reload(program, source, nullptr, std::move(done));
+  }
+  /// The same for copies of a pipeline of the administration, whose ids are given. A trial is no more than that: unless
   /// the version runs when the call returns, it never does.
   enum class Copying : std::uint8_t { trial, for_good };
   [[nodiscard]] Deployed deploy_copy(tenancy::Program program, Copying copying);
   [[nodiscard]] Deployed reload_copy(const tenancy::Program& program, const std::string& source, Copying copying);
-  /// Whether the connectors of a program can be opened, as far as that is known without starting them. The text has no mistakes.
-  [[nodiscard]] Result<void> check_connectors(const std::string& tenant, const std::string& name, const std::string& source) const;
-  [[nodiscard]] Result<void> remove(const tenancy::Program& program);
-  /// With its sub-tenants, its programs, its files and all that the programs have kept.
+  /// Whether the connectors of a program can be opened, as far as that is known without starting them.
+  [[nodiscard]] Result<void> check_connectors(const std::string& tenant, const std::string& name,
+                                              const std::string& source) const;
+  void remove(const ProgramPtr& program, Done done);
+  [[nodiscard]] Result<void> remove(const ProgramPtr& program);
+  /// With its sub-tenants, its pipelines, its files and all that the pipelines have kept.
   [[nodiscard]] Result<void> remove_tenant(const std::string& id);
 
-  /// Why the stored version of a program does not run; empty: it does, or nothing is wrong with it. `running`: what the host has of it, or null.
-  [[nodiscard]] static std::string failure_of(const tenancy::Program& program, const hosting::Program* running);
+  // programs_pause.cpp
+  /// `done` is called when its last checkpoint is saved and its connectors are closed. The worker keeps state.
+  void pause(const std::string& id, Done done);
+  /// A pipeline that is paused, or has stopped, goes on from its state. Errors: those of a start; it is not paused then,
+  /// but has stopped with that reason.
+  void resume(const std::string& id, Done done);
+  /// Answers calls of resume() whose pipeline is slow to start: it has a backlog, or waits for a sink. Now and then.
+  void answer_slow_resumes();
 
-  /// From now on the log has a line when a program is deployed, reloaded, recovered, ended or removed. It outlives the programs. Before take_up().
+  /// `status`: what the worker says of it.
+  [[nodiscard]] static bool is_paused(const tenancy::Program& program, const std::optional<hosting::Status>& status);
+  /// Why the stored version of a pipeline does not run; empty: it does, or nothing is wrong with it.
+  [[nodiscard]] static std::string failure_of(const tenancy::Program& program,
+                                              const std::optional<hosting::Status>& status);
+
+  /// From now on the log has a line for each change of a pipeline. It outlives the worker. Before take_up().
   void log_to(telemetry::Log& log) { log_ = &log; }
   /// For take_troubles().
   void tell(std::string trouble);
 
  private:
-  [[nodiscard]] Deployed reloaded(const std::string& id) const;
-  /// As remove(), of one that never ran.
-  [[nodiscard]] Result<void> forget(const tenancy::Program& program);
-  /// `is_decided` is set by who comes first: the program, which then takes the version, or the caller, which has waited long enough. May be null.
-  void reload(const tenancy::Program& program, const std::string& source, std::shared_ptr<std::atomic<bool>> is_decided, std::function<void(Deployed)> done);
-  /// Keeps why a program does not run, for the API; empty: it does.
-  void note_reason(const std::string& id, std::string_view reason);
-  /// A version of a program that has stopped takes its place.
-  void start_anew(const tenancy::Program& program, const std::string& source, std::shared_ptr<const plan::Plan> plan, std::function<void(Deployed)> done);
-  struct Compiled {
-    std::shared_ptr<const plan::Plan> plan;  // null: it has mistakes
-    Mistakes mistakes;
-  };
-  [[nodiscard]] Compiled compile(const std::string& tenant, const std::string& name, const std::string& source) const;
-  [[nodiscard]] Result<void> start_again(const tenancy::Program& program);
+  using Turn = Turns::Turn;
+  using Plan = std::shared_ptr<const plan::Plan>;
+
+  [[nodiscard]] static hosting::Assignment assignment_of(const tenancy::Program& program);
+  [[nodiscard]] static Error gone(const std::string& id);
+  static void log(telemetry::Log* to, const tenancy::Program& program, std::string_view what,
+                  telemetry::LogLevel level = telemetry::LogLevel::info);
+  static void log_recovery(telemetry::Log* to, const tenancy::Program& program, const hosting::Recovery& recovery);
+
   [[nodiscard]] Result<void> check_quota(const std::string& tenant, const plan::Plan& plan) const;
+  /// `done` is called once: when the pipeline takes events, or cannot.
+  void start(hosting::Assignment program, hosting::Worker::Start how, hosting::Worker::Done<hosting::Recovery> done);
+  /// Starts it as it is stored, unless it runs, is paused, or is being changed.
+  void start_again(const std::string& id) VARPULIS_REQUIRES(lives_);
+  /// Writes a new pipeline, starts it, and removes it again if that fails.
+  void add(tenancy::Program program, const Plan& plan, bool waits_for_start, Answer done);
+  /// As remove(), without a line in the log.
+  void forget(const tenancy::Program& program, Done done);
+  /// Keeps why a pipeline does not run, for the API; empty: it does.
+  void note_reason(const std::string& id, std::string_view reason, std::function<void()> done);
+  [[nodiscard]] static std::string stored_reason(std::string_view reason);
+
+  /// `is_decided` is set by the first of two: the pipeline, which then takes the version, or the caller, which has
+  /// waited long enough. May be null.
+  void reload(const tenancy::Program& program, const std::string& source, std::shared_ptr<std::atomic<bool>> is_decided,
+              Answer done);
+  // With the turn of the pipeline.
+  void replace_running(const hosting::Assignment& version, std::shared_ptr<std::atomic<bool>> is_decided, Done done);
+  void replace_stopped(const tenancy::Program& before, const hosting::Assignment& version, Done done);
+  void replace_paused(const hosting::Assignment& version, Done done);
+  /// Errors: the state of a paused pipeline would mean nothing to this version.
+  [[nodiscard]] Result<void> check_successor(const tenancy::Program& paused, const plan::Plan& next) const;
+  void start_resumed(const ProgramPtr& program, const Turn& turn, Done done);
+  void answer_resume(std::uint64_t number, const Result<void>& result);
 
   tenancy::Directory& directory_;
-  hosting::Host& host_;
+  hosting::Worker& worker_;
+  const Compiler& compiler_;
   Clock& clock_;
-  WorkQueue& work_;
   tenancy::Chance chance_;
   telemetry::Log* log_ = nullptr;
-  std::mutex lives_;  // held by who ends or starts programs that had stopped, or those of whole tenants
-  std::mutex mutex_;
-  std::vector<std::string> troubles_;
+  Turns turns_;
+
+  Mutex lives_;  // held while the server itself starts or ends pipelines; taken before mutex_
   struct Retry {
     std::int64_t at = 0, pause = 0;
   };
-  std::map<std::string, Retry> retries_;  // by id of the program
+  std::map<std::string, Retry> retries_ VARPULIS_GUARDED_BY(lives_);  // by id of the pipeline
+
+  Mutex mutex_;
+  std::vector<std::string> troubles_ VARPULIS_GUARDED_BY(mutex_);
+  struct Resume {
+    std::optional<std::int64_t> opened_at;  // Clock::now()
+    Turn turn;
+    Done done;
+  };
+  std::map<std::uint64_t, Resume> resumes_ VARPULIS_GUARDED_BY(mutex_);  // that are not answered yet
+  std::uint64_t last_resume_ VARPULIS_GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace varpulis::server

@@ -20,12 +20,12 @@ tenancy::Quota quota_of(const tenancy::Directory& directory, std::string_view te
 }  // namespace
 
 tenancy::Quota CurrentTiers::quota_of(std::string_view tier) const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return tiers_.quota_of(tier);
 }
 
 void CurrentTiers::change(tenancy::Tiers tiers) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   tiers_ = std::move(tiers);
 }
 
@@ -62,10 +62,10 @@ std::optional<std::string> Quotas::take(const Call& call, std::uint64_t events) 
   return answer.warning.empty() ? std::string() : fmt::format("X-Usage-Warning: {}\r\n", answer.warning);
 }
 
-hosting::Allowance Quotas::allow(const std::string& tenant, std::uint64_t events) {
+Quotas::Allowance Quotas::allow(const std::string& tenant, std::uint64_t events) {
   const tenancy::Admission admission = meter_.count(tenancy::family_of(tenant), events, moment());
   const tenancy::Quota quota = quota_of(directory_, tenancy::family_of(tenant));
-  hosting::Allowance allowance{.wait_ns = std::min(admission.wait_ns, ask_interval)};
+  Allowance allowance{.wait_ns = std::min(admission.wait_ns, ask_interval)};
   // Small steps: whoever hands events over to the same program does not wait for long.
   if (quota.events_per_second_max != 0) allowance.events_max = std::max<std::uint64_t>(quota.events_per_second_max / 10, 1);
   if (admission.answer == Admitted::too_fast) {

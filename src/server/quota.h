@@ -1,12 +1,11 @@
 #pragma once
 // How many events tenants take in, wherever those come from, and what is said to who sends too many.
-#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
 
 #include "base/clock.h"
-#include "hosting/program.h"
+#include "base/mutex.h"
 #include "server/call.h"
 #include "tenancy/meter.h"
 #include "tenancy/tiers.h"
@@ -21,8 +20,8 @@ class CurrentTiers {
   void change(tenancy::Tiers tiers);
 
  private:
-  mutable std::mutex mutex_;
-  tenancy::Tiers tiers_;
+  mutable Mutex mutex_;
+  tenancy::Tiers tiers_ VARPULIS_GUARDED_BY(mutex_);
 };
 
 /// An event counts once for each program that takes it, and for sub-tenants together with their tenant. Any thread.
@@ -44,8 +43,14 @@ class Quotas {
   [[nodiscard]] Answer take(std::string_view tenant, std::uint64_t events);
   /// The same for a request. Gives further headers of its answer; nothing: it was refused.
   [[nodiscard]] std::optional<std::string> take(const Call& call, std::uint64_t events);
-  /// For hosting::Host::Options: events of connectors, which can wait.
-  [[nodiscard]] hosting::Allowance allow(const std::string& tenant, std::uint64_t events);
+  /// Whether a pipeline may take more from its connectors.
+  struct Allowance {
+    std::int64_t wait_ns = 0;           // then it asks again; 0: it may go on
+    std::size_t events_max = SIZE_MAX;  // in its next step
+    std::string why = {};               // it waits: a sentence for its notes
+  };
+  /// Counts events of connectors, which can wait.
+  [[nodiscard]] Allowance allow(const std::string& tenant, std::uint64_t events);
 
   [[nodiscard]] std::uint64_t events_of_month(std::string_view tenant) const { return meter_.usage(tenancy::family_of(tenant), clock_.date()); }
   /// Saves what was counted. Now and then, and at the end.

@@ -67,7 +67,7 @@ std::unique_ptr<RequestReports::Report> RequestReports::begin(const net::HttpReq
 void RequestReports::end(Report& report, int status) {
   const double seconds = static_cast<double>(clock_.now() - report.begun) / static_cast<double>(ns_per_s);
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     counts_.add(report.route, report.method, status, seconds);
   }
   const bool is_probe = report.route == "/ready" || report.route.starts_with("/health");
@@ -82,7 +82,7 @@ void RequestReports::end(Report& report, int status) {
 }
 
 telemetry::RequestCounts RequestReports::counts() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return counts_;
 }
 

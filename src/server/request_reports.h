@@ -2,11 +2,11 @@
 // What is told of each request: a line of the log, a span of its trace, numbers for metrics.
 #include <atomic>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <string_view>
 
 #include "base/clock.h"
+#include "base/mutex.h"
 #include "net/http_server.h"
 #include "telemetry/log.h"
 #include "telemetry/request_counts.h"
@@ -49,8 +49,8 @@ class RequestReports {
   std::atomic<std::uint64_t> last_ = 0;
   telemetry::Log* log_ = nullptr;
   telemetry::Tracer* tracer_ = nullptr;
-  mutable std::mutex mutex_;
-  telemetry::RequestCounts counts_;
+  mutable Mutex mutex_;
+  telemetry::RequestCounts counts_ VARPULIS_GUARDED_BY(mutex_);
 };
 
 }  // namespace varpulis::server

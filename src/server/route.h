@@ -36,6 +36,7 @@ struct Route {
   /// Answers the call, now or later. Once.
   void (*handle)(Services& services, const CallPtr& call);
   std::string_view action = {};  // what the audit log calls it; empty: it changes nothing that lasts
+  bool makes_room = false;       // so it is taken although disk or memory are short
 };
 
 /// In the order of the reference.

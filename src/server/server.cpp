@@ -44,9 +44,10 @@ std::uint64_t announced_bytes(const net::HttpRequest& request, const Route& rout
 /// Events and programs are refused before their bodies are read and before they count for a quota. Removals go on: they make room.
 std::optional<net::HttpAnswer> check_room(const Services& services, const Route& route) {
   const bool brings_work = route.method == "POST" && (route.right == tenancy::Right::inject || route.right == tenancy::Right::deploy);
-  if (!brings_work) return std::nullopt;
-  if (services.is_disk_full()) return refusal(503, "disk_full", hosting::DiskRoom::refusal().message(), "Retry-After: 5\r\n");
-  if (services.host.memory().is_short()) return refusal(503, "out_of_memory", hosting::MemoryBudget::refusal().message(), "Retry-After: 1\r\n");
+  if (!brings_work || route.makes_room) return std::nullopt;
+  const hosting::Shortage shortage = services.worker.shortage();
+  if (shortage.disk) return refusal(503, "disk_full", shortage.disk->message(), "Retry-After: 5\r\n");
+  if (shortage.memory) return refusal(503, "out_of_memory", shortage.memory->message(), "Retry-After: 1\r\n");
   return std::nullopt;
 }
 
@@ -84,13 +85,14 @@ Result<std::unique_ptr<Server>> Server::open(net::Loop& loop, Services& services
 }
 
 Server::~Server() {
-  services_.work.drain();
-  services_.probing.drain();
-  services_.errands.drain();
+  services_.drain();
   if (services_.playground != nullptr) services_.playground->close();
   services_.work.drain();  // for what those have left to the audit log
   std::vector<std::uint64_t> open;
-  for (const auto& [number, stream] : streams_) open.push_back(number);
+  {
+    const MutexLock lock(mutex_);
+    for (const auto& [number, stream] : streams_) open.push_back(number);
+  }
   for (const std::uint64_t number : open) gone(number);
   http_.reset();
 }
@@ -245,7 +247,7 @@ void Server::handle(std::uint64_t number, net::HttpRequest&& request) {
 void Server::gone(std::uint64_t number) {
   std::function<void()> gone;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     const auto stream = streams_.find(number);
     if (stream == streams_.end()) return;
     gone = std::move(stream->second.gone);
@@ -258,7 +260,7 @@ void Server::gone(std::uint64_t number) {
 void Server::message(std::uint64_t number, std::string_view text) {
   std::function<void(std::string_view)> heard;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     const auto stream = streams_.find(number);
     if (stream != streams_.end()) heard = stream->second.heard;
   }
@@ -267,7 +269,7 @@ void Server::message(std::uint64_t number, std::string_view text) {
 
 void Server::open_socket(const Call& call, std::string headers, std::function<void(std::string_view text)> heard, std::function<void()> gone) {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     streams_[call.number] = {.caller = call.caller, .queued = 0, .gone = std::move(gone), .heard = std::move(heard)};
   }
   ++services_.sockets;
@@ -299,7 +301,7 @@ void Server::send_answer(std::uint64_t number, net::HttpAnswer answer) {
 void Server::begin(const Call& call, net::HttpAnswer head, std::function<void()> gone) {
   report(call, head.status);
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     streams_[call.number] = {.caller = call.caller, .queued = 0, .gone = std::move(gone)};
   }
   loop_.post([this, number = call.number, head = std::move(head)] { http_->begin(number, head); });
@@ -307,20 +309,20 @@ void Server::begin(const Call& call, net::HttpAnswer head, std::function<void()>
 
 bool Server::send(std::uint64_t number, std::string bytes) {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     const auto stream = streams_.find(number);
     if (stream == streams_.end() || stream->second.queued > stream_bytes_max) return false;
     stream->second.queued += bytes.size();
   }
   loop_.post([this, number, bytes = std::move(bytes)] {
     const bool is_socket = [&] {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       const auto stream = streams_.find(number);
       return stream != streams_.end() && stream->second.heard;
     }();
     if (is_socket) http_->send_message(number, bytes);
     else http_->send(number, bytes);
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     const auto stream = streams_.find(number);
     if (stream != streams_.end()) stream->second.queued = http_->unsent(number);
   });
@@ -350,7 +352,7 @@ void Server::end_outdated() {
     const std::shared_ptr<const tenancy::Key> key = services_.directory.key(caller.key_id);
     return key && key->revoked_at == 0 && (key->expires_at == 0 || now < key->expires_at);
   };
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (const auto& [number, stream] : streams_) {
     if (!is_valid(stream.caller)) end(number, 1008, "the key is not valid any more");
   }
@@ -361,7 +363,7 @@ bool Server::finish(std::chrono::milliseconds limit) {
     http_->stop_accepting();
     std::vector<std::uint64_t> open;
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       for (const auto& [number, stream] : streams_) open.push_back(number);
     }
     for (const std::uint64_t number : open) end(number);

@@ -2,10 +2,10 @@
 // The server: requests come in, are checked by the table of routes, and go to their handlers.
 #include <atomic>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <unordered_map>
 
+#include "base/mutex.h"
 #include "net/http_server.h"
 #include "net/ip_address.h"
 #include "net/loop.h"
@@ -97,8 +97,8 @@ class Server final : net::HttpHandler, Client {
   Options options_;
   RequestLimits limits_;  // of the network thread, as are the settings
   ConnectionShares shares_;  // likewise; outlives the connections
-  std::mutex mutex_;
-  std::unordered_map<std::uint64_t, Stream> streams_;
+  Mutex mutex_;
+  std::unordered_map<std::uint64_t, Stream> streams_ VARPULIS_GUARDED_BY(mutex_);
   std::unique_ptr<net::HttpServer> http_;
 };
 

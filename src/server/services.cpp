@@ -23,21 +23,34 @@ void Services::load_file(const std::string& tenant, const std::string& path, std
   const Result<std::string> source = read_file(*inside);
   if (!source) return done(denied);  // the same whether it is there or not
   const std::string name = std::filesystem::path(path).stem().string();
-  const auto finish = [this, done = std::move(done)](const Programs::Deployed& deployed) {
+  const auto finish = [done = std::move(done)](const Programs::Deployed& deployed) {
     if (deployed.mistakes) return done(Error(ErrorCode::invalid_data, deployed.mistakes->message));
     if (!deployed.program) return done(*deployed.error);
-    const std::shared_ptr<hosting::Program> running = host.find(deployed.program->id);
-    done(running ? running->stream_names().size() : 0);
+    done(deployed.streams);
   };
-  const std::vector<std::shared_ptr<const tenancy::Program>> all = directory.programs(tenant);
-  const auto known = std::ranges::find_if(all, [&](const auto& program) { return program->name == name && !tenancy::is_copy(program->id); });
+  const std::vector<std::shared_ptr<const tenancy::Program>> all = directory.programs_named(tenant, name);
+  const auto known = std::ranges::find_if(all, [](const auto& program) { return !tenancy::is_copy(program->id); });
   if (known == all.end()) programs.deploy(tenant, name, *source, finish);
   else programs.reload(**known, *source, finish);
 }
 
+void Services::change(const CallPtr& call, tenancy::Command command, std::function<void()> then) {
+  directory.apply(std::move(command), [call, then = std::move(then)](const Result<void>& written) {
+    if (written) then();
+    else call->refuse(written.error());
+  });
+}
+
+void Services::drain() {
+  // Each of them gives work to the others.
+  const auto all_work = [this] { return work.drain() + probing.drain() + directory.drain() + worker.drain(); };
+  for (std::uint64_t before = 0, now = all_work(); now != before; now = all_work()) before = now;
+}
+
 std::vector<std::string> Services::look_after() {
   constexpr std::int64_t look_interval = ns_per_s, save_interval = 10 * ns_per_s, telling_interval = 10 * ns_per_s;
-  std::vector<std::string> news = host.look_after();
+  std::vector<std::string> news;
+  programs.answer_slow_resumes();
   const std::int64_t now = clock.now();
   if (now - looked_at_ < look_interval) return news;
   looked_at_ = now;

@@ -2,20 +2,19 @@
 // What handlers work with.
 #include <atomic>
 
-#include "hosting/host.h"
+#include "hosting/work_queue.h"
+#include "hosting/worker.h"
 #include "server/audit.h"
 #include "server/component_health.h"
 #include "server/connection_shares.h"
 #include "server/global_programs.h"
 #include "server/known_numbers.h"
-#include "server/letter_counts.h"
 #include "server/measurements.h"
 #include "server/programs.h"
 #include "server/quota.h"
 #include "server/request_reports.h"
 #include "server/sign_in.h"
 #include "server/sign_in_providers.h"
-#include "server/work_queue.h"
 #include "tenancy/directory.h"
 
 namespace varpulis::server {
@@ -25,37 +24,42 @@ class Playground;
 class Services {
  public:
   /// All outlive this.
-  Services(tenancy::Directory& given_directory, hosting::Host& given_host, Clock& given_clock, Quotas& given_quotas, const tenancy::Chance& given_chance)
+  Services(tenancy::Directory& given_directory, hosting::Worker& given_worker, const Compiler& compiler,
+           Clock& given_clock, Quotas& given_quotas, const tenancy::Chance& given_chance)
       : directory(given_directory),
-        host(given_host),
+        worker(given_worker),
         clock(given_clock),
         quotas(given_quotas),
         chance(given_chance),
-        programs(given_directory, given_host, given_clock, work, given_chance),
-        global_programs(given_directory, given_host, given_clock, programs, given_chance),
+        programs(given_directory, given_worker, compiler, given_clock, work, given_chance),
+        global_programs(given_directory, given_worker, given_clock, programs, given_chance),
         reports(given_clock, random_word(given_chance)),
         started_at(clock.now()) {}
 
   /// Deploys the file of that name in `files`, in place of what ran by its name. `done` gets the number of its streams.
   void load_file(const std::string& tenant, const std::string& path, std::function<void(const Result<std::size_t>&)> done);
 
-  [[nodiscard]] bool is_disk_full() const { return host.disk_room() != nullptr && host.disk_room()->is_full(); }
+  [[nodiscard]] bool is_disk_full() const { return worker.shortage().disk.has_value(); }
+
+  /// Writes a change for a call: refuses the call if that fails, else calls `then`, which must not wait.
+  void change(const CallPtr& call, tenancy::Command command, std::function<void()> then);
+  /// Waits until nothing is being done for a request any more, but by programs.
+  void drain();
 
   /// Does what is due by the clock. Now and then, on one thread. Gives sentences for whoever looks after the server.
   [[nodiscard]] std::vector<std::string> look_after();
 
   tenancy::Directory& directory;
-  hosting::Host& host;
+  hosting::Worker& worker;
   Clock& clock;
   Quotas& quotas;
   const tenancy::Chance chance;
-  WorkQueue work{2};
-  WorkQueue probing{1};  // whoever wants to know whether the server lives does not wait until it has time
+  hosting::WorkQueue work{2};
+  hosting::WorkQueue probing{1};  // whoever wants to know whether the server lives does not wait until it has time
   Audit audit{work, clock};
   Programs programs;
   GlobalPrograms global_programs;
-  KnownNumbers numbers{clock};
-  LetterCounts letter_counts;
+  KnownNumbers numbers{worker, clock};
   ComponentHealth health;
   RequestReports reports;
   TenantRates tenant_rates;
@@ -75,7 +79,6 @@ class Services {
   std::string own_tenant;               // the one that every start makes sure of
   std::string own_key;                  // its key that the server was started with; empty: there is none
   bool is_for_this_machine = false;     // nobody needs a key, and nobody else is served
-  WorkQueue errands{2};                 // for what waits for others than us, so that nobody else has to
   std::atomic<bool> has_started = false;  // recovery has ended
   std::atomic<bool> is_ready = false;  // programs take events, though some may still recover, and it does not stop yet
 

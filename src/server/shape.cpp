@@ -146,40 +146,78 @@ const std::vector<NamedShape>& named_shapes() {
   static const std::vector<NamedShape> shapes = {
       {"Pipeline",
        R"({id: text, name: text, status: text, source: text, uptime_secs: int, scope_level: "own" | "global", read_only: bool, global_template_id?: text})",
-       "A deployed program. `status` is running, stopped, or `error: ` and why. One of the administration, which runs for all tenants, has the scope `global`."},
-      {"GlobalPipeline", "{id: text, name: text, status: text, vpl_source: text, created_at: time, updated_at: time}", "A program that runs for all tenants. `status` is `running`, or `error: ` and why it does not for a tenant."},
+       "A program that the server runs under a name and an id. `status` is running, paused, stopped, or `error: ` and "
+       "why. One of the administration, which runs for all tenants, has the scope `global`."},
+      {"GlobalPipeline", "{id: text, name: text, status: text, vpl_source: text, created_at: time, updated_at: time}",
+       "A pipeline that runs for all tenants. `status` is `running`, or `error: ` and why it does not for a tenant."},
       {"PlaygroundDiagnostic",
-       "{severity: text, message: text, hint?: text, code: text, start_line: int, start_col: int, end_line: int, end_col: int}",
+       "{severity: text, message: text, hint?: text, code: text, start_line: int, start_col: int, end_line: int, "
+       "end_col: int}",
        "What is wrong with a program, and where."},
-      {"PlaygroundExample", "{id: text, name: text, description: text, category: text, vpl?: text, events?: text}", "A program to begin with."},
-      {"Event", "{event_type: text, fields?: any, timestamp?: any}", "An event; its fields stand in `fields`, or beside its type."},
-      {"OutputEvent", "{event_type: text, timestamp: time, fields: any}", "A result. Its fields stand in `fields`, and once more beside its type."},
-      {"Checkpoint", "{version?: int, state: text}", "What a program knows, for another one or for later."},
+      {"PlaygroundExample", "{id: text, name: text, description: text, category: text, vpl?: text, events?: text}",
+       "A program to begin with."},
+      {"Event", "{event_type: text, fields?: any, timestamp?: any}",
+       "An event; its fields stand in `fields`, or beside its type."},
+      {"OutputEvent", "{event_type: text, timestamp: time, fields: any}",
+       "A result. Its fields stand in `fields`, and once more beside its type."},
+      {"Checkpoint", "{version?: int, state: text}", "What a pipeline knows, for another one or for later."},
       {"Sums",
-       "{events: int, results: int, open_matches: int, waiting_events: int, waiting_rows: int, refused_rows: int, bad_records: int, dead_letters: int}",
-       "Since the start, and at the moment: `waiting_events` were not read yet, `waiting_rows` are on their way to connectors. `refused_rows` never arrive, and `bad_records` were no "
+       "{events: int, results: int, open_matches: int, waiting_events: int, waiting_rows: int, refused_rows: int, "
+       "bad_records: int, dead_letters: int}",
+       "Since the start, and at the moment: `waiting_events` were not read yet, `waiting_rows` are on their way to "
+       "connectors. `refused_rows` never arrive, and `bad_records` were no "
        "events. `dead_letters` are those of both, also of earlier runs, that were not sent again or dropped since."},
-      {"Alert", "{stream: text, timestamp: time, message: text, fields?: any}", "What `.alert` said, with the fields of the result that it tells of, where they are known."},
+      {"Alert", "{stream: text, timestamp: time, message: text, fields?: any}",
+       "What `.alert` said, with the fields of the result that it tells of, where they are known."},
       {"ProgramOverview",
-       R"({id: text, name: text, health: "failed" | "late" | "starting" | "silent" | "fine" | "stopped", status: text, sums: Sums, numbers_of?: time, event_time?: time, )"
+       R"({id: text, name: text, health: "failed" | "late" | "starting" | "silent" | "fine" | "paused" | "stopped", status: text, sums: Sums, numbers_of?: time, event_time?: time, )"
        "held_back?: {stream: text, by: text, time?: time}, alerts: [Alert], results: [any]}",
-       "How a program is, in a sentence and in numbers. `numbers_of` is old where it is busy. `event_time` is how far its time has come; `held_back` names the stream that is furthest "
+       "How a pipeline is, in a sentence and in numbers. `numbers_of` is old where it is busy. `event_time` is how far "
+       "its time has come; `held_back` names the stream that is furthest "
        "behind, and which name it waits for. The latest alerts and results come first."},
       {"DeadLetter",
        R"({id: text, timestamp?: time, kind: "refused" | "unreadable", connector: text, from?: any, line?: int, offset?: int, error: text, event?: any, record?: text, record_base64?: text, truncated?: bool, record_bytes?: int})",
-       "What a program could not read, or a connector never takes. `from` says where a message came from, such as its topic, partition and offset. `event` is the record where that is a JSON object; of long ones the beginning is shown, with `truncated`."},
-      {"User", "{id: text, username: text, display_name: text, email: text, role: text, org_id: text, disabled: bool, created_at: time}", "Somebody who signs in. `role` is viewer, operator or admin; `org_id` the tenant."},
-      {"Quota", "{max_pipelines: int, max_events_per_second: int, max_streams_per_pipeline: int, max_events_per_month: int}", "What a tenant may use; 0 is no limit."},
-      {"QuotaChange", "{max_pipelines?: count, max_events_per_second?: count, max_streams_per_pipeline?: count, max_events_per_month?: count}", "Limits that change; the others stay."},
-      {"Tenant", "{id: text, name: text, api_key: text, quota: Quota, tier: text, status: text, usage?: any, pipeline_count?: int}", "Whom the server serves. All of `api_key` is shown once."},
-      {"Organisation", "{id: text, name: text, tier: text, status: text, trial_expires_at?: time, pipeline_limit: int, events_per_second_limit: int, monthly_event_limit: int, created_at: time, api_key?: text}", "The same, as its administrators see it. `api_key` is shown once."},
-      {"TenantUsage", "{tenant_id: text, name: text, tier: text, events_this_month: int, monthly_event_limit: int, active_pipelines: int}", "What a tenant has used."},
-      {"ApiKey", "{id: text, name: text, key_prefix: text, scopes: text, created_at: time, expires_at?: time, revoked_at?: time, api_key?: text}", "A key. `api_key` is all of it, shown once."},
-      {"Member", "{id: text, user_id: text, username: text, email: text, role: text, disabled: bool, created_at: time}", "Somebody who belongs to a tenant."},
-      {"AuditEntry", "{timestamp: time, actor: text, action: text, target: text, outcome: text, tenant?: text, detail?: text, ip?: text, key_id?: text, request_id?: text}", "What somebody did. `outcome` is success, failure or denied."},
+       "What a pipeline could not read, or a connector never takes. `from` says where a message came from, such as its "
+       "topic, partition and offset. `event` is the record where that is a JSON object; of long ones the beginning is "
+       "shown, with `truncated`."},
+      {"User",
+       "{id: text, username: text, display_name: text, email: text, role: text, org_id: text, disabled: bool, "
+       "created_at: time}",
+       "Somebody who signs in. `role` is viewer, operator or admin; `org_id` the tenant."},
+      {"Quota",
+       "{max_pipelines: int, max_events_per_second: int, max_streams_per_pipeline: int, max_events_per_month: int}",
+       "What a tenant may use; 0 is no limit."},
+      {"QuotaChange",
+       "{max_pipelines?: count, max_events_per_second?: count, max_streams_per_pipeline?: count, "
+       "max_events_per_month?: count}",
+       "Limits that change; the others stay."},
+      {"Tenant",
+       "{id: text, name: text, api_key: text, quota: Quota, tier: text, status: text, usage?: any, pipeline_count?: "
+       "int}",
+       "Whom the server serves. All of `api_key` is shown once."},
+      {"Organisation",
+       "{id: text, name: text, tier: text, status: text, trial_expires_at?: time, pipeline_limit: int, "
+       "events_per_second_limit: int, monthly_event_limit: int, created_at: time, api_key?: text}",
+       "The same, as its administrators see it. `api_key` is shown once."},
+      {"TenantUsage",
+       "{tenant_id: text, name: text, tier: text, events_this_month: int, monthly_event_limit: int, active_pipelines: "
+       "int}",
+       "What a tenant has used."},
+      {"ApiKey",
+       "{id: text, name: text, key_prefix: text, scopes: text, created_at: time, expires_at?: time, revoked_at?: time, "
+       "api_key?: text}",
+       "A key. `api_key` is all of it, shown once."},
+      {"Member", "{id: text, user_id: text, username: text, email: text, role: text, disabled: bool, created_at: time}",
+       "Somebody who belongs to a tenant."},
+      {"AuditEntry",
+       "{timestamp: time, actor: text, action: text, target: text, outcome: text, tenant?: text, detail?: text, ip?: "
+       "text, key_id?: text, request_id?: text}",
+       "What somebody did. `outcome` is success, failure or denied."},
       {"Pagination", "{total: int, limit: int, offset: int, has_more: bool}", "Which part of a list this is."},
-      {"Diagnostic", "{code: text, severity: text, message: text, line?: int, column?: int}", "What is wrong with a program, and where; with further members."},
-      {"Error", "{error: text, code: text, request_id?: text}", "Why a request was refused: a sentence for people, a word for programs."},
+      {"Diagnostic", "{code: text, severity: text, message: text, line?: int, column?: int}",
+       "What is wrong with a program, and where; with further members."},
+      {"Error", "{error: text, code: text, request_id?: text}",
+       "Why a request was refused: a sentence for people, a word for programs."},
   };
   return shapes;
 }

@@ -73,9 +73,16 @@ Result<SignIn::SignedIn> SignIn::as(const identity::ExternalUser& external, std:
   const tenancy::User::Role role = tenancy::role_named(external.role).value_or(tenancy::User::Role::viewer);
   UserPtr user = directory_.user(id);
   if (!user) {
-    VARPULIS_CHECK(directory_.apply_and_wait(tenancy::AddUser{{.id = id, .tenant = {}, .name = name, .email = external.email, .password_hash = {}, .role = role, .created_at = clock_.date()}}));
+    VARPULIS_CHECK(directory_.apply_and_wait(tenancy::AddUser{{.id = id,
+                                                               .tenant = {},
+                                                               .name = name,
+                                                               .email = external.email,
+                                                               .password_hash = {},
+                                                               .role = role,
+                                                               .created_at = clock_.date()}}));
   } else if (user->name != name || user->email != external.email || user->role != role) {
-    VARPULIS_CHECK(directory_.apply_and_wait(tenancy::ChangeUser{.id = id, .name = name, .email = external.email, .password_hash = {}, .role = role, .is_disabled = {}}));
+    VARPULIS_CHECK(directory_.apply_and_wait(tenancy::ChangeUser{
+        .id = id, .name = name, .email = external.email, .password_hash = {}, .role = role, .is_disabled = {}}));
   }
   user = directory_.user(id);
   if (!user || !is_open(*user)) return Error(ErrorCode::permission_denied, "your account here is closed: ask an administrator");
@@ -99,7 +106,7 @@ Result<SignIn::SignedIn> SignIn::with_new_account(const std::string& name, std::
 Result<SignIn::SignedIn> SignIn::begin(const UserPtr& user, std::string_view method) {
   identity::Session session;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     // Whoever changes a password, or closes an account, ends the sessions after that. So none begins by what was true before.
     const UserPtr now = directory_.user(user->id);
     if (!now || !is_open(*now) || now->password_hash != user->password_hash) return wrong_password();
@@ -129,7 +136,7 @@ Result<SignIn::Known> SignIn::use(std::string_view token) {
   VARPULIS_TRY(const identity::TokenClaims claims, signer_.check(token, date()));
   Known known;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     VARPULIS_TRY(known.session, sessions_.use(claims.session_id, date()));
     ++changes_;
   }
@@ -141,14 +148,14 @@ Result<SignIn::Known> SignIn::use(std::string_view token) {
 bool SignIn::is_signed_in(const tenancy::Caller& caller) {
   const UserPtr user = directory_.user(caller.user_id);
   if (!user || !is_open(*user)) return false;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return std::ranges::any_of(sessions_.of_user(caller.user_id, date()), [&](const identity::Session& session) { return session.id == caller.session_id; });
 }
 
 Result<SignIn::SignedIn> SignIn::renew(const std::string& session_id) {
   identity::Session session;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     VARPULIS_TRY(session, sessions_.use(session_id, date()));
   }
   const UserPtr user = directory_.user(session.user_id);
@@ -158,7 +165,7 @@ Result<SignIn::SignedIn> SignIn::renew(const std::string& session_id) {
 
 void SignIn::sign_out(const std::string& session_id) {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (sessions_.end(session_id)) ++changes_;
   }
   keep();
@@ -166,7 +173,7 @@ void SignIn::sign_out(const std::string& session_id) {
 
 void SignIn::end_all(const std::string& user_id, std::string_view kept_session) {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (sessions_.end_all(user_id, kept_session) > 0) ++changes_;
   }
   keep();
@@ -216,16 +223,16 @@ Result<void> SignIn::keep_administrator(const std::string& password) {
 void SignIn::keep() {
   if (!settings_.keep) return;
   const auto changes = [this] {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     return changes_;
   };
   const std::uint64_t wanted = changes();
-  const std::lock_guard keeping(keeping_);
+  const MutexLock keeping(keeping_);
   if (kept_ >= wanted) return;  // by somebody else, meanwhile
   std::string text;
   std::uint64_t now = 0;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     text = sessions_.text(date());
     now = changes_;
   }
@@ -234,7 +241,7 @@ void SignIn::keep() {
     kept_ = now;
     return;
   }
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   trouble_ = fmt::format("who is signed in is not kept for the next start: {}", kept.error().message());
 }
 
@@ -243,7 +250,7 @@ std::string SignIn::look_after(bool at_once) {
     looked_at_ = now;
     keep();
   }
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return std::exchange(trouble_, {});
 }
 

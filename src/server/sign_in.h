@@ -2,11 +2,11 @@
 // People who sign in: by a password, or by the word of a provider. What they may do follows from their role, which is looked up for each request.
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <string_view>
 
 #include "base/clock.h"
+#include "base/mutex.h"
 #include "identity/password.h"
 #include "identity/sessions.h"
 #include "identity/sign_in.h"
@@ -107,13 +107,13 @@ class SignIn {
   const Settings settings_;
   SignInAttempts attempts_;
 
-  std::mutex mutex_;
-  identity::Sessions sessions_;
-  std::uint64_t changes_ = 0;  // of the sessions
-  std::string trouble_;
+  Mutex mutex_;
+  identity::Sessions sessions_ VARPULIS_GUARDED_BY(mutex_);
+  std::uint64_t changes_ VARPULIS_GUARDED_BY(mutex_) = 0;  // of the sessions
+  std::string trouble_ VARPULIS_GUARDED_BY(mutex_);
 
-  std::mutex keeping_;  // taken before mutex_
-  std::uint64_t kept_ = 0;  // as changes_ was
+  Mutex keeping_;                                         // taken before mutex_
+  std::uint64_t kept_ VARPULIS_GUARDED_BY(keeping_) = 0;  // as changes_ was
   std::int64_t looked_at_ = 0;  // by look_after(), which one thread calls
 };
 

@@ -1,9 +1,9 @@
 #pragma once
 // How often somebody may try to sign in.
 #include <cstdint>
-#include <mutex>
 #include <string_view>
 
+#include "base/mutex.h"
 #include "net/rate_limit.h"
 
 namespace varpulis::server {
@@ -16,10 +16,10 @@ class SignInAttempts {
   [[nodiscard]] std::chrono::seconds take(std::string_view address, std::string_view name, std::int64_t now);
 
  private:
-  std::mutex mutex_;
-  net::RateLimit by_address_{{.per_second = 0.5, .burst = 30}};
-  net::RateLimit by_name_{{.per_second = 0.2, .burst = 10}};
-  net::RateLimit all_{{.per_second = 4, .burst = 40, .keys_max = 1}};
+  Mutex mutex_;
+  net::RateLimit by_address_ VARPULIS_GUARDED_BY(mutex_){{.per_second = 0.5, .burst = 30}};
+  net::RateLimit by_name_ VARPULIS_GUARDED_BY(mutex_){{.per_second = 0.2, .burst = 10}};
+  net::RateLimit all_ VARPULIS_GUARDED_BY(mutex_){{.per_second = 4, .burst = 40, .keys_max = 1}};
 };
 
 }  // namespace varpulis::server

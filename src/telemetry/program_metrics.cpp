@@ -55,29 +55,40 @@ const Metric program_table[] = {
      [](const ProgramNumbers& run, Samples& samples) {
        for (const auto& [type, count] : run.measured.events) samples.add({{"event_type", type}}, count);
      }},
-    {Group::events, "varpulis_events_processed_total", MetricKind::counter, "stream", "Rows that the stream has taken in.", &add_rows_in},
-    {Group::events, "varpulis_events_processed", MetricKind::counter, "stream", "The same by its older name, which the text for Prometheus calls untyped.", &add_rows_in},
-    {Group::events, "varpulis_output_events_total", MetricKind::counter, "event_type", "Results that have left the program.",
+    {Group::events, "varpulis_events_processed_total", MetricKind::counter, "stream",
+     "Rows that the stream has taken in.", &add_rows_in},
+    {Group::events, "varpulis_events_processed", MetricKind::counter, "stream",
+     "The same by its older name, which the text for Prometheus calls untyped.", &add_rows_in},
+    {Group::events, "varpulis_output_events_total", MetricKind::counter, "event_type",
+     "Results that have left the program.",
      [](const ProgramNumbers& run, Samples& samples) {
        for (const auto& [type, count] : run.measured.outputs) samples.add({{"event_type", type}}, count);
      }},
     {Group::events, "varpulis_stream_outputs_total", MetricKind::counter, "stream",
      "The same by the stream that they come from, since the state began.",
      [](const ProgramNumbers& run, Samples& samples) {
-       for (const engine::StreamStatistics& stream : run.engine.streams) samples.add({{"stream", stream.name}}, stream.outputs);
+       for (const engine::StreamStatistics& stream : run.engine.streams)
+         samples.add({{"stream", stream.name}}, stream.outputs);
      }},
     {Group::events, "varpulis_processing_latency_seconds", MetricKind::histogram, "",
      "From reading events to passing on what came of them, for events that are taken together.",
      [](const ProgramNumbers& run, Samples& samples) { samples.add(run.measured.steps); }},
-    {Group::events, "varpulis_pipeline_up", MetricKind::gauge, "", "1: the program runs; 0: it has stopped with an error. Of programs in a server.",
+    {Group::events, "varpulis_pipeline_up", MetricKind::gauge, "",
+     "1: the pipeline runs; 0: it has stopped with an error. Only in a server.",
      [](const ProgramNumbers& run, Samples& samples) {
        if (run.is_up) samples.add({}, *run.is_up ? 1U : 0U);
      },
      Together::least},
+    {Group::events, "varpulis_pipeline_paused", MetricKind::gauge, "",
+     "1: the pipeline is paused, and has no `varpulis_pipeline_up`. Missing for all others.",
+     [](const ProgramNumbers& run, Samples& samples) {
+       if (run.is_paused) samples.add({}, 1U);
+     }},
     {Group::events, "varpulis_active_streams", MetricKind::gauge, "", "Streams of the program.",
      [](const ProgramNumbers& run, Samples& samples) { samples.add({}, run.engine.streams.size()); }},
 
-    {Group::patterns, "varpulis_matches_open", MetricKind::gauge, "stream", "Matches that have begun and are not complete.",
+    {Group::patterns, "varpulis_matches_open", MetricKind::gauge, "stream",
+     "Matches that have begun and are not complete.",
      [](const ProgramNumbers& run, Samples& samples) {
        for_each_pattern(run,
                         [&](const std::string& stream, const engine::OperatorStatistics& all) { samples.add({{"stream", stream}}, all.state.rows); });
@@ -88,7 +99,8 @@ const Metric program_table[] = {
            run, [&](const std::string& stream, const engine::OperatorStatistics& all) { samples.add({{"stream", stream}}, all.state.most_rows); });
      },
      Together::greatest},
-    {Group::patterns, "varpulis_sase_events_total", MetricKind::counter, "stream", "Events that its patterns have looked at.",
+    {Group::patterns, "varpulis_sase_events_total", MetricKind::counter, "stream",
+     "Events that its patterns have looked at.",
      [](const ProgramNumbers& run, Samples& samples) {
        for_each_pattern(run,
                         [&](const std::string& stream, const engine::OperatorStatistics& all) { samples.add({{"stream", stream}}, all.rows_in); });
@@ -100,7 +112,8 @@ const Metric program_table[] = {
      }},
     {Group::patterns, "varpulis_state_bytes", MetricKind::gauge, "stream", "About how much memory its state takes.",
      [](const ProgramNumbers& run, Samples& samples) {
-       for (const engine::StreamStatistics& stream : run.engine.streams) samples.add({{"stream", stream.name}}, stream.state.bytes);
+       for (const engine::StreamStatistics& stream : run.engine.streams)
+         samples.add({{"stream", stream.name}}, stream.state.bytes);
      }},
 
     {Group::errors, "varpulis_dlq_events_total", MetricKind::counter, "", "Bad records: they were no events.",
@@ -135,7 +148,8 @@ const Metric program_table[] = {
      [](const ProgramNumbers& run, Samples& samples) {
        std::map<std::string, bool> healthy;
        for (const auto& source : run.live.input.connectors) healthy[source.name] = source.is_connected.value_or(true);
-       for (const auto& [name, sink] : sinks_by_connector(run)) healthy.try_emplace(name, true).first->second &= sink.waits_ns == 0;
+       for (const auto& [name, sink] : sinks_by_connector(run))
+         healthy.try_emplace(name, true).first->second &= sink.waits_ns == 0;
        for (const auto& [name, is_healthy] : healthy) {
          const auto type = run.connector_types.find(name);
          samples.add(
@@ -148,19 +162,24 @@ const Metric program_table[] = {
      [](const ProgramNumbers& run, Samples& samples) {
        for (const auto& source : run.live.input.connectors) samples.add({{"connector", source.name}}, source.messages);
      }},
-    {Group::sources, "varpulis_connector_decode_failures_total", MetricKind::counter, "connector", "Bad records in them.",
+    {Group::sources, "varpulis_connector_decode_failures_total", MetricKind::counter, "connector",
+     "Bad records in them.",
      [](const ProgramNumbers& run, Samples& samples) {
-       for (const auto& source : run.live.input.connectors) samples.add({{"connector", source.name}}, source.bad_records);
+       for (const auto& source : run.live.input.connectors)
+         samples.add({{"connector", source.name}}, source.bad_records);
      }},
     {Group::sources, "varpulis_source_lag", MetricKind::gauge, "connector, partition",
-     "Messages that are not read yet: without a partition those that came, with one those that are still at the other side.",
+     "Messages that are not read yet: without a partition those that came, with one those that are still at the other "
+     "side.",
      [](const ProgramNumbers& run, Samples& samples) {
        for (const auto& source : run.live.input.connectors) {
          samples.add({{"connector", source.name}}, source.waiting);
-         for (const auto& [partition, lag] : source.lags) samples.add({{"connector", source.name}, {"partition", partition}}, lag);
+         for (const auto& [partition, lag] : source.lags)
+           samples.add({{"connector", source.name}, {"partition", partition}}, lag);
        }
      }},
-    {Group::sources, "varpulis_stream_queue_size", MetricKind::gauge, "stream", "Messages of all connectors that came and are not read yet; stream is _all.",
+    {Group::sources, "varpulis_stream_queue_size", MetricKind::gauge, "stream",
+     "Messages of all connectors that came and are not read yet; stream is _all.",
      [](const ProgramNumbers& run, Samples& samples) {
        std::uint64_t waiting = 0;
        for (const auto& source : run.live.input.connectors) waiting += source.waiting;
@@ -172,7 +191,8 @@ const Metric program_table[] = {
        if (run.queue_pressure) samples.add_real({{"stream", "_all"}}, *run.queue_pressure);
      },
      Together::greatest},
-    {Group::sources, "varpulis_source_behind_seconds", MetricKind::gauge, "", "How long ago the message came that is read next.",
+    {Group::sources, "varpulis_source_behind_seconds", MetricKind::gauge, "",
+     "How long ago the message came that is read next.",
      [](const ProgramNumbers& run, Samples& samples) {
        if (!run.live.input.connectors.empty()) samples.add_seconds({}, run.live.input.behind_ns);
      },
@@ -197,11 +217,13 @@ const Metric program_table[] = {
     {Group::sinks, "varpulis_circuit_breaker_state", MetricKind::gauge, "sink",
      "0: it takes rows; 1: one attempt is under way; 2: nothing is tried until the next one.",
      [](const ProgramNumbers& run, Samples& samples) {
-       for (const auto& [name, sink] : sinks_by_connector(run)) samples.add({{"sink", name}}, static_cast<std::uint64_t>(sink.circuit));
+       for (const auto& [name, sink] : sinks_by_connector(run))
+         samples.add({{"sink", name}}, static_cast<std::uint64_t>(sink.circuit));
      },
      Together::greatest},
 
-    {Group::storage, "varpulis_checkpoint_age_seconds", MetricKind::gauge, "pipeline", "Age of the newest checkpoint. In a server for how long it has lacked something: 0 while it has all.",
+    {Group::storage, "varpulis_checkpoint_age_seconds", MetricKind::gauge, "pipeline",
+     "Age of the newest checkpoint. In a server for how long it has lacked something: 0 while it has all.",
      [](const ProgramNumbers& run, Samples& samples) {
        if (run.live.checkpoint_age) samples.add_seconds({{"pipeline", run.program}}, *run.live.checkpoint_age);
      },

@@ -21,7 +21,7 @@ class DeadSink(Changed):
             api.inject("rules", "T", v=1)
             receiver.wait_for(2)
             shown = api.call("GET", "/api/v1/overview").json
-            self.assertEqual(shown["summary"], "1 program late: sink `Hook` does not answer")
+            self.assertEqual(shown["summary"], "1 pipeline late: sink `Hook` does not answer")
             self.assertIn("503", shown["programs"][0]["status"])
 
     def test_a_refused_address_never_keeps_up_once_an_attempt_has_failed(self) -> None:

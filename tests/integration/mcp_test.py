@@ -116,7 +116,7 @@ class Assistant(Program):
         self.assertIn("Hot", [node["name"] for node in self.call("get_topology", pipeline="heat")["nodes"]])
         self.assertIn("celsius > 40", self.call("explain_alert", pipeline_group="heat")["pipeline"]["source"])
         self.assertEqual(self.call("list_models"), {"models": []})
-        self.assertIn("no program has the name", self.call("get_topology", error=True, pipeline="cold"))
+        self.assertIn("no pipeline has the name", self.call("get_topology", error=True, pipeline="cold"))
 
     def test_what_is_offered(self) -> None:
         self.begin("--read-only", "--no-files")

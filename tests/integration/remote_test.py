@@ -73,12 +73,12 @@ class Programs(Remote):
 
         other = self.deploy("rules.vpl", "--new")
         self.assertNotEqual(other, program)
-        self.assertIn(f"2 programs are called rules: name one by its id, {program} or {other}", self.ask("undeploy", "rules", code=1))
+        self.assertIn(f"2 pipelines are called rules: name one by its id, {program} or {other}", self.ask("undeploy", "rules", code=1))
         self.assertEqual(self.ask("undeploy", "--pipeline-id", other), f"Pipeline {other} deleted.\n")
         (left,) = [json.loads(line) for line in self.ask("pipelines", "--json").splitlines()]
         self.assertEqual((left["id"], left["name"], left["status"]), (program, "rules", "running"))
         self.assertEqual(self.ask("undeploy", "rules"), "Pipeline rules deleted.\n")
-        self.assertIn("no program has the name or id rules", self.ask("undeploy", "rules", code=1))
+        self.assertIn("no pipeline has the name or id rules", self.ask("undeploy", "rules", code=1))
 
     def test_mistakes_are_shown_with_their_lines(self) -> None:
         self.serve()
@@ -163,8 +163,8 @@ class Logs(Remote):
 
     def test_the_only_program_needs_no_name(self) -> None:
         api = self.serve()
-        self.assertIn("0 programs run there: name one", self.ask("logs", code=1))
-        self.assertIn("no program has the name or id other", self.ask("logs", "other", code=1))
+        self.assertIn("0 pipelines run there: name one", self.ask("logs", code=1))
+        self.assertIn("no pipeline has the name or id other", self.ask("logs", "other", code=1))
         self.path("rules.vpl", HOT.format(limit=90))
         program = self.deploy("rules.vpl")
         logs = self.follow()

@@ -104,7 +104,7 @@ class End(Life):
         api.process.send_signal(signal.SIGTERM)
         said = api.process.communicate(timeout=30)[1]
         sender.join()
-        self.assertIn("some programs took too long", said)
+        self.assertIn("some pipelines took too long", said)
         self.assertEqual(api.process.returncode, 1)
 
 
@@ -124,7 +124,7 @@ class Health(Life):
         api.process.send_signal(signal.SIGUSR1)
         time.sleep(0.5)
         said = api.stop()
-        self.assertIn("INFO server: programs: ", said)
+        self.assertIn("INFO server: pipelines: ", said)
         self.assertRegex(said, "WARN server: the connector Away is down: .* pipeline=alone ")
 
 
@@ -178,7 +178,7 @@ class Crash(Life):
         reloaded = api.call("POST", f"/api/v1/pipelines/{slow}/reload", {"source": "stream Quick = T .emit(v: v)"})
         self.assertEqual(reloaded.json, {"reloaded": True})
         self.assertEqual([row["v"] for row in api.inject(slow, "T", v=8)], [8])
-        self.assertIn("WARN server: the program slow (", api.stop())
+        self.assertIn("WARN server: the pipeline slow (", api.stop())
 
     @unittest.skipUnless(platform.machine() in THREAD_KILL, "nobody knows the number of the system call here")
     def test_the_event_can_be_left_out(self) -> None:

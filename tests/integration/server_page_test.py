@@ -30,13 +30,13 @@ class Page(Program):
     def test_programs_in_words(self) -> None:
         api, tab = Api(self, "--state-dir", "state"), Tab(self)
         tab.open(api.url)
-        self.assertEqual(self.summary(tab, "No program"), "No program is deployed yet")
+        self.assertEqual(self.summary(tab, "No pipeline"), "No pipeline is deployed yet")
         self.assertIn("varpulis deploy -f rules.vpl", tab.value("document.body.innerText"))
         self.take_pictures(tab, "empty")
 
         program = api.deploy(PAIRS, "<b>press</b>")
         api.inject(program, "Reading", machine="<img src=x onerror=alert(1)>", celsius=95)
-        self.assertEqual(self.summary(tab, "The"), "The program keeps up")
+        self.assertEqual(self.summary(tab, "The"), "The pipeline keeps up")
         text = tab.wait_for("document.getElementById('alerts').innerText.includes('onerror') && document.body.innerText")
         for words in ("<b>press</b>", "<img src=x onerror=alert(1)> is too hot", "celsius95", "1 open match", "1 result"):
             self.assertIn(words, text)
@@ -51,8 +51,8 @@ class Page(Program):
         api.inject(broken, "T", v=1)
         shutil.rmtree(logs)
         api.call("POST", f"/api/v1/pipelines/{broken}/events", {"event_type": "T", "v": 2})
-        self.assertEqual(self.summary(tab, "1 program stopped with an error: broken; 1 late"),
-                         "1 program stopped with an error: broken; 1 late: sink Desk does not answer; 1 keeps up")
+        self.assertEqual(self.summary(tab, "1 pipeline stopped with an error: broken; 1 late"),
+                         "1 pipeline stopped with an error: broken; 1 late: sink Desk does not answer; 1 keeps up")
         self.assertEqual(tab.value("document.querySelector('#programs h3').textContent"), "broken")  # the worst first
         self.check_keyboard(tab)
         self.take_pictures(tab, "programs")
@@ -121,9 +121,9 @@ class Page(Program):
         tab.wait_for("document.getElementById('key-trouble').textContent === 'The server does not know this key.'")
         tab.write("secret")
         tab.press("Enter")
-        self.assertEqual(self.summary(tab, "The"), "The program keeps up")
+        self.assertEqual(self.summary(tab, "The"), "The pipeline keeps up")
         tab.call("Page.reload")
-        self.assertEqual(self.summary(tab, "The"), "The program keeps up")
+        self.assertEqual(self.summary(tab, "The"), "The pipeline keeps up")
 
 
 if __name__ == "__main__":

@@ -39,6 +39,8 @@ namespace varpulis::app {
 [[nodiscard]] Command state_command();
 [[nodiscard]] Command status_command();
 [[nodiscard]] Command test_command();
+[[nodiscard]] Command pause_command();
+[[nodiscard]] Command resume_command();
 [[nodiscard]] Command undeploy_command();
 [[nodiscard]] Command version_command();
 

@@ -42,9 +42,6 @@ Result<Json> deploy(McpServer& server, const Json& arguments) {
   const std::string name = text_argument(arguments, "name");
   const Result<RemoteProgram> former = choose_program(programs, name);
   if (!former && former.error().code() != ErrorCode::not_found) return former.error();
-  if (former && !former->is_running()) {
-    return Error(ErrorCode::unavailable, fmt::format("{} is there and does not run ({}): somebody has to remove it before another version can take over", name, former->status));
-  }
   const std::string body = Json{{"name", name}, {"source", text_argument(arguments, "source")}}.dump(-1, ' ', false, Json::error_handler_t::replace);
   VARPULIS_TRY(const RemoteServer::Answer answer, remote->call("POST", former ? former->path("/reload") : std::string(programs_path), body));
   if (answer.is_refusal()) {
@@ -53,7 +50,11 @@ Result<Json> deploy(McpServer& server, const Json& arguments) {
     if (!refusal.contains("diagnostics")) return error;
     return Error(error.code(), fmt::format("{}\n{}", error.message(), refusal["diagnostics"].dump(2, ' ', false, Json::error_handler_t::replace)));
   }
-  if (former) return Json{{"id", former->id}, {"name", former->name}, {"status", "running"}, {"replaced", true}};
+  if (former)
+    return Json{{"id", former->id},
+                {"name", former->name},
+                {"status", former->is_paused() ? "paused" : "running"},
+                {"replaced", true}};
   Json result = json_of(answer.body);
   result["replaced"] = false;
   return result;
@@ -143,8 +144,12 @@ Result<Json> models(McpServer& server, const Json& /*arguments*/) {
   return Json{{"models", std::move(models)}};
 }
 
-constexpr McpArgument pipeline_argument{.name = "pipeline", .type = "string", .summary = "The name or id of a program on the server", .is_needed = true};
-constexpr McpArgument pipeline_group_argument{.name = "pipeline_group", .type = "string", .summary = "The name or id of a program on the server", .is_needed = true};
+constexpr McpArgument pipeline_argument{
+    .name = "pipeline", .type = "string", .summary = "The name or id of a pipeline on the server", .is_needed = true};
+constexpr McpArgument pipeline_group_argument{.name = "pipeline_group",
+                                              .type = "string",
+                                              .summary = "The name or id of a pipeline on the server",
+                                              .is_needed = true};
 constexpr McpArgument event_type_argument{.name = "event_type", .type = "string", .summary = "The name of the event", .is_needed = true};
 constexpr McpArgument fields_argument{.name = "fields", .type = "object", .summary = "Its fields"};
 
@@ -153,39 +158,59 @@ constexpr McpArgument fields_argument{.name = "fields", .type = "object", .summa
 const std::vector<McpTool>& mcp_server_tools() {
   static const std::vector<McpTool> tools = {
       {.name = "list_pipelines",
-       .title = "Programs of the server",
-       .summary = "The programs that are deployed on the server, and how they are.",
-       .arguments = {{.name = "status", .type = "string", .summary = "Only those with this one: running, stopped or error"}},
+       .title = "Pipelines of the server",
+       .summary = "The pipelines that are deployed on the server, and how they are.",
+       .arguments = {{.name = "status",
+                      .type = "string",
+                      .summary = "Only those with this one: running, paused, stopped or error"}},
        .run = &list},
       {.name = "query_metrics",
-       .title = "Numbers of programs",
-       .summary = "How many events a program has taken and results it has given; without a name, of all programs together.",
-       .arguments = {{.name = "pipeline_group", .type = "string", .summary = "The name or id of a program on the server"}},
+       .title = "Numbers of pipelines",
+       .summary =
+           "How many events a pipeline has taken and results it has given; without a name, of all pipelines together.",
+       .arguments = {{.name = "pipeline_group",
+                      .type = "string",
+                      .summary = "The name or id of a pipeline on the server"}},
        .run = &numbers},
-      {.name = "get_topology", .title = "Streams of a program", .summary = "The streams of a program on the server: who reads whom, and their numbers.", .arguments = {pipeline_argument}, .run = &topology},
+      {.name = "get_topology",
+       .title = "Streams of a pipeline",
+       .summary = "The streams of a pipeline on the server: who reads whom, and their numbers.",
+       .arguments = {pipeline_argument},
+       .run = &topology},
       {.name = "explain_alert",
        .title = "What is behind an alert",
-       .summary = "All that helps to understand an alert of a program: its rule, its numbers, its streams and its latest dead letters.",
+       .summary = "All that helps to understand an alert of a pipeline: its rule, its numbers, its streams and its "
+                  "latest dead letters.",
        .arguments = {pipeline_group_argument, {.name = "alert_description", .type = "string", .summary = "The alert"}},
        .gives_events = true,
        .run = &explain_alert},
       {.name = "list_dlq",
        .title = "Dead letters",
-       .summary = "Dead letters of a program: records that were no events, and rows that a connector refused, each with the cause.",
-       .arguments = {pipeline_argument, {.name = "limit", .type = "integer", .summary = "How many at most; 20 without it"}},
+       .summary = "Dead letters of a pipeline: records that were no events, and rows that a connector refused, each "
+                  "with the cause.",
+       .arguments = {pipeline_argument,
+                     {.name = "limit", .type = "integer", .summary = "How many at most; 20 without it"}},
        .gives_events = true,
        .run = &letters},
-      {.name = "list_models", .title = "Models", .summary = "The models with which programs on the server score events.", .arguments = {}, .run = &models},
+      {.name = "list_models",
+       .title = "Models",
+       .summary = "The models with which pipelines on the server score events.",
+       .arguments = {},
+       .run = &models},
       {.name = "deploy_pipeline",
        .title = "Deploy a program",
-       .summary = "Runs a program on the server. One that runs there under this name is replaced, and the new version goes on with its state. Check it with validate_vpl, and ask the user, before.",
-       .arguments = {{.name = "name", .type = "string", .summary = "Its name there", .is_needed = true}, {.name = "source", .type = "string", .summary = "The text of the program, in VPL", .is_needed = true}},
+       .summary = "Runs a program on the server, as a pipeline. One that runs there under this name is replaced, and "
+                  "the new version goes on with its state. Check it with validate_vpl, and ask the user, before.",
+       .arguments =
+           {{.name = "name", .type = "string", .summary = "Its name there", .is_needed = true},
+            {.name = "source", .type = "string", .summary = "The text of the program, in VPL", .is_needed = true}},
        .changes = true,
        .replaces = true,
        .run = &deploy},
       {.name = "inject_event",
        .title = "Send an event",
-       .summary = "Gives a program on the server an event, and tells what comes of it. Alerts and connectors of the program get its results, as of every event.",
+       .summary = "Gives a pipeline on the server an event, and tells what comes of it. Alerts and connectors of the "
+                  "pipeline get its results, as of every event.",
        .arguments = {pipeline_argument, event_type_argument, fields_argument},
        .changes = true,
        .gives_events = true,

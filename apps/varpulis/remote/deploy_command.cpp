@@ -32,7 +32,9 @@ int run(const Invocation& invocation, Session& session) {
   const Result<Deployed> deployed = deploy(invocation, path, session);
   if (!deployed) return fail(session, fmt::format("Deploy failed: {}", deployed.error().message()));
   const RemoteProgram& program = deployed->program;
-  session.out.write(fmt::format("Pipeline deployed successfully!\n  ID:     {}\n  Name:   {}\n  Status: running\n", one_line(program.id), one_line(program.name)));
+  session.out.write(fmt::format("Pipeline deployed successfully!\n  ID:     {}\n  Name:   {}\n  Status: {}\n",
+                                one_line(program.id), one_line(program.name),
+                                program.is_paused() ? "paused" : "running"));
   if (deployed->is_reloaded) session.out.write("  State:  kept from the version before\n");
   return exit_fine;
 }
@@ -41,14 +43,26 @@ int run(const Invocation& invocation, Session& session) {
 
 Command deploy_command() {
   return {.name = "deploy",
-          .summary = "Run a program on a server",
-          .description = "A program of that name that runs there already is replaced, and the new version goes on with all of its state that still has a meaning. What the "
-                         "program imports is sent with it.",
-          .examples = {{"deploy a program, or its next version", "varpulis deploy rules.vpl"}, {"under another name", "varpulis deploy -f rules.vpl -n plant"}},
+          .summary = "Run a program on a server, as a pipeline",
+          .description =
+              "A pipeline of that name that runs there already is replaced, and the new version goes on with all of "
+              "its state that still has a meaning. What the "
+              "program imports is sent with it.",
+          .examples = {{"deploy a program, or its next version", "varpulis deploy rules.vpl"},
+                       {"under another name", "varpulis deploy -f rules.vpl -n plant"}},
           .positionals = {{.name = "FILE", .kind = ValueKind::file, .summary = "The program; - is standard input"}},
-          .options = with_remote_options({{.name = "file", .letter = 'f', .kind = ValueKind::file, .value_name = "FILE", .summary = "The program; the same as the argument"},
-                                          {.name = "name", .letter = 'n', .kind = ValueKind::text, .value_name = "NAME", .summary = "Its name there; else that of the file, without .vpl"},
-                                          {.name = "new", .summary = "Deploy another one, whatever has this name already"}}),
+          .options =
+              with_remote_options({{.name = "file",
+                                    .letter = 'f',
+                                    .kind = ValueKind::file,
+                                    .value_name = "FILE",
+                                    .summary = "The program; the same as the argument"},
+                                   {.name = "name",
+                                    .letter = 'n',
+                                    .kind = ValueKind::text,
+                                    .value_name = "NAME",
+                                    .summary = "Its name there; else that of the file, without .vpl"},
+                                   {.name = "new", .summary = "Deploy another one, whatever has this name already"}}),
           .failure = "the program has errors, or the server does not take it",
           .run = &run};
 }

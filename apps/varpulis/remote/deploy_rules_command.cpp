@@ -40,7 +40,8 @@ class RuleDeployment {
     if (!former && former.error().code() != ErrorCode::not_found) return former.error();
     if (!former || !begins_anew_) return deploy_text(server_, name, text, former ? &*former : nullptr, session_);
     // As another version first: if the server finds mistakes in it, the old one stays.
-    if (former->is_running()) VARPULIS_CHECK(deploy_text(server_, name, text, &*former, session_));
+    if (former->is_running() || former->is_paused())
+      VARPULIS_CHECK(deploy_text(server_, name, text, &*former, session_));
     VARPULIS_CHECK(remove_program(server_, *former));
     return deploy_text(server_, name, text, nullptr, session_);
   }
@@ -76,11 +77,20 @@ int run(const Invocation& invocation, Session& session) {
 Command deploy_rules_command() {
   return {.name = "deploy-rules",
           .summary = "Run all programs of a folder on a server",
-          .description = "Each file becomes a program of its name; one that runs already gets the new version and keeps its state. A file that fails does not keep the others from "
-                         "being deployed.",
+          .description =
+              "Each file becomes a pipeline of its name; one that runs already gets the new version and keeps its "
+              "state. A file that fails does not keep the others from "
+              "being deployed.",
           .examples = {{"deploy a folder of rules", "varpulis deploy-rules -d rules/"}},
-          .options = with_remote_options({{.name = "dir", .letter = 'd', .kind = ValueKind::directory, .value_name = "DIR", .summary = "All .vpl files in it and below", .required = true},
-                                          {.name = "undeploy-existing", .summary = "Begin without the state of programs that have these names already"}}),
+          .options =
+              with_remote_options({{.name = "dir",
+                                    .letter = 'd',
+                                    .kind = ValueKind::directory,
+                                    .value_name = "DIR",
+                                    .summary = "All .vpl files in it and below",
+                                    .required = true},
+                                   {.name = "undeploy-existing",
+                                    .summary = "Begin without the state of pipelines that have these names already"}}),
           .failure = "at least one program was not deployed",
           .run = &run};
 }

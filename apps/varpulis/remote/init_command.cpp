@@ -23,12 +23,27 @@ int run(const Invocation& invocation, Session& session) {
 Command init_command() {
   return {.name = "init",
           .summary = "Remember a server for the commands in this folder",
-          .description = "Writes .varpulis.toml, which deploy, pipelines, undeploy, status, logs and deploy-rules read, also in the folders below. Nobody else may read it. With a "
-                         "key in it, it does not belong into a repository.",
-          .examples = {{"the server of this machine", "varpulis init"}, {"another one, in a new folder", "mkdir plant && cd plant && varpulis init --server https://plant:9000"}},
-          .options = {{.name = "server", .kind = ValueKind::text, .value_name = "URL", .default_value = local_server, .summary = "The server"},
-                      {.name = "api-key", .kind = ValueKind::text, .value_name = "KEY", .summary = "The key of a tenant there"},
-                      {.name = "name", .letter = 'n', .kind = ValueKind::text, .value_name = "NAME", .summary = "The name that deploy gives to programs of this folder"}},
+          .description =
+              "Writes .varpulis.toml, which deploy, pipelines, pause, resume, undeploy, status, logs and deploy-rules "
+              "read, also in the folders below. Nobody else may read it. With a "
+              "key in it, it does not belong into a repository.",
+          .examples = {{"the server of this machine", "varpulis init"},
+                       {"another one, in a new folder",
+                        "mkdir plant && cd plant && varpulis init --server https://plant:9000"}},
+          .options = {{.name = "server",
+                       .kind = ValueKind::text,
+                       .value_name = "URL",
+                       .default_value = local_server,
+                       .summary = "The server"},
+                      {.name = "api-key",
+                       .kind = ValueKind::text,
+                       .value_name = "KEY",
+                       .summary = "The key of a tenant there"},
+                      {.name = "name",
+                       .letter = 'n',
+                       .kind = ValueKind::text,
+                       .value_name = "NAME",
+                       .summary = "The name that deploy gives to the pipeline of this folder"}},
           .failure = "there is such a file already, or it cannot be written",
           .run = &run};
 }

@@ -46,7 +46,9 @@ class Following {
   Result<RemoteProgram> find() {
     VARPULIS_TRY(const std::vector<RemoteProgram> programs, remote_programs(*remote_.server));
     if (!wanted_.empty()) return choose_program(programs, wanted_);
-    if (programs.size() != 1) return Error(ErrorCode::invalid_argument, fmt::format("{} programs run there: name one; `varpulis pipelines` lists them", programs.size()));
+    if (programs.size() != 1)
+      return Error(ErrorCode::invalid_argument,
+                   fmt::format("{} pipelines run there: name one; `varpulis pipelines` lists them", programs.size()));
     wanted_ = programs.front().name;
     return programs.front();
   }
@@ -56,8 +58,13 @@ class Following {
     return !answer || !answer->is_refusal() || answer->refusal().code() != ErrorCode::not_found;
   }
   void greet(const RemoteProgram& program) {
-    if (!std::exchange(has_begun_, true)) note(fmt::format("what {} gives out from now on; Ctrl-C ends this", one_line(program.name)));
-    else if (is_lost_) note("connected again; what came out meanwhile is not shown");
+    if (!std::exchange(has_begun_, true)) {
+      note(fmt::format("what {} gives out from now on; Ctrl-C ends this", one_line(program.name)));
+      if (program.is_paused())
+        note(fmt::format("it is paused: nothing comes before `varpulis resume {}`", one_line(program.name)));
+    } else if (is_lost_) {
+      note("connected again; what came out meanwhile is not shown");
+    }
     is_lost_ = false;
   }
   void note(std::string_view text) {
@@ -83,7 +90,7 @@ Result<void> follow(const Invocation& invocation, Session& session) {
 
 int run(const Invocation& invocation, Session& session) {
   if (invocation.has("pipeline-id") && !invocation.positionals.empty()) {
-    session.error.write("Error: logs follows one program: name it as an argument or by --pipeline-id\n");
+    session.error.write("Error: logs follows one pipeline: name it as an argument or by --pipeline-id\n");
     return exit_usage;
   }
   const Result<void> ended = follow(invocation, session);
@@ -94,13 +101,21 @@ int run(const Invocation& invocation, Session& session) {
 
 Command logs_command() {
   return {.name = "logs",
-          .summary = "Show what a program on a server gives out, as it comes",
-          .description = "Outputs and alerts from now on, until Ctrl-C. When the server stops, this waits for it to come back.",
-          .examples = {{"watch a program", "varpulis logs rules"}, {"its results for another program", "varpulis logs rules | jq ."}},
-          .positionals = {{.name = "PROGRAM", .kind = ValueKind::text, .summary = "Its name or id; not needed where there is only one"}},
-          .options = with_remote_options({{.name = "pipeline-id", .aliases = {"id"}, .kind = ValueKind::text, .value_name = "ID", .summary = "The same as the argument"},
+          .summary = "Show what a pipeline on a server gives out, as it comes",
+          .description =
+              "Outputs and alerts from now on, until Ctrl-C. When the server stops, this waits for it to come back.",
+          .examples = {{"watch a pipeline", "varpulis logs rules"},
+                       {"its results for another program", "varpulis logs rules | jq ."}},
+          .positionals = {{.name = "PIPELINE",
+                           .kind = ValueKind::text,
+                           .summary = "Its name or id; not needed where there is only one"}},
+          .options = with_remote_options({{.name = "pipeline-id",
+                                           .aliases = {"id"},
+                                           .kind = ValueKind::text,
+                                           .value_name = "ID",
+                                           .summary = "The same as the argument"},
                                           {.name = "json", .summary = "Print JSON Lines on a terminal too"}}),
-          .failure = "the server has no such program, or none any more",
+          .failure = "the server has no such pipeline, or none any more",
           .run = &run};
 }
 

@@ -14,7 +14,7 @@ std::string plain_listing(const std::vector<RemoteProgram>& programs) {
 }
 
 std::string table(const std::vector<RemoteProgram>& programs) {
-  if (programs.empty()) return "no programs yet: `varpulis deploy rules.vpl` brings one\n";
+  if (programs.empty()) return "no pipelines yet: `varpulis deploy rules.vpl` brings one\n";
   TableColumn names{.heading = "name", .cells = {}}, states{.heading = "status", .cells = {}}, ages{.heading = "deployed", .cells = {}}, ids{.heading = "id", .cells = {}};
   for (const RemoteProgram& each : programs) {
     names.cells.push_back(one_line(each.name));
@@ -56,10 +56,12 @@ int run(const Invocation& invocation, Session& session) {
 
 Command pipelines_command() {
   return {.name = "pipelines",
-          .summary = "List the programs on a server",
-          .examples = {{"what runs there", "varpulis pipelines"}, {"for scripts", "varpulis pipelines --json | jq -r .name"}},
-          .options = with_remote_options({{.name = "plain", .summary = "A line `id | name | status` for each, as when the output is no terminal"},
-                                          {.name = "json", .summary = "A JSON object a line, with the text of the program"}}),
+          .summary = "List the pipelines on a server",
+          .examples = {{"what runs there", "varpulis pipelines"},
+                       {"for scripts", "varpulis pipelines --json | jq -r .name"}},
+          .options = with_remote_options(
+              {{.name = "plain", .summary = "A line `id | name | status` for each, as when the output is no terminal"},
+               {.name = "json", .summary = "A JSON object a line, with the text of the program"}}),
           .failure = "the server cannot be asked",
           .run = &run};
 }

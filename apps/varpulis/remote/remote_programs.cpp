@@ -55,15 +55,15 @@ Result<RemoteProgram> choose_program(const std::vector<RemoteProgram>& programs,
     ids.push_back(each.id);
   }
   if (ids.size() == 1) return *found;
-  if (!ids.empty()) return Error(ErrorCode::invalid_argument, fmt::format("{} programs are called {}: name one by its id, {}", ids.size(), wanted, fmt::join(ids, " or ")));
-  return Error(ErrorCode::not_found, fmt::format("no program has the name or id {}; `varpulis pipelines` lists them", wanted));
+  if (!ids.empty())
+    return Error(ErrorCode::invalid_argument, fmt::format("{} pipelines are called {}: name one by its id, {}",
+                                                          ids.size(), wanted, fmt::join(ids, " or ")));
+  return Error(ErrorCode::not_found,
+               fmt::format("no pipeline has the name or id {}; `varpulis pipelines` lists them", wanted));
 }
 
-Result<Deployed> deploy_text(RemoteServer& server, const std::string& name, const RemoteText& text, const RemoteProgram* former, Session& session) {
-  if (former != nullptr && !former->is_running()) {
-    return Error(ErrorCode::unavailable, fmt::format("{} is there and does not run ({}), so no other version can take over: `varpulis undeploy {}` removes it and its state", name,
-                                                     one_line(former->status), former->id));
-  }
+Result<Deployed> deploy_text(RemoteServer& server, const std::string& name, const RemoteText& text,
+                             const RemoteProgram* former, Session& session) {
   std::string body = "{\"name\": ";
   data::append_json_text(body, name);
   body += ", \"source\": ";

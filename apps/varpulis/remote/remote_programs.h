@@ -15,6 +15,7 @@ struct RemoteProgram {
   data::Map all = {};       // as the server describes it
   [[nodiscard]] std::string path(std::string_view below = {}) const;
   [[nodiscard]] bool is_running() const { return status == "running"; }
+  [[nodiscard]] bool is_paused() const { return status == "paused"; }
 };
 
 /// The oldest first.

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <condition_variable>
 #include <future>
-#include <mutex>
 
 #include "apps/varpulis/cli/version.h"
 #include "base/display_width.h"
+#include "base/mutex.h"
 #include "connect/json_answer.h"
 #include "net/backoff.h"
 #include "net/http_client.h"
@@ -67,15 +67,18 @@ struct RemoteServer::Work final : net::HttpClient::Events {
     request += "\r\n";
     request += body;
     follows = goes_on;
-    reply.reset();
-    stream.clear();
+    {
+      const MutexLock lock(mutex);
+      reply.reset();
+      stream.clear();
+    }
     loop.post([this, request = std::move(request)] {
       if (!client) client = std::make_unique<net::HttpClient>(loop, url.server, answer_limit, *this);
       client->send(request);
     });
   }
   /// Waits until there is an answer or more of it, for `limit` at most. False: this program is to end.
-  bool wait(std::unique_lock<std::mutex>& lock, std::chrono::milliseconds limit) {
+  bool wait(MutexLock& lock, std::chrono::milliseconds limit) VARPULIS_REQUIRES(mutex) {
     const auto end = std::chrono::steady_clock::now() + limit;
     while (!reply && stream.empty() && !interrupted && std::chrono::steady_clock::now() < end) came.wait_for(lock, look_interval);
     return !interrupted;
@@ -85,7 +88,7 @@ struct RemoteServer::Work final : net::HttpClient::Events {
     return {ErrorCode::invalid_data, fmt::format("what answers at {} is no server of Varpulis{}: check the address", place.url, detail.empty() ? std::string() : fmt::format(" ({})", detail))};
   }
   /// `reply`, if it is one of a server of programs.
-  [[nodiscard]] Result<Answer> understood() const {
+  [[nodiscard]] Result<Answer> understood() const VARPULIS_REQUIRES(mutex) {
     if (reply->status == 0) return Error(ErrorCode::unavailable, reply->failure);
     const std::string line = one_line(fmt::format("{} {}", reply->status, reply->reason));
     if (reply->status >= redirects && reply->status < refusals) return stranger(fmt::format("{}; it leads to {}", line, one_line(reply->location)));
@@ -102,7 +105,7 @@ struct RemoteServer::Work final : net::HttpClient::Events {
   void progressed(const net::HttpResponse& response, std::string& body) override {
     if (follows && response.status == fine) {
       client->wait_for_ever();
-      const std::lock_guard lock(mutex);
+      const MutexLock lock(mutex);
       stream += std::exchange(body, {});
       if (stream.size() > unread_bytes_max) client->set_reading(false);
       came.notify_one();
@@ -115,7 +118,7 @@ struct RemoteServer::Work final : net::HttpClient::Events {
   }
   void failed(const std::string& cause) override { tell({.status = 0, .reason = {}, .location = {}, .body = {}, .failure = cause}); }
   void tell(Reply what) {
-    const std::lock_guard lock(mutex);
+    const MutexLock lock(mutex);
     reply = std::move(what);
     came.notify_one();
   }
@@ -126,10 +129,10 @@ struct RemoteServer::Work final : net::HttpClient::Events {
   net::Backoff backoff{retry_first, retry_last};
   std::atomic<bool> follows = false;  // the answer goes on
 
-  std::mutex mutex;
+  Mutex mutex;
   std::condition_variable came;
-  std::string stream;  // what came of an answer that goes on, and was not taken yet
-  std::optional<Reply> reply;
+  std::string stream VARPULIS_GUARDED_BY(mutex);  // what came of an answer that goes on, and was not taken yet
+  std::optional<Reply> reply VARPULIS_GUARDED_BY(mutex);
 
   net::Loop loop;
   std::unique_ptr<net::HttpClient> client;  // of the network thread
@@ -167,7 +170,7 @@ Error RemoteServer::Answer::refusal() const {
 
 Result<RemoteServer::Answer> RemoteServer::call(std::string_view method, std::string_view path, std::string_view body) {
   work_->send(method, path, body, false);
-  std::unique_lock lock(work_->mutex);
+  MutexLock lock(work_->mutex);
   while (!work_->reply) {
     if (work_->wait(lock, answer_limit)) continue;
     lock.unlock();
@@ -185,7 +188,7 @@ Result<data::Map> RemoteServer::ask(std::string_view method, std::string_view pa
 
 Result<RemoteServer::Answer> RemoteServer::follow(std::string_view path, std::chrono::milliseconds pause, const std::function<bool(std::string_view text)>& take) {
   work_->send("GET", path, {}, true);
-  std::unique_lock lock(work_->mutex);
+  MutexLock lock(work_->mutex);
   for (bool has_begun = false;;) {
     const bool goes_on = work_->wait(lock, pause);
     const std::string text = std::exchange(work_->stream, {});
@@ -209,7 +212,7 @@ Result<RemoteServer::Answer> RemoteServer::follow(std::string_view path, std::ch
 
 bool RemoteServer::wait_for_retry() {
   const auto end = std::chrono::steady_clock::now() + work_->backoff.next();
-  std::unique_lock lock(work_->mutex);
+  MutexLock lock(work_->mutex);
   while (!work_->interrupted && std::chrono::steady_clock::now() < end) work_->came.wait_for(lock, look_interval);
   return !work_->interrupted;
 }

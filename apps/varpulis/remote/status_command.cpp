@@ -14,6 +14,8 @@ std::string limit(const Value* value) { return value != nullptr && value->is_num
 std::string text_of(const data::Map& usage) {
   std::string out = fmt::format("Tenant: {}\n  Events processed:      {}\n  Output events emitted: {}\n  Active pipelines:      {}\n", shown(usage.find("tenant_id")),
                                 shown(usage.find("events_processed")), shown(usage.find("output_events_emitted")), shown(usage.find("active_pipelines")));
+  if (const Value* const paused = usage.find("paused_pipelines"))
+    out += fmt::format("  Paused pipelines:      {}\n", shown(paused));
   const Value* const found = usage.find("quota");
   if (found == nullptr || found->kind() != data::Kind::map) return out;
   const data::Map& quota = found->as_map();

@@ -14,7 +14,7 @@ Result<void> undeploy(const Invocation& invocation, const std::string& wanted, S
 
 int run(const Invocation& invocation, Session& session) {
   if (invocation.has("pipeline-id") == !invocation.positionals.empty()) {
-    session.error.write("Error: undeploy needs the name or id of one program\n");
+    session.error.write("Error: undeploy needs the name or id of one pipeline\n");
     return exit_usage;
   }
   const std::string wanted = invocation.has("pipeline-id") ? invocation.text("pipeline-id") : invocation.positionals[0];
@@ -27,11 +27,15 @@ int run(const Invocation& invocation, Session& session) {
 
 Command undeploy_command() {
   return {.name = "undeploy",
-          .summary = "End a program on a server, and remove all that it has kept",
-          .examples = {{"end a program", "varpulis undeploy rules"}},
-          .positionals = {{.name = "PROGRAM", .kind = ValueKind::text, .summary = "Its name or id"}},
-          .options = with_remote_options({{.name = "pipeline-id", .aliases = {"id"}, .kind = ValueKind::text, .value_name = "ID", .summary = "The same as the argument"}}),
-          .failure = "the server has no such program, or does not let it go",
+          .summary = "End a pipeline on a server, and remove all that it has kept",
+          .examples = {{"end a pipeline", "varpulis undeploy rules"}},
+          .positionals = {{.name = "PIPELINE", .kind = ValueKind::text, .summary = "Its name or id"}},
+          .options = with_remote_options({{.name = "pipeline-id",
+                                           .aliases = {"id"},
+                                           .kind = ValueKind::text,
+                                           .value_name = "ID",
+                                           .summary = "The same as the argument"}}),
+          .failure = "the server has no such pipeline, or does not let it go",
           .run = &run};
 }
 

@@ -40,9 +40,13 @@ Option limit(std::string_view name, std::string_view value_name, std::string_vie
 
 std::vector<Option> limit_options() {
   return {
-      limit("max-memory", "MB", "VARPULIS_MAX_MEMORY", 32, "Of the whole server, which stops the largest programs before it gets there; without it what its cgroup or the machine has"),
-      limit("max-tenant-memory", "MB", "VARPULIS_MAX_TENANT_MEMORY", 1, "Of the states of all programs of one tenant; without it half of --max-memory"),
-      limit("max-program-memory", "MB", "VARPULIS_MAX_PROGRAM_MEMORY", 1, "Of the state of one program; without it a sixth of --max-memory, 1024 at most"),
+      limit("max-memory", "MB", "VARPULIS_MAX_MEMORY", 32,
+            "Of the whole server, which stops the largest pipelines before it gets there; without it what its cgroup "
+            "or the machine has"),
+      limit("max-tenant-memory", "MB", "VARPULIS_MAX_TENANT_MEMORY", 1,
+            "Of the states of all pipelines of one tenant; without it half of --max-memory"),
+      limit("max-program-memory", "MB", "VARPULIS_MAX_PROGRAM_MEMORY", 1,
+            "Of the state of one pipeline; without it a sixth of --max-memory, 1024 at most"),
       limit("max-connections", "N", "VARPULIS_MAX_CONNECTIONS", 16,
             "Connections at a time, an eighth of them for probes and the administration; without it half of the files "
             "that it may open, 16384 at most"),

@@ -7,7 +7,7 @@ LogWriter::LogWriter(Output& output, std::function<void(std::uint64_t lines)> mi
 
 LogWriter::~LogWriter() {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     ends_ = true;
   }
   came_.notify_one();
@@ -16,7 +16,7 @@ LogWriter::~LogWriter() {
 
 void LogWriter::add(std::string_view line) {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (waiting_.size() + line.size() > waiting_bytes_max) {
       ++left_out_;
       return;
@@ -27,14 +27,14 @@ void LogWriter::add(std::string_view line) {
 }
 
 void LogWriter::flush() {
-  std::unique_lock lock(mutex_);
-  written_.wait(lock, [this] { return waiting_.empty() && !is_writing_; });
+  MutexLock lock(mutex_);
+  written_.wait(lock, [this]() VARPULIS_REQUIRES(mutex_) { return waiting_.empty() && !is_writing_; });
 }
 
 void LogWriter::work() {
-  std::unique_lock lock(mutex_);
+  MutexLock lock(mutex_);
   while (true) {
-    came_.wait(lock, [this] { return !waiting_.empty() || ends_; });
+    came_.wait(lock, [this]() VARPULIS_REQUIRES(mutex_) { return !waiting_.empty() || ends_; });
     if (waiting_.empty()) return;
     const std::string text = std::exchange(waiting_, {});
     const std::uint64_t left_out = std::exchange(left_out_, 0);

@@ -3,12 +3,12 @@
 #include <condition_variable>
 #include <cstdint>
 #include <functional>
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <thread>
 
 #include "apps/varpulis/cli/session.h"
+#include "base/mutex.h"
 
 namespace varpulis::app {
 
@@ -34,11 +34,12 @@ class LogWriter {
 
   Output& output_;
   const std::function<void(std::uint64_t)> missed_;
-  std::mutex mutex_;
+  Mutex mutex_;
   std::condition_variable came_, written_;
-  std::string waiting_;
-  std::uint64_t left_out_ = 0;  // lines
-  bool is_writing_ = false, ends_ = false;
+  std::string waiting_ VARPULIS_GUARDED_BY(mutex_);
+  std::uint64_t left_out_ VARPULIS_GUARDED_BY(mutex_) = 0;  // lines
+  bool is_writing_ VARPULIS_GUARDED_BY(mutex_) = false;
+  bool ends_ VARPULIS_GUARDED_BY(mutex_) = false;
   std::thread thread_;
 };
 

@@ -57,9 +57,11 @@ int ServerRun::go() {
   services_->is_ready = true;
   do {
     if (!services_->has_started && has_recovered()) {
-      const std::vector<std::shared_ptr<hosting::Program>> programs = host_->programs();
-      const auto stopped = std::ranges::count(programs, hosting::Program::State::stopped, &hosting::Program::state);
-      tell(fmt::format("started: {} programs run, {} have stopped", std::ssize(programs) - stopped, stopped), telemetry::LogLevel::info);
+      const std::vector<hosting::Reported> programs = worker_->report();
+      const auto stopped =
+          std::ranges::count_if(programs, [](const hosting::Reported& each) { return !each.status.is_active(); });
+      tell(fmt::format("started: {} pipelines run, {} have stopped", std::ssize(programs) - stopped, stopped),
+           telemetry::LogLevel::info);
       services_->has_started = true;
     }
     look_after();
@@ -69,10 +71,12 @@ int ServerRun::go() {
 }
 
 bool ServerRun::has_recovered() const {
-  return std::ranges::none_of(host_->programs(), [](const std::shared_ptr<hosting::Program>& program) { return program->is_taking_up(); });
+  return std::ranges::none_of(worker_->report(),
+                              [](const hosting::Reported& each) { return each.status.is_taking_up; });
 }
 
 void ServerRun::look_after() {
+  for (const std::string& news : host_->look_after()) tell(news);
   for (const std::string& news : services_->look_after()) tell(news);
   for (const std::string& news : clock_news()) tell(news);
   server_->end_outdated();
@@ -88,7 +92,8 @@ void ServerRun::tell_health() {
   const auto counted = [](const server::HealthReport::Counts& counts) {
     return fmt::format("{} up, {} degraded, {} down", counts[static_cast<std::size_t>(Condition::up)], counts[static_cast<std::size_t>(Condition::degraded)], counts[static_cast<std::size_t>(Condition::down)]);
   };
-  tell(fmt::format("programs: {}; connectors: {}", counted(report.pipelines), counted(report.connectors)), telemetry::LogLevel::info);
+  tell(fmt::format("pipelines: {}; connectors: {}", counted(report.pipelines), counted(report.connectors)),
+       telemetry::LogLevel::info);
   for (const server::Trouble& trouble : report.troubles) {
     telemetry_->log().write(telemetry::LogLevel::warn, "server", fmt::format("the {} {} is {}: {}", trouble.type, trouble.name, name(trouble.condition), trouble.detail),
                             {{"pipeline", trouble.pipeline}, {"tenant_id", trouble.tenant_id}});
@@ -136,18 +141,35 @@ Result<void> ServerRun::open() {
   VARPULIS_TRY(catalog::PermissionsPtr permissions, permissions_of(invocation_, is_local && administrator_key_.empty()));
   quotas_ = std::make_unique<server::Quotas>(*directory_, program_clock_, std::move(tiers));
   const std::string folder = invocation_.has("state-dir") ? invocation_.text("state-dir") : std::string();
-  VARPULIS_TRY(host_, hosting::Host::open(session_.catalog, program_clock_,
-                                          {.folder = folder,
-                                           .threads = std::thread::hardware_concurrency(),
-                                           .checkpoint_interval = invocation_.duration_ns("checkpoint-interval"),
-                                           .memory = memory_limits_of(invocation_),
-                                           .tenant_of = [](const std::string& tenant) { return std::string(tenancy::family_of(tenant)); },
-                                           .stopped = [this](const std::string& id, const Error& cause) { tell_stop(id, cause); },
-                                           .allow = [this](const std::string& tenant, std::uint64_t events) { return quotas_->allow(tenant, events); },
-                                           .permissions = std::move(permissions),
-                                           .release = std::string(version())}));
+  compiler_.emplace(session_.catalog, folder, permissions);
+  VARPULIS_TRY(host_,
+               hosting::Host::open(
+                   session_.catalog, program_clock_,
+                   {.folder = folder,
+                    .threads = std::thread::hardware_concurrency(),
+                    .checkpoint_interval = invocation_.duration_ns("checkpoint-interval"),
+                    .memory = memory_limits_of(invocation_),
+                    .tenant_of = [](const std::string& tenant) { return std::string(tenancy::family_of(tenant)); },
+                    .stopped = [this](const std::string& id, const Error& cause) { tell_stop(id, cause); },
+                    .allow =
+                        [this](const std::string& tenant, std::uint64_t events) {
+                          server::Quotas::Allowance allowed = quotas_->allow(tenant, events);
+                          return hosting::Allowance{.wait_ns = allowed.wait_ns,
+                                                    .events_max = allowed.events_max,
+                                                    .why = std::move(allowed.why)};
+                        },
+                    .permissions = std::move(permissions),
+                    .release = std::string(version())}));
   if (!folder.empty()) hosting::watch_crashes();
-  services_ = std::make_unique<server::Services>(*directory_, *host_, program_clock_, *quotas_, &fill_by_chance);
+  hosting::LocalWorker::Options local{
+      .compile = [this](const hosting::Assignment& program) { return compiler_->plan_of(program); },
+      .admit = [this](const std::string& tenant) -> Result<void> {
+        const server::Quotas::Answer answer = quotas_->take(tenant, 1);
+        return answer.refusal ? Error(ErrorCode::limit_exceeded, answer.refusal->sentence) : Result<void>();
+      }};
+  worker_ = std::make_unique<hosting::LocalWorker>(*host_, program_clock_, std::move(local));
+  services_ =
+      std::make_unique<server::Services>(*directory_, *worker_, *compiler_, program_clock_, *quotas_, &fill_by_chance);
   if (!folder.empty()) VARPULIS_CHECK(services_->audit.keep_in(folder + "/audit"));
   services_->version = version();
   telemetry_->watch(*services_);
@@ -219,9 +241,13 @@ Result<void> ServerRun::find_default_tenant() {
   }
   // It has another one since the last start.
   for (const std::shared_ptr<const tenancy::Key>& key : directory_->keys(tenant->id)) {
-    if (key->prefix.empty() && key->revoked_at == 0) VARPULIS_CHECK(directory_->apply_and_wait(tenancy::RevokeKey{.id = key->id, .revoked_at = now}));
+    if (key->prefix.empty() && key->revoked_at == 0)
+      VARPULIS_CHECK(directory_->apply_and_wait(tenancy::RevokeKey{.id = key->id, .revoked_at = now}));
   }
-  VARPULIS_CHECK(directory_->apply_and_wait(tenancy::make_key({.tenant = tenant->id, .name = std::string(default_key), .rights = tenancy::Rights::all()}, now, &fill_by_chance, administrator_key_).command));
+  VARPULIS_CHECK(directory_->apply_and_wait(
+      tenancy::make_key({.tenant = tenant->id, .name = std::string(default_key), .rights = tenancy::Rights::all()}, now,
+                        &fill_by_chance, administrator_key_)
+          .command));
   if (const auto caller = directory_->caller_of(administrator_key_, now)) services_->own_key = caller->key_id;
   return {};
 }
@@ -240,7 +266,9 @@ void ServerRun::greet() {
   session_.out.write(fmt::format("varpulis {} serves at {}://{}\n", version(), invocation_.has("tls-cert") ? "https" : "http", address));
   session_.out.write(services_->anonymous_tenant.empty() ? "  keys:   needed (x-api-key)\n" : "  keys:   none: whoever works on this machine may deploy programs\n");
   session_.out.write(fmt::format("  people: {}\n", who_can_sign_in(invocation_, *directory_)));
-  session_.out.write(invocation_.has("state-dir") ? fmt::format("  state:  {}\n", invocation_.text("state-dir")) : std::string("  state:  in memory: --state-dir keeps programs and what they know\n"));
+  session_.out.write(invocation_.has("state-dir")
+                         ? fmt::format("  state:  {}\n", invocation_.text("state-dir"))
+                         : std::string("  state:  in memory: --state-dir keeps pipelines and what they know\n"));
   if (probes_) session_.out.write(fmt::format("  metrics: http://{}:{}/metrics\n", invocation_.text("metrics-bind"), probes_->port()));
   session_.out.flush();
 }
@@ -271,30 +299,28 @@ void ServerRun::drain() {
 }
 
 int ServerRun::close() {
-  tell("stopping: requests are answered, and programs save their state; once more ends at once", telemetry::LogLevel::info);
+  tell("stopping: requests are answered, and pipelines save their state; once more ends at once",
+       telemetry::LogLevel::info);
   const std::int64_t limit = invocation_.duration_ns("drain-timeout"), end = program_clock_.now() + limit;
-  for (const std::shared_ptr<hosting::Program>& program : host_->programs()) program->prepare_close();
+  worker_->prepare_close();
   const bool are_answered = server_->finish(std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::nanoseconds(limit / answering_share)));
-  std::vector<std::string> errors;
-  const bool are_saved = host_->close(std::max<std::int64_t>(end - program_clock_.now(), 0), errors);
-  for (const std::string& error : errors) tell(error);
-  for (const std::shared_ptr<hosting::Program>& program : host_->programs()) {
-    for (const std::string& rows : program->undelivered()) tell(fmt::format("{}: {}", program->who().name, rows));
-  }
+  const hosting::LocalWorker::Closed closed = worker_->close(std::max<std::int64_t>(end - program_clock_.now(), 0));
+  for (const std::string& error : closed.errors) tell(error);
+  for (const std::string& rows : closed.undelivered) tell(rows);
   if (const Result<void> saved = quotas_->save(); !saved) tell(fmt::format("what tenants have used since the last time is not saved: {}", saved.error().message()));
   if (const std::string trouble = sign_in_->look_after(true); !trouble.empty()) tell(trouble);
   if (!are_answered) tell("some requests were not answered");
-  if (!are_saved) leave_programs();
+  if (!closed.is_done) leave_programs();
   providers_->clear();
   probes_.reset();
   server_.reset();
-  tell(errors.empty() ? "stopped" : "stopped, with the errors above", telemetry::LogLevel::info);
-  return errors.empty() ? exit_fine : exit_failed;
+  tell(closed.errors.empty() ? "stopped" : "stopped, with the errors above", telemetry::LogLevel::info);
+  return closed.errors.empty() ? exit_fine : exit_failed;
 }
 
 /// Whatever is taken apart while they run would wait for them.
 void ServerRun::leave_programs() {
-  tell("some programs took too long: they go on from an older checkpoint, and nothing that was accepted is lost");
+  tell("some pipelines took too long: they go on from an older checkpoint, and nothing that was accepted is lost");
   telemetry_->finish();
   session_.out.flush();
   std::_Exit(exit_failed);

@@ -10,6 +10,7 @@
 #include "apps/varpulis/server/server_settings.h"
 #include "apps/varpulis/server/server_telemetry.h"
 #include "hosting/host.h"
+#include "hosting/local_worker.h"
 #include "net/loop.h"
 #include "server/playground.h"
 #include "server/server.h"
@@ -58,7 +59,9 @@ class ServerRun {
   std::atomic<bool>* questioned_ = nullptr;  // null: nobody can ask so
   std::unique_ptr<tenancy::Directory> directory_;
   std::unique_ptr<server::Quotas> quotas_;  // which programs ask as long as they run
+  std::optional<server::Compiler> compiler_;
   std::unique_ptr<hosting::Host> host_;
+  std::unique_ptr<hosting::LocalWorker> worker_;
   std::unique_ptr<server::Services> services_;
   std::unique_ptr<server::SignIn> sign_in_;
   std::unique_ptr<server::Playground> playground_;

@@ -17,8 +17,8 @@ constexpr std::string_view page_body = R"(<main>
 <section id="door" hidden>
 <h2>Key</h2>
 <form id="key-form">
-<label for="key">This server shows its programs to those who have a key. It is kept until you close this tab.</label>
-<div class="ask"><input id="key" type="password" autocomplete="off" spellcheck="false" required aria-describedby="key-trouble"><button>Show programs</button></div>
+<label for="key">This server shows its pipelines to those who have a key. It is kept until you close this tab.</label>
+<div class="ask"><input id="key" type="password" autocomplete="off" spellcheck="false" required aria-describedby="key-trouble"><button>Show pipelines</button></div>
 <p id="key-trouble" class="failure" role="alert"></p>
 </form>
 <form id="sign-in-form">
@@ -38,10 +38,10 @@ constexpr std::string_view page_body = R"(<main>
 </section>
 <div id="overview" hidden>
 <div id="sums" class="tiles"></div>
-<section aria-labelledby="programs-title"><h2 id="programs-title">Programs</h2><div id="programs"></div><p><button id="more" hidden>Show more programs</button></p></section>
+<section aria-labelledby="programs-title"><h2 id="programs-title">Pipelines</h2><div id="programs"></div><p><button id="more" hidden>Show more pipelines</button></p></section>
 <section aria-labelledby="alerts-title"><h2 id="alerts-title">Last alerts</h2><ul id="alerts" class="told"></ul></section>
 </div>
-<footer class="note"><p>Times are UTC. Programs get the same from <code>/api/v1/overview</code>. <button id="forget" hidden>Forget the key</button></p></footer>
+<footer class="note"><p>Times are UTC. Scripts get the same from <code>/api/v1/overview</code>. <button id="forget" hidden>Forget the key</button></p></footer>
 </main>
 )";
 

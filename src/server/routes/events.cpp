@@ -5,32 +5,48 @@
 #include "server/services.h"
 
 namespace varpulis::server {
+namespace {
 
-std::shared_ptr<hosting::Program> running_program(Services& services, const Call& call) {
-  const std::shared_ptr<const tenancy::Program> program = program_of(services, call);
+void refuse_absent(const Call& call, const tenancy::Program& program) {
+  call.refuse(503, "unavailable",
+              fmt::format("{} does not run{}{}", program.name, program.reason.empty() ? "" : ": ", program.reason),
+              "Retry-After: 1\r\n");
+}
+
+}  // namespace
+
+std::shared_ptr<const tenancy::Program> running_program(Services& services, const Call& call) {
+  std::shared_ptr<const tenancy::Program> program = program_of(services, call);
   if (!program) return nullptr;
-  std::shared_ptr<hosting::Program> running = services.host.find(program->id);
-  if (!running) call.refuse(503, "unavailable", fmt::format("{} does not run{}{}", program->name, program->reason.empty() ? "" : ": ", program->reason), "Retry-After: 1\r\n");
-  return running;
+  const std::optional<hosting::Status> status = services.worker.status(program->id);
+  if (Programs::is_paused(*program, status)) return refuse_paused(call, *program), nullptr;
+  if (status) return program;
+  refuse_absent(call, *program);
+  return nullptr;
 }
 
 void take_event(Services& services, const CallPtr& call) {
-  const std::shared_ptr<hosting::Program> running = running_program(services, *call);
+  const auto running = running_program(services, *call);
   if (!running) return;
   std::string body = call->body;
   const Result<std::string> event = event_of_body(body);
   if (!event) return call->refuse(event.error());
   const std::optional<std::string> headers = services.quotas.take(*call, 1);
   if (!headers) return;
-  running->take({*event}, [call, headers = *headers](const Result<hosting::Program::Answer>& answer) {
-    if (!answer) return call->refuse(answer.error());
-    if (answer->bad_records > 0) return call->refuse(400, "invalid_request", "the event could not be read: it is among the dead letters of the program");
-    call->answer(200, JsonObject().set("accepted", true).set_json("output_events", output_events(answer->results)).text(), headers);
-  });
+  services.worker.take(
+      running->id, {*event}, [call, running, headers = *headers](const Result<hosting::Taken>& answer) {
+        if (!answer) return refuse_for(*call, *running, answer.error());
+        if (answer->bad_records > 0)
+          return call->refuse(400, "invalid_request",
+                              "the event could not be read: it is among the dead letters of the pipeline");
+        call->answer(
+            200, JsonObject().set("accepted", true).set_json("output_events", output_events(answer->results)).text(),
+            headers);
+      });
 }
 
 void take_events(Services& services, const CallPtr& call) {
-  const std::shared_ptr<hosting::Program> running = running_program(services, *call);
+  const auto running = running_program(services, *call);
   if (!running) return;
   std::string body = call->body;
   const std::int64_t begun = services.clock.now();
@@ -38,7 +54,8 @@ void take_events(Services& services, const CallPtr& call) {
   if (!list) return call->refuse(list.error());
   const std::optional<std::string> headers = services.quotas.take(*call, list->events.size());
   if (!headers) return;
-  const auto finish = [call, &clock = services.clock, begun, taken = list->events.size(), errors = list->errors, headers = *headers](const hosting::Program::Answer& answer) {
+  const auto finish = [call, &clock = services.clock, begun, taken = list->events.size(), errors = list->errors,
+                       headers = *headers](const hosting::Taken& answer) {
     JsonList causes;
     for (const std::string& error : errors) causes.add(error);
     JsonObject text;
@@ -48,38 +65,39 @@ void take_events(Services& services, const CallPtr& call) {
   };
   if (list->events.empty()) return finish({});
   const std::vector<std::string_view> events(list->events.begin(), list->events.end());
-  running->take(events, [call, finish](const Result<hosting::Program::Answer>& answer) {
-    if (!answer) return call->refuse(answer.error());
+  services.worker.take(running->id, events, [call, running, finish](const Result<hosting::Taken>& answer) {
+    if (!answer) return refuse_for(*call, *running, answer.error());
     finish(*answer);
   });
 }
 
-/// Server-Sent Events: what the program gives out from now on.
+/// Server-Sent Events: what the pipeline gives out from now on; a paused one once it is resumed.
 void follow_results(Services& services, const CallPtr& call) {
-  const std::shared_ptr<hosting::Program> running = running_program(services, *call);
-  if (!running) return;
+  const auto program = program_of(services, *call);
+  if (!program) return;
+  if (!program->is_stopped && !services.worker.status(program->id)) return refuse_absent(*call, *program);
   struct Follower {
-    std::shared_ptr<hosting::Program> program;
     hosting::ResultFeed::Subscription subscription;
     std::atomic<std::uint64_t> skipped = 0;
   };
   const auto follower = std::make_shared<Follower>();
-  follower->program = running;
   const net::HttpAnswer head{.status = 200, .body = ": connected\n\n", .headers = call->headers + "Cache-Control: no-store\r\n", .content_type = "text/event-stream"};
   call->client->begin(*call, head, [follower] { follower->subscription = {}; });
-  follower->subscription = running->results().listen([call, weak = std::weak_ptr(follower)](const hosting::ResultsPtr& results) {
-    const std::shared_ptr<Follower> own = weak.lock();
-    if (!own || results->kind == hosting::Results::Kind::note) return;
-    std::string text;
-    if (const std::uint64_t skipped = own->skipped.exchange(0); skipped > 0) text = fmt::format("event: warning\ndata: {{\"warning\": \"skipped {} events\"}}\n\n", skipped);
-    for (std::string_view rest = results->text; !rest.empty();) {
-      const std::string_view line = rest.substr(0, rest.find('\n'));
-      rest.remove_prefix(std::min(rest.size(), line.size() + 1));
-      if (results->kind == hosting::Results::Kind::alert) text += "event: alert\n";
-      text += fmt::format("data: {}\n\n", line);
-    }
-    if (!call->client->send(call->number, std::move(text))) own->skipped += results->count;
-  });
+  follower->subscription = services.worker.follow(
+      program->tenant, program->id, [call, weak = std::weak_ptr(follower)](const hosting::ResultsPtr& results) {
+        const std::shared_ptr<Follower> own = weak.lock();
+        if (!own || results->kind == hosting::Results::Kind::note) return;
+        std::string text;
+        if (const std::uint64_t skipped = own->skipped.exchange(0); skipped > 0)
+          text = fmt::format("event: warning\ndata: {{\"warning\": \"skipped {} events\"}}\n\n", skipped);
+        for (std::string_view rest = results->text; !rest.empty();) {
+          const std::string_view line = rest.substr(0, rest.find('\n'));
+          rest.remove_prefix(std::min(rest.size(), line.size() + 1));
+          if (results->kind == hosting::Results::Kind::alert) text += "event: alert\n";
+          text += fmt::format("data: {}\n\n", line);
+        }
+        if (!call->client->send(call->number, std::move(text))) own->skipped += results->count;
+      });
 }
 
 }  // namespace varpulis::server

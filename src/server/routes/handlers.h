@@ -10,11 +10,6 @@ namespace varpulis::server {
 class Body;
 class Services;
 struct Mistakes;
-}  // namespace varpulis::server
-namespace varpulis::hosting {
-class Program;
-}
-namespace varpulis::server {
 
 // programs.cpp
 void deploy_program(Services& services, const CallPtr& call);
@@ -29,6 +24,14 @@ void reload_program(Services& services, const CallPtr& call);
 [[nodiscard]] std::shared_ptr<const tenancy::Program> own_program_of(Services& services, const Call& call);
 void refuse_mistakes(const Call& call, const Mistakes& mistakes);
 
+// pause.cpp
+void pause_program(Services& services, const CallPtr& call);
+void resume_program(Services& services, const CallPtr& call);
+[[nodiscard]] std::string paused_text(const tenancy::Program& program);
+void refuse_paused(const Call& call, const tenancy::Program& program);
+/// For an error of the worker, which may have paused the pipeline meanwhile.
+void refuse_for(const Call& call, const tenancy::Program& program, const Error& error);
+
 // global_programs.cpp
 void list_global_programs(Services& services, const CallPtr& call);
 void add_global_program(Services& services, const CallPtr& call);
@@ -36,8 +39,8 @@ void change_global_program(Services& services, const CallPtr& call);
 void remove_global_program(Services& services, const CallPtr& call);
 
 // events.cpp
-/// The same as it runs; null: it does not, and the call was refused.
-[[nodiscard]] std::shared_ptr<hosting::Program> running_program(Services& services, const Call& call);
+/// As program_of(); null also where it is paused or the worker does not have it.
+[[nodiscard]] std::shared_ptr<const tenancy::Program> running_program(Services& services, const Call& call);
 void take_event(Services& services, const CallPtr& call);
 void take_events(Services& services, const CallPtr& call);
 void follow_results(Services& services, const CallPtr& call);
@@ -58,7 +61,7 @@ void show_usage(Services& services, const CallPtr& call);
 
 /// What the programs of a tenant have done since they were started.
 struct TenantUse {
-  std::uint64_t events = 0, outputs = 0, active = 0;
+  std::uint64_t events = 0, outputs = 0, active = 0, paused = 0;
 };
 [[nodiscard]] TenantUse use_of(const Services& services, std::string_view tenant);
 

@@ -55,9 +55,10 @@ void add_key(Services& services, const CallPtr& call) {
   const Result<tenancy::Key> wanted = key_in(call->body, tenant->id, now);
   if (!wanted) return call->refuse(wanted.error());
   const tenancy::Made made = tenancy::make_key(*wanted, now, services.chance);
-  if (const Result<void> added = services.directory.apply_and_wait(made.command); !added) return call->refuse(added.error());
-  call->entry->detail = fmt::format("{}: {}", wanted->name, wanted->rights.text());
-  call->answer(201, description(*services.directory.key(made.id)).set("api_key", made.secret).text());
+  services.change(call, made.command, [&services, call, made, wanted] {
+    call->entry->detail = fmt::format("{}: {}", wanted->name, wanted->rights.text());
+    call->answer(201, description(*services.directory.key(made.id)).set("api_key", made.secret).text());
+  });
 }
 
 void list_keys(Services& services, const CallPtr& call) {
@@ -69,10 +70,10 @@ void revoke_key(Services& services, const CallPtr& call) {
   if (!tenant) return;
   const std::shared_ptr<const tenancy::Key> key = services.directory.key(call->parameters.back());
   if (!key || key->tenant != tenant->id) return call->refuse(404, "not_found", fmt::format("key not found: {}", call->parameters.back()));
-  const Result<void> revoked = services.directory.apply_and_wait(tenancy::RevokeKey{.id = key->id, .revoked_at = services.clock.date()});
-  if (!revoked) return call->refuse(revoked.error());
-  call->client->end_outdated();
-  call->answer(200, R"({"deleted": true})");
+  services.change(call, tenancy::RevokeKey{.id = key->id, .revoked_at = services.clock.date()}, [call] {
+    call->client->end_outdated();
+    call->answer(200, R"({"deleted": true})");
+  });
 }
 
 }  // namespace varpulis::server

@@ -48,9 +48,10 @@ void add_member(Services& services, const CallPtr& call) {
   if (!role) return call->refuse(role.error());
   if (email->find('@') == std::string::npos) return call->refuse(400, "invalid_request", "`email` is an address such as ada@example.org");
   const tenancy::Made made = tenancy::make_user({.tenant = tenant->id, .name = *email, .email = *email, .role = *role}, services.clock.date(), services.chance);
-  if (const Result<void> added = services.directory.apply_and_wait(made.command); !added) return call->refuse(added.error());
-  call->entry->detail = fmt::format("{}: {}", *email, word_for(*role));
-  call->answer(201, description(*services.directory.user(made.id)).text());
+  services.change(call, made.command, [&services, call, made, role, email] {
+    call->entry->detail = fmt::format("{}: {}", *email, word_for(*role));
+    call->answer(201, description(*services.directory.user(made.id)).text());
+  });
 }
 
 void list_members(Services& services, const CallPtr& call) {
@@ -63,17 +64,17 @@ void change_member(Services& services, const CallPtr& call) {
   const Result<Body> body = Body::parse(call->body);
   const Result<Role> role = body ? role_in(*body) : Result<Role>(body.error());
   if (!role) return call->refuse(role.error());
-  if (const Result<void> changed = services.directory.apply_and_wait(tenancy::ChangeUser{.id = user->id, .role = *role}); !changed) return call->refuse(changed.error());
-  call->entry->detail = word_for(*role);
-  const std::shared_ptr<const tenancy::User> now = services.directory.user(user->id);
-  call->answer(200, description(now ? *now : *user).text());
+  services.change(call, tenancy::ChangeUser{.id = user->id, .role = *role}, [&services, call, user, role] {
+    call->entry->detail = word_for(*role);
+    const std::shared_ptr<const tenancy::User> now = services.directory.user(user->id);
+    call->answer(200, description(now ? *now : *user).text());
+  });
 }
 
 void remove_member(Services& services, const CallPtr& call) {
   const std::shared_ptr<const tenancy::User> user = member_of(services, *call);
   if (!user) return;
-  if (const Result<void> removed = services.directory.apply_and_wait(tenancy::RemoveUser{.id = user->id}); !removed) return call->refuse(removed.error());
-  call->answer(200, R"({"deleted": true})");
+  services.change(call, tenancy::RemoveUser{.id = user->id}, [call] { call->answer(200, R"({"deleted": true})"); });
 }
 
 }  // namespace varpulis::server

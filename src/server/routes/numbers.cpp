@@ -9,25 +9,35 @@
 namespace varpulis::server {
 
 void show_numbers(Services& services, const CallPtr& call) {
-  const std::shared_ptr<hosting::Program> running = running_program(services, *call);
-  if (!running) return;
-  call->answer(200, JsonObject().set("pipeline_id", running->who().id).set("events_processed", running->events()).set("output_events_emitted", running->outputs()).text());
+  const auto program = program_of(services, *call);
+  if (!program || (!program->is_stopped && !running_program(services, *call))) return;
+  // Of a pipeline that was paused before the server started, the worker knows nothing.
+  const hosting::Status status = services.worker.status(program->id).value_or(hosting::Status());
+  call->answer(200, JsonObject()
+                        .set("pipeline_id", program->id)
+                        .set("events_processed", status.events)
+                        .set("output_events_emitted", status.outputs)
+                        .text());
 }
 
 void show_topology(Services& services, const CallPtr& call) {
-  const std::shared_ptr<hosting::Program> running = running_program(services, *call);
+  const auto running = running_program(services, *call);
   if (!running) return;
-  running->between_steps([call, running] { call->answer(200, telemetry::topology(*running->plan(), running->numbers().engine).dump()); });
+  services.worker.numbers(running->id, [call](const Result<hosting::Numbers>& numbers) {
+    if (!numbers) return call->refuse(numbers.error());
+    call->answer(200, telemetry::topology(*numbers->plan, numbers->engine).dump());
+  });
 }
 
 TenantUse use_of(const Services& services, std::string_view tenant) {
   TenantUse use;
   for (const std::shared_ptr<const tenancy::Program>& program : services.directory.programs(tenant)) {
-    const std::shared_ptr<hosting::Program> running = services.host.find(program->id);
-    if (!running) continue;
-    use.events += running->events();
-    use.outputs += running->outputs();
-    if (running->state() != hosting::Program::State::stopped) ++use.active;
+    const std::optional<hosting::Status> status = services.worker.status(program->id);
+    use.paused += Programs::is_paused(*program, status) ? 1U : 0U;
+    if (!status) continue;
+    use.events += status->events;
+    use.outputs += status->outputs;
+    if (status->is_active()) ++use.active;
   }
   return use;
 }
@@ -38,6 +48,7 @@ void show_usage(Services& services, const CallPtr& call) {
   const TenantUse use = use_of(services, tenant->id);
   JsonObject text;
   text.set("tenant_id", tenant->id).set("events_processed", use.events).set("output_events_emitted", use.outputs).set("active_pipelines", use.active);
+  if (use.paused > 0) text.set("paused_pipelines", use.paused);
   call->answer(200, text.set("events_this_month", services.quotas.events_of_month(tenant->id)).set("quota", quota_object(tenant->quota)).text());
 }
 

@@ -13,7 +13,8 @@ constexpr std::int64_t trial_time = 30 * ns_per_day;
 /// Changes a tenant; what it runs follows from the state that it has then.
 void change(Services& services, const CallPtr& call, const tenancy::ChangeTenant& command, std::string detail) {
   call->entry->detail = std::move(detail);
-  if (const Result<void> changed = services.directory.apply_and_wait(command); !changed) return call->refuse(changed.error());
+  if (const Result<void> changed = services.directory.apply_and_wait(command); !changed)
+    return call->refuse(changed.error());
   services.programs.end_closed();
   for (const std::shared_ptr<const tenancy::Tenant>& each : services.directory.tenants()) {
     if (each->id == command.id || tenancy::family_of(each->id) == command.id) services.programs.take_up(each->id);
@@ -54,7 +55,8 @@ std::shared_ptr<const tenancy::Tenant> tenant_of(Services& services, const Call&
 
 bool may_be_closed(const Services& services, const Call& call, const tenancy::Tenant& tenant) {
   if (tenant.id != services.own_tenant) return true;
-  call.refuse(409, "protected_tenant", "this is the tenant of --api-key, which every start opens: revoke single keys, or remove its programs");
+  call.refuse(409, "protected_tenant",
+              "this is the tenant of --api-key, which every start opens: revoke single keys, or remove its pipelines");
   return false;
 }
 
@@ -121,7 +123,8 @@ void change_limits(Services& services, const CallPtr& call) {
   if (read) read = read_limit(*body, "monthly_event_limit", quota.events_per_month_max);
   if (!read) return call->refuse(read.error());
   change(services, call, {.id = tenant->id, .quota = quota},
-         fmt::format("{} programs, {} events in a second, {} in a month", quota.programs_max, quota.events_per_second_max, quota.events_per_month_max));
+         fmt::format("{} pipelines, {} events in a second, {} in a month", quota.programs_max,
+                     quota.events_per_second_max, quota.events_per_month_max));
 }
 
 void list_usage(Services& services, const CallPtr& call) {

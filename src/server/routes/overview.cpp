@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "engine/statistics_json.h"
+#include "server/awaited.h"
 #include "server/overview.h"
 #include "server/overview_json.h"
 #include "server/page/page.h"
@@ -15,48 +16,54 @@ namespace {
 
 struct View {
   std::shared_ptr<const tenancy::Program> program;
-  std::shared_ptr<hosting::Program> running;  // null: it does not run here
   KnownNumbers::Known known;
   Judgement judgement;
   Sums sums;
 };
 
 std::string failure_of(const View& view) {
-  if (view.program->is_stopped) return view.program->reason;
-  if (view.running || !view.program->reason.empty()) return Programs::failure_of(*view.program, view.running.get());
+  if (view.known.status || !view.program->reason.empty()) return Programs::failure_of(*view.program, view.known.status);
   return "the server could not take it up, and said why when it started";
+}
+
+hosting::Status::State state_of(const View& view) {
+  if (Programs::is_paused(*view.program, view.known.status)) return hosting::Status::State::paused;
+  return view.known.status ? view.known.status->state : hosting::Status::State::stopped;
 }
 
 /// In the order of the programs.
 std::vector<View> look_at(Services& services, const std::vector<std::shared_ptr<const tenancy::Program>>& programs) {
+  std::vector<std::string> ids;
+  for (const std::shared_ptr<const tenancy::Program>& program : programs) ids.push_back(program->id);
+  std::vector<KnownNumbers::Known> known = services.numbers.ask(programs);
+  const auto letters =
+      awaited<std::vector<std::uint64_t>>([&](auto done) { services.worker.count_letters(ids, done); });
   std::vector<View> views;
-  std::vector<std::shared_ptr<hosting::Program>> running;
-  for (const std::shared_ptr<const tenancy::Program>& program : programs) {
+  for (std::size_t i = 0; i < programs.size(); ++i) {
     View& view = views.emplace_back();
-    view.program = program;
-    view.running = services.host.find(program->id);
-    if (view.running) running.push_back(view.running);
-  }
-  std::vector<KnownNumbers::Known> known = services.numbers.ask(running);
-  auto next = known.begin();
-  for (View& view : views) {
-    if (view.running) view.known = std::move(*next++);
+    view.program = programs[i];
+    view.known = std::move(known[i]);
     const std::string failure = failure_of(view);
     view.judgement = judge({.name = view.program->name,
-                            .state = view.running ? view.running->state() : hosting::Program::State::stopped,
+                            .state = state_of(view),
                             .failure = failure,
                             .numbers = view.known.numbers.get(),
                             .unanswered = view.known.unanswered,
                             .stalls = view.known.stalls},
                            services.clock.date());
     if (view.known.numbers) view.sums = sums_of(*view.known.numbers);
-    const std::string letters = services.host.dead_letters_of(view.program->id);
-    view.sums.dead_letters = letters.empty() ? view.sums.refused_rows + view.sums.bad_records : services.letter_counts.in(letters);
+    view.sums.dead_letters =
+        services.worker.keeps_state() ? letters[i] : view.sums.refused_rows + view.sums.bad_records;
   }
   return views;
 }
 
-JsonObject description(const View& view, const Shown& shown) {
+hosting::Recent recent_of(Services& services, const View& view) {
+  auto recent = awaited<Result<hosting::Recent>>([&](auto done) { services.worker.recent(view.program->id, done); });
+  return recent ? std::move(*recent) : hosting::Recent();
+}
+
+JsonObject description(const View& view, const hosting::Recent& recent, const Shown& shown) {
   JsonObject text;
   text.set("id", view.program->id).set("name", view.program->name).set("health", name(view.judgement.health)).set("status", view.judgement.status);
   text.set("sums", json_of(view.sums));
@@ -64,12 +71,8 @@ JsonObject description(const View& view, const Shown& shown) {
     text.set("numbers_of", date_text(view.known.date));
     add_time(text, time_reached(view.known.numbers->engine));
   }
-  std::deque<std::string> alerts, results;
-  if (view.running) {
-    alerts = view.running->results().last(hosting::Results::Kind::alert);
-    results = view.running->results().last(hosting::Results::Kind::events);
-  }
-  return text.set_json("alerts", alerts_json(alerts, results, shown)).set_json("results", results_json(results, shown));
+  return text.set_json("alerts", alerts_json(recent.alerts, recent.results, shown))
+      .set_json("results", results_json(recent.results, shown));
 }
 
 }  // namespace
@@ -86,7 +89,7 @@ void show_overview(Services& services, const CallPtr& call) {
     judged.push_back({.name = view.program->name, .judgement = view.judgement});
   }
   JsonList list;
-  for (const View& view : page->cut(views)) list.add(description(view, {}));
+  for (const View& view : page->cut(views)) list.add(description(view, recent_of(services, view), {}));
   JsonObject text;
   text.set("summary", summary(judged)).set("time", date_text(services.clock.date())).set("sums", json_of(sums));
   call->answer(200, text.set_json("programs", list.text()).set("total", views.size()).set_json("pagination", page->text(views.size())).text());
@@ -100,17 +103,15 @@ void show_program_overview(Services& services, const CallPtr& call) {
   const View view = look_at(services, {program}).front();
   constexpr Shown all{.lines_max = hosting::ResultFeed::lines_kept_max, .bytes_max = hosting::ResultFeed::lines_kept_max * hosting::ResultFeed::line_bytes_max};
   JsonObject text;
-  text.set("program", description(view, all)).set("source", program->source);
-  const hosting::Program::Numbers none{};
-  const hosting::Program::Numbers& numbers = view.known.numbers ? *view.known.numbers : none;
+  const hosting::Recent recent = recent_of(services, view);
+  text.set("program", description(view, recent, all)).set("source", program->source);
+  const hosting::Numbers none{};
+  const hosting::Numbers& numbers = view.known.numbers ? *view.known.numbers : none;
   const engine::Statistics streams{.streams = page->cut(numbers.engine.streams)};
   text.set_json("streams", engine::streams_json(streams)).set_json("pagination", page->text(numbers.engine.streams.size()));
   text.set_json("sources", sources_json(numbers.input).text()).set_json("sinks", sinks_json(numbers.sinks).text());
   JsonList notes;
-  if (view.running) {
-    const std::deque<std::string> told = view.running->results().last(hosting::Results::Kind::note);
-    for (auto note = told.rbegin(); note != told.rend(); ++note) notes.add(*note);
-  }
+  for (auto note = recent.notes.rbegin(); note != recent.notes.rend(); ++note) notes.add(*note);
   call->answer(200, text.set_json("notes", notes.text()).text());
 }
 

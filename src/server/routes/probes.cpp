@@ -38,15 +38,17 @@ void answer_health(const Services& services, const Call& call, const HealthRepor
 
 void answer_readiness(const Services& services, const Call& call) {
   std::uint64_t streams = 0, events = 0, outputs = 0;
-  for (const std::shared_ptr<hosting::Program>& program : services.host.programs()) {
-    streams += program->stream_names().size();
-    events += program->events();
-    outputs += program->outputs();
+  for (const hosting::Reported& program : services.worker.report()) {
+    if (program.status.state != hosting::Status::State::paused) streams += program.status.streams->size();
+    events += program.status.events;
+    outputs += program.status.outputs;
   }
   const bool is_open = services.is_ready, is_ready = is_open && !services.is_disk_full();
   JsonObject text;
   text.set("status", is_ready ? "ready" : "not_ready").set("engine_loaded", is_open);
-  if (!is_ready) text.set("reason", is_open ? "the disk of --state-dir is full" : "programs are still being opened, or the server stops");
+  if (!is_ready)
+    text.set("reason",
+             is_open ? "the disk of --state-dir is full" : "pipelines are still being opened, or the server stops");
   text.set("streams_count", streams).set("events_processed", events).set("output_events_emitted", outputs);
   call.answer(is_ready ? 200 : 503, text.text());
 }

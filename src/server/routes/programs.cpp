@@ -9,9 +9,10 @@ namespace varpulis::server {
 namespace {
 
 std::string status_of(const Services& services, const tenancy::Program& program) {
-  const std::shared_ptr<hosting::Program> running = services.host.find(program.id);
-  if (running && running->state() != hosting::Program::State::stopped) return "running";
-  const std::string why = Programs::failure_of(program, running.get());
+  const std::optional<hosting::Status> status = services.worker.status(program.id);
+  if (Programs::is_paused(program, status)) return "paused";
+  if (status && status->is_active()) return "running";
+  const std::string why = Programs::failure_of(program, status);
   return why.empty() ? "stopped" : fmt::format("error: {}", why);
 }
 
@@ -42,7 +43,9 @@ void refuse_mistakes(const Call& call, const Mistakes& mistakes) {
 std::shared_ptr<const tenancy::Program> own_program_of(Services& services, const Call& call) {
   std::shared_ptr<const tenancy::Program> program = program_of(services, call);
   if (!program || !tenancy::is_copy(program->id)) return program;
-  call.refuse(403, "global_pipeline_protected", fmt::format("{} is a program of the administration, which runs it for all tenants: it alone changes it", program->name));
+  call.refuse(403, "global_pipeline_protected",
+              fmt::format("{} is a pipeline of the administration, which runs it for all tenants: it alone changes it",
+                          program->name));
   return nullptr;
 }
 
@@ -51,10 +54,12 @@ std::shared_ptr<const tenancy::Program> program_of(Services& services, const Cal
   if (program && program->tenant == call.caller.tenant) return program;
   // People know their programs by name.
   const std::string name = net::without_escapes(call.parameters.front());
-  std::vector<std::shared_ptr<const tenancy::Program>> named = services.directory.programs(call.caller.tenant);
-  std::erase_if(named, [&](const auto& each) { return each->name != name; });
+  const auto named = services.directory.programs_named(call.caller.tenant, name);
   if (named.size() == 1) return named.front();
-  if (named.size() > 1) return call.refuse(409, "ambiguous", fmt::format("{} programs are called {}: say which by its id", named.size(), name)), nullptr;
+  if (named.size() > 1)
+    return call.refuse(409, "ambiguous",
+                       fmt::format("{} pipelines are called {}: say which by its id", named.size(), name)),
+           nullptr;
   call.refuse(404, "pipeline_not_found", fmt::format("pipeline not found: {}", call.parameters.front()));
   return nullptr;
 }
@@ -85,8 +90,10 @@ void show_program(Services& services, const CallPtr& call) {
 void remove_program(Services& services, const CallPtr& call) {
   const auto program = own_program_of(services, *call);
   if (!program) return;
-  if (const Result<void> removed = services.programs.remove(*program); !removed) return call->refuse(removed.error());
-  call->answer(200, R"({"deleted": true})");
+  services.programs.remove(program, [call](const Result<void>& removed) {
+    if (removed) call->answer(200, R"({"deleted": true})");
+    else call->refuse(removed.error());
+  });
 }
 
 void reload_program(Services& services, const CallPtr& call) {

@@ -32,9 +32,11 @@ class Conversation final : public std::enable_shared_from_this<Conversation> {
   Conversation(Services& services, CallPtr call) : services_(services), call_(std::move(call)) {}
 
   void begin() {
-    subscription_ = services_.host.results_of(call_->caller.tenant).listen([weak = weak_from_this()](const hosting::ResultsPtr& results) {
-      if (const std::shared_ptr<Conversation> own = weak.lock()) own->show(*results);
-    });
+    subscription_ = services_.worker.follow(call_->caller.tenant, {},
+                                            [weak = weak_from_this()](const hosting::ResultsPtr& results) {
+                                              if (const std::shared_ptr<Conversation> own = weak.lock())
+                                                own->show(*results);
+                                            });
   }
   void end() { subscription_ = {}; }
 
@@ -56,13 +58,26 @@ class Conversation final : public std::enable_shared_from_this<Conversation> {
   }
   void fail(std::string_view why) { say(message("error").set("message", why)); }
 
-  [[nodiscard]] std::vector<std::shared_ptr<hosting::Program>> programs() const {
-    std::vector<std::shared_ptr<hosting::Program>> running;
+  struct Running {
+    std::shared_ptr<const tenancy::Program> program;
+    hosting::Status status;
+  };
+  [[nodiscard]] std::vector<Running> programs() const {
+    std::vector<Running> running;
     for (const std::shared_ptr<const tenancy::Program>& program : services_.directory.programs(call_->caller.tenant)) {
-      std::shared_ptr<hosting::Program> each = services_.host.find(program->id);
-      if (each && each->state() != hosting::Program::State::stopped) running.push_back(std::move(each));
+      std::optional<hosting::Status> status = services_.worker.status(program->id);
+      if (!program->is_stopped && status && status->is_active())
+        running.push_back({.program = program, .status = std::move(*status)});
     }
     return running;
+  }
+
+  void fail_without_programs() {
+    for (const std::shared_ptr<const tenancy::Program>& program : services_.directory.programs(call_->caller.tenant)) {
+      if (program->is_stopped)
+        return say(message("error").set("message", paused_text(*program)).set("code", "pipeline_paused"));
+    }
+    fail("No engine loaded. Load a .vpl file first.");
   }
 
   void show(const hosting::Results& results) {
@@ -110,21 +125,25 @@ class Conversation final : public std::enable_shared_from_this<Conversation> {
     const Result<std::string> type = body.text("event_type");
     if (!type) return fail(type.error().message());
     if (!call_->caller.rights.has(tenancy::Right::inject)) return fail("Insufficient permissions for this operation");
-    const std::vector<std::shared_ptr<hosting::Program>> running = programs();
-    if (running.empty()) return fail("No engine loaded. Load a .vpl file first.");
+    const std::vector<Running> running = programs();
+    if (running.empty()) return fail_without_programs();
     const Quotas::Answer quota = services_.quotas.take(call_->caller.tenant, running.size());
     if (quota.refusal) return say(message("error").set("message", quota.refusal->sentence).set("code", quota.refusal->code).set("retry_after", quota.refusal->retry_after_s));
     const std::string data = body.json("data");
     const std::string event = JsonObject().set("event_type", *type).set_json("data", data.empty() ? "{}" : data).text();
     const auto left = std::make_shared<std::atomic<std::size_t>>(running.size());
     const auto is_fine = std::make_shared<std::atomic<bool>>(true);
-    for (const std::shared_ptr<hosting::Program>& program : running) {
-      program->take({event}, [own = shared_from_this(), left, is_fine, type = *type, begun = services_.clock.now()](const Result<hosting::Program::Answer>& answer) {
-        if (!answer || answer->bad_records > 0) *is_fine = false;
-        own->answer_time_ += own->services_.clock.now() - begun;
-        ++own->answers_;
-        if (--*left == 0) own->say(message("event_injected").set("event_type", type).set("success", is_fine->load()));
-      });
+    for (const Running& each : running) {
+      services_.worker.take(
+          each.program->id, {event},
+          [own = shared_from_this(), left, is_fine, type = *type,
+           begun = services_.clock.now()](const Result<hosting::Taken>& answer) {
+            if (!answer || answer->bad_records > 0) *is_fine = false;
+            own->answer_time_ += own->services_.clock.now() - begun;
+            ++own->answers_;
+            if (--*left == 0)
+              own->say(message("event_injected").set("event_type", type).set("success", is_fine->load()));
+          });
     }
   }
 
@@ -133,11 +152,19 @@ class Conversation final : public std::enable_shared_from_this<Conversation> {
 
   void say_streams() {
     JsonList data, streams;
-    for (const std::shared_ptr<hosting::Program>& program : programs()) {
-      for (const std::string& name : program->stream_names()) {
-        const double rate = static_cast<double>(program->events()) / std::max(uptime(), 1.0);
-        data.add(JsonObject().set("name", name).set("source", program->who().name).set_json("operations", "[]").set("events_per_second", rate).set("status", "active"));
-        streams.add(JsonObject().set("id", fmt::format("{}/{}", program->who().id, name)).set("name", name).set("event_count", program->events()));
+    for (const Running& each : programs()) {
+      for (const std::string& name : *each.status.streams) {
+        const double rate = static_cast<double>(each.status.events) / std::max(uptime(), 1.0);
+        data.add(JsonObject()
+                     .set("name", name)
+                     .set("source", each.program->name)
+                     .set_json("operations", "[]")
+                     .set("events_per_second", rate)
+                     .set("status", "active"));
+        streams.add(JsonObject()
+                        .set("id", fmt::format("{}/{}", each.program->id, name))
+                        .set("name", name)
+                        .set("event_count", each.status.events));
       }
     }
     say(message("streams").set_json("data", data.text()).set_json("streams", streams.text()));
@@ -145,11 +172,11 @@ class Conversation final : public std::enable_shared_from_this<Conversation> {
 
   void say_metrics() {
     std::uint64_t events = 0, outputs = 0, streams = 0, errors = 0;
-    for (const std::shared_ptr<hosting::Program>& program : programs()) {
-      events += program->events();
-      outputs += program->outputs();
-      streams += program->stream_names().size();
-      errors += program->bad_records();
+    for (const Running& each : programs()) {
+      events += each.status.events;
+      outputs += each.status.outputs;
+      streams += each.status.streams->size();
+      errors += each.status.bad_records;
     }
     const double seconds = std::max(uptime(), 1e-3);
     const ProcessUse use = process_use();

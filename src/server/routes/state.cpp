@@ -13,18 +13,22 @@ constexpr std::int64_t snapshot_version = 1;
 }  // namespace
 
 void save_program(Services& services, const CallPtr& call) {
-  const std::shared_ptr<hosting::Program> running = running_program(services, *call);
+  const auto running = running_program(services, *call);
   if (!running) return;
-  running->between_steps([call, running] {
-    const Result<std::string> snapshot = running->snapshot();
-    if (!snapshot) return call->refuse(snapshot.error());
-    const JsonObject checkpoint = JsonObject().set("version", snapshot_version).set("state", net::base64(*snapshot));
-    call->answer(200, JsonObject().set("pipeline_id", running->who().id).set("checkpoint", checkpoint).set("events_processed", running->events()).text());
+  services.worker.snapshot(running->id, [call, running](const Result<hosting::Snapshot>& snapshot) {
+    if (!snapshot) return refuse_for(*call, *running, snapshot.error());
+    const JsonObject checkpoint =
+        JsonObject().set("version", snapshot_version).set("state", net::base64(snapshot->bytes));
+    call->answer(200, JsonObject()
+                          .set("pipeline_id", running->id)
+                          .set("checkpoint", checkpoint)
+                          .set("events_processed", snapshot->events)
+                          .text());
   });
 }
 
 void restore_program(Services& services, const CallPtr& call) {
-  const std::shared_ptr<hosting::Program> running = running_program(services, *call);
+  const auto running = running_program(services, *call);
   if (!running) return;
   const Result<Body> body = Body::parse(call->body);
   const Result<Body> checkpoint = body ? Body::parse(body->json("checkpoint")) : body;
@@ -34,9 +38,11 @@ void restore_program(Services& services, const CallPtr& call) {
   const Result<std::string> text = checkpoint->text("state");
   const Result<std::string> snapshot = text ? net::from_base64(*text) : text;
   if (!snapshot) return call->refuse(snapshot.error());
-  running->between_steps([call, running, snapshot = *snapshot] {
-    if (const Result<void> restored = running->restore(snapshot); !restored) return call->refuse(400, "invalid_request", restored.error().message());
-    call->answer(200, JsonObject().set("pipeline_id", running->who().id).set("restored", true).set("events_restored", running->numbers().engine.events).text());
+  services.worker.restore(running->id, *snapshot, [call, running](const Result<std::uint64_t>& events) {
+    if (!events && events.error().code() == ErrorCode::cancelled) return refuse_paused(*call, *running);
+    if (!events) return call->refuse(400, "invalid_request", events.error().message());
+    call->answer(
+        200, JsonObject().set("pipeline_id", running->id).set("restored", true).set("events_restored", *events).text());
   });
 }
 

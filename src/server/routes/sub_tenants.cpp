@@ -44,8 +44,9 @@ void add_sub_tenant(Services& services, const CallPtr& call) {
   const Result<std::string> name = body ? body->text("name") : Result<std::string>(body.error());
   if (!name) return call->refuse(name.error());
   const tenancy::Made made = tenancy::make_sub_tenant(*tenant, *name, services.clock.date(), services.chance);
-  if (const Result<void> added = services.directory.apply_and_wait(made.command); !added) return call->refuse(added.error());
-  call->answer(201, organisation_object(*services.directory.tenant(made.id)).set("api_key", made.secret).text());
+  services.change(call, made.command, [&services, call, made] {
+    call->answer(201, organisation_object(*services.directory.tenant(made.id)).set("api_key", made.secret).text());
+  });
 }
 
 void remove_sub_tenant(Services& services, const CallPtr& call) {

@@ -65,8 +65,9 @@ void add_tenant(Services& services, const CallPtr& call) {
   if (!tier) return call->refuse(tier.error());
   const std::string chosen = tier->value_or("default");
   const tenancy::Made made = tenancy::make_tenant(*name, chosen, services.quotas.tiers.quota_of(chosen), services.clock.date(), services.chance);
-  if (const Result<void> added = services.directory.apply_and_wait(made.command); !added) return call->refuse(added.error());
-  call->answer(201, description(*services.directory.tenant(made.id), made.secret).text());
+  services.change(call, made.command, [&services, call, made] {
+    call->answer(201, description(*services.directory.tenant(made.id), made.secret).text());
+  });
 }
 
 void list_tenants(Services& services, const CallPtr& call) {
@@ -87,8 +88,7 @@ void change_tenant(Services& services, const CallPtr& call) {
   if (!tenant) return;
   const Result<tenancy::ChangeTenant> change = change_in(services, *tenant, call->body);
   if (!change) return call->refuse(change.error());
-  if (const Result<void> changed = services.directory.apply_and_wait(*change); !changed) return call->refuse(changed.error());
-  show_tenant(services, call);
+  services.change(call, *change, [&services, call] { show_tenant(services, call); });
 }
 
 void remove_tenant(Services& services, const CallPtr& call) {

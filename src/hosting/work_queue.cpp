@@ -1,8 +1,8 @@
-#include "server/work_queue.h"
+#include "hosting/work_queue.h"
 
 #include <algorithm>
 
-namespace varpulis::server {
+namespace varpulis::hosting {
 
 WorkQueue::WorkQueue(std::size_t threads) : threads_of_owner_(std::max<std::size_t>(threads, 2) - 1) {
   for (std::size_t i = 0; i < threads; ++i) threads_.emplace_back([this] { run(); });
@@ -10,7 +10,7 @@ WorkQueue::WorkQueue(std::size_t threads) : threads_of_owner_(std::max<std::size
 
 WorkQueue::~WorkQueue() {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     ends_ = true;
   }
   came_.notify_all();
@@ -18,19 +18,20 @@ WorkQueue::~WorkQueue() {
 }
 
 bool WorkQueue::try_add(std::string_view owner, std::function<void()> work) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto known = owners_.try_emplace(std::string(owner)).first;
   if (known->second.waiting.size() >= waiting_max) return false;
   add(known, std::move(work));
   return true;
 }
 
-void WorkQueue::add(std::function<void()> work) {
-  const std::lock_guard lock(mutex_);
-  add(owners_.try_emplace(std::string()).first, std::move(work));
+void WorkQueue::add(std::string_view owner, std::function<void()> work) {
+  const MutexLock lock(mutex_);
+  add(owners_.try_emplace(std::string(owner)).first, std::move(work));
 }
 
 void WorkQueue::add(Owners::iterator owner, std::function<void()> work) {
+  ++added_;
   const bool had_a_turn = may_work(owner->second);
   owner->second.waiting.push_back(std::move(work));
   if (had_a_turn || !may_work(owner->second)) return;
@@ -38,22 +39,23 @@ void WorkQueue::add(Owners::iterator owner, std::function<void()> work) {
   came_.notify_one();
 }
 
-void WorkQueue::drain() {
-  std::unique_lock lock(mutex_);
-  done_.wait(lock, [this] { return owners_.empty(); });
+std::uint64_t WorkQueue::drain() {
+  MutexLock lock(mutex_);
+  done_.wait(lock, [this]() VARPULIS_REQUIRES(mutex_) { return owners_.empty(); });
+  return added_;
 }
 
 void WorkQueue::run() {
-  std::unique_lock lock(mutex_);
+  MutexLock lock(mutex_);
   for (;;) {
-    came_.wait(lock, [this] { return !turns_.empty() || (ends_ && owners_.empty()); });
+    came_.wait(lock, [this]() VARPULIS_REQUIRES(mutex_) { return !turns_.empty() || (ends_ && owners_.empty()); });
     if (turns_.empty()) return;
     const Owners::iterator owner = turns_.front();
     turns_.pop_front();
     std::function<void()> work = std::move(owner->second.waiting.front());
     owner->second.waiting.pop_front();
     ++owner->second.busy;
-    const auto give_turn = [&] {
+    const auto give_turn = [&]() VARPULIS_REQUIRES(mutex_) {
       turns_.push_back(owner);
       came_.notify_one();
     };
@@ -73,4 +75,4 @@ void WorkQueue::run() {
   }
 }
 
-}  // namespace varpulis::server
+}  // namespace varpulis::hosting

@@ -1,11 +1,11 @@
-#include "server/work_queue.h"
+#include "hosting/work_queue.h"
 
 #include <atomic>
 #include <latch>
 
 #include <gtest/gtest.h>
 
-namespace varpulis::server {
+namespace varpulis::hosting {
 namespace {
 
 TEST(WorkQueue, lets_owners_take_turns) {
@@ -55,4 +55,4 @@ TEST(WorkQueue, refuses_what_is_too_much_of_one_owner) {
 }
 
 }  // namespace
-}  // namespace varpulis::server
+}  // namespace varpulis::hosting

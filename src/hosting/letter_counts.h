@@ -3,10 +3,11 @@
 #include <array>
 #include <cstdint>
 #include <map>
-#include <mutex>
 #include <string>
 
-namespace varpulis::server {
+#include "base/mutex.h"
+
+namespace varpulis::hosting {
 
 /// Counts a file again only when it has changed. Any thread.
 class LetterCounts {
@@ -21,8 +22,8 @@ class LetterCounts {
   };
   static constexpr std::size_t files_max = 100'000;  // beyond it all are forgotten, with those of removed programs
 
-  std::mutex mutex_;
-  std::map<std::string, Counted> files_;
+  Mutex mutex_;
+  std::map<std::string, Counted> files_ VARPULIS_GUARDED_BY(mutex_);
 };
 
-}  // namespace varpulis::server
+}  // namespace varpulis::hosting

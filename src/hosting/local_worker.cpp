@@ -1,0 +1,399 @@
+#include "hosting/local_worker.h"
+
+#include <condition_variable>
+
+#include "hosting/host.h"
+
+namespace varpulis::hosting {
+namespace {
+
+constexpr std::chrono::seconds requests_patience{5};  // of a pause
+
+std::shared_ptr<const std::vector<std::string>> stream_names_of(const plan::Plan& plan) {
+  auto names = std::make_shared<std::vector<std::string>>();
+  for (const plan::Stage& stage : plan.stages) names->push_back(stage.name);
+  return names;
+}
+
+Error not_here(std::string_view id) {
+  return {ErrorCode::unavailable, fmt::format("the pipeline {} does not run", id)};
+}
+
+Error paused_error(const Program& program) {
+  return {ErrorCode::cancelled, fmt::format("{} is paused", program.who().name)};
+}
+
+}  // namespace
+
+/// Counts the requests that a program has not answered yet. A pause lets them finish: the journal may have their events
+/// already, so a client that was refused and sends them again would have them counted twice.
+class LocalWorker::Gate {
+ public:
+  /// False: it is closed.
+  [[nodiscard]] bool enter() {
+    const MutexLock lock(mutex_);
+    if (is_closed_) return false;
+    ++inside_;
+    return true;
+  }
+  void leave() {
+    const MutexLock lock(mutex_);
+    if (--inside_ == 0 && is_closed_) emptied_.notify_all();
+  }
+  /// Waits until all have left, or so long.
+  void close(std::chrono::seconds patience) {
+    MutexLock lock(mutex_);
+    is_closed_ = true;
+    emptied_.wait_for(lock, patience, [this]() VARPULIS_REQUIRES(mutex_) { return inside_ == 0; });
+  }
+  [[nodiscard]] bool is_closed() const { return is_closed_; }
+
+ private:
+  Mutex mutex_;
+  std::condition_variable emptied_;
+  std::size_t inside_ VARPULIS_GUARDED_BY(mutex_) = 0;
+  std::atomic<bool> is_closed_ = false;
+};
+
+LocalWorker::LocalWorker(Host& host, Clock& clock, Options options)
+    : host_(host), clock_(clock), options_(std::move(options)) {}
+
+LocalWorker::~LocalWorker() {
+  ends_soon_ = true;
+  drain();
+  // They answer what they were asked while the queues are still there.
+  for (const Reported& each : report()) end_now(each.id);
+  drain();
+}
+
+void LocalWorker::prepare_close() {
+  ends_soon_ = true;
+  for (const std::shared_ptr<Program>& program : host_.programs()) program->prepare_close();
+}
+
+LocalWorker::Closed LocalWorker::close(std::int64_t time) {
+  Closed closed;
+  closed.is_done = host_.close(time, closed.errors);
+  for (const std::shared_ptr<Program>& program : host_.programs()) {
+    for (const std::string& rows : program->undelivered()) {
+      closed.undelivered.push_back(fmt::format("{}: {}", program->who().name, rows));
+    }
+  }
+  return closed;
+}
+
+LocalWorker::Run LocalWorker::run_of(std::string_view id) const {
+  const MutexLock lock(mutex_);
+  const auto found = entries_.find(id);
+  return found == entries_.end() ? Run() : found->second.run;
+}
+
+Result<LocalWorker::Run> LocalWorker::unpaused(std::string_view id) const {
+  Run run = run_of(id);
+  if (!run.program) return not_here(id);
+  if (run.gate->is_closed()) return paused_error(*run.program);
+  return run;
+}
+
+std::string LocalWorker::owner_of(std::string_view id) const {
+  const MutexLock lock(mutex_);
+  const auto found = entries_.find(id);
+  return found == entries_.end() ? std::string(id) : found->second.owner;
+}
+
+Status LocalWorker::status_of(const Run& run) {
+  const Program& program = *run.program;
+  Status status{.run = run.number,
+                .events = program.events(),
+                .outputs = program.outputs(),
+                .bad_records = program.bad_records(),
+                .streams = run.streams};
+  // In this order: a pause closes the gate first, and stops the program then.
+  const Program::State state = program.state();
+  if (run.gate->is_closed()) {
+    status.state = Status::State::paused;
+  } else if (state == Program::State::stopped) {
+    status.state = Status::State::stopped;
+    status.failure = program.failure();
+    status.lacked_disk = DiskRoom::is_cause_of(status.failure);
+  } else {
+    status.state = state == Program::State::running ? Status::State::running : Status::State::starting;
+    status.is_taking_up = program.is_taking_up();
+  }
+  return status;
+}
+
+std::optional<Status> LocalWorker::status(std::string_view id) const {
+  const Run run = run_of(id);
+  return run.program ? std::optional(status_of(run)) : std::nullopt;
+}
+
+std::vector<Reported> LocalWorker::report() const {
+  std::vector<Run> runs;
+  {
+    const MutexLock lock(mutex_);
+    for (const auto& [id, entry] : entries_) {
+      if (entry.run.program) runs.push_back(entry.run);
+    }
+  }
+  std::vector<Reported> all;
+  all.reserve(runs.size());
+  for (const Run& run : runs) {
+    all.push_back({.id = run.program->who().id, .number = run.program->who().number, .status = status_of(run)});
+  }
+  return all;
+}
+
+Shortage LocalWorker::shortage() const {
+  Shortage shortage;
+  if (host_.disk_room() != nullptr && host_.disk_room()->is_full()) shortage.disk = DiskRoom::refusal();
+  if (host_.memory().is_short()) shortage.memory = MemoryBudget::refusal();
+  return shortage;
+}
+
+WorkerNumbers LocalWorker::own_numbers() const {
+  const MemoryBudget& memory = host_.memory();
+  WorkerNumbers numbers{.journal = {},
+                        .disk = {},
+                        .memory_bytes = memory.used(),
+                        .memory_bytes_max = memory.limits().server,
+                        .stopped_for_memory = memory.stopped()};
+  if (const journal::Journal* const journal = host_.journal()) numbers.journal = journal->statistics();
+  if (const DiskRoom* const disk = host_.disk_room()) {
+    numbers.disk = {.free_bytes = disk->free_bytes(), .is_full = disk->is_full()};
+  }
+  return numbers;
+}
+
+bool LocalWorker::keeps_state() const { return !host_.options().folder.empty(); }
+
+Result<std::shared_ptr<const plan::Plan>> LocalWorker::plan_of(const Assignment& program) const {
+  return program.plan ? program.plan : options_.compile(program);
+}
+
+void LocalWorker::start(Assignment program, Start how, Done<void> opened, Done<Recovery> started) {
+  const std::string owner = program.owner;
+  {
+    const MutexLock lock(mutex_);
+    entries_[program.id].owner = owner;
+  }
+  chores_.add(owner, [this, program = std::move(program), how, opened = std::move(opened),
+                      started = std::move(started)] { start_now(program, how, opened, started); });
+}
+
+void LocalWorker::start_now(const Assignment& program, Start how, const Done<void>& opened, Done<Recovery> started) {
+  Run run = run_of(program.id);
+  std::optional<live::StopNote> crash;
+  // Unless the new attempt succeeds, what was noted of a crash stays.
+  const auto with_blame = [this, id = program.id](const std::optional<live::StopNote>& note, const Error& error) {
+    const Result<void> noted = note ? host_.blame(id, *note) : Result<void>();
+    return noted ? error : Error(error.code(), fmt::format("{}; {}", error.message(), noted.error().message()));
+  };
+  if (!run.program || !status_of(run).is_active()) {
+    end_now(program.id);
+    if (how == Start::new_attempt) crash = host_.forgive(program.id);
+    Result<std::shared_ptr<Program>> made = open(program, how);
+    if (!made) return opened(with_blame(crash, made.error()));
+    run.program = std::move(*made);
+  }
+  opened({});
+  // Without a share in the program, which would otherwise end on its own thread.
+  run.program->when_started([own = run.program.get(), crash, with_blame,
+                             started = std::move(started)](const Result<void>& result) {
+    if (!result) return started(with_blame(crash, result.error()));
+    const Program::Recovered& found = own->recovered();
+    started(Recovery{
+        .saved_events = found.saved_events, .journalled_events = found.journalled_events, .damaged = found.damaged});
+  });
+}
+
+Result<std::shared_ptr<Program>> LocalWorker::open(const Assignment& program, Start how) {
+  Result<std::shared_ptr<const plan::Plan>> plan = program.plan;
+  if (!program.plan) VARPULIS_CHECK(host_.prepare(program.id, [&] { plan = options_.compile(program); }));
+  if (!plan) return plan.error();
+  Run run{.gate = std::make_shared<Gate>(), .streams = stream_names_of(**plan)};
+  VARPULIS_TRY(run.program,
+               host_.start(program.owner, program.id, program.name, program.number, *plan, how == Start::new_attempt));
+  const MutexLock lock(mutex_);
+  run.number = ++runs_;
+  Entry& entry = entries_[program.id];
+  entry.owner = program.owner;
+  entry.run = run;
+  return run.program;
+}
+
+void LocalWorker::check(Assignment program, Done<void> done) {
+  const auto try_out = [this](const Assignment& version) -> Result<void> {
+    VARPULIS_TRY(const std::shared_ptr<const plan::Plan> plan, plan_of(version));
+    const catalog::PermissionsPtr& permissions = host_.options().permissions;
+    VARPULIS_CHECK(live::Intake::open(*plan, host_.catalog(), clock_,
+                                      {.input = {}, .host = {.identity = {}, .permissions = permissions}}));
+    VARPULIS_CHECK(live::SinkPorts::open(*plan, host_.catalog(),
+                                         {.show = [](std::string_view) {}, .permissions = permissions}, clock_));
+    return {};
+  };
+  const std::string owner = program.owner;
+  chores_.add(owner, [try_out, program = std::move(program), done = std::move(done)] { done(try_out(program)); });
+}
+
+void LocalWorker::reload(Assignment program, Keep keep, Done<void> done) {
+  const std::string owner = program.owner;
+  chores_.add(owner, [this, program = std::move(program), keep = std::move(keep), done = std::move(done)] {
+    reload_now(program, keep, done);
+  });
+}
+
+void LocalWorker::reload_now(const Assignment& program, Keep keep, Done<void> done) {
+  const Result<Run> run = unpaused(program.id);
+  if (!run) return done(run.error());
+  const Result<std::shared_ptr<const plan::Plan>> plan = plan_of(program);
+  if (!plan) return done(plan.error());
+  run->program->reload(*plan, std::move(keep),
+                       [this, id = program.id, number = run->number, streams = stream_names_of(**plan),
+                        done = std::move(done)](const Result<std::vector<plan::StreamChange>>& changes) {
+                         if (!changes) return done(changes.error());
+                         {
+                           const MutexLock lock(mutex_);
+                           const auto found = entries_.find(id);
+                           if (found != entries_.end() && found->second.run.number == number) {
+                             found->second.run.streams = streams;
+                           }
+                         }
+                         done({});
+                       });
+}
+
+void LocalWorker::pause(const std::string& id, std::function<void(std::vector<std::string>)> done) {
+  chores_.add(owner_of(id), [this, id, done = std::move(done)] { begin_pause(id, done); });
+}
+
+void LocalWorker::begin_pause(const std::string& id, std::function<void(std::vector<std::string>)> done) {
+  const Result<Run> run = unpaused(id);
+  if (!run) return done({});
+  run->program->prepare_close();
+  run->gate->close(requests_patience);
+  {
+    const MutexLock lock(mutex_);
+    entries_[id].pausing = std::move(done);
+  }
+  run->program->close([this, id, owner = owner_of(id), number = run->number](const Result<void>& closed) {
+    chores_.add(owner, [this, id, number, closed] { end_pause(id, number, closed); });
+  });
+}
+
+void LocalWorker::end_pause(const std::string& id, std::uint64_t run, const Result<void>& closed) {
+  std::shared_ptr<Program> program;
+  std::function<void(std::vector<std::string>)> done;
+  {
+    const MutexLock lock(mutex_);
+    const auto found = entries_.find(id);
+    if (found == entries_.end() || found->second.run.number != run) return;  // end_now() has answered
+    program = found->second.run.program;
+    done = std::exchange(found->second.pausing, nullptr);
+  }
+  std::vector<std::string> notes = program->undelivered();
+  if (!closed) notes.push_back(closed.error().message());
+  host_.end(id);
+  done(std::move(notes));
+}
+
+void LocalWorker::end_now(const std::string& id) {
+  Run run;
+  std::function<void(std::vector<std::string>)> pausing;
+  {
+    const MutexLock lock(mutex_);
+    if (const auto found = entries_.find(id); found != entries_.end()) {
+      run = std::exchange(found->second.run, {});
+      pausing = std::exchange(found->second.pausing, nullptr);
+    }
+  }
+  host_.end(id);
+  if (pausing) pausing({});
+}
+
+void LocalWorker::end(const std::string& id, std::function<void()> done) {
+  chores_.add(owner_of(id), [this, id, done = std::move(done)] {
+    end_now(id);
+    done();
+  });
+}
+
+void LocalWorker::remove(const std::string& id, std::uint32_t number, Done<void> done) {
+  chores_.add(owner_of(id), [this, id, number, done = std::move(done)] {
+    // Another program may have got the id since this one was removed.
+    if (const Run run = run_of(id); run.program && run.program->who().number != number) return done({});
+    end_now(id);
+    const Result<void> removed = host_.remove(id, number);
+    {
+      const MutexLock lock(mutex_);
+      entries_.erase(id);
+    }
+    done(removed);
+  });
+}
+
+void LocalWorker::take(std::string_view id, const std::vector<std::string_view>& events, Done<Taken> done) {
+  Run run = run_of(id);
+  if (!run.program) return done(not_here(id));
+  if (!run.gate->enter()) return done(paused_error(*run.program));
+  run.program->take(events, [gate = std::move(run.gate), done = std::move(done)](Result<Program::Answer> answer) {
+    if (answer) done(Taken{.results = std::move(answer->results), .bad_records = answer->bad_records});
+    else done(std::move(answer).error());
+    gate->leave();
+  });
+}
+
+void LocalWorker::snapshot(std::string_view id, Done<Snapshot> done) {
+  const Result<Run> run = unpaused(id);
+  if (!run) return done(run.error());
+  run->program->between_steps([own = run->program.get(), done = std::move(done)] {
+    Result<std::string> bytes = own->snapshot();
+    if (!bytes) return done(bytes.error());
+    done(Snapshot{.bytes = std::move(*bytes), .events = own->events()});
+  });
+}
+
+void LocalWorker::restore(std::string_view id, std::string snapshot, Done<std::uint64_t> done) {
+  const Result<Run> run = unpaused(id);
+  if (!run) return done(run.error());
+  run->program->between_steps([own = run->program.get(), snapshot = std::move(snapshot), done = std::move(done)] {
+    if (const Result<void> restored = own->restore(snapshot); !restored) return done(restored.error());
+    done(own->numbers().engine.events);
+  });
+}
+
+void LocalWorker::numbers(std::string_view id, Done<Numbers> done) {
+  const Run run = run_of(id);
+  if (!run.program) return done(not_here(id));
+  run.program->between_steps([own = run.program.get(), done = std::move(done)] {
+    Program::Numbers told = own->numbers();
+    done(Numbers{.engine = std::move(told.engine),
+                 .read = std::move(told.read),
+                 .input = std::move(told.input),
+                 .sinks = std::move(told.sinks),
+                 .measured = std::move(told.measured),
+                 .checkpoint_age = told.checkpoint_age,
+                 .queue_pressure = told.queue_pressure,
+                 .plan = std::move(told.plan)});
+  });
+}
+
+void LocalWorker::recent(std::string_view id, Done<Recent> done) {
+  const Run run = run_of(id);
+  if (!run.program) return done(not_here(id));
+  const ResultFeed& feed = run.program->results();
+  done(Recent{.results = feed.last(Results::Kind::events),
+              .alerts = feed.last(Results::Kind::alert),
+              .notes = feed.last(Results::Kind::note)});
+}
+
+/// The feed of the owner outlives its programs, so that a follower misses nothing of a new start.
+ResultFeed::Subscription LocalWorker::follow(std::string_view owner, std::string id, ResultFeed::Listener listener) {
+  ResultFeed& feed = host_.results_of(owner);
+  if (id.empty()) return feed.listen(std::move(listener));
+  return feed.listen([id = std::move(id), listener = std::move(listener)](const ResultsPtr& results) {
+    if (results->program == id) listener(results);
+  });
+}
+
+}  // namespace varpulis::hosting

@@ -1,0 +1,135 @@
+// The dead letters of the programs of a local worker.
+#include <condition_variable>
+
+#include "hosting/host.h"
+#include "hosting/local_worker.h"
+#include "letters/event.h"
+#include "letters/sender.h"
+
+namespace varpulis::hosting {
+namespace {
+
+constexpr std::int64_t replay_time = 20 * ns_per_s, sender_interval = 20 * ns_per_ms;
+
+/// What became of letters that went to a program as events. The program may answer after the replay has ended.
+class Fates {
+ public:
+  explicit Fates(std::size_t count)
+      : fates_(count, {.cause = "the pipeline has not answered in time: it may have taken it all the same"}) {}
+
+  void set(std::size_t i, letters::Fate fate) {
+    const MutexLock lock(mutex_);
+    fates_[i] = std::move(fate);
+    ++known_;
+    came_.notify_one();
+  }
+  /// Once all are known, or after so many ns.
+  [[nodiscard]] std::vector<letters::Fate> wait(std::int64_t time) {
+    MutexLock lock(mutex_);
+    came_.wait_for(lock, std::chrono::nanoseconds(time),
+                   [this]() VARPULIS_REQUIRES(mutex_) { return known_ == fates_.size(); });
+    return fates_;
+  }
+
+ private:
+  Mutex mutex_;
+  std::condition_variable came_;
+  std::vector<letters::Fate> fates_ VARPULIS_GUARDED_BY(mutex_);
+  std::size_t known_ VARPULIS_GUARDED_BY(mutex_) = 0;
+};
+
+}  // namespace
+
+void LocalWorker::count_letters(std::vector<std::string> ids, std::function<void(std::vector<std::uint64_t>)> done) {
+  if (ids.empty() || !keeps_state()) return done(std::vector<std::uint64_t>(ids.size()));
+  const std::string owner = owner_of(ids.front());
+  chores_.add(owner, [this, ids = std::move(ids), done = std::move(done)] {
+    std::vector<std::uint64_t> counts;
+    counts.reserve(ids.size());
+    for (const std::string& id : ids) counts.push_back(letter_counts_.in(host_.dead_letters_of(id)));
+    done(std::move(counts));
+  });
+}
+
+void LocalWorker::with_letters(const std::string& id, std::function<void(const letters::Letters&)> work) {
+  const auto go_on = [this, owner = owner_of(id), path = host_.dead_letters_of(id), work = std::move(work)] {
+    chores_.add(owner, [path, work] { work(letters::Letters(path)); });
+  };
+  const Run run = run_of(id);
+  if (!run.program) return go_on();
+  run.program->between_steps([own = run.program.get(), go_on] {
+    own->write_dead_letters();
+    go_on();
+  });
+}
+
+void LocalWorker::read_letters(const std::string& id, letters::Filter filter, std::size_t offset,
+                               std::size_t letters_max, Done<letters::Letters::Page> done) {
+  if (!keeps_state()) return done(letters::Letters::Page());
+  with_letters(id, [filter = std::move(filter), offset, letters_max, done = std::move(done)](
+                       const letters::Letters& file) { done(file.read(filter, offset, letters_max)); });
+}
+
+void LocalWorker::remove_letters(const std::string& id, letters::Filter filter, Done<std::uint64_t> done) {
+  if (!keeps_state()) return done(std::uint64_t{0});
+  with_letters(id, [filter = std::move(filter), done = std::move(done)](const letters::Letters& file) {
+    done(file.remove(filter));
+  });
+}
+
+void LocalWorker::replay_letters(const std::string& id, Replay replay, Done<letters::Replayed> done) {
+  const Result<Run> run = unpaused(id);
+  if (!run) return done(run.error());
+  run->program->between_steps(
+      [this, id, owner = owner_of(id), own = run->program.get(), replay = std::move(replay), done = std::move(done)] {
+        own->write_dead_letters();
+        const auto work = [this, id, replay, plan = own->plan(), done] { done(replay_now(id, replay, plan)); };
+        if (replays_.try_add(owner, work)) return;
+        done(Error(ErrorCode::limit_exceeded, "too many replays wait already: try again"));
+      });
+}
+
+Result<letters::Replayed> LocalWorker::replay_now(const std::string& id, const Replay& replay,
+                                                  const std::shared_ptr<const plan::Plan>& plan) {
+  const std::string owner = owner_of(id);
+  const std::int64_t until = clock_.now() + replay_time;
+  const auto may_go_on = [&] { return !ends_soon_ && clock_.now() < until; };
+  const auto wait = [&] { return may_go_on() && clock_.wait_until(clock_.now() + sender_interval); };
+  const auto ignore = [](std::string_view /*text*/) {};
+  letters::Sender sender(plan, host_.catalog(),
+                         {.show = ignore, .tell = ignore, .identity = id, .permissions = host_.options().permissions},
+                         wait);
+  const auto hand_over = [&](const std::vector<letters::Letter>& some) {
+    const auto fates = std::make_shared<Fates>(some.size());
+    for (std::size_t i = 0; i < some.size(); ++i) {
+      const Result<std::string> event = letters::event_of(some[i], *plan);
+      const Result<void> admitted = !event ? event.error() : options_.admit ? options_.admit(owner) : Result<void>();
+      if (!admitted) {
+        fates->set(i, {.cause = admitted.error().message()});
+        continue;
+      }
+      take(id, {*event}, [i, fates](const Result<Taken>& taken) {
+        // A bad record counts as accepted: it is among the dead letters once more, with what is wrong with it today.
+        fates->set(i, {.is_accepted = taken.ok(), .cause = taken ? std::string() : taken.error().message()});
+      });
+    }
+    return fates->wait(std::max<std::int64_t>(until - clock_.now(), ns_per_s));
+  };
+  const auto is_sent = [&](const letters::Letter& letter) { return letter.is_refused() && !replay.all_to_input; };
+  const auto give_away = [&](const std::vector<letters::Letter>& some) {
+    std::vector<letters::Letter> rows, events;
+    for (const letters::Letter& letter : some) (is_sent(letter) ? rows : events).push_back(letter);
+    const std::vector<letters::Fate> sent = sender.send(rows), taken = hand_over(events);
+    std::vector<letters::Fate> fates;
+    for (auto row = sent.begin(), event = taken.begin(); const letters::Letter& letter : some) {
+      fates.push_back(is_sent(letter) ? *row++ : *event++);
+    }
+    return fates;
+  };
+  Result<letters::Replayed> replayed =
+      letters::replay(letters::Letters(host_.dead_letters_of(id)), replay.filter, give_away, may_go_on);
+  if (!replayed) return Error(ErrorCode::io, replayed.error().message());
+  return replayed;
+}
+
+}  // namespace varpulis::hosting

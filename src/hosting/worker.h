@@ -1,0 +1,97 @@
+#pragma once
+// Where programs run, as the server sees it: in this process or on another machine.
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "hosting/results.h"
+#include "hosting/worker_values.h"
+#include "letters/letters.h"
+#include "letters/replay.h"
+
+namespace varpulis::hosting {
+
+/// Programs are named by their ids. Any thread may call everything, and only drain() waits.
+///
+/// Each `done` is called once, on any thread, perhaps before the call returns; it must not wait. start(), pause(), end()
+/// and remove() of one program take place in the order of their calls. What needs a program that runs has the errors
+/// `unavailable` where it does not, and `cancelled` where it is paused.
+class Worker {
+ public:
+  template <typename T>
+  using Done = std::function<void(Result<T>)>;
+  /// Stores a version, and calls `kept` when that is done or has failed.
+  using Keep = std::function<void(Done<void> kept)>;
+
+  virtual ~Worker() = default;
+
+  // What the worker has reported. Cheap enough for each request.
+
+  /// None: the program is not with this worker.
+  [[nodiscard]] virtual std::optional<Status> status(std::string_view id) const = 0;
+  [[nodiscard]] virtual std::vector<Reported> report() const = 0;
+  [[nodiscard]] virtual Shortage shortage() const = 0;
+  [[nodiscard]] virtual WorkerNumbers own_numbers() const = 0;
+  /// Whether programs have checkpoints and dead letters.
+  [[nodiscard]] virtual bool keeps_state() const = 0;
+
+  // The life of a program.
+
+  enum class Start : std::uint8_t {
+    as_stored,    // a program with which the process has crashed twice stays stopped
+    new_attempt,  // it is tried all the same, and its sources open first: a version that cannot run changes nothing
+  };
+  /// The program goes on from what it has kept; one that runs already stays as it is. `opened`: it is with the worker.
+  /// Only after that `started`: it takes events, or has stopped before it could.
+  virtual void start(Assignment program, Start how, Done<void> opened, Done<Recovery> started) = 0;
+  /// Whether the connectors of a program can be opened, as far as that is known without starting them.
+  virtual void check(Assignment program, Done<void> done) = 0;
+  /// Another version takes over, with all of the state that still has a meaning. `keep` is called when its connectors
+  /// are open, and it gets no event before the answer. After an error the version before goes on.
+  virtual void reload(Assignment program, Keep keep, Done<void> done) = 0;
+  /// Answers the requests that are under way, saves a last checkpoint and closes the connectors; it keeps what sinks lack.
+  /// Gives a sentence for each thing that was left for the next start(), which loses nothing. Needs keeps_state().
+  virtual void pause(const std::string& id, std::function<void(std::vector<std::string> notes)> done) = 0;
+  /// Ends it at once, if it runs. start() goes on from what it has kept.
+  virtual void end(const std::string& id, std::function<void()> done) = 0;
+  /// Ends it, and removes all that it has kept, whether it runs or not. `number` as in its Assignment.
+  virtual void remove(const std::string& id, std::uint32_t number, Done<void> done) = 0;
+
+  // A program that runs.
+
+  /// Events as JSON objects that name their type; the texts are needed only during the call. With the answer they are
+  /// safe, and all that they set off at once is out. Further errors: so much waits already.
+  virtual void take(std::string_view id, const std::vector<std::string_view>& events, Done<Taken> done) = 0;
+  virtual void snapshot(std::string_view id, Done<Snapshot> done) = 0;
+  /// The state becomes that one; streams that it does not know begin anew. Gives the events that it has seen.
+  virtual void restore(std::string_view id, std::string snapshot, Done<std::uint64_t> done) = 0;
+
+  // A program that is with the worker, in whatever state.
+
+  /// Answered between two steps: late where the program is busy with one.
+  virtual void numbers(std::string_view id, Done<Numbers> done) = 0;
+  virtual void recent(std::string_view id, Done<Recent> done) = 0;
+
+  // Any program, here or not yet.
+
+  /// What a program of `owner` gives out from now on, over pauses and new starts; an empty id: all of its programs.
+  [[nodiscard]] virtual ResultFeed::Subscription follow(std::string_view owner, std::string id,
+                                                        ResultFeed::Listener listener) = 0;
+  /// How many dead letters each has, in their order; 0 where that is not known.
+  virtual void count_letters(std::vector<std::string> ids, std::function<void(std::vector<std::uint64_t>)> done) = 0;
+  /// As letters::Letters::read(), with all that the program has found so far.
+  virtual void read_letters(const std::string& id, letters::Filter filter, std::size_t offset, std::size_t letters_max,
+                            Done<letters::Letters::Page> done) = 0;
+  /// Likewise. Gives their number.
+  virtual void remove_letters(const std::string& id, letters::Filter filter, Done<std::uint64_t> done) = 0;
+  /// Of a program that runs; needs keeps_state(). Further errors: `limit_exceeded` where too many replays wait, and
+  /// `io` for the file.
+  virtual void replay_letters(const std::string& id, Replay replay, Done<letters::Replayed> done) = 0;
+
+  /// Waits for the work that the worker does beside its programs. Gives a count that grows with all such work.
+  virtual std::uint64_t drain() = 0;
+};
+
+}  // namespace varpulis::hosting

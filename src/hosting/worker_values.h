@@ -1,0 +1,113 @@
+#pragma once
+// What goes into a worker and what comes out of it: values, which a connection can carry.
+#include <cstdint>
+#include <deque>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "codec/bad_record.h"
+#include "engine/engine.h"
+#include "journal/journal.h"
+#include "letters/filter.h"
+#include "live/intake.h"
+#include "live/meter.h"
+#include "live/port.h"
+#include "plan/plan.h"
+
+namespace varpulis::hosting {
+
+/// A version of a program that a worker is to run.
+struct Assignment {
+  std::string id, name;
+  std::string owner;         // programs of one owner share their portion of the processor
+  std::uint32_t number = 0;  // in the journal
+  std::string source;
+  std::shared_ptr<const plan::Plan> plan = nullptr;  // of `source`, if the caller has it; else the worker compiles it
+};
+
+/// What a program found when it was started.
+struct Recovery {
+  std::uint64_t saved_events = 0;         // that its checkpoint had seen
+  std::uint64_t journalled_events = 0;    // that it took again behind the checkpoint
+  std::vector<std::string> damaged = {};  // checkpoints that were passed over
+};
+
+/// How a program is, as its worker has last reported.
+struct Status {
+  enum class State : std::uint8_t { starting, running, stopped, paused };
+
+  State state = State::starting;
+  std::uint64_t run = 0;      // another number for each start
+  std::string failure = {};   // why it has stopped
+  bool lacked_disk = false;   // the failure is a write that found no room
+  bool is_taking_up = false;  // it still takes up what it had accepted before its start, and waits for no connector
+  std::uint64_t events = 0, outputs = 0, bad_records = 0;
+  std::shared_ptr<const std::vector<std::string>> streams = {};  // their names; never null
+
+  [[nodiscard]] bool is_active() const { return state == State::starting || state == State::running; }
+};
+
+/// A program in the report of its worker.
+struct Reported {
+  std::string id;
+  std::uint32_t number = 0;  // as in its Assignment
+  Status status;
+};
+
+/// What came of events that a client handed over.
+struct Taken {
+  std::string results;  // `{"event_type", "timestamp", "data"}`, a line each
+  std::uint64_t bad_records = 0;
+};
+
+/// The state of a program as bytes.
+struct Snapshot {
+  std::string bytes;
+  std::uint64_t events = 0;  // that it has seen
+};
+
+/// A program as it was between two steps.
+struct Numbers {
+  engine::Statistics engine;
+  codec::ReadCounts read;
+  live::Intake::Statistics input;
+  std::vector<live::SinkStatistics> sinks;
+  live::Measured measured = {};
+  /// Ns for which the newest checkpoint has lacked something; none: nothing is kept.
+  std::optional<std::int64_t> checkpoint_age = {};
+  double queue_pressure = 0;                    // how full the queue of events that clients hand over is, 0 to 1
+  std::shared_ptr<const plan::Plan> plan = {};  // of the version that these numbers are of
+};
+
+/// The last lines that a program has given out, the oldest first.
+struct Recent {
+  std::deque<std::string> results, alerts, notes;
+};
+
+/// Which dead letters are given away once more.
+struct Replay {
+  letters::Filter filter;
+  bool all_to_input = false;  // refused rows go to the program as events, too
+};
+
+/// What a worker says to clients while it takes no new work; none: it has enough of that.
+struct Shortage {
+  std::optional<Error> disk, memory;
+};
+
+/// What the programs of a worker use together.
+struct WorkerNumbers {
+  struct Disk {
+    std::uint64_t free_bytes = 0;
+    bool is_full = false;
+  };
+  std::optional<journal::Journal::Statistics> journal;  // none: nothing is kept
+  std::optional<Disk> disk;                             // likewise
+  std::uint64_t memory_bytes = 0, memory_bytes_max = 0;
+  std::uint64_t stopped_for_memory = 0;  // programs
+};
+
+}  // namespace varpulis::hosting
