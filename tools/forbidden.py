@@ -25,6 +25,8 @@ RULES = [
      "add a virtual function, or use a variant"),
     ("using namespace std", re.compile(r"\busing\s+namespace\s+std\b\s*;"), (), "write std::"),
 ]
+# The server knows programs by id, so that they may run on another machine. Its tests may set up a local worker.
+LOCAL_PROGRAM = re.compile(r'\bhosting::(?:Program|Host|LocalWorker)\b|#\s*include\s*"hosting/(?:program|host|local_worker)\.h"')
 HEAVY = re.compile(r'#\s*include\s*[<"](iostream|ranges|filesystem|regex|nlohmann/json\.hpp|boost/[^>"]*|simdjson\.h)[>"]')
 TODO = re.compile(r"\b(?:TODO(?!\(adr-\d{4}\))|FIXME|XXX|HACK)\b")
 MACHINE_PATH = re.compile(r"(?<![\w.~-])/(?:work|root|Users|home/[a-z]+)/")
@@ -55,6 +57,9 @@ def check_text(path, text):
             continue
         for match in pattern.finditer(code):
             yield f"{path}:{code.count(chr(10), 0, match.start()) + 1}: {what}: {remedy}"
+    if path.startswith("src/server/") and not path.endswith("_test.cpp"):
+        for match in LOCAL_PROGRAM.finditer(code):
+            yield f"{path}:{code.count(chr(10), 0, match.start()) + 1}: a program of this process: ask hosting::Worker by its id"
     lines = code.splitlines()
     if path.endswith(".h"):
         if not any(line.strip() == "#pragma once" for line in lines[:40]):

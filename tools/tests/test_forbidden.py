@@ -39,6 +39,15 @@ class Forbidden(unittest.TestCase):
     def test_lets_tests_use_std_regex(self):
         self.assertEqual(problems("#include <regex>", "src/sema/codes_test.cpp"), [])
 
+    def test_keeps_programs_of_this_process_out_of_the_server(self) -> None:
+        for code in ['#include "hosting/program.h"', '#include "hosting/host.h"', '#include "hosting/local_worker.h"',
+                     "std::shared_ptr<hosting::Program> running;", "hosting::Host& host;"]:
+            with self.subTest(code):
+                self.assertEqual(len(problems(code, "src/server/routes/events.cpp")), 1)
+                self.assertEqual(problems(code, "src/server/known_numbers_test.cpp"), [])
+                self.assertEqual(problems(code, "apps/varpulis/server/server_run.cpp"), [])
+        self.assertEqual(problems('#include "hosting/worker.h"\ntenancy::Program stored;', "src/server/programs.cpp"), [])
+
     def test_names_the_line(self):
         [problem] = problems('auto s = R"(\n\n)";\nint r = rand();')
         self.assertTrue(problem.startswith("src/data/batch.cpp:4:"), problem)
