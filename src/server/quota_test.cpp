@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "base/time.h"
+
 #include "live/testing/clock.h"
 
 namespace varpulis::server {
@@ -16,7 +18,7 @@ class QuotasTest : public ::testing::Test {
     const tenancy::Made made = tenancy::make_tenant("Plant", "", quota, 0, [&](std::span<std::uint8_t> bytes) {
       for (std::uint8_t& byte : bytes) byte = ++number;
     });
-    EXPECT_TRUE(directory_->apply(made.command).ok());
+    EXPECT_TRUE(directory_->apply_and_wait(made.command).ok());
     return made.id;
   }
 
@@ -45,7 +47,7 @@ TEST_F(QuotasTest, say_which_limit_it_was_and_when_to_come_again) {
 
 TEST_F(QuotasTest, let_connectors_wait_and_leave_room_for_others) {
   const std::string tenant = add_tenant({.events_per_second_max = 100, .events_per_month_max = 200});
-  hosting::Allowance allowance = quotas_.allow(tenant, 100);
+  Quotas::Allowance allowance = quotas_.allow(tenant, 100);
   EXPECT_EQ(allowance.events_max, 10U);
   EXPECT_EQ(allowance.wait_ns, ns_per_s / 10);
   EXPECT_NE(allowance.why.find("100 in a second"), std::string::npos);
@@ -56,7 +58,7 @@ TEST_F(QuotasTest, let_connectors_wait_and_leave_room_for_others) {
   allowance = quotas_.allow(tenant, 100);
   EXPECT_NE(allowance.why.find("all 200 of this one are used"), std::string::npos) << allowance.why;
   EXPECT_EQ(allowance.wait_ns, ns_per_s);
-  ASSERT_TRUE(directory_->apply(tenancy::ChangeTenant{.id = tenant, .quota = tenancy::Quota{}}).ok());
+  ASSERT_TRUE(directory_->apply_and_wait(tenancy::ChangeTenant{.id = tenant, .quota = tenancy::Quota{}}).ok());
   EXPECT_EQ(quotas_.allow(tenant, 0).wait_ns, 0);
 }
 
