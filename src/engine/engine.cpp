@@ -178,7 +178,9 @@ Result<std::vector<plan::StreamChange>> Engine::load(const state::SavedState& fr
   VARPULIS_TRY(std::vector<plan::StreamChange> changes, implementation_->graph->load(from));
   const auto is = [](plan::StreamChange::Fate fate) { return [fate](const plan::StreamChange& change) { return change.fate == fate; }; };
   using Fate = plan::StreamChange::Fate;
-  if (std::ranges::any_of(changes, is(Fate::is_gone)) && std::ranges::all_of(changes, [&](const auto& each) { return is(Fate::is_gone)(each) || is(Fate::is_new)(each); })) {
+  if (!implementation_->options.owns_saved_state && std::ranges::any_of(changes, is(Fate::is_gone)) &&
+      std::ranges::all_of(changes,
+                          [&](const auto& each) { return is(Fate::is_gone)(each) || is(Fate::is_new)(each); })) {
     return Error(ErrorCode::version_mismatch, "the saved state is of another program: it has none of this one's streams");
   }
   std::uint64_t outputs = 0;

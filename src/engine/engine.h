@@ -58,6 +58,8 @@ struct EngineOptions {
   bool step_everything = false;             // run deadlines one by one even where it is not needed: slow, the same results
   runtime::StageObserver* stage_observer = nullptr;      // outlives the engine; null: no observer
   catalog::PatternObserver* pattern_observer = nullptr;  // of patterns; likewise
+  /// load() refuses a state that has none of the streams, as that of another program. True: the driver knows better.
+  bool owns_saved_state = false;
   catalog::AnswerLog* answers = nullptr;  // outlives the engine; null: those of lookups and models are not kept
   catalog::LateObserver* late_observer = nullptr;  // outlives the engine; null: late rows are only counted
 };

@@ -198,13 +198,11 @@ void LocalWorker::start_now(const Assignment& program, Start how, const Done<voi
   }
   opened({});
   // Without a share in the program, which would otherwise end on its own thread.
-  run.program->when_started([own = run.program.get(), crash, with_blame,
-                             started = std::move(started)](const Result<void>& result) {
-    if (!result) return started(with_blame(crash, result.error()));
-    const Program::Recovered& found = own->recovered();
-    started(Recovery{
-        .saved_events = found.saved_events, .journalled_events = found.journalled_events, .damaged = found.damaged});
-  });
+  run.program->when_started(
+      [own = run.program.get(), crash, with_blame, started = std::move(started)](const Result<void>& result) {
+        if (!result) return started(with_blame(crash, result.error()));
+        started(own->recovered());
+      });
 }
 
 Result<std::shared_ptr<Program>> LocalWorker::open(const Assignment& program, Start how) {
@@ -336,9 +334,8 @@ void LocalWorker::take(std::string_view id, const std::vector<std::string_view>&
   Run run = run_of(id);
   if (!run.program) return done(not_here(id));
   if (!run.gate->enter()) return done(paused_error(*run.program));
-  run.program->take(events, [gate = std::move(run.gate), done = std::move(done)](Result<Program::Answer> answer) {
-    if (answer) done(Taken{.results = std::move(answer->results), .bad_records = answer->bad_records});
-    else done(std::move(answer).error());
+  run.program->take(events, [gate = std::move(run.gate), done = std::move(done)](Result<Taken> answer) {
+    done(std::move(answer));
     gate->leave();
   });
 }
@@ -365,17 +362,7 @@ void LocalWorker::restore(std::string_view id, std::string snapshot, Done<std::u
 void LocalWorker::numbers(std::string_view id, Done<Numbers> done) {
   const Run run = run_of(id);
   if (!run.program) return done(not_here(id));
-  run.program->between_steps([own = run.program.get(), done = std::move(done)] {
-    Program::Numbers told = own->numbers();
-    done(Numbers{.engine = std::move(told.engine),
-                 .read = std::move(told.read),
-                 .input = std::move(told.input),
-                 .sinks = std::move(told.sinks),
-                 .measured = std::move(told.measured),
-                 .checkpoint_age = told.checkpoint_age,
-                 .queue_pressure = told.queue_pressure,
-                 .plan = std::move(told.plan)});
-  });
+  run.program->between_steps([own = run.program.get(), done = std::move(done)] { done(own->numbers()); });
 }
 
 void LocalWorker::recent(std::string_view id, Done<Recent> done) {

@@ -48,7 +48,7 @@ void MemoryBudget::Account::note(std::uint64_t bytes, std::string largest) {
     return budget_.stop(*this, fmt::format("{} MB are allowed (--max-program-memory)", megabytes(limits.program)));
   if (const std::uint64_t all = budget_.tenants_.at(tenant_); all > limits.tenant) {
     return budget_.stop(budget_.largest_of(tenant_),
-                        fmt::format("more than any other program of its tenant: together they need {} MB, and {} MB "
+                        fmt::format("more than any other pipeline of its tenant: together they need {} MB, and {} MB "
                                     "are allowed (--max-tenant-memory)",
                                     megabytes(all), megabytes(limits.tenant)));
   }
@@ -140,7 +140,7 @@ void MemoryBudget::stop_largest(std::uint64_t needed) {
   const auto tenant = std::ranges::max_element(tenants_, {}, [](const auto& each) { return each.second; });
   if (tenant == tenants_.end() || tenant->second < limits_.server / worth_stopping) return;
   stop(largest_of(tenant->first), fmt::format("and the server runs short of it, needing {} of {} MB (--max-memory): "
-                                              "this is the largest program of the tenant that has most",
+                                              "this is the largest pipeline of the tenant that has most",
                                               megabytes(needed), megabytes(limits_.server)));
 }
 

@@ -20,7 +20,7 @@ struct MemoryLimits {
 };
 
 /// States count by what programs tell, the process by what the system tells. A tenant beyond its limit loses its
-/// largest program. A process that comes near its limit loses the largest program of the tenant that has most. Any thread.
+/// largest program. A process that comes near its limit loses the largest pipeline of the tenant that has most. Any thread.
 class MemoryBudget {
  public:
   struct Process {

@@ -141,6 +141,7 @@ Result<void> Program::open() {
 live::Instance::Options Program::instance_options() {
   live::Instance::Options options{.opens_sinks = true, .must_go_on = [this] { return must_answer(); }};
   options.engine.seed = live::seed_of(who_.state_id);
+  options.engine.owns_saved_state = true;  // whatever version has written it
   options.engine.function_limits.fuel = surroundings_.limits.fuel;
   const auto write_aside = [this](std::function<Result<void>()> work) {
     return saver_->begin(
@@ -170,7 +171,7 @@ Result<void> Program::judge(const live::Past& past) {
   if (!past.note) return {};
   const std::string signal = ::strsignal(past.note->signal);
   if (!past.ends_again) {
-    tell(fmt::format("the server had crashed ({}) while it ran this program", signal));
+    tell(fmt::format("the server had crashed ({}) while it ran this pipeline", signal));
     return {};
   }
   if (past.note->first == 0) {
@@ -185,7 +186,7 @@ Result<void> Program::judge(const live::Past& past) {
                            who_.folder));
 }
 
-void Program::take(const std::vector<std::string_view>& events, std::function<void(Result<Answer>)> done) {
+void Program::take(const std::vector<std::string_view>& events, std::function<void(Result<Taken>)> done) {
   std::optional<Error> refusal;
   {
     const MutexLock lock(mutex_);
@@ -408,7 +409,7 @@ void Program::write_dead_letters() {
   if (instance_) instance_->write_dead_letters();
 }
 
-Program::Numbers Program::numbers() {
+Numbers Program::numbers() {
   const bool has_state = instance_ && instance_->has_state();
   Numbers numbers{.engine = has_state ? instance_->engine().statistics() : last_statistics_,
                   .read = {},

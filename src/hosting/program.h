@@ -20,6 +20,7 @@
 #include "hosting/results.h"
 #include "hosting/saver.h"
 #include "hosting/state_scale.h"
+#include "hosting/worker_values.h"
 #include "journal/shared_journal.h"
 #include "live/checkpoints.h"
 #include "live/instance.h"
@@ -76,16 +77,6 @@ struct Identity {
 class Program final : Executor::Task {
  public:
   enum class State : std::uint8_t { starting, running, stopped };
-  struct Numbers {
-    engine::Statistics engine;
-    codec::ReadCounts read;
-    live::Intake::Statistics input;
-    std::vector<live::SinkStatistics> sinks;
-    live::Measured measured = {};
-    std::optional<std::int64_t> checkpoint_age = {};  // ns for which the newest checkpoint has lacked something; none: nothing is kept
-    double queue_pressure = 0;                        // how full the queue of events of requests is, 0 to 1
-    std::shared_ptr<const plan::Plan> plan = {};
-  };
 
   /// Goes on from what `who.folder` and the journal have. Errors: its connectors cannot be opened, or what was kept cannot be read.
   [[nodiscard]] static Result<std::unique_ptr<Program>> start(Identity who, std::shared_ptr<const plan::Plan> plan, const Surroundings& surroundings);
@@ -94,14 +85,9 @@ class Program final : Executor::Task {
   Program(const Program&) = delete;
   Program& operator=(const Program&) = delete;
 
-  /// What came of the events of a request: `{"event_type", "timestamp", "data"}`, a line each.
-  struct Answer {
-    std::string results;
-    std::uint64_t bad_records = 0;
-  };
   /// Events as JSON objects that name their type. They are safe, and all that they set off at once is out, when `done` is called, on the thread of the
   /// program. Errors: it has stopped, or so much waits already.
-  void take(const std::vector<std::string_view>& events, std::function<void(Result<Answer>)> done);
+  void take(const std::vector<std::string_view>& events, std::function<void(Result<Taken>)> done);
 
   /// Calls `done` once it has taken up its work, or cannot, on its thread.
   void when_started(std::function<void(const Result<void>&)> done);
@@ -140,12 +126,8 @@ class Program final : Executor::Task {
   [[nodiscard]] State state() const { return state_; }
   /// It still takes up what it had accepted before it was started, and does not wait for others with that.
   [[nodiscard]] bool is_taking_up() const { return state_ == State::starting && !is_held_up_; }
-  struct Recovered {
-    std::uint64_t saved_events = 0, journalled_events = 0;  // that its checkpoint had seen, and that it took again behind it
-    std::vector<std::string> damaged = {};                  // checkpoints that were passed over
-  };
   /// For `done` of when_started().
-  [[nodiscard]] const Recovered& recovered() const { return recovered_; }
+  [[nodiscard]] const Recovery& recovered() const { return recovered_; }
   /// Why it has stopped.
   [[nodiscard]] std::string failure() const;
   [[nodiscard]] ResultFeed& results() { return results_; }
@@ -164,8 +146,8 @@ class Program final : Executor::Task {
   };
   struct Request {
     std::uint64_t last = 0;  // number of its last event
-    Answer answer;
-    std::function<void(Result<Answer>)> done;
+    Taken answer;
+    std::function<void(Result<Taken>)> done;
   };
 
   Program(Identity who, std::shared_ptr<const plan::Plan> plan, const Surroundings& surroundings);
@@ -237,7 +219,7 @@ class Program final : Executor::Task {
   std::int64_t asks_to_save_at_ = INT64_MIN;      // not before
   bool is_resumed_ = false;
   std::vector<std::function<void(const Result<void>&)>> to_be_told_;  // when it has started
-  Recovered recovered_;
+  Recovery recovered_;
   std::size_t positions_max_ = 64;        // of an epoch, so that others get their turn
   std::int64_t looked_at_ = 0;            // its state, by the clock
   std::int64_t worked_at_ = 0;            // when it last took something

@@ -48,7 +48,7 @@ class SteadyClock final : public Clock {
 /// What came of the events, or why they were not taken.
 std::string outcome(Program& program, const std::vector<std::string_view>& events) {
   std::promise<std::string> promise;
-  program.take(events, [&promise](const Result<Program::Answer>& answer) {
+  program.take(events, [&promise](const Result<Taken>& answer) {
     promise.set_value(answer ? answer->results + (answer->bad_records > 0 ? fmt::format("{} bad", answer->bad_records) : "") : answer.error().message());
   });
   return promise.get_future().get();
@@ -98,11 +98,12 @@ TEST(Program, lets_others_have_their_turn_before_it_has_done_all) {
   std::promise<void> may_begin, has_ended;
   busy->between_steps([ready = may_begin.get_future().share()] { ready.wait(); });
   std::string order;
-  busy->take(std::vector<std::string_view>(10'000, R"({"event_type": "T", "v": 1})"), [&](const Result<Program::Answer>& /*answer*/) {
-    order += "busy";
-    has_ended.set_value();
-  });
-  quick->take({R"({"event_type": "T", "v": 1})"}, [&](const Result<Program::Answer>& /*answer*/) { order += "quick "; });
+  busy->take(std::vector<std::string_view>(10'000, R"({"event_type": "T", "v": 1})"),
+             [&](const Result<Taken>& /*answer*/) {
+               order += "busy";
+               has_ended.set_value();
+             });
+  quick->take({R"({"event_type": "T", "v": 1})"}, [&](const Result<Taken>& /*answer*/) { order += "quick "; });
   may_begin.set_value();
   has_ended.get_future().wait();
   EXPECT_EQ(order, "quick busy");
@@ -118,7 +119,7 @@ TEST(Program, refuses_more_than_it_can_keep) {
   std::string refusal;
   std::atomic<int> taken = 0, answered = 0;
   for (; refusal.empty() && taken < 1000; ++taken) {
-    program->take({event}, [&](const Result<Program::Answer>& answer) {
+    program->take({event}, [&](const Result<Taken>& answer) {
       if (!answer) refusal = answer.error().message();
       ++answered;
     });
@@ -187,8 +188,7 @@ TEST(Program, takes_no_event_and_no_thread_until_the_store_has_answered) {
         [&](const auto& changes) { done.set_value(changes.ok()); });
     const std::function<void(Result<void>)> answer = asked.get_future().get();
     std::promise<std::string> results;
-    program->take({R"({"event_type": "T"})"},
-                  [&](const Result<Program::Answer>& got) { results.set_value(got->results); });
+    program->take({R"({"event_type": "T"})"}, [&](const Result<Taken>& got) { results.set_value(got->results); });
     EXPECT_EQ(outcome(*other, {R"({"event_type": "T", "v": 1})"}), "");
     answer(is_stored ? Result<void>() : Error(ErrorCode::io, "the disk is full"));
     EXPECT_EQ(done.get_future().get(), is_stored);

@@ -32,7 +32,7 @@ Result<std::unique_ptr<Instance>> Instance::open(std::shared_ptr<const plan::Pla
   made->input_.forward_to(made->intake_ ? made->intake_.get() : how.reader.get());
   VARPULIS_TRY(made->ports_, made->open_ports(*made->plan_));
   made->deployment_.emplace(
-      made->make_engine(made->plan_),
+      made->make_engine(made->plan_, how.engine.owns_saved_state),
       live::Surroundings{.clock = around.clock, .outlets = made->exit_.get(), .checkpoints = around.checkpoints},
       how.steps);
   return made;
@@ -62,8 +62,10 @@ Result<std::optional<SinkPorts>> Instance::open_ports(const plan::Plan& plan) {
   return std::optional(std::move(ports));
 }
 
-std::unique_ptr<engine::Engine> Instance::make_engine(std::shared_ptr<const plan::Plan> plan) {
-  return std::make_unique<engine::Engine>(std::move(plan), options_.engine, *exit_);
+std::unique_ptr<engine::Engine> Instance::make_engine(std::shared_ptr<const plan::Plan> plan, bool owns_saved_state) {
+  engine::EngineOptions options = options_.engine;
+  options.owns_saved_state = owns_saved_state;
+  return std::make_unique<engine::Engine>(std::move(plan), options, *exit_);
 }
 
 Result<void> Instance::pass_on() {

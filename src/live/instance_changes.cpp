@@ -12,7 +12,8 @@ Result<void> Instance::prepare(std::shared_ptr<const plan::Plan> plan) {
   Successor next{.plan = std::move(plan)};
   if (changes_sources(*next.plan)) { VARPULIS_TRY(next.intake, open_intake(*next.plan)); }
   VARPULIS_TRY(next.ports, open_ports(*next.plan));
-  VARPULIS_CHECK(load_into(next));
+  next.engine = make_engine(next.plan, true);
+  VARPULIS_TRY(next.changes, next.engine->load(engine().save()));
   // Whichever version a crash leaves stored, it gets no event that this one has taken.
   VARPULIS_CHECK(save());
   const Result<void> started = intake_ ? start_sources(next) : Result<void>();
@@ -20,20 +21,6 @@ Result<void> Instance::prepare(std::shared_ptr<const plan::Plan> plan) {
   if (started) return {};
   roll_back();
   return Error(ErrorCode::unavailable, started.error().message());
-}
-
-Result<void> Instance::load_into(Successor& next) {
-  const std::string state = engine().save();
-  next.engine = make_engine(next.plan);
-  Result<Changes> changes = next.engine->load(state);
-  if (!changes && changes.error().code() == ErrorCode::version_mismatch) {
-    // load() takes a version that has none of the streams for another program's; a reload may replace all of them.
-    next.engine = make_engine(plan_);
-    VARPULIS_CHECK(next.engine->load(state));
-    changes = next.engine->reload(next.plan);
-  }
-  VARPULIS_TRY(next.changes, std::move(changes));
-  return {};
 }
 
 /// Nothing that came is lost, and nothing is read twice.
@@ -84,7 +71,7 @@ Result<Instance::Changes> Instance::reload(std::shared_ptr<const plan::Plan> pla
 
 Result<void> Instance::restore(std::string_view snapshot) {
   VARPULIS_CHECK(pass_on());
-  VARPULIS_CHECK(deployment_->restore(make_engine(plan_), snapshot));
+  VARPULIS_CHECK(deployment_->restore(make_engine(plan_, false), snapshot));
   if (answers_) answers_->forget_all();
   // Without the checkpoint a crash would bring back the state before, and give it the events that come now.
   if (const Result<void> saved = save(); !saved) failure_ = saved.error();

@@ -288,7 +288,8 @@ Result<void> SinkPorts::deliver_what_arrives(bool is_hurried) {
       const SinkStatistics now = each.port->statistics();
       const std::int64_t patience = now.is_failing ? (is_hurried ? 0 : patience_with_failing) : (is_hurried ? patience_with_failing : AlertPort::patience);
       waiting += now.waiting;
-      is_awaited = is_awaited || (now.waiting > 0 && clock_->now() - since < patience);
+      const std::int64_t waited = clock_->now() - since + (is_hurried ? now.waits_ns : 0);
+      is_awaited = is_awaited || (now.waiting > 0 && waited < patience);
     }
     if (std::exchange(waiting_before, waiting) != waiting && !is_hurried) since = clock_->now();
     if (!is_awaited || !clock_->wait_until(clock_->now() + delay_first)) return {};

@@ -104,7 +104,7 @@ class SinkPorts {
   /// Waits until all rows have arrived.
   [[nodiscard]] Result<void> deliver();
   /// The same, but it gives up once nothing has arrived for a while. `is_hurried`: it waits for no sink whose attempts fail, and for the others
-  /// patience_with_failing in all.
+  /// patience_with_failing in all, less the time for which they have held the program up.
   [[nodiscard]] Result<void> deliver_what_arrives(bool is_hurried);
   /// As in Port, of all of them.
   [[nodiscard]] Result<bool> settle();

@@ -224,8 +224,7 @@ void Programs::reload(const tenancy::Program& program, const std::string& source
                       std::shared_ptr<std::atomic<bool>> is_decided, Answer done) {
   Compiler::Compiled compiled = compiler_.compile(program.tenant, program.name, source);
   if (!compiled.plan) return done({.mistakes = std::move(compiled.mistakes)});
-  Result<void> allowed = check_quota(program.tenant, *compiled.plan);
-  if (allowed && program.is_stopped) allowed = check_successor(program, *compiled.plan);
+  const Result<void> allowed = check_quota(program.tenant, *compiled.plan);
   if (!allowed) return done({.error = allowed.error()});
   hosting::Assignment version = assignment_of(program);
   version.source = source;

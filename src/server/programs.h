@@ -119,8 +119,6 @@ class Programs {
   void replace_running(const hosting::Assignment& version, std::shared_ptr<std::atomic<bool>> is_decided, Done done);
   void replace_stopped(const tenancy::Program& before, const hosting::Assignment& version, Done done);
   void replace_paused(const hosting::Assignment& version, Done done);
-  /// Errors: the state of a paused pipeline would mean nothing to this version.
-  [[nodiscard]] Result<void> check_successor(const tenancy::Program& paused, const plan::Plan& next) const;
   void start_resumed(const ProgramPtr& program, const Turn& turn, Done done);
   void answer_resume(std::uint64_t number, const Result<void>& result);
 

@@ -89,18 +89,6 @@ void Programs::answer_slow_resumes() {
   for (const std::uint64_t number : slow) answer_resume(number, {});
 }
 
-/// An engine takes a checkpoint that has none of its streams for that of another program, and does not load it.
-Result<void> Programs::check_successor(const tenancy::Program& paused, const plan::Plan& next) const {
-  const Plan before = compiler_.compile(paused.tenant, paused.name, paused.source).plan;
-  if (!before || before->stages.empty()) return {};
-  std::set<std::string_view> names;
-  for (const plan::Stage& stage : before->stages) names.insert(stage.name);
-  if (std::ranges::any_of(next.stages, [&](const plan::Stage& stage) { return names.contains(stage.name); })) return {};
-  return Error(ErrorCode::invalid_argument,
-               fmt::format("{} is paused, and this version has none of its streams: resume it first, or undeploy it",
-                           paused.name));
-}
-
 void Programs::replace_paused(const hosting::Assignment& version, Done done) {
   worker_.check(
       version, [this, id = version.id, source = version.source, done = std::move(done)](const Result<void>& opens) {

@@ -72,7 +72,7 @@ class Memory(Crowded):
         api.kill()
         for seen in (2, 3):
             api.start()
-            self.assertIn("error: the server ran out of its 600 MB of memory in one step of this program", glutton.status())
+            self.assertIn("error: the server ran out of its 600 MB of memory in one step of this pipeline", glutton.status())
             self.assertEqual((other.count(), memory.kills()), (seen, 1))
             api.stop()
         api.start()

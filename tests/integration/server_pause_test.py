@@ -177,12 +177,19 @@ class Pause(Program):
         self.sums(1, 2)
         self.change("pause")
         self.assertEqual(self.post("reload", {"source": "stream"}).status, 400)
-        self.assertIn("resume it first", self.post("reload", {"source": COUNTS}).json["error"])
         self.path("rules.vpl", SUMS + "stream Large = T .where(v > 3) .emit(sum: v * 100)\n")
         self.assertIn("Status: paused", self.command("deploy", "rules.vpl"))
         self.assertEqual(self.status(), "paused")
         self.change("resume")
         self.assertEqual(self.sums(4), [7, 400])
+
+    def test_a_new_version_may_replace_all_streams(self) -> None:
+        self.api.deploy(SUMS)
+        self.sums(1, 2)
+        self.change("pause")
+        self.assertEqual(self.post("reload", {"source": "stream Other = T .emit(sum: v * 10)"}).status, 200)
+        self.change("resume")
+        self.assertEqual(self.sums(4), [40])
 
     def test_dead_letters_can_be_read_and_it_can_be_removed(self) -> None:
         (self.files() / "in.jsonl").write_text('{"v": 1}\n{"v": \n{"v": 2}\n')
