@@ -13,8 +13,8 @@
 
 namespace varpulis::hosting {
 
-/// For what may take a while: compiling, asking the database, waiting for programs. Who has much to do does not keep others waiting: owners take
-/// turns, and none has all threads. Any thread.
+/// For what may take a while: compiling, asking the database, waiting for programs. A busy owner does not keep others
+/// waiting: owners take turns, and none has all threads. Any thread.
 class WorkQueue {
  public:
   static constexpr std::size_t waiting_max = 1000;  // of one owner

@@ -23,7 +23,7 @@ TEST(WorkQueue, lets_owners_take_turns) {
     work.add([&] { order += '-'; });
     go_on.count_down();
   }
-  // Who has had a turn stands behind the others.
+  // After its turn an owner is behind the others.
   EXPECT_EQ(order, "b-abaa");
 }
 

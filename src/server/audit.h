@@ -1,5 +1,5 @@
 #pragma once
-// Who changed what on the server, and who tried to.
+// Records callers' changes and attempted changes.
 #include <deque>
 #include <functional>
 #include <map>
@@ -29,7 +29,7 @@ class Audit {
 
   /// Writes an entry, and then calls `done`, on another thread. What can't be written is told by take_trouble().
   void add(tenancy::AuditEntry entry, std::function<void()> done);
-  /// Somebody was turned away: the key has no such right, or there is none.
+  /// A caller was refused: the key has no such right, or there is none.
   void add_denied(tenancy::AuditEntry entry);
 
   /// As tenancy::AuditLog::read(), with all that was added before.

@@ -53,7 +53,7 @@ struct Call {
   tenancy::Caller caller;  // empty for routes that need no key
   bool is_administrator = false;
   std::unique_ptr<tenancy::AuditEntry> entry;  // for the audit log, if it is to know of this
-  std::unique_ptr<RequestReports::Report> report;  // for whoever looks after the server
+  std::unique_ptr<RequestReports::Report> report;  // for the operator
 
   void answer(int status, std::string json, std::string_view further_headers = {}) const;
   /// `{"error": ..., "code": ...}`

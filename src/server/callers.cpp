@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::string_view socket_key = "varpulis-auth.";
 
-/// What a request shows to say who asks.
+/// What a request shows as credentials.
 struct Shown {
   std::string text;  // a key, or a token of ours; empty: nothing
   bool is_cookie = false;  // browsers send it by themselves, whichever page makes them call
@@ -33,7 +33,7 @@ std::string shown_by_socket(const net::HttpRequest& request) {
   return {};
 }
 
-/// Wherever the client has put it. What somebody has chosen to send goes before the cookie.
+/// Wherever the client has put it. An explicit key or token goes before the cookie.
 Shown shown_by(const net::HttpRequest& request) {
   if (const std::string_view key = request.headers["x-api-key"]; !key.empty()) return {.text = std::string(key)};
   std::string_view authorization = request.headers["Authorization"];
@@ -71,7 +71,7 @@ std::optional<net::HttpAnswer> check_administrator_key(std::string_view expected
   return std::nullopt;
 }
 
-/// Somebody who has signed in.
+/// Admits a signed-in user.
 std::optional<net::HttpAnswer> admit(const Services& services, const SignIn::Known& known, bool is_by_cookie, const Route& route, const net::HttpRequest& request, Call& call) {
   const tenancy::User& user = *known.user;
   call.caller = {.key_id = {}, .tenant = services.sign_in->tenant_of(user), .name = user.name, .rights = rights_of(user.role), .user_id = user.id, .session_id = known.session.id};
@@ -105,7 +105,7 @@ std::optional<net::HttpAnswer> check_caller(const Services& services, std::strin
   if (shown.is_token()) {
     const Result<SignIn::Known> known = services.sign_in->use(shown.text);
     if (known) return admit(services, *known, shown.is_cookie, route, request, call);
-    // Who needs no key here need not sign in again because he once has.
+    // Where no key is needed, a stale cookie forces no new sign-in.
     if (!shown.is_cookie || services.anonymous_tenant.empty()) return refusal(401, "invalid_session", known.error().message());
     shown = {};
   }

@@ -1,5 +1,5 @@
 #pragma once
-// Who asks, and whether they may: by a key, or by the token of somebody who has signed in.
+// Identifies the caller, by a key or a signed-in user's token, and checks its rights.
 #include <optional>
 #include <string_view>
 
@@ -9,11 +9,11 @@
 
 namespace varpulis::server {
 
-/// What somebody of that role may do in the tenant.
+/// What a user of that role may do in the tenant.
 [[nodiscard]] tenancy::Rights rights_of(tenancy::User::Role role);
 
-/// Fills in who calls, as far as that is known, also where they are refused. No result: they may. `administrator_key` is the server's own; empty: it
-/// has none. On the network thread.
+/// Fills in the caller as far as known, even if refused. No result: admitted. `administrator_key` is the server's own;
+/// empty: it has none. On the network thread.
 [[nodiscard]] std::optional<net::HttpAnswer> check_caller(const Services& services, std::string_view administrator_key, const Route& route, const net::HttpRequest& request, Call& call);
 
 }  // namespace varpulis::server

@@ -36,7 +36,7 @@ struct HealthReport {
   [[nodiscard]] Condition worst() const;
 };
 
-/// Asks programs only as often as somebody wants to know. Any thread.
+/// Asks programs only as often as a report is requested. Any thread.
 class ComponentHealth {
  public:
   static constexpr std::int64_t fresh_ns = 2 * ns_per_s;

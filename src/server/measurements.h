@@ -21,7 +21,7 @@ struct Measurements {
 /// `tenant`: whose programs; empty: all, and what the server has beside them. Waits for programs as KnownNumbers does.
 [[nodiscard]] Measurements measure(Services& services, std::string_view tenant);
 
-/// How many events tenants take in a second, by what was counted when somebody asked before. Any thread.
+/// How many events tenants take in a second, by what was counted at an earlier call. Any thread.
 class TenantRates {
  public:
   static constexpr std::int64_t least_interval = 5 * ns_per_s;  // between two counts

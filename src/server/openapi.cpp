@@ -85,7 +85,7 @@ std::string needed(const Route& route) {
   return {};
 }
 
-/// The ways to show who calls, each with the right that it has to have.
+/// The ways to authenticate, each with the right that it has to have.
 std::string security_of(const Route& route) {
   const std::string right = fmt::format(R"(["{}"])", right_of(route)), either = fmt::format(R"({{"key": {0}}}, {{"token": {0}}})", right);
   switch (route.access) {

@@ -1,5 +1,6 @@
 #pragma once
-// Which web pages may call the server. A browser sends requests for any page that somebody opens, with all that the machine may reach.
+// Which web pages may call the server. A browser sends requests for any page that its user opens, with all that the
+// machine may reach.
 #include <string>
 #include <string_view>
 #include <vector>
@@ -9,8 +10,8 @@ namespace varpulis::server {
 /// Whether this names the machine itself: `localhost`, `127.0.0.1:9000`, `[::1]`.
 [[nodiscard]] bool is_local_host(std::string_view host);
 
-/// Whether a request comes from a page of the server itself, which is called `host` by the request, and `public_url` by those who look after it (may be
-/// empty). Browsers name the origin of all requests that change something.
+/// Whether a request comes from a page of the server itself, which is called `host` by the request, and `public_url` by
+/// the operator (may be empty). Browsers name the origin of all requests that change something.
 [[nodiscard]] bool is_own_page(std::string_view origin, std::string_view host, std::string_view public_url);
 
 class Origins {

@@ -9,7 +9,7 @@ namespace {
 
 using report::counted, report::grouped;
 
-constexpr std::int64_t told_after = 2 * ns_per_s;     // what lasts less is nobody's trouble
+constexpr std::int64_t told_after = 2 * ns_per_s;      // shorter trouble is not reported
 constexpr std::int64_t gathers_up_to = 15 * ns_per_s;  // a connector may hold rows back for so long, to send them together
 constexpr std::int64_t behind_max = 5 * ns_per_s;
 constexpr std::int64_t silent_after = 5 * ns_per_minute;

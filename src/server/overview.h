@@ -18,7 +18,7 @@ enum class Health : std::uint8_t { failed, late, starting, silent, fine, paused,
 struct ProgramFacts {
   std::string_view name;
   hosting::Status::State state = hosting::Status::State::running;
-  std::string_view failure;                              // why it has stopped; empty: somebody wanted it
+  std::string_view failure;                              // why it has stopped; empty: on request
   const hosting::Numbers* numbers = nullptr;             // null: it has not told any yet
   std::int64_t unanswered = 0;                           // ns since it was asked for newer ones; 0: it has answered
   /// For each sink of the numbers, for how many ns no row has arrived although some wait.
@@ -51,7 +51,7 @@ struct TimeReached {
 };
 [[nodiscard]] TimeReached time_reached(const engine::Statistics& statistics);
 
-/// What somebody who looks after programs adds up.
+/// Totals of programs, for the operator.
 struct Sums {
   std::uint64_t events = 0, results = 0;
   std::uint64_t open_matches = 0;

@@ -11,7 +11,7 @@ const std::string hot_row = R"({"event_type": "Hot", "timestamp": "2026-03-02T10
 TEST(OverviewJson, has_the_fields_that_an_alert_tells_of) {
   const std::string with_fields = "[" + hot.substr(0, hot.size() - 1) + R"(, "fields": {"celsius": 91}}])";
   EXPECT_EQ(alerts_json({hot}, {hot_row}, {}), with_fields);
-  // Whose fields they are is in doubt, or nobody knows them any more.
+  // Whose fields they are is in doubt, or they are no longer known.
   EXPECT_EQ(alerts_json({hot}, {hot_row, hot_row}, {}), "[" + hot + "]");
   EXPECT_EQ(alerts_json({hot}, {}, {}), "[" + hot + "]");
 }

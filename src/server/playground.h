@@ -1,5 +1,5 @@
 #pragma once
-// Programs that anybody may try, with events of his own. Each runs in a process that can do nothing but compute.
+// Programs that any client may try on its own events. Each runs in a process that can do nothing but compute.
 #include <atomic>
 #include <span>
 #include <string>
@@ -22,7 +22,7 @@ class Playground {
   /// Calls `done` with the answer, on another thread. False: too many wait already, and it does not. Errors: `cancelled`, it took too long; else it was too
   /// much for that process.
   [[nodiscard]] bool ask(std::string request, std::function<void(const Result<std::string>&)> done);
-  /// Ends what runs, and waits until everybody has an answer. Nobody asks afterwards.
+  /// Ends what runs, and waits until every request is answered. No ask() may follow.
   void close();
 
  private:

@@ -66,7 +66,7 @@ Quotas::Allowance Quotas::allow(const std::string& tenant, std::uint64_t events)
   const tenancy::Admission admission = meter_.count(tenancy::family_of(tenant), events, moment());
   const tenancy::Quota quota = quota_of(directory_, tenancy::family_of(tenant));
   Allowance allowance{.wait_ns = std::min(admission.wait_ns, ask_interval)};
-  // Small steps: whoever hands events over to the same program does not wait for long.
+  // Small steps: a client that sends events to the same program does not wait for long.
   if (quota.events_per_second_max != 0) allowance.events_max = std::max<std::uint64_t>(quota.events_per_second_max / 10, 1);
   if (admission.answer == Admitted::too_fast) {
     allowance.wait_ns = admission.wait_ns;

@@ -1,5 +1,5 @@
 #pragma once
-// How many events tenants take in, wherever those come from, and what is said to who sends too many.
+// How many events tenants take in, wherever those come from, and the answer to a client with too many.
 #include <optional>
 #include <string>
 #include <string_view>
@@ -39,7 +39,7 @@ class Quotas {
     std::optional<Refusal> refusal;
     std::string warning = {};  // most of the month is used
   };
-  /// Events that somebody hands over: all of them or none.
+  /// Events that a client hands over: all of them or none.
   [[nodiscard]] Answer take(std::string_view tenant, std::uint64_t events);
   /// The same for a request. Gives further headers of its answer; nothing: it was refused.
   [[nodiscard]] std::optional<std::string> take(const Call& call, std::uint64_t events);

@@ -1,5 +1,5 @@
 #pragma once
-// How often clients may ask, and who they are.
+// How often clients may ask, and their address.
 #include <optional>
 #include <span>
 #include <string>
@@ -11,8 +11,8 @@
 
 namespace varpulis::server {
 
-/// The address of whoever asks. Where the connection comes from one of `proxies`, that is the last one in `forwarded`, what X-Forwarded-For says, that is
-/// none of them: what stands before it anybody can write.
+/// The client's address. Where the connection comes from one of `proxies`, that is the last one in `forwarded`, what
+/// X-Forwarded-For says, that is none of them: a client can forge what precedes it.
 [[nodiscard]] std::string client_address(std::string_view peer, std::string_view forwarded, std::span<const net::IpNetwork> proxies);
 
 /// Of requests, for each address and each key by itself. On one thread.
@@ -20,7 +20,7 @@ class RequestLimits {
  public:
   using Time = net::RateLimit::Time;
 
-  /// None: there is no limit. Whoever has used up the old one begins anew.
+  /// None: there is no limit. Every client's allowance begins anew.
   void set(std::optional<net::RateLimit::Options> options);
   /// An answer: too many came from there of late.
   [[nodiscard]] std::optional<net::HttpAnswer> take_address(std::string_view address, Time now);

@@ -30,7 +30,7 @@ class RequestReports {
 
   /// `clock` outlives it. `prefix` tells the ids of this process from those of others.
   RequestReports(Clock& clock, std::string prefix) : clock_(clock), prefix_(std::move(prefix)) {}
-  /// Who hears of requests. Both outlive the last one. Before the first.
+  /// Where requests are reported. Both outlive the last one. Before the first.
   void tell(telemetry::Log* log, telemetry::Tracer* tracer);
 
   /// `request` as it came; its parts may go after the call. Null: not even its headers have come.

@@ -10,8 +10,8 @@ class Services;
 
 struct Route {
   enum class Access : std::uint8_t {
-    open,           // anybody
-    person,         // somebody who has signed in
+    open,           // any client
+    person,         // a signed-in user
     tenant,         // a key with `right`
     administrator,  // the server's own key
     either,         // one of the two

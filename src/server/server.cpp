@@ -19,7 +19,7 @@ constexpr std::string_view page_headers = "authorization, content-type, idempote
 
 constexpr std::string_view socket_protocol = "varpulis-v1";
 
-/// Those who look after the server ask them often, and from everywhere.
+/// The operator's monitors ask them often, and from everywhere.
 bool is_probe(const Route& route) { return route.path.starts_with("/health") || route.path == "/ready" || route.path == "/metrics"; }
 
 /// What became of a call. An answer 201 says by what id the new thing is known.
@@ -193,10 +193,10 @@ std::optional<net::HttpAnswer> Server::take_seat(const net::HttpRequest& request
   return shares_.take(std::move(client), *request.seat);
 }
 
-/// A page that somebody has open in a browser can send requests to all that the machine reaches.
+/// A page that is open in a browser can send requests to all that the machine reaches.
 std::optional<net::HttpAnswer> Server::check_page(const net::HttpRequest& request) const {
   const std::string_view origin = request.headers["Origin"], host = request.headers["Host"];
-  // Its own pages may, where people are told apart: a name of somebody else that leads here has no cookie of ours.
+  // Its own pages may, where people are told apart: a foreign host name that leads here has no cookie of ours.
   const bool is_own = services_.anonymous_tenant.empty() && is_own_page(origin, host, services_.public_url);
   if (!is_own && !options_.settings.origins.allows(origin)) return refusal(403, "forbidden_origin", fmt::format("pages of {} may not call this server: see --cors-origins", one_line(origin)));
   // Where no key is asked for, a name that leads here must not open what is for this machine.

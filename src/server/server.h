@@ -23,7 +23,7 @@ class Server final : net::HttpHandler, Client {
   struct Settings {
     Origins origins = Origins();                         // of pages that may call
     std::optional<net::RateLimit::Options> rate = {};    // of requests, for each address and each key; none: no limit
-    std::vector<net::IpNetwork> proxies = {};            // that say truly for whom they ask
+    std::vector<net::IpNetwork> proxies = {};            // trusted to name the client
     std::size_t sockets_max = 1'024;                     // clients with a WebSocket at a time
   };
   struct Options {
@@ -31,8 +31,8 @@ class Server final : net::HttpHandler, Client {
     std::string administrator_key = {};  // for x-admin-key; empty: there is no administration
     Settings settings = {};
     ConnectionShares::Limits connections = {};
-    bool is_for_this_machine = false;  // nobody needs a key
-    bool has_probes_alone = false;     // it only tells how the server is, and whoever reaches it may know
+    bool is_for_this_machine = false;  // clients need no key
+    bool has_probes_alone = false;     // it only tells how the server is, to any client
   };
   /// Takes the address. `loop` and `services` outlive the server.
   [[nodiscard]] static Result<std::unique_ptr<Server>> open(net::Loop& loop, Services& services, Options options);
@@ -44,7 +44,7 @@ class Server final : net::HttpHandler, Client {
   void change(Settings settings);
   /// Reads the files of its certificate again. Any thread. Errors: one cannot be read; then what was stays.
   [[nodiscard]] Result<void> renew_certificate() { return http_->renew_certificate(); }
-  /// Lets nobody in any more, and waits until all requests are answered, or so long. False: some were not.
+  /// Accepts no more clients, and waits until all requests are answered, or so long. False: some were not.
   bool finish(std::chrono::milliseconds limit);
   /// Now and then: keys and trials end by themselves. Any thread.
   void end_outdated() override;
@@ -77,7 +77,7 @@ class Server final : net::HttpHandler, Client {
   void handle(std::uint64_t number, net::HttpRequest&& request) override;
   void gone(std::uint64_t number) override;
   void message(std::uint64_t number, std::string_view text) override;
-  /// Fills in who calls, as far as that is known, also where they are refused.
+  /// Fills in the caller as far as known, even if refused.
   [[nodiscard]] std::optional<net::HttpAnswer> authorize(const Route& route, const net::HttpRequest& request, Call& call) const;
   /// Likewise, and the audit log learns of it.
   [[nodiscard]] std::optional<net::HttpAnswer> turn_away(const FoundRoute& found, const net::HttpRequest& request, Call& call) const;

@@ -46,7 +46,7 @@ class Services {
   /// Waits until nothing is being done for a request any more, but by programs.
   void drain();
 
-  /// Does what is due by the clock. Now and then, on one thread. Gives sentences for whoever looks after the server.
+  /// Does what is due by the clock. Now and then, on one thread. Gives sentences for the operator.
   [[nodiscard]] std::vector<std::string> look_after();
 
   tenancy::Directory& directory;
@@ -55,7 +55,7 @@ class Services {
   Quotas& quotas;
   const tenancy::Chance chance;
   hosting::WorkQueue work{2};
-  hosting::WorkQueue probing{1};  // whoever wants to know whether the server lives does not wait until it has time
+  hosting::WorkQueue probing{1};  // so that health probes do not wait behind other work
   Audit audit{work, clock};
   Programs programs;
   GlobalPrograms global_programs;
@@ -78,7 +78,7 @@ class Services {
   std::string anonymous_tenant;         // of callers without a key; empty: they are refused
   std::string own_tenant;               // the one that every start makes sure of
   std::string own_key;                  // its key that the server was started with; empty: there is none
-  bool is_for_this_machine = false;     // nobody needs a key, and nobody else is served
+  bool is_for_this_machine = false;     // serves local clients only, without a key
   std::atomic<bool> has_started = false;  // recovery has ended
   std::atomic<bool> is_ready = false;  // programs take events, though some may still recover, and it does not stop yet
 

@@ -4,7 +4,7 @@
 
 namespace varpulis::server {
 
-/// Where pages keep the token of whoever has signed in there. Scripts can't read it, and other sites can't have it sent.
+/// Where pages keep the token of the signed-in user. Scripts can't read it, and other sites can't have it sent.
 inline constexpr std::string_view session_cookie = "varpulis_session";
 
 /// The header of an answer that sets it. An empty token takes it away.

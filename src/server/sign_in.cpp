@@ -19,15 +19,15 @@ Result<void> check_name(std::string_view name) {
   if (name.empty() || name.size() > characters_max || !std::ranges::all_of(name, is_plain)) {
     return Error(ErrorCode::invalid_argument, fmt::format("a user name has 1 to {} letters, digits, and any of . _ - @ +", characters_max));
   }
-  // Else somebody could have it before the server's administrator does, and would become that.
+  // Else a user could take it before the server's administrator does, and would become that.
   if (name == SignIn::administrator) return Error(ErrorCode::already_exists, fmt::format("`{}` is the user of --admin-password: take another name", name));
   return {};
 }
 
-/// Those who come from a provider have the hash of what it calls them for an id; others have shorter ones.
+/// Users from a provider have the hash of what it calls them for an id; others have shorter ones.
 bool is_external(const tenancy::User& user) { return user.id.size() == hash_digits; }
 
-/// For people, and nobody else's: the provider's own word for the user is in it.
+/// Readable, and unique: the provider's own word for the user is in it.
 std::string name_of(const identity::ExternalUser& external, std::string_view method, std::string_view id) {
   std::string name = fmt::format("{} ({}:{})", external.name.empty() ? external.email : external.name, method, external.subject);
   return name.size() <= tenancy::name_bytes_max ? name : fmt::format("({}:{})", method, id);
@@ -107,7 +107,7 @@ Result<SignIn::SignedIn> SignIn::begin(const UserPtr& user, std::string_view met
   identity::Session session;
   {
     const MutexLock lock(mutex_);
-    // Whoever changes a password, or closes an account, ends the sessions after that. So none begins by what was true before.
+    // Changing a password or closing an account ends the sessions after that. So none begins by what was true before.
     const UserPtr now = directory_.user(user->id);
     if (!now || !is_open(*now) || now->password_hash != user->password_hash) return wrong_password();
     VARPULIS_TRY(identity::Sessions::Begun begun, sessions_.begin(user->id, method, date(), random_));
@@ -228,7 +228,7 @@ void SignIn::keep() {
   };
   const std::uint64_t wanted = changes();
   const MutexLock keeping(keeping_);
-  if (kept_ >= wanted) return;  // by somebody else, meanwhile
+  if (kept_ >= wanted) return;  // by another thread, meanwhile
   std::string text;
   std::uint64_t now = 0;
   {

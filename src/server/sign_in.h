@@ -1,5 +1,6 @@
 #pragma once
-// People who sign in: by a password, or by the word of a provider. What they may do follows from their role, which is looked up for each request.
+// Users sign in: by a password, or by the word of a provider. What they may do follows from their role, which is looked
+// up for each request.
 #include <functional>
 #include <memory>
 #include <string>
@@ -25,7 +26,7 @@ using UserPtr = std::shared_ptr<const tenancy::User>;
 /// network thread.
 class SignIn {
  public:
-  /// The user that the options of the server make. Nobody else can have the name.
+  /// The user that the options of the server make. The name is reserved.
   static constexpr std::string_view administrator = "admin";
 
   struct Settings {
@@ -35,7 +36,7 @@ class SignIn {
     std::function<Result<void>(const std::string& text)> keep = nullptr;
     std::string own_tenant;  // in which users of the server as a whole work
     bool allows_registration = false;
-    std::function<tenancy::Quota(std::string_view tier)> quota_of = nullptr;  // for tenants of those who register
+    std::function<tenancy::Quota(std::string_view tier)> quota_of = nullptr;  // for tenants of self-registered users
   };
   /// `directory` and `clock` outlive it; `sessions` are open already. Errors: a secret that is too short.
   [[nodiscard]] static Result<std::unique_ptr<SignIn>> open(tenancy::Directory& directory, Clock& clock, const tenancy::Chance& chance, identity::Sessions sessions, Settings settings);
@@ -49,7 +50,8 @@ class SignIn {
   [[nodiscard]] std::chrono::seconds wait(std::string_view address, std::string_view name) { return attempts_.take(address, name, clock_.now()); }
   /// Errors: permission_denied, the same and after the same time whatever was wrong.
   [[nodiscard]] Result<SignedIn> with_password(std::string_view name, std::string_view password);
-  /// By the word of a provider; `method` is `oidc` or `github`. Who comes for the first time becomes a user of the server as a whole.
+  /// By the word of a provider; `method` is `oidc` or `github`. The first sign-in makes a user of the server as a
+  /// whole.
   [[nodiscard]] Result<SignedIn> as(const identity::ExternalUser& external, std::string_view method);
   [[nodiscard]] bool allows_registration() const { return settings_.allows_registration; }
   /// A new user with a tenant of its own, `organisation`. Errors: of the name or the password, or one that is taken.
@@ -64,16 +66,16 @@ class SignIn {
   };
   /// For every request: whose token this is. Errors: permission_denied, with the reason. On the network thread, too.
   [[nodiscard]] Result<Known> use(std::string_view token);
-  /// The same for somebody who was known by use(), without the next idle time beginning.
+  /// The same for a caller that use() accepted, without the next idle time beginning.
   [[nodiscard]] bool is_signed_in(const tenancy::Caller& caller);
   /// The tenant in which a user works.
   [[nodiscard]] const std::string& tenant_of(const tenancy::User& user) const { return user.tenant.empty() ? settings_.own_tenant : user.tenant; }
-  /// Without the provider, which stands in the names of those who come from one.
+  /// Without the provider, which stands in the names of its users.
   [[nodiscard]] static std::string display_name(const tenancy::User& user);
 
   /// `user` lacks id, time and password. Errors: of the name or the password, or one that is taken.
   [[nodiscard]] Result<UserPtr> add(tenancy::User user, std::string_view password);
-  /// What is not named stays. Who is disabled, or gets another password, is signed out but for `kept`.
+  /// What is not named stays. A user disabled or given another password is signed out but for `kept`.
   struct Change {
     std::optional<tenancy::User::Role> role;
     std::optional<bool> is_disabled;

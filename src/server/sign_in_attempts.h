@@ -1,5 +1,5 @@
 #pragma once
-// How often somebody may try to sign in.
+// How often a client may try to sign in.
 #include <cstdint>
 #include <string_view>
 
@@ -8,8 +8,8 @@
 
 namespace varpulis::server {
 
-/// Slows those who guess: many passwords from one address, many addresses for one name, and all of them together, since each check of a password
-/// costs a fifth of a second. Any thread.
+/// Slows password guessing: many passwords from one address, many addresses for one name, and all of them together,
+/// since each check of a password costs a fifth of a second. Any thread.
 class SignInAttempts {
  public:
   /// Zero: try it. Else try again after that time. `now` is that of Clock.

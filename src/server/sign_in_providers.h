@@ -20,7 +20,7 @@ class SignInProviders {
 
   /// `make` is called on the network thread, its errors are given back. Not on that thread.
   [[nodiscard]] Result<void> add(const std::string& method, const std::function<Result<std::unique_ptr<identity::SignInProvider>>(net::Loop& loop)>& make);
-  /// Ends what they do, before those who wait for it end. Not on the network thread.
+  /// Ends what they do, before the callers waiting for it end. Not on the network thread.
   void clear();
   /// Null: there is none. On the network thread.
   [[nodiscard]] identity::SignInProvider* find(std::string_view method) const;

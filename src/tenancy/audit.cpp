@@ -60,7 +60,7 @@ struct AuditLog::State {
     auto opened = std::make_shared<Newest>();
     VARPULIS_TRY(opened->file, disk.open(path(number)));
     VARPULIS_TRY(bytes, opened->file->size());
-    // Whoever wrote last has perhaps not come to the end of the line, or not seen it on the disk. Empty lines do no harm.
+    // The previous process may not have finished its last line, or not synced it. Empty lines do no harm.
     wants_line_end = bytes > 0;
     newest = std::move(opened);
     return {};

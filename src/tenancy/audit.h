@@ -1,6 +1,6 @@
 #pragma once
-// Who did what, and who tried to: a line of JSON for each change (audit_entry.h), in files audit-00000001.jsonl and so on of one folder, the greatest
-// number being the newest.
+// The audit log of changes and attempts: a line of JSON for each (audit_entry.h), in files audit-00000001.jsonl and so
+// on of one folder, the greatest number being the newest.
 #include <memory>
 #include <string>
 #include <string_view>
@@ -35,7 +35,7 @@ class AuditLog {
   /// A call of read() looks at this much, then the next one goes on.
   static constexpr std::uint64_t read_bytes_max = 8 * 1024 * 1024;
 
-  /// Makes the folder, or goes on with what is there. `disk` outlives it; nobody else writes to the folder.
+  /// Makes the folder, or goes on with what is there. `disk` outlives it; the folder has no other writer.
   [[nodiscard]] static Result<std::unique_ptr<AuditLog>> open(journal::Disk& disk, std::string folder, AuditLimits limits = {});
   ~AuditLog();
   AuditLog(const AuditLog&) = delete;

@@ -6,12 +6,12 @@
 
 namespace varpulis::tenancy {
 
-/// Something that somebody did, or tried to. Texts may be anything, also what an unknown caller sent.
+/// An action of a caller, done or attempted. Texts may be anything, also what an unknown caller sent.
 struct AuditEntry {
   enum class Outcome : std::uint8_t { success, failure, denied };
 
   std::int64_t at = 0;  // ns since 1970, UTC
-  std::string actor;    // who: a user, or the name of a key
+  std::string actor;    // a user, or the name of a key
   std::string action;   // what: `pipeline_deploy`
   std::string target;   // to what
   Outcome outcome = Outcome::success;

@@ -271,7 +271,7 @@ struct Decision {
     VARPULIS_CHECK(check_line("the name of the key", key.name));
     VARPULIS_CHECK(check_line("the beginning of the key", key.prefix));
     if (hash.size() != hash_digits) return Error(ErrorCode::invalid_argument, "the hash of a key has 64 digits");
-    // Also of one that is revoked: whoever still uses it must not get in as somebody else.
+    // Also of one that is revoked: a client still using it must not get in as its new owner.
     if (!now.keys_by_hash.contains(hash)) return {};
     return Error(ErrorCode::already_exists, "this key is in use, or was: take another one");
   }

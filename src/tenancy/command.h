@@ -1,6 +1,7 @@
 #pragma once
-// Everything that can change in a directory of tenants, as commands. A command holds its time, ids and hashes already, so that whoever applies the
-// same ones in the same order has the same directory: after a restart, or on another machine. make_command.h makes them.
+// Everything that can change in a directory of tenants, as commands. A command holds its time, ids and hashes already,
+// so that any process applying the same ones in the same order has the same directory: after a restart, or on another
+// machine. make_command.h makes them.
 #include <optional>
 #include <string>
 #include <variant>

@@ -1,7 +1,8 @@
 #pragma once
 // The tenants of a server, with their keys, programs and users.
 //
-// Everything is in memory for those who read, and in a file for the next start. What somebody was given stays as it was, whatever changes later.
+// Everything is in memory for readers, and in a file for the next start. A record given to a caller stays as it was,
+// whatever changes later.
 #include <functional>
 #include <memory>
 #include <string>
@@ -19,7 +20,8 @@ class Store;
 /// Any thread may call everything. Readers never wait for the disk, and see a change only once it is written.
 class Directory {
  public:
-  /// Opens the file, or makes it in a folder that is there; nobody else can open it as long as the directory lives. An empty path: in memory alone.
+  /// Opens the file, or makes it in a folder that is there; no other process can open it while the directory lives. An
+  /// empty path: in memory alone.
   /// Errors: `unavailable` where another process has it, `version_mismatch` where a newer release has written it, `invalid_data` for damage.
   [[nodiscard]] static Result<std::unique_ptr<Directory>> open(const std::string& path);
   [[nodiscard]] static Result<std::unique_ptr<Directory>> open(std::unique_ptr<Store> store);
@@ -28,7 +30,8 @@ class Directory {
   Directory(const Directory&) = delete;
   Directory& operator=(const Directory&) = delete;
 
-  /// Whose key this is. Nobody's: unknown, expired or revoked ones, and those of a tenant that is not open (Tenant::is_open).
+  /// The key's caller. None for unknown, expired or revoked keys, and those of a tenant that is not open
+  /// (Tenant::is_open).
   [[nodiscard]] std::optional<Caller> caller_of(std::string_view key, std::int64_t now) const;
 
   // Null: there is none. Lists are ordered by creation, then id. That of tenants is without `administration`.

@@ -6,7 +6,7 @@
 
 namespace varpulis::tenancy {
 
-/// Fills the bytes in a way that nobody can foresee.
+/// Fills the bytes unpredictably.
 using Chance = std::function<void(std::span<std::uint8_t> bytes)>;
 
 struct Made {

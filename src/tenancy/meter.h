@@ -32,11 +32,11 @@ class Meter {
   Meter& operator=(const Meter&) = delete;
 
   /// Counts a batch of events, all of it or nothing. A tenant may take in a second's worth at once; a larger batch has to wait until nothing was taken
-  /// for a second, and the next one waits the longer. Costs some locks that nobody holds for long.
+  /// for a second, and the next one waits the longer. Costs some briefly held locks.
   [[nodiscard]] Admission take(std::string_view tenant, std::uint64_t events, Moment at);
 
-  /// Counts events that are in already, because whoever sent them can wait and can't be refused. The answer says how long to take no more of them;
-  /// after `too_fast` that leaves a tenth of a second's worth to others.
+  /// Counts events that are in already, because their source can wait and can't be refused. The answer says how long to
+  /// take no more of them; after `too_fast` that leaves a tenth of a second's worth to others.
   [[nodiscard]] Admission count(std::string_view tenant, std::uint64_t events, Moment at);
 
   /// Events that a tenant has taken in this month, by UTC.

@@ -43,7 +43,7 @@ Result<void> migrate(Database& database, std::size_t schema) {
     return Error(ErrorCode::version_mismatch,
                  fmt::format("the database of tenants has schema {}, of a newer release; this one knows {}: update it", found, steps.size()));
   }
-  // Only now: a file of somebody else stays as it is.
+  // Only now: another program's file stays as it is.
   VARPULIS_CHECK(database.execute("PRAGMA journal_mode = WAL"));
   for (auto next = static_cast<std::size_t>(found); next < schema; ++next) {
     const Result<void> done = database.execute(fmt::format("BEGIN IMMEDIATE; {} PRAGMA application_id = {}; PRAGMA user_version = {}; COMMIT",

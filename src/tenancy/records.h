@@ -1,5 +1,6 @@
 #pragma once
-// What the server knows of its tenants. A record that somebody holds never changes: a change makes a new one. Times are ns since 1970, UTC.
+// What the server knows of its tenants. A record that a reader holds never changes: a change makes a new one. Times are
+// ns since 1970, UTC.
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -40,7 +41,8 @@ inline constexpr std::string_view sub_tenant_mark = "-sub-";
 /// The tenant to which a tenant belongs; of one that is no sub-tenant itself.
 [[nodiscard]] constexpr std::string_view family_of(std::string_view tenant) { return tenant.substr(0, tenant.find(sub_tenant_mark)); }
 
-/// Has programs that run for all tenants, and none of its own: every tenant has a copy of each, whose id begins with `global-`. Nobody else is it.
+/// Has programs that run for all tenants, and none of its own: every tenant has a copy of each, whose id begins with
+/// `global-`. The id is reserved.
 inline constexpr std::string_view administration = "administration", copy_mark = "global-";
 [[nodiscard]] constexpr bool is_copy(std::string_view program) { return program.starts_with(copy_mark); }
 
@@ -70,7 +72,7 @@ struct Key {
   std::string id;
   std::string tenant;
   std::string name;
-  std::string prefix;  // the first characters of a generated one, to tell it from others; empty: somebody chose it
+  std::string prefix;  // the start of a generated key, to tell it from others; empty: a user chose the key
   Rights rights;
   std::int64_t created_at = 0;
   std::int64_t expires_at = 0;  // 0: never
@@ -94,13 +96,13 @@ struct Program {
   bool operator==(const Program&) const = default;
 };
 
-/// Somebody who logs in.
+/// An account for sign-in.
 struct User {
   enum class Role : std::uint8_t { viewer, operator_, admin };
 
   std::string id;
   std::string tenant;  // empty: of the server as a whole
-  std::string name;    // nobody else has it
+  std::string name;    // unique
   std::string email;
   std::string password_hash;  // empty: no password opens the account
   Role role = Role::viewer;
@@ -119,13 +121,13 @@ struct Usage {
   bool operator==(const Usage&) const = default;
 };
 
-/// Who shows a valid key, or has signed in.
+/// A client with a valid key, or a signed-in user.
 struct Caller {
   std::string key_id;
   std::string tenant;
   std::string name;  // of the key or the user
   Rights rights;
-  // Of somebody who has signed in; empty otherwise.
+  // Of a signed-in user; empty otherwise.
   std::string user_id = {};
   std::string session_id = {};
 

@@ -14,7 +14,7 @@ class Following {
   Following(Remote remote, std::unique_ptr<RemoteServer> second, std::string wanted, bool is_for_people, Session& session)
       : remote_(std::move(remote)), second_(std::move(second)), wanted_(std::move(wanted)), session_(session), results_(is_for_people, session) {}
 
-  /// Until somebody ends it, over all interruptions. Errors: there is no such program, or no such server.
+  /// Until the user ends it, over all interruptions. Errors: there is no such program, or no such server.
   Result<void> go() {
     while (!session_.interrupted) {
       const Result<void> ended = follow();
@@ -42,7 +42,7 @@ class Following {
     if (answer.is_refusal()) return answer.refusal();
     return {};
   }
-  /// By name each time: a server without a folder for its state comes back empty, and somebody deploys the program anew.
+  /// By name each time: a server without a folder for its state comes back empty, and the program is deployed anew.
   Result<RemoteProgram> find() {
     VARPULIS_TRY(const std::vector<RemoteProgram> programs, remote_programs(*remote_.server));
     if (!wanted_.empty()) return choose_program(programs, wanted_);

@@ -68,7 +68,7 @@ Result<std::optional<RemoteFile>> find_remote_file(const std::string& folder, st
     const std::string path = (place / remote_file_name).string();
     struct stat status{};
     if (::stat(path.c_str(), &status) == 0 && S_ISREG(status.st_mode)) {
-      // Whoever may write to a folder above could otherwise have programs and keys sent to a server of theirs.
+      // Else another user with write access to a folder above could redirect programs and keys to their server.
       if (status.st_uid == ::geteuid() || status.st_uid == 0) {
         VARPULIS_TRY(const std::string text, read_file(path));
         Result<RemoteFile> file = RemoteFile::parse(text);

@@ -11,10 +11,10 @@ constexpr std::string_view key_variable = "VARPULIS_API_KEY";
 
 void note(Session& session, std::string_view text) { session.error.write(fmt::format("note: {}\n", text)); }
 
-/// Nobody has named a server.
+/// No server is named.
 Result<Remote> open_local(std::string program, bool has_key, Session& session) {
   const std::string ways = fmt::format("no server is named: say --server URL, set VARPULIS_SERVER, or let `varpulis init` write it to {}", remote_file_name);
-  // A key goes only to where somebody has sent it.
+  // A key goes only to a server the user named.
   if (has_key) return Error(ErrorCode::invalid_argument, fmt::format("{}; on this machine it is mostly {}", ways, local_server));
   VARPULIS_TRY(std::unique_ptr<RemoteServer> server, RemoteServer::open({.url = std::string(local_server)}, session.interrupted));
   if (const Result<data::Map> answer = server->ask("GET", "/api/v1/pipelines?limit=1"); !answer) {

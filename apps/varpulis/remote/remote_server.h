@@ -1,5 +1,6 @@
 #pragma once
-// Calls to a server of programs (`varpulis server`), one at a time. Each waits for its answer, or until somebody ends this program.
+// Calls to a server of programs (`varpulis server`), one at a time. Each waits for its answer, or until the user ends
+// this program.
 #include <atomic>
 #include <chrono>
 #include <functional>
@@ -12,7 +13,7 @@
 
 namespace varpulis::app {
 
-/// Where a server is, and who asks.
+/// Where a server is, and the client's key.
 struct RemotePlace {
   std::string url;          // such as https://host:9000
   std::string key = {};     // empty: none
@@ -34,8 +35,8 @@ class RemoteServer {
     /// `API error (404): pipeline not found: x`
     [[nodiscard]] Error refusal() const;
   };
-  /// `body` is JSON. Errors: `unavailable` where asking again may help (nobody listens, no answer in time), else that something else answers there, that
-  /// it wants another key, or that this program is to end.
+  /// `body` is JSON. Errors: `unavailable` where asking again may help (no listener, no answer in time), else that
+  /// something else answers there, that it wants another key, or that this program is to end.
   [[nodiscard]] Result<Answer> call(std::string_view method, std::string_view path, std::string_view body = {});
   /// The same, and a refusal is an error too.
   [[nodiscard]] Result<data::Map> ask(std::string_view method, std::string_view path, std::string_view body = {});

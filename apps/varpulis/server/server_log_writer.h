@@ -12,12 +12,13 @@
 
 namespace varpulis::app {
 
-/// Writes on a thread of its own, so that no request waits for a reader who does not keep up. What finds no room is counted.
+/// Writes on a thread of its own, so that no request waits for a slow reader of the log. What finds no room is counted.
 class LogWriter {
  public:
   static constexpr std::size_t waiting_bytes_max = std::size_t{4} << 20U;
 
-  /// `output` outlives it, and nobody else writes there before flush(). `missed` is told how many lines were left out, once there is room again.
+  /// `output` outlives it, and has no other writer before flush(). `missed` is told how many lines were left out, once
+  /// there is room again.
   LogWriter(Output& output, std::function<void(std::uint64_t lines)> missed);
   /// After what waits is written.
   ~LogWriter();

@@ -137,7 +137,7 @@ Result<void> ServerRun::open() {
   tenancy::Tiers tiers;
   if (invocation_.has("quotas")) { VARPULIS_TRY(tiers, read_quotas(invocation_.text("quotas"))); }
   VARPULIS_CHECK(open_directory());
-  // Everybody who can deploy programs then works on this machine, and reaches it anyway.
+  // Every client that can deploy then runs on this machine, and reaches it anyway.
   VARPULIS_TRY(catalog::PermissionsPtr permissions, permissions_of(invocation_, is_local && administrator_key_.empty()));
   quotas_ = std::make_unique<server::Quotas>(*directory_, program_clock_, std::move(tiers));
   const std::string folder = invocation_.has("state-dir") ? invocation_.text("state-dir") : std::string();
@@ -218,7 +218,7 @@ Result<void> ServerRun::open_directory() {
   return {};
 }
 
-/// The tenant of --api-key; without one, that of everybody who reaches the server.
+/// The tenant of --api-key; without one, that of every client.
 Result<void> ServerRun::find_default_tenant() {
   const std::int64_t now = program_clock_.date();
   std::shared_ptr<const tenancy::Tenant> tenant;
@@ -255,7 +255,7 @@ Result<void> ServerRun::find_default_tenant() {
 Result<void> ServerRun::let_people_sign_in() {
   VARPULIS_TRY(sign_in_, open_sign_in(invocation_, session_, *services_, &fill_by_chance));
   services_->sign_in = sign_in_.get();
-  // Where somebody has a name, nobody is served without one.
+  // A server with users serves no anonymous clients.
   const bool has_users = lets_people_sign_in(invocation_) || !directory_->users({}).empty();
   if (has_users && !invocation_.has("allow-anonymous")) services_->anonymous_tenant.clear();
   return {};

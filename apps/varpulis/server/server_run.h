@@ -22,7 +22,7 @@ class ServerRun {
  public:
   /// Both outlive the run.
   ServerRun(const Invocation& invocation, Session& session);
-  /// Serves until somebody stops it, and gives the exit code.
+  /// Serves until it is stopped, and gives the exit code.
   [[nodiscard]] int go();
 
  private:
@@ -30,14 +30,14 @@ class ServerRun {
   [[nodiscard]] Result<void> open_directory();
   [[nodiscard]] Result<void> find_default_tenant();
   [[nodiscard]] Result<void> let_people_sign_in();
-  /// For those who look after it alone.
+  /// For the operator alone.
   [[nodiscard]] Result<void> open_probes();
   void greet();
   void tell_start();
   [[nodiscard]] bool has_recovered() const;
   void look_after();
   void renew_settings();
-  /// Somebody has sent SIGUSR1.
+  /// On SIGUSR1.
   void tell_health();
   void drain();
   [[nodiscard]] int close();
@@ -49,14 +49,14 @@ class ServerRun {
   const Invocation& invocation_;
   Session& session_;
   std::string administrator_key_;
-  RunClock clock_;        // for waiting until somebody stops the server
+  RunClock clock_;  // for waiting until the server is stopped
   std::atomic<bool> never_ = false;
   RunClock program_clock_;  // for programs, which save their last checkpoints after that
   // Outlive all that speaks through them.
   std::unique_ptr<net::Loop> loop_;
   std::unique_ptr<ServerTelemetry> telemetry_;
   std::optional<SettingsWatch> settings_watch_;
-  std::atomic<bool>* questioned_ = nullptr;  // null: nobody can ask so
+  std::atomic<bool>* questioned_ = nullptr;  // null: SIGUSR1 is not watched
   std::unique_ptr<tenancy::Directory> directory_;
   std::unique_ptr<server::Quotas> quotas_;  // which programs ask as long as they run
   std::optional<server::Compiler> compiler_;

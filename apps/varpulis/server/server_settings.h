@@ -26,7 +26,7 @@ namespace varpulis::app {
 /// Options that another file of --config changes, and that count with the next start.
 [[nodiscard]] std::vector<std::string> changed_for_later(const Invocation& before, const Invocation& now);
 
-/// Notices that the settings are to be read again: one of their files has changed, or somebody has sent SIGHUP.
+/// Notices that the settings are to be read again: one of their files has changed, or SIGHUP has arrived.
 class SettingsWatch {
  public:
   SettingsWatch(const Invocation& invocation, const Session& session);

@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::size_t secret_digits = 64;
 
-/// Writes a new file that nobody else can read.
+/// Writes a new file that only its owner can read.
 Result<void> write_private_file(const std::string& path, std::string_view text) {
   ::unlink(path.c_str());
   const int file = ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
@@ -42,7 +42,7 @@ Result<std::string> token_secret(const Invocation& invocation, const tenancy::Ch
   return secret;
 }
 
-/// Who was signed in when the server ended.
+/// The sessions open when the server ended.
 identity::Sessions kept_sessions(const std::string& path, const identity::SessionLimits& limits, Clock& clock, Session& session) {
   const Result<std::string> text = read_file(path);
   if (!text && text.error().code() == ErrorCode::not_found) return identity::Sessions(limits);

@@ -12,10 +12,11 @@ namespace varpulis::app {
 
 [[nodiscard]] std::vector<Option> sign_in_options();
 
-/// Whether they let somebody sign in: then nobody needs to be served without a name.
+/// Whether they let users sign in: then anonymous clients need not be served.
 [[nodiscard]] bool lets_people_sign_in(const Invocation& invocation);
 
-/// With the user `admin`, and those who were signed in when the server ended. Errors: a secret or password that is too short, a file that cannot be read.
+/// With the user `admin`, and the sessions open when the server ended. Errors: a secret or password that is too short,
+/// a file that cannot be read.
 [[nodiscard]] Result<std::unique_ptr<server::SignIn>> open_sign_in(const Invocation& invocation, Session& session, const server::Services& services, const tenancy::Chance& chance);
 
 /// `address` is how browsers of this machine reach the server; empty: others do. Errors: a provider lacks a setting.

@@ -1,5 +1,5 @@
 #pragma once
-// What a server tells those who look after it, beside Prometheus: its log, and what a collector of OpenTelemetry gets.
+// What a server tells its operator, beside Prometheus: its log, and what a collector of OpenTelemetry gets.
 #include <memory>
 #include <optional>
 #include <string_view>

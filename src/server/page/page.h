@@ -1,12 +1,12 @@
 #pragma once
-// The page at `/`, for people who look after programs.
+// The page at `/`, for operators of programs.
 #include <string_view>
 
 #include "net/http_server.h"
 
 namespace varpulis::server {
 
-/// Who opens the page: nobody needs a key here, somebody has signed in, or it is not known yet.
+/// The page's visitor: needs no key on this server, has signed in, or is not known yet.
 enum class Visitor : std::uint8_t { anybody, signed_in, unknown };
 
 /// One answer that needs nothing else, from this host or another. It asks `/api/v1/overview` again and again, and lets people sign in or show a key where

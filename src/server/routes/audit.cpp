@@ -1,4 +1,4 @@
-// `/api/v1/audit`: who did what, and tried to.
+// `/api/v1/audit`: callers' actions and attempts.
 #include "server/json_text.h"
 #include "server/routes/handlers.h"
 #include "server/services.h"

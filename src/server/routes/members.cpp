@@ -1,4 +1,4 @@
-// `/api/v1/orgs/{id}/members`: people who belong to a tenant.
+// `/api/v1/orgs/{id}/members`: the users of a tenant.
 #include "base/time.h"
 #include "server/body.h"
 #include "server/list_answer.h"

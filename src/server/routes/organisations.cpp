@@ -46,7 +46,7 @@ JsonObject organisation_object(const tenancy::Tenant& tenant) {
 
 std::shared_ptr<const tenancy::Tenant> tenant_of(Services& services, const Call& call) {
   std::shared_ptr<const tenancy::Tenant> tenant = services.directory.tenant(call.parameters.front());
-  // Whoever administers a tenant does so with its sub-tenants.
+  // A tenant's administrator also manages its sub-tenants.
   const bool is_own = tenant && (tenant->id == call.caller.tenant || tenancy::family_of(tenant->id) == call.caller.tenant);
   if (tenant && tenant->id != tenancy::administration && (call.is_administrator || is_own)) return tenant;
   call.refuse(404, "tenant_not_found", fmt::format("tenant not found: {}", call.parameters.front()));

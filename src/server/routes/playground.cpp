@@ -1,4 +1,4 @@
-// `/api/v1/playground`: programs that anybody may try.
+// `/api/v1/playground`: programs that any client may try.
 #include <algorithm>
 
 #include "server/body.h"

@@ -21,7 +21,8 @@ JsonObject json_of(const Trouble& trouble) {
   return text.set("status", name(trouble.condition)).set("detail", trouble.detail);
 }
 
-/// Names are for those who look after the server. The status is 200 whatever it says: a server is not to be started anew because others are away.
+/// Names are for the operator. The status is 200 whatever it says: a server is not to be started anew because others
+/// are away.
 void answer_health(const Services& services, const Call& call, const HealthReport& report) {
   const std::int64_t uptime = (services.clock.now() - services.started_at) / ns_per_s;
   const Condition worst = std::max(report.worst(), services.is_disk_full() ? Condition::degraded : Condition::up);
@@ -78,7 +79,7 @@ void show_readiness(Services& services, const CallPtr& call) {
   call->refuse(429, "too_many_connections", "too many probes from this address wait for their answers", "Retry-After: 1\r\n");
 }
 
-/// Everybody sees the programs of his tenant; whoever looks after the server sees all of it.
+/// A caller sees the programs of its tenant; the operator sees the whole server.
 void show_metrics(Services& services, const CallPtr& call) {
   const bool has_own_key = !services.own_key.empty() && call->caller.key_id == services.own_key;
   const bool sees_all = call->is_administrator || has_own_key || services.is_for_this_machine;

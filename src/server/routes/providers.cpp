@@ -1,4 +1,4 @@
-// `/auth/oidc`, `/auth/github`: a browser goes to a provider, and comes back with its word for who somebody is.
+// `/auth/oidc`, `/auth/github`: a browser goes to a provider, and comes back with the user's identity.
 #include "server/request_text.h"
 #include "server/routes/handlers.h"
 #include "server/services.h"

@@ -1,4 +1,4 @@
-// `/api/v1/tenants`: whom the server serves, for who runs it.
+// `/api/v1/tenants`: the server's tenants, for its operator.
 #include "server/body.h"
 #include "server/list_answer.h"
 #include "server/routes/handlers.h"

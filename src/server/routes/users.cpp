@@ -1,4 +1,4 @@
-// `/auth/users`: who may sign in, for administrators.
+// `/auth/users`: user accounts, for administrators.
 #include "base/time.h"
 #include "server/body.h"
 #include "server/routes/handlers.h"
