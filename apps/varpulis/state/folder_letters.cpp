@@ -2,6 +2,7 @@
 #include <chrono>
 #include <filesystem>
 
+#include "apps/varpulis/input/program_file.h"
 #include "apps/varpulis/state/letter_place.h"
 #include "apps/varpulis/state/stored_journal.h"
 #include "base/text_file.h"
