@@ -40,7 +40,7 @@ class Driver:
     def post(self, events: list[Event]) -> None:
         """To the program's own port."""
         body = json.dumps([{"timestamp": 1_700_000_000 + event[0]} | fields_of(event) for event in events]).encode()
-        request = urllib.request.Request(f"http://127.0.0.1:{self.port}/events/T", body, {"content-type": "application/json"})
+        request = urllib.request.Request(f"http://127.0.0.1:{self.port}/events", body, {"content-type": "application/json"})
 
         def is_taken() -> bool:
             try:

@@ -81,6 +81,7 @@ class Life(Base):
             if action in ("kill", "stop"):
                 driver.kill() if action == "kill" else driver.stop()
                 driver.start(sums(version))
+                driver.post([(count, f"alone{count}", 0)])
                 continue
             # The version that runs now takes all that is acknowledged.
             wait_until(lambda: len(results()) >= len(expected), "the results are there")

@@ -54,6 +54,18 @@ class Stored(unittest.TestCase):
                     events.writelines(f'{{"id": {number}}}\n' for number in range(45, 50))
                 self.assertEqual(self.live(place, 49), [*range(50), *(f"four {last}" for last in range(3, 50, 4))])
 
+    def test_answers_of_lookups_are_given_again(self) -> None:
+        """Orders 1 and 2 are in the journal with their prices, and in no checkpoint."""
+        (example,) = STORED.glob("*/answers.tar.gz")
+        with tempfile.TemporaryDirectory() as folder:
+            unpack(example, folder)
+            place = pathlib.Path(folder)
+            (place / "prices.csv").write_text("item,price\ntea,30\ncake,50\n", encoding="utf-8")
+            with (place / "in.jsonl").open("a", encoding="utf-8") as events:
+                events.write('{"id": 3, "item": "tea"}\n')
+            self.assertEqual(self.live(place, 3), [1, 2, 3])
+            self.assertEqual([json.loads(line)["price"] for line in (place / "out.jsonl").read_text(encoding="utf-8").splitlines()], [3, 5, 30])
+
     def live(self, folder: pathlib.Path, last: int) -> list[int | str]:
         """Goes on until the last event is there. What has come out in all: first the events, then the windows."""
         rows: list[dict[str, float | str]] = []
@@ -111,6 +123,11 @@ class StoredServers(Program):
         Api(self, "--state-dir", "state")
         rows = [json.loads(body) for _, body, _ in receiver.wait_for(2)]
         self.assertEqual([(row["v"], row["version"]) for row in rows], [(3, 1), (4, 2)])
+
+    def test_a_pipeline_keeps_the_seed_that_its_number_gave_it(self) -> None:
+        unpack(STORED / "6fdc6e91" / "seeds.tar.gz", self.folder.name)
+        (row,) = Api(self, "--state-dir", "state").inject("named", "T", v=2)
+        self.assertEqual(row["fields"], json.loads(pathlib.Path(self.path("next.json")).read_text(encoding="utf-8")))
 
     def test_their_journal_is_not_repaired_as_that_of_one_program(self) -> None:
         unpack(STORED / "c3d53ea" / "server.tar.gz", self.folder.name)
