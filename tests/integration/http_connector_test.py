@@ -21,6 +21,7 @@ import time
 from collections.abc import Mapping
 from typing import Any
 
+from connectors import wait_until
 from program import Program, Row, main
 from receiver import Receiver
 from server import free_port
@@ -181,10 +182,10 @@ class WebHook(HttpProgram):
     def test_a_program_without_room_says_so_and_goes_on(self) -> None:
         alerts = free_port()
         process = self.begin(self.hook() + f'connector Alerts = http(url: "http://127.0.0.1:{alerts}")\n'
-                             "stream S = Order.from(Hook) .where(id == 1) .emit(id: id) .to(Alerts)\nstream All = Order .emit(id: id)", *KEPT[1:])
+                             "stream S = Order.from(Hook) .where(id == 1) .emit(ballast: range(40000)) .to(Alerts)\n"
+                             'connector Out = file(path: "out.jsonl")\nstream All = Order .emit(id: id) .to(Out)', *KEPT)
         self.wait_until_it_listens(process)
-        self.assertEqual(self.post('{"id": 1}')[0], 200)
-        time.sleep(1)  # the next checkpoint waits for whoever takes the alert
+        self.assertEqual(self.post('{"id": 1}\n' * 50)[0], 200)  # their rows are more than the sink holds
         large = "\n".join(json.dumps({"id": 2, "text": "x" * 1_000_000}) for _ in range(13))
         with concurrent.futures.ThreadPoolExecutor(200) as clients:
             waiting = [clients.submit(self.post, large) for _ in range(7)]
@@ -198,7 +199,9 @@ class WebHook(HttpProgram):
             answers = [answer.result(60) for answer in waiting]
         self.assertEqual({status for status, _ in answers}, {200, 503}, answers)
         taken = sum(answer["count"] for status, answer in answers if status == 200)
-        self.assertEqual(len([row for row in self.end(process)[0] if row["event_type"] == "All"]), 1 + taken)
+        wait_until(lambda: len(self.rows("out.jsonl")) >= 50 + taken, "all are read")
+        self.end(process)
+        self.assertEqual(len(self.rows("out.jsonl")), 50 + taken)
 
     def test_bodies_may_come_in_pieces(self) -> None:
         process = self.begin(self.hook() + "stream All = Order.from(Hook) .emit(id: id)")
