@@ -27,7 +27,7 @@ class HandlerSink : public engine::OutputSink {
   void warning(std::string_view stream, std::string_view message) override;
   void write(std::size_t /*sink*/, const data::Rows& /*rows*/, std::size_t /*begin*/, std::size_t /*count*/) override {}
 
-  const Handlers handlers;
+  Handlers handlers;
 };
 
 }  // namespace varpulis

@@ -178,11 +178,11 @@ struct LiveEngine::Implementation {
 
   void tell(Severity /*severity*/, std::string_view text) { sink.warning({}, text); }
 
-  const std::shared_ptr<const Program::Compiled> first;  // its catalog opens the connectors of all versions
+  std::shared_ptr<const Program::Compiled> first;  // its catalog opens the connectors of all versions
   std::shared_ptr<const Program::Compiled> running;
   HandlerSink sink;
-  const LiveOptions options;
-  const std::atomic<bool> is_interrupted = false;
+  LiveOptions options;
+  std::atomic<bool> is_interrupted = false;  // never: signals belong to the embedding program
   RunClock clock{is_interrupted};
   Alarm alarm;
   std::unique_ptr<live::StateFolder> state;  // null: nothing is kept

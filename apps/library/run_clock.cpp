@@ -1,9 +1,8 @@
 #include "library/run_clock.h"
 
 #include <chrono>
+#include <ctime>
 #include <thread>
-
-#include <time.h>
 
 #include "base/mutex.h"
 #include "live/calendar.h"

@@ -169,7 +169,7 @@ stream Asked = Events .enrich(Service, key: v, fields: [copies], timeout: 1m)"""
         rules = one_or_two_rows('stream Asked = Events .score(model: "model.onnx", inputs: [v], outputs: [copies])')
         driver = self.kind(self, HOUR)
         for life in range(4):
-            self.path("model.onnx", linear_model([[0.0]], [2.0 - life % 2]))
+            self.path("model.onnx", linear_model([[0.0]], [2.0 - life % 2]))  # type: ignore[no-untyped-call]
             driver.start(rules)
             driver.feed([(v, "a", v) for v in range(10 * life, 10 * life + 10)])
             if life < 3:

@@ -25,6 +25,7 @@ Result<void> read_limit(const std::string& name, const YAML::Node& value, const 
   const auto* const limit = std::ranges::find(known_limits, std::string_view(name), &Limit::name);
   if (limit == known_limits.end()) {
     std::vector<std::string> names;
+    names.reserve(known_limits.size());
     for (const Limit& each : known_limits) names.emplace_back(each.name);
     const auto near = nearest_name(name, names);
     return wrong(place, fmt::format("there is no limit `{}`{}: use {}", name, near ? fmt::format(", did you mean `{}`", *near) : "", fmt::join(names, ", ")));

@@ -9,7 +9,7 @@ namespace varpulis::app {
 namespace {
 
 class MachineMemory : public ::testing::Test {
- protected:
+ public:
   MachineMemory() { EXPECT_NE(::mkdtemp(root_.data()), nullptr); }
   ~MachineMemory() override { std::filesystem::remove_all(root_); }
   void write(const std::string& path, std::string_view text) const {
