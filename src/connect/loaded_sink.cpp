@@ -63,6 +63,7 @@ class LoadedSink final : public catalog::Sink {
     if (waiting_bytes_ >= waiting_bytes_max) return SinkAnswer{.outcome = SinkAnswer::Outcome::try_again, .taken = 0, .cause = "earlier rows are not stored yet"};
     waiting_.push_back({.lines = std::string(records.lines), .count = records.count});
     waiting_bytes_ += records.lines.size();
+    taken_ += records.count;
     changed_.notify_all();
     return SinkAnswer{.taken = records.count};
   }
@@ -74,8 +75,8 @@ class LoadedSink final : public catalog::Sink {
   [[nodiscard]] bool delivers_later() const override { return true; }
   void hurry() override {
     const MutexLock lock(mutex_);
-    is_hurried_ = !waiting_.empty();
-    if (is_hurried_) changed_.notify_all();
+    hurried_ = taken_;
+    if (done_ < hurried_) changed_.notify_all();
   }
   [[nodiscard]] std::string state() const override {
     const MutexLock lock(mutex_);
@@ -139,10 +140,9 @@ class LoadedSink final : public catalog::Sink {
     changed_.wait(lock, [this]() VARPULIS_REQUIRES(mutex_) { return !waiting_.empty() || is_stopped_; });
     if (client_.gather_ms > 0) {
       changed_.wait_for(lock, std::chrono::milliseconds(client_.gather_ms), [this]() VARPULIS_REQUIRES(mutex_) {
-        return is_stopped_ || is_hurried_ || waiting_bytes_ >= waiting_bytes_max / 2;
+        return is_stopped_ || done_ < hurried_ || waiting_bytes_ >= waiting_bytes_max / 2;
       });
     }
-    is_hurried_ = false;
     return !is_stopped_;
   }
 
@@ -254,7 +254,8 @@ class LoadedSink final : public catalog::Sink {
   std::uint64_t failures_ VARPULIS_GUARDED_BY(mutex_) = 0;
   int failures_in_a_row_ VARPULIS_GUARDED_BY(mutex_) = 0;
   bool is_trying_ VARPULIS_GUARDED_BY(mutex_) = false;
-  bool is_hurried_ VARPULIS_GUARDED_BY(mutex_) = false;
+  std::uint64_t taken_ VARPULIS_GUARDED_BY(mutex_) = 0;    // as done_ counts them
+  std::uint64_t hurried_ VARPULIS_GUARDED_BY(mutex_) = 0;  // so many of them do not wait for more, at any attempt
   bool is_stopped_ VARPULIS_GUARDED_BY(mutex_) = false;
 
   // Of the thread.
