@@ -75,6 +75,7 @@ class CsvDecoder final : public Decoder {
   [[nodiscard]] std::string verdict() const override {
     if (!has_types_) return {};
     std::vector<CsvColumnType> types;
+    types.reserve(columns_.size());
     for (const CsvColumn& column : columns_) types.push_back(column.type);
     return to_text({.layout = layout_, .knows_times = faults_.times.has_times, .types = std::move(types)});
   }

@@ -2,8 +2,8 @@
 #include "codec/testing/check_any_chunks.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* bytes, std::size_t size) {
-  using namespace varpulis::codec;
+  using varpulis::codec::Format;
   for (const Format format : {Format::lines, Format::guess})
-    testing::check_any_chunks({reinterpret_cast<const char*>(bytes), size}, format);
+    varpulis::codec::testing::check_any_chunks({reinterpret_cast<const char*>(bytes), size}, format);
   return 0;
 }

@@ -212,7 +212,10 @@ Result<bool> RecordSource::take_sample(int wait_ms) {
       has_paused_ = true;
       continue;
     }
-    if (sample_->has_begun() && (waited_ms += silent_ms) >= waited_ms_max) break;
+    if (sample_->has_begun()) {
+      waited_ms += silent_ms;
+      if (waited_ms >= waited_ms_max) break;
+    }
     if (!input_.ready(wait_ms)) return false;
     VARPULIS_CHECK(fill());
   }

@@ -11,7 +11,7 @@ TEST(DurationText, a_description_is_cut_to_what_stored_state_has) {
   for (const std::uint64_t ns : {0ULL, 7ULL, 1'500ULL, 1'500'000ULL, 1'500'000'000ULL, 60'000'000'000ULL,
                                  90'500'000'000ULL, 3'600'250'000'000ULL, 129'600'000'000'000ULL}) {
     const auto around = [](const std::string& text) {
-      return "match(A within " + text + " .within(" + text + "), " + text + ")";
+      return fmt::format("match(A within {0} .within({0}), {0})", text);
     };
     EXPECT_EQ(with_durations_cut(around(described_duration(ns))), around(format_duration(ns)));
   }

@@ -57,7 +57,8 @@ std::string Host::folder_of(std::string_view id) const { return options_.folder.
 /// Gives the identity of the program's state.
 Result<std::string> Host::take_folder(const std::string& id, std::uint32_t number) const {
   // Ids of programs are drawn by chance, and so is this then.
-  const std::string own = data::fingerprint(id).substr(0, 16), folder = folder_of(id);
+  std::string own = data::fingerprint(id).substr(0, 16);
+  const std::string folder = folder_of(id);
   if (folder.empty()) return own;
   std::error_code error;
   const bool is_new = std::filesystem::create_directories(folder, error);
@@ -65,7 +66,7 @@ Result<std::string> Host::take_folder(const std::string& id, std::uint32_t numbe
   if (is_new) return live::identity_in(folder, [&own] { return own; });
   // Release 0.2 named a state after its number in the journal. Brokers know it by that, also while the disk is too full
   // to note it.
-  const std::string former = fmt::format("{:08x}", number);
+  std::string former = fmt::format("{:08x}", number);
   bool lacks_one = false;
   Result<std::string> known = live::identity_in(folder, [&] {
     lacks_one = true;

@@ -121,6 +121,7 @@ Result<letters::Replayed> LocalWorker::replay_now(const std::string& id, const R
     for (const letters::Letter& letter : some) (is_sent(letter) ? rows : events).push_back(letter);
     const std::vector<letters::Fate> sent = sender.send(rows), taken = hand_over(events);
     std::vector<letters::Fate> fates;
+    fates.reserve(some.size());
     for (auto row = sent.begin(), event = taken.begin(); const letters::Letter& letter : some) {
       fates.push_back(is_sent(letter) ? *row++ : *event++);
     }

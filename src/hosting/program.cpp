@@ -196,9 +196,9 @@ void Program::take(const std::vector<std::string_view>& events, std::function<vo
     else if (requests_.size() >= requests_max || !instance_->intake()->has_room())
       refusal = Error(ErrorCode::limit_exceeded,
                       fmt::format("{} has not kept up with what it got: try again later", who_.name));
-    else requests_.push_back({.last = instance_->intake()->take(events), .answer = {}, .done = std::move(done)});
+    else return requests_.push_back({.last = instance_->intake()->take(events), .answer = {}, .done = std::move(done)});
   }
-  if (refusal) done(*refusal);
+  done(*refusal);
 }
 
 void Program::when_started(std::function<void(const Result<void>&)> done) {

@@ -37,7 +37,7 @@ class Numbering final : public catalog::Sink {
 };
 
 class KeptReceipts : public ::testing::Test {
- protected:
+ public:
   /// Another life of the sink, from that place.
   void open(std::string_view place, std::string mark = "hook") {
     sink.reset();

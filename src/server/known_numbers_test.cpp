@@ -41,7 +41,7 @@ TEST(KnownNumbers, of_a_busy_program_are_those_before_and_hide_no_others) {
     programs.push_back(std::make_shared<const tenancy::Program>(tenancy::Program{.id = id}));
     const hosting::Assignment program{
         .id = id, .name = id, .owner = id, .number = static_cast<std::uint32_t>(programs.size()), .plan = plan};
-    ASSERT_TRUE(awaited<Result<hosting::Recovery>>([&](auto done) {
+    ASSERT_TRUE(awaited<Result<hosting::Recovery>>([&](const auto& done) {
       worker.start(program, hosting::Worker::Start::as_stored, [](const Result<void>&) {}, done);
     }));
   }

@@ -8,7 +8,7 @@ namespace varpulis::functions {
 namespace {
 
 /// The sum or the mean. Of texts alone there is no value, so that the evaluation says why.
-template <bool averages>
+template <bool Averages>
 Value call_sum(Arguments arguments, const CallContext&) {
   if (arguments[0].kind() != Kind::array) return {};
   sums::Sum sum;
@@ -17,7 +17,8 @@ Value call_sum(Arguments arguments, const CallContext&) {
     if (const Value number = quantities.take(element); number.is_number()) sum.add(number);
   }
   if (quantities.kind() == data::Quantity::text) return {};
-  return quantities.result(Value::real(averages && sum.count() > 0 ? sum.total() / static_cast<double>(sum.count()) : sum.total()));
+  return quantities.result(
+      Value::real(Averages && sum.count() > 0 ? sum.total() / static_cast<double>(sum.count()) : sum.total()));
 }
 
 Value call_variance(Arguments arguments, const CallContext&) {

@@ -38,6 +38,7 @@ class WindowedRanks final : public NumberAggregate {
   }
   [[nodiscard]] std::vector<HeldRows> held() const override {
     std::vector<HeldRows> held;
+    held.reserve(slots_.size());
     for (const Slot& slot : slots_) held.push_back({.to_last_number = slot.numbers.size()});
     return held;
   }
