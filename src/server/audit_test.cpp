@@ -44,6 +44,7 @@ TEST(Audit, forgets_the_oldest_entries_where_it_has_no_folder) {
   Audit audit(work, clock);
   for (std::size_t i = 0; i < Audit::entries_in_memory_max + 2; ++i) audit.add({.target = std::to_string(i)}, nullptr);
   const tenancy::AuditPage page = audit.read({}, Audit::entries_in_memory_max + 2, "").value();
+  work.drain();
   ASSERT_EQ(page.entries.size(), Audit::entries_in_memory_max);
   EXPECT_EQ(page.entries.back().target, "2");
 }
@@ -59,6 +60,7 @@ TEST(Audit, counts_who_is_turned_away_again_and_again) {
   clock.pass(ns_per_minute);
   audit.add_denied({.actor = "noisy", .detail = "no", .key_id = "n"});
   EXPECT_EQ(audit.read({.actor = "noisy"}, 1, "").value().entries.front().detail, "no; 5 more were refused before");
+  work.drain();
 }
 
 }  // namespace

@@ -143,6 +143,11 @@ Result<EventList> events_of_body(std::string& body) {
 }
 
 std::string output_events(std::string_view results) {
+  // The scanner reads some bytes ahead.
+  std::string padded;
+  padded.reserve(results.size() + codec::Input::padding);
+  padded.append(results).append(codec::Input::padding, '\0');
+  results = std::string_view(padded).substr(0, results.size());
   std::string list = "[";
   while (!results.empty()) {
     const std::string_view line = results.substr(0, results.find('\n') + 1);
