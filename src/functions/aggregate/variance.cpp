@@ -109,8 +109,8 @@ struct WindowedVariance {
   }
 };
 
-template <Wanted wanted>
-constexpr OfDurations of_durations = wanted == Wanted::variance ? OfDurations::number : OfDurations::duration;
+template <Wanted Which>
+constexpr OfDurations of_durations = Which == Wanted::variance ? OfDurations::number : OfDurations::duration;
 
 template <Wanted wanted>
 std::unique_ptr<catalog::Accumulator> make(Arguments) {
