@@ -70,7 +70,7 @@ struct ConnectionShares::Seat {
   }
 
   ConnectionShares& shares;
-  const Client client;
+  Client client;
 };
 
 std::optional<net::HttpAnswer> ConnectionShares::take(Client client, std::shared_ptr<void>& seat) {

@@ -107,7 +107,7 @@ void Programs::start(hosting::Assignment program, Start how, hosting::Worker::Do
   const auto opened = [done](const Result<void>& result) {
     if (!result) done(result.error());
   };
-  worker_.start(std::move(program), how, opened, done);
+  worker_.start(std::move(program), how, opened, std::move(done));
 }
 
 void Programs::start_again(const std::string& id) {
@@ -122,7 +122,7 @@ void Programs::start_again(const std::string& id) {
       [&](Done done) { worker_.start(assignment_of(*program), Start::as_stored, std::move(done), started); });
   status = worker_.status(id);
   const std::string reason = !opened ? opened.error().message() : status ? status->failure : std::string();
-  static_cast<void>(awaited<bool>([&](auto done) { note_reason(id, reason, [done] { done(true); }); }));
+  static_cast<void>(awaited<bool>([&](const auto& done) { note_reason(id, reason, [done] { done(true); }); }));
   if (!reason.empty()) tell(fmt::format("the pipeline {} ({}) does not run: {}", program->name, id, reason));
 }
 
@@ -157,7 +157,7 @@ void Programs::end_closed() {
     const std::shared_ptr<const tenancy::Tenant> tenant = program ? directory_.tenant(program->tenant) : nullptr;
     if (tenant && tenant->is_open(clock_.date())) continue;
     if (program) {
-      static_cast<void>(awaited<bool>([&](auto done) { worker_.end(here.id, [done] { done(true); }); }));
+      static_cast<void>(awaited<bool>([&](const auto& done) { worker_.end(here.id, [done] { done(true); }); }));
       log(log_, *program, "was stopped: its tenant is suspended, or its trial is over");
       continue;
     }
@@ -277,7 +277,7 @@ void Programs::replace_stopped(const tenancy::Program& before, const hosting::As
   directory_.apply(
       tenancy::ChangeProgram{
           .id = before.id, .changed_at = clock_.date(), .source = version.source, .reason = std::string()},
-      [this, version, started, done](const Result<void>& written) {
+      [this, version, started, done = std::move(done)](const Result<void>& written) {
         if (written) start(version, Start::new_attempt, started);
         else done(written);
       });
