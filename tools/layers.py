@@ -87,7 +87,7 @@ def check_includes(root, declared):
     for file in sorted([*(root / "src").rglob("*.h"), *(root / "src").rglob("*.cpp")]):
         path = file.relative_to(root)
         folder = path.parts[1]
-        deps, test_deps, _ = declared.get(folder, ([], [], None))
+        _, test_deps, _ = declared.get(folder, ([], [], None))
         allowed = reach(folder, declared)
         if file.name.endswith(("_test.cpp", "_bench.cpp")) or "testing" in path.parts:
             for dep in test_deps:

@@ -1,4 +1,4 @@
-"""Lints what recent commits brought: clang-tidy on the C++ lines they touched, ruff on the Python lines, mypy on the new Python files.
+"""Lints what recent commits brought: clang-tidy on the C++ lines they touched, ruff on the Python files, mypy on the new ones.
 
 Older lines are left as they are. C++ files that have passed are noted in BUILD/tidy/passed, and not read again while their inputs stay.
 """
@@ -119,14 +119,6 @@ def mypy_batches(root: pathlib.Path, files: list[str]) -> list[list[str]]:
     return [names for _, names in batches]
 
 
-def on_changed_lines(said: str, changed: dict[str, changes.Change]) -> str:
-    """The findings of ruff that are new. Old files are not tidied for their own sake."""
-    def is_new(line: str) -> bool:
-        found = re.match(r"(\S+?):(\d+):\d+: ", line)
-        return found is None or any(hunk.first <= int(found[2]) <= hunk.last for hunk in changed[found[1]].hunks)
-    return "".join(filter(is_new, said.splitlines(keepends=True)))
-
-
 def python_commands(changed: dict[str, changes.Change], build: pathlib.Path) -> list[list[str]]:
     mypy = ["mypy", "--strict", "--follow-imports=silent", f"--cache-dir={build / 'tidy' / 'mypy'}"]
     new = sorted(name for name, change in changed.items() if change.is_new)
@@ -150,7 +142,7 @@ def main() -> int:
         return {name: change for name, change in changes.since(ROOT, arguments.since, *patterns).items()
                 if any(pathlib.Path(name).is_relative_to(path) for path in arguments.paths or ["."])}
 
-    sources = tidy_units.Sources(ROOT, tidy_units.read_commands(ROOT, build), tidy_units.changed_code(changed(*changes.CPP)))
+    sources = tidy_units.Sources(ROOT, tidy_units.read_commands(ROOT, build), tidy_units.changed_lines(changed(*changes.CPP)))
     tidy = Tidy(sources, build, arguments.tidy)
     files, unused = sources.to_read()
     left = [name for name in files if not tidy.note_of(name).exists()]
@@ -162,14 +154,10 @@ def main() -> int:
         print("\n".join(" ".join(group) for group in groups))
         return 0
 
-    python = changed("*.py")
-    commands = python_commands(python, build)
+    commands = python_commands(changed("*.py"), build)
     failed = len(unused)
     for command in commands:
         has_passed, said = run([sys.executable, "-m", *command], ROOT)
-        if command[0] == "ruff" and said:
-            said = on_changed_lines(said, python)
-            has_passed = not said
         failed += not has_passed
         print(f"{command[0]}: passed" if has_passed else f"{command[0]}: failed\n{said}", flush=True)
     failed += len(tidy.read_all(groups, arguments.jobs))

@@ -74,7 +74,7 @@ def printed(command, folder=ROOT):
     """What a command prints on both outputs, with the program on the path."""
     path = os.pathsep.join([str(PROGRAM.parent), os.environ["PATH"]])
     result = subprocess.run(["bash", "-c", command], cwd=folder, env=os.environ | {"PATH": path, "NO_COLOR": "1"},
-                            stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+                            stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False,
                             timeout=120)  # what goes on until somebody stops it is no session
     return "".join(line.rstrip() + "\n" for line in result.stdout.strip().splitlines())
 

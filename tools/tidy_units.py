@@ -17,27 +17,20 @@ import changes
 
 GROUP_FILES_MAX = 24
 INCLUDE = re.compile(r'^\s*#\s*include\s*["<]([^">]+)[">]', re.MULTILINE)
-LITERAL_OR_IGNORED = re.compile(r'''("(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])')|^[ \t]*#\s*include\b.*|//(?!.*NOLINT).*|\s''', re.MULTILINE)
 # As in cmake/unity.cmake: what stands at the beginning of a line is not inside anything.
 OWN_NAME = re.compile(r"^(?!namespace|using namespace|return|VARPULIS_)(?:\[\[nodiscard\]\] )?[A-Za-z][^(={;\[\n]*?[ *&](\w+)(?: final)?(?: ?[(={;\[]| : )",
                       re.MULTILINE)
 LATER_NAME = re.compile(r", (\w+) ?[={]")
 CONSTANTS = re.compile(r"^const.*", re.MULTILINE)
 TEST_NAME = re.compile(r"^TEST(?:_F|_P)?\((\w+, \w+)\)", re.MULTILINE)
+USING = re.compile(r"\s*using [\w:]+;")
 
 Lines = list[tuple[int, int]]
 
 
-def code_of(lines: list[str]) -> str:
-    """Without comments, includes and layout."""
-    return LITERAL_OR_IGNORED.sub(lambda found: found.group(1) or "", "\n".join(lines))
-
-
-def changed_code(changed: dict[str, changes.Change]) -> dict[str, Lines]:
-    """The first and last lines of the hunks in which more has changed than comments, includes and layout."""
-    files = {name: [(hunk.first, hunk.last) for hunk in change.hunks if code_of(hunk.added) not in ("", code_of(hunk.removed))]
-             for name, change in changed.items()}
-    return {name: lines for name, lines in files.items() if lines}
+def changed_lines(changed: dict[str, changes.Change]) -> dict[str, Lines]:
+    """The first and last line of each hunk."""
+    return {name: [(hunk.first, hunk.last) for hunk in change.hunks] for name, change in changed.items()}
 
 
 def read_commands(root: pathlib.Path, build: pathlib.Path) -> dict[str, tuple[str, ...]]:
@@ -68,7 +61,7 @@ class Sources:
         return (self.root / name).read_text(errors="replace")
 
     def _includes(self, name: str) -> list[str]:
-        folders = (os.path.dirname(name), "", "src", "apps", "include")
+        folders = (os.path.dirname(name), "", "src", "apps", "include", "tests")
         paths = (os.path.normpath(os.path.join(folder, included)) for included in INCLUDE.findall(self.text(name)) for folder in folders)
         return [path for path in paths if path.endswith((".h", ".cpp")) and (self.root / path).is_file()]
 
@@ -102,11 +95,16 @@ class Sources:
             covered |= self.inputs(chosen[-1])
         return sorted(chosen), unused
 
+    def has_new_using(self, name: str) -> bool:
+        """misc-unused-using-decls looks at the main file only, so such a file is read alone."""
+        lines = self.text(name).split("\n")
+        return any(USING.match(line) for first, last in self.changed.get(name, []) for line in lines[first - 1:last])
+
     def groups(self, files: list[str]) -> list[list[str]]:
         """A file joins the first group that has its options and its top folder, and none of its names in its namespace."""
         groups: list[tuple[object, set[tuple[str, str]], list[str]]] = []
         for name in files:
-            kind = (self.commands.get(name, name), name.split("/")[0])
+            kind = name if self.has_new_using(name) else (self.commands.get(name, name), name.split("/")[0])
             text = self.text(name)
             space = next(iter(re.findall(r"^namespace ([\w:]+)", text, re.MULTILINE)), "")
             later = LATER_NAME.findall("\n".join(CONSTANTS.findall(text)))

@@ -12,6 +12,7 @@ from typing import Any
 
 import yaml
 from program import Program, main
+
 from server import Server
 
 DEPLOY = pathlib.Path(__file__).resolve().parents[2] / "deploy"

@@ -16,6 +16,7 @@ except ImportError:
     boto3 = None
 
 from relay import Relay
+
 from server import Server
 
 KEYS = {"access_key": "tester", "secret_key": "wrong-secret"}

@@ -7,7 +7,7 @@ import json
 import sys
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
-from typing import Any
+from typing import Any, ClassVar
 
 from server import Server
 
@@ -24,7 +24,7 @@ class BulkServer(Server):
 
 class Handler(BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
-    documents: dict[tuple[str, str], Any] = {}
+    documents: ClassVar[dict[tuple[str, str], Any]] = {}
     requests = 0
     lock = threading.Lock()  # for both: every connection has a thread
 

@@ -64,7 +64,7 @@ class Cli(unittest.TestCase):
 
     def run_program(self, *arguments, stdin="", code=0, env=None):
         done = subprocess.run([PROGRAM, *arguments], input=stdin, capture_output=True, text=True, timeout=60,
-                              env=os.environ | (env or {}), cwd=self.folder.name)
+                              env=os.environ | (env or {}), cwd=self.folder.name, check=False)
         self.assertEqual(done.returncode, code, (arguments, done.stdout[-500:], done.stderr[-500:]))
         return done
 
@@ -126,7 +126,7 @@ class Cli(unittest.TestCase):
         shown = self.run_program("run", "-e", self.STATEFUL, "--stats", stdin=lines_of(self.SEEN)).stderr.splitlines()
         self.assertTrue(any(re.search(r"^5 events · 5 outputs · \d+\.\d s · 0 dropped$", line) for line in shown), shown)
         rows = [line.split() for line in shown[-3:]]
-        self.assertEqual(rows[0], "stream rows in rows out outputs keys state".split())
+        self.assertEqual(rows[0], ["stream", "rows", "in", "rows", "out", "outputs", "keys", "state"])
         self.assertEqual(rows[1][:5], ["Seen", "5", "3", "3", "3"])
         self.assertEqual(rows[2], ["Twice", "3", "2", "2"])
 
@@ -256,13 +256,13 @@ class Cli(unittest.TestCase):
 
     def test_a_reader_that_goes_away_ends_the_run(self):
         command = f"'{PROGRAM}' gen --workload W1 -n 100000000 | '{PROGRAM}' run -e 'stream S = StockTick .emit(p: price)' | head -n 2"
-        done = subprocess.run(["bash", "-o", "pipefail", "-c", command], capture_output=True, text=True, timeout=60)
+        done = subprocess.run(["bash", "-o", "pipefail", "-c", command], capture_output=True, text=True, timeout=60, check=False)
         self.assertEqual(done.stdout.count("\n"), 2)
         self.assertEqual(done.returncode, 0, done.stderr)
 
     def test_output_that_cannot_be_written_is_a_failure(self):
         with open("/dev/full", "w", encoding="utf-8") as full:
-            done = subprocess.run([PROGRAM, "gen", "-n", "10"], stdout=full, stderr=subprocess.PIPE, text=True, timeout=60)
+            done = subprocess.run([PROGRAM, "gen", "-n", "10"], stdout=full, stderr=subprocess.PIPE, text=True, timeout=60, check=False)
         self.assertEqual(done.returncode, 1)
         self.assertIn("Error: cannot write to standard output: ", done.stderr)
 

@@ -7,7 +7,7 @@ import json
 import sqlite3
 import sys
 import time
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 
 import databases
 from connectors import Conformance, SinkConformance, SourceConformance, wait_until
@@ -141,7 +141,7 @@ class Sink(InDatabase, SinkConformance):
 
 
 class PostgresSource(Source, Program):
-    refused = {"username": '"bob"', "password": '"wrong-secret"'}
+    refused: Mapping[str, str] = {"username": '"bob"', "password": '"wrong-secret"'}
     refusal = "password authentication failed"
 
     def open(self) -> Database:
@@ -183,7 +183,7 @@ class PostgresSink(Sink, Program):
 
 
 class MariaSource(Source, Program):
-    refused = {"password": '"wrong-secret"'}
+    refused: Mapping[str, str] = {"password": '"wrong-secret"'}
     refusal = "Access denied for user 'ann'"
 
     def open(self) -> Database:

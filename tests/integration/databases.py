@@ -9,6 +9,7 @@ import unittest
 
 from database_servers import MariaDb, PostgreSql
 from program import Row
+
 from server import Server
 
 ORDERS = "id BIGINT PRIMARY KEY, name TEXT"

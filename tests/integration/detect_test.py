@@ -38,7 +38,7 @@ class Detect(unittest.TestCase):
         return self.path(name, "".join(json.dumps(event) + "\n" for event in events))
 
     def run_program(self, *arguments, code=0, stdin=""):
-        done = subprocess.run([PROGRAM, *arguments], capture_output=True, text=True, input=stdin, timeout=60, cwd=ROOT)
+        done = subprocess.run([PROGRAM, *arguments], capture_output=True, text=True, input=stdin, timeout=60, cwd=ROOT, check=False)
         self.assertEqual(done.returncode, code, (arguments, done.stdout[-500:], done.stderr[-500:]))
         return done
 
@@ -64,8 +64,8 @@ class Detect(unittest.TestCase):
         rule = self.path("r/a.vpl", "stream A = Reading .emit(rule: name, summary: name, said: name)")
         data = self.events("e.jsonl", [reading(0, 1, name="a|b=c\\d\ne\x1b[31m`<i>")])
         cef = self.run_program("detect", "-r", rule, "-f", "cef", data).stdout
-        self.assertEqual(cef.splitlines(), ["CEF:0|Varpulis|KillChain|1.0|a\\|b=c\\\\d e [31m`<i>|a\\|b=c\\\\d e [31m`<i>|5|rt=1772409600000 "
-                                            "said=a|b\\=c\\\\d\\ne [31m`<i>"])
+        self.assertEqual(cef.splitlines(), [("CEF:0|Varpulis|KillChain|1.0|a\\|b=c\\\\d e [31m`<i>|a\\|b=c\\\\d e [31m`<i>|5|rt=1772409600000 "
+                                             "said=a|b\\=c\\\\d\\ne [31m`<i>")])
         markdown = self.run_program("detect", "-r", rule, "-f", "markdown", data).stdout.splitlines()
         self.assertEqual(len(markdown), 3)
         self.assertIn("| a\\|b=c\\\\d?e?\\[31m\\`\\<i\\> |", markdown[2])
@@ -95,7 +95,7 @@ class Detect(unittest.TestCase):
         alone = [json.loads(line) for line in self.run_program("simulate", "-p", rule, "-e", data, "--json", "--provenance").stdout.splitlines()]
         self.assertEqual([alert.get("_match") for alert in alerts], [output.get("_match") for output in alone])
         self.assertEqual([alert["_match"]["positions"] for alert in alerts if alert["rule"] == "A"], [[0, 1], [2, 3]])
-        self.assertNotIn("_match", [alert for alert in alerts if alert["rule"] == "B"][0])
+        self.assertNotIn("_match", next(alert for alert in alerts if alert["rule"] == "B"))
         self.assertNotIn("_match", self.alerts("-r", rule, data)[0])
 
     # ---- many rules

@@ -40,7 +40,7 @@ class Diagnostics(unittest.TestCase):
         with tempfile.TemporaryDirectory() as folder:
             for name, text in PROGRAMS[code].items():
                 pathlib.Path(folder, name).write_bytes(text)
-            done = subprocess.run([PROGRAM, "check", "main.vpl"], cwd=folder, capture_output=True, timeout=60)
+            done = subprocess.run([PROGRAM, "check", "main.vpl"], cwd=folder, capture_output=True, timeout=60, check=False)
         self.assertEqual(done.returncode, 1, done.stderr)
         text = (done.stdout + done.stderr).decode("utf-8", errors="replace")
         lines = [line[:200] for line in text.splitlines()]

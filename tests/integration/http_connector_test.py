@@ -24,8 +24,9 @@ from typing import Any
 from connectors import wait_until
 from program import Program, Row, main
 from receiver import Receiver
-from server import free_port
 from sources import installed
+
+from server import free_port
 
 Answer = tuple[int, Any]
 KEPT = ("-q", "--state-dir", "state", "--checkpoint-interval", "200ms")

@@ -75,7 +75,11 @@ class KafkaClient:
         self.admin.create_partitions([NewPartitions(topic, count)])[topic].result(60)
 
     def add_user(self, name: str, password: str) -> None:
-        from confluent_kafka.admin import ScramCredentialInfo, ScramMechanism, UserScramCredentialUpsertion
+        from confluent_kafka.admin import (
+            ScramCredentialInfo,
+            ScramMechanism,
+            UserScramCredentialUpsertion,
+        )
         credential = UserScramCredentialUpsertion(name, ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096), password.encode())
         self.admin.alter_user_scram_credentials([credential])[name].result(60)
 

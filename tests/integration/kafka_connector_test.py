@@ -8,7 +8,6 @@ import json
 import pathlib
 import re
 import shutil
-import signal
 import subprocess
 import sys
 import time
@@ -19,8 +18,16 @@ from typing import Any
 
 from api import Api
 from connectors import Conformance, Run, SinkConformance, SourceConformance, wait_until
-from kafka_broker import IS_HERE, MISSING, KafkaBroker, KafkaClient, KafkaReader, rows_of
+from kafka_broker import (
+    IS_HERE,
+    MISSING,
+    KafkaBroker,
+    KafkaClient,
+    KafkaReader,
+    rows_of,
+)
 from program import Program, Row, main
+
 from server import free_port
 
 

@@ -9,14 +9,14 @@ import signal
 import ssl
 import subprocess
 import sys
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 
 from connectors import Conformance, SinkConformance, SourceConformance, wait_until
 from nats_keys import Key, credentials
 from nats_server import Nats
 from program import Program, Row, main
-from server import free_port
 
+from server import free_port
 
 USERS = ("authorization: {users: [{user: open, password: open}, {user: rules, password: right-secret}]}", "no_auth_user: open")
 
@@ -33,7 +33,7 @@ def certificate_in(folder: str) -> tuple[str, str]:
 
 
 class OnNats(Conformance):
-    refused = {"username": '"rules"', "password": '"wrong-secret"'}
+    refused: Mapping[str, str] = {"username": '"rules"', "password": '"wrong-secret"'}
     refusal = "Authorization Violation"
 
     def setUp(self) -> None:

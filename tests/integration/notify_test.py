@@ -4,7 +4,6 @@ import importlib.util
 import json
 import pathlib
 import queue
-import signal
 import socket
 import subprocess
 import sys
@@ -15,6 +14,7 @@ from collections.abc import Iterator
 from http_connector_test import HttpProgram
 from program import Row, main
 from receiver import Receiver
+
 from server import free_port
 
 HOT = "stream Hot = Reading .where(value > 90)"

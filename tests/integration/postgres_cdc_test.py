@@ -5,10 +5,9 @@ usage: postgres_cdc_test.py PROGRAM [--kills N] [--server-kills N] [--seed N]
 import argparse
 import itertools
 import json
-import pathlib
 import sys
 import unittest
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 
 import databases
 from connectors import SourceConformance, wait_until
@@ -22,9 +21,9 @@ class Changes(SourceConformance, Program):
     subscription = 'table: "orders"'
     kills = 1
     server_kills = 1
-    refused = {"user": '"bob"', "password": '"wrong-secret"'}
+    refused: Mapping[str, str] = {"user": '"bob"', "password": '"wrong-secret"'}
     refusal = "password authentication failed"
-    encrypted = {"sslmode": '"require"'}
+    encrypted: Mapping[str, str] = {"sslmode": '"require"'}
     numbers = itertools.count()
     maxDiff = None
 
@@ -62,7 +61,7 @@ class Changes(SourceConformance, Program):
         fields = "op: _op, table: _table, old: _old, id: id, type: type, data: data, ok: ok, at: at, price: price, size: len(long)"
         rules = 'connector Out = file(path: "out.jsonl")\n' + "".join(
             f"stream {name} = `kinds.{name.upper()}`.from(C) .emit({fields}) .to(Out)\n" for name in ("Insert", "Update", "Delete", "Truncate")) + \
-            f'stream Any = Kind.from(C, table: "kinds") .emit(id: id) .to(Out)\nstream New = Order.from(C, table: "orders") .emit(id: id) .to(Out)'
+            'stream Any = Kind.from(C, table: "kinds") .emit(id: id) .to(Out)\nstream New = Order.from(C, table: "orders") .emit(id: id) .to(Out)'
         run = self.begin(rules)
         self.wait_until_reading(run)
         self.database.run("""INSERT INTO kinds VALUES (1, 'x', '{"a": [1, null]}', true, '2026-03-02 10:00:00.5+01', 12.5, repeat('long', 5000));

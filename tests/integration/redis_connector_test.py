@@ -8,7 +8,7 @@ import json
 import signal
 import sys
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 
 from connectors import Conformance, Run, SinkConformance, SourceConformance, wait_until
 from program import Program, Row, main
@@ -17,7 +17,7 @@ from redis_server import Client, Redis
 
 class OnRedis(Conformance):
     connector = "redis_stream"
-    refused = {"username": '"rules"', "password": '"wrong-secret"'}
+    refused: Mapping[str, str] = {"username": '"rules"', "password": '"wrong-secret"'}
     refusal = "WRONGPASS"
 
     def setUp(self) -> None:
@@ -91,7 +91,8 @@ class StreamOfRows(OnRedis, SinkConformance, Program):
         self.last = "0"
 
     def received(self) -> list[Row]:
-        for self.last, fields in self.server.client.ask("XRANGE", "alerts", f"({self.last}", "+"):
+        for entry, fields in self.server.client.ask("XRANGE", "alerts", f"({self.last}", "+"):
+            self.last = entry
             self.taken.append(json.loads(fields[1]))
         return self.taken
 

@@ -189,7 +189,9 @@ class Other(http.server.BaseHTTPRequestHandler):
 
 
 class Places(Remote):
-    environment = {}
+    def setUp(self) -> None:
+        super().setUp()
+        self.environment = {}
 
     def other_server(self, context: ssl.SSLContext | None = None, handler: type[http.server.BaseHTTPRequestHandler] = Other) -> str:
         server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), handler)

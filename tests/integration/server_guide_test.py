@@ -16,6 +16,7 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 from program import Program, main
+
 from server import free_port
 
 PAGE = pathlib.Path(__file__).resolve().parents[2] / "docs" / "guide" / "server.md"

@@ -1,4 +1,5 @@
 """Messages of syslog, taken by UDP, TCP and TLS, and sent to syslog-ng.   usage: syslog_connector_test.py PROGRAM"""
+import json
 import pathlib
 import re
 import socket
@@ -8,7 +9,6 @@ import subprocess
 from connectors import Run, wait_until
 from program import Program, Row, main
 from syslog_server import SyslogNg
-import json
 
 MESSAGES = ("<34>Mar  2 09:00:01 box su[17]: denied for root", "<165>1 2026-03-02T09:00:02Z box evnt - ID47 - \ufeffhello", "no time, no number")
 

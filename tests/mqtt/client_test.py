@@ -2,6 +2,7 @@
 import unittest
 
 from brokers import Mosquitto
+
 from clients import Client, main
 from server import free_port
 

@@ -18,15 +18,14 @@ OLD = "int* old_pointer = 0;\n"
 class NewCodeCase(CloneCase):
     def sources(self, commit: str) -> tidy_units.Sources:
         commands: dict[str, tuple[str, ...]] = {f"src/{file.name}": COMMAND for file in sorted(self.root.glob("src/*.cpp"))}
-        return tidy_units.Sources(self.root, commands, tidy_units.changed_code(changes.since(self.root, commit, *changes.CPP)))
+        return tidy_units.Sources(self.root, commands, tidy_units.changed_lines(changes.since(self.root, commit, *changes.CPP)))
 
 
 class Choice(NewCodeCase):
-    def test_leaves_out_comments_includes_and_layout(self) -> None:
-        start = self.commit({f"src/{name}.cpp": 'f(a, "//b c");  // old\n' for name in ("comment", "layout", "text", "excused")})
-        self.write({"src/comment.cpp": '#include <map>\n\nf(a, "//b c");  // new\n', "src/layout.cpp": 'f(a,\n  "//b c");\n',
-                    "src/text.cpp": 'f(a, "//bc");  // old\n', "src/excused.cpp": 'f(a, "//b c");  // NOLINT\n'})
-        self.assertEqual(self.sources(start).to_read(), (["src/excused.cpp", "src/text.cpp"], []))
+    def test_takes_each_file_with_a_changed_line(self) -> None:
+        start = self.commit({f"src/{name}.cpp": "f(a, b);\n" for name in ("include", "layout", "same")})
+        self.write({"src/include.cpp": "#include <stdio.h>\nf(a, b);\n", "src/layout.cpp": "f(a,\n  b);\n"})
+        self.assertEqual(self.sources(start).to_read(), (["src/include.cpp", "src/layout.cpp"], []))
 
     def test_covers_each_changed_header(self) -> None:
         start = self.commit({"src/a.cpp": '#include "own.h"\n', "src/own.cpp": '#include "own.h"\n', "src/far.cpp": '#include "between.h"\n',
@@ -50,7 +49,7 @@ class Choice(NewCodeCase):
 class Reading(NewCodeCase):
     def setUp(self) -> None:
         super().setUp()
-        self.start = self.commit({".clang-tidy": "Checks: '-*,modernize-use-nullptr'\n", ".gitignore": "build/\n", "src/a.cpp": OLD})
+        self.start = self.commit({".clang-tidy": "Checks: '-*,modernize-use-nullptr,misc-unused-using-decls'\n", ".gitignore": "build/\n", "src/a.cpp": OLD})
 
     def read(self) -> tuple[list[str], list[str], str]:
         """The files that had to be read, those that have failed, and what was printed."""
@@ -66,6 +65,10 @@ class Reading(NewCodeCase):
         self.assertEqual(failed, ["src/b.cpp", "src/c.cpp"])
         self.assertIn("[1/1] src/a.cpp and 2 more", said)
         self.assertEqual([os.path.basename(path) for path in new_code.FINDING.findall(said)], ["b.cpp", "c.h"])
+
+    def test_reports_an_unused_using_declaration(self) -> None:
+        self.write({"src/b.cpp": "int b();\n", "src/c.cpp": "namespace one {\nstruct Two {};\n}\nusing one::Two;\n"})
+        self.assertEqual(self.read()[1], ["src/c.cpp"])
 
     def test_reads_again_only_what_has_failed_or_changed(self) -> None:
         self.write({"src/a.cpp": OLD + "int a();\n", "src/b.cpp": "int* b = 0;\n", "src/c.cpp": '#include "c.h"\nint d();\n', "src/c.h": "int c();\n"})

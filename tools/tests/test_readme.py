@@ -39,7 +39,8 @@ class Readme(unittest.TestCase):
             self.skipTest("the program is not built")
         for page, program in self.untested():
             with self.subTest(page=page, program=program):
-                done = subprocess.run([readme.PROGRAM, "check", "-"], input=program, capture_output=True, text=True, cwd=readme.ROOT)
+                done = subprocess.run([readme.PROGRAM, "check", "-"], input=program, capture_output=True, text=True, cwd=readme.ROOT,
+                                      check=False)
                 self.assertNotIn("error:", done.stdout + done.stderr)
 
     def untested(self):
