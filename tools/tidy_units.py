@@ -23,7 +23,7 @@ OWN_NAME = re.compile(r"^(?!namespace|using namespace|return|VARPULIS_)(?:\[\[no
 LATER_NAME = re.compile(r", (\w+) ?[={]")
 CONSTANTS = re.compile(r"^const.*", re.MULTILINE)
 TEST_NAME = re.compile(r"^TEST(?:_F|_P)?\((\w+, \w+)\)", re.MULTILINE)
-USING = re.compile(r"\s*using [\w:]+;")
+USING = re.compile(r"\s*using [\w:]+[,;]")
 
 Lines = list[tuple[int, int]]
 

@@ -13,6 +13,7 @@
 #include "codec/dead_letter.h"
 #include "codec/writer.h"
 #include "engine/engine.h"
+#include "hosting/allowance.h"
 #include "hosting/disk_room.h"
 #include "hosting/executor.h"
 #include "hosting/memory_budget.h"
@@ -32,13 +33,6 @@ namespace varpulis::hosting {
 /// What one program may use, beside memory.
 struct Limits {
   std::uint64_t fuel = 1'000'000;  // instructions of one call of a user function
-};
-
-/// Whether a program may take more from its connectors. What it does not take waits where it is, and nothing is lost.
-struct Allowance {
-  std::int64_t wait_ns = 0;                // then it asks again; 0: it may go on
-  std::size_t events_max = SIZE_MAX;       // in its next step
-  std::string why = {};                    // it waits: a sentence for the operator
 };
 
 /// What all programs of a process use. Outlives them.

@@ -5,6 +5,7 @@
 
 #include <unistd.h>
 
+#include "base/digits.h"
 #include "live/identity.h"
 
 namespace varpulis::live {
@@ -91,7 +92,7 @@ Result<void> StateFolder::open_journal(Clock& clock) {
   if (const std::uint64_t cut = journal_->opened().cut_bytes; cut > 0) {
     options_.tell(Severity::note, fmt::format("the last {} bytes of the journal in {} were not complete and are cut "
                                               "off; the other side was not told that they are safe",
-                                              cut, folder));
+                                              grouped(cut), folder));
   }
   return {};
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/digits.h"
 #include "catalog/pattern_forms.h"
 #include "data/text.h"
 #include "report/listed_fields.h"

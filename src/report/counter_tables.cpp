@@ -1,5 +1,6 @@
 #include "report/counter_tables.h"
 
+#include "base/digits.h"
 #include "report/markup.h"
 #include "report/number_text.h"
 #include "report/time_markup.h"

@@ -2,6 +2,7 @@
 
 #include <optional>
 
+#include "base/digits.h"
 #include "base/time.h"
 #include "report/chart_frame.h"
 #include "report/markup.h"

@@ -3,15 +3,10 @@
 #include <array>
 #include <cmath>
 
+#include "base/digits.h"
 #include "base/time.h"
 
 namespace varpulis::report {
-
-std::string grouped(std::uint64_t number) {
-  std::string digits = fmt::format("{}", number);
-  for (std::size_t at = digits.size(); at > 3;) digits.insert(at -= 3, ",");
-  return digits;
-}
 
 std::string counted(std::uint64_t number, std::string_view what) {
   return fmt::format("{} {}{}", grouped(number), what, number == 1 ? "" : "s");

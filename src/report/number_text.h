@@ -5,8 +5,6 @@
 
 namespace varpulis::report {
 
-/// 1,234,567
-[[nodiscard]] std::string grouped(std::uint64_t number);
 /// 1 row, 1,234 rows
 [[nodiscard]] std::string counted(std::uint64_t number, std::string_view what);
 /// 400 B, 1.5 KB, 12.0 MB

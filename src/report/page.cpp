@@ -1,5 +1,6 @@
 #include "report/page.h"
 
+#include "base/digits.h"
 #include "report/counter_tables.h"
 #include "report/markup.h"
 #include "report/number_text.h"

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "base/digits.h"
 #include "report/chart_frame.h"
 #include "report/markup.h"
 #include "report/number_text.h"

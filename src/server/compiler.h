@@ -1,12 +1,12 @@
 #pragma once
 // Compiling the programs of tenants, which get the files of their own folder and nothing of the server's environment.
 #include <memory>
-#include <optional>
 #include <string>
 
 #include "catalog/catalog.h"
 #include "hosting/worker_values.h"
 #include "plan/plan.h"
+#include "server/tenant_files.h"
 
 namespace varpulis::server {
 
@@ -19,9 +19,9 @@ struct Mistakes {
 /// Any thread.
 class Compiler {
  public:
-  /// `catalog` outlives it. `folder`: that of the server's state; empty: programs have no files.
-  Compiler(const catalog::Catalog& catalog, std::string folder, catalog::PermissionsPtr permissions)
-      : catalog_(catalog), folder_(std::move(folder)), permissions_(std::move(permissions)) {}
+  /// `catalog` and `files` outlive it.
+  Compiler(const catalog::Catalog& catalog, const TenantFiles& files, catalog::PermissionsPtr permissions)
+      : catalog_(catalog), files_(files), permissions_(std::move(permissions)) {}
 
   struct Compiled {
     std::shared_ptr<const plan::Plan> plan;  // null: it has mistakes
@@ -31,15 +31,9 @@ class Compiler {
   /// The same for a worker. Errors: the mistakes.
   [[nodiscard]] Result<std::shared_ptr<const plan::Plan>> plan_of(const hosting::Assignment& program) const;
 
-  /// Removes the folder of a tenant with all that is in it.
-  [[nodiscard]] Result<void> remove_files_of(const std::string& tenant) const;
-
  private:
-  /// Empty: there is none.
-  [[nodiscard]] std::string folder_of(const std::string& tenant) const;
-
   const catalog::Catalog& catalog_;
-  const std::string folder_;
+  const TenantFiles& files_;
   const catalog::PermissionsPtr permissions_;
 };
 

@@ -2,12 +2,13 @@
 
 #include <algorithm>
 
+#include "base/digits.h"
 #include "report/number_text.h"
 
 namespace varpulis::server {
 namespace {
 
-using report::counted, report::grouped;
+using report::counted;
 
 constexpr std::int64_t told_after = 2 * ns_per_s;      // shorter trouble is not reported
 constexpr std::int64_t gathers_up_to = 15 * ns_per_s;  // a connector may hold rows back for so long, to send them together

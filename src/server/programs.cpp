@@ -13,11 +13,12 @@ constexpr std::chrono::seconds copy_patience{5};  // with the copy of a pipeline
 
 }  // namespace
 
-Programs::Programs(tenancy::Directory& directory, hosting::Worker& worker, const Compiler& compiler, Clock& clock,
-                   hosting::WorkQueue& work, tenancy::Chance chance)
+Programs::Programs(tenancy::Directory& directory, hosting::Worker& worker, const Compiler& compiler,
+                   const TenantFiles& files, Clock& clock, hosting::WorkQueue& work, tenancy::Chance chance)
     : directory_(directory),
       worker_(worker),
       compiler_(compiler),
+      files_(files),
       clock_(clock),
       chance_(std::move(chance)),
       turns_(work) {}
@@ -176,7 +177,12 @@ void Programs::add(tenancy::Program program, const Plan& plan, bool waits_for_st
     const ProgramPtr kept = directory_.program(id);
     const auto end = [this, kept, streams = plan->stages.size(), done](const auto& result) {
       if (result) return done({.program = kept, .streams = streams});
-      forget(*kept, [done, error = result.error()](const Result<void>& /*removed*/) { done({.error = error}); });
+      forget(*kept, [this, kept, done, error = result.error()](const Result<void>& removed) {
+        if (!removed)
+          log(log_, *kept, fmt::format("did not start, and could not be removed: {}", removed.error().message()),
+              telemetry::LogLevel::warn);
+        done({.error = error});
+      });
     };
     hosting::Assignment version = assignment_of(*kept);
     version.plan = plan;
@@ -322,7 +328,7 @@ Result<void> Programs::remove_tenant(const std::string& id) {
   }
   end_closed();
   for (const std::string& each : family) {
-    if (Result<void> removed = compiler_.remove_files_of(each); !removed) result = std::move(removed);
+    if (Result<void> removed = files_.remove(each); !removed) result = std::move(removed);
   }
   return result;
 }

@@ -24,8 +24,8 @@ class Programs {
   using Done = std::function<void(Result<void>)>;
 
   /// All outlive this.
-  Programs(tenancy::Directory& directory, hosting::Worker& worker, const Compiler& compiler, Clock& clock,
-           hosting::WorkQueue& work, tenancy::Chance chance);
+  Programs(tenancy::Directory& directory, hosting::Worker& worker, const Compiler& compiler, const TenantFiles& files,
+           Clock& clock, hosting::WorkQueue& work, tenancy::Chance chance);
 
   /// Starts what ran when the server ended, or when the tenant was closed; an empty one: of all. Errors stop a
   /// pipeline, not the server: they are among the troubles.
@@ -125,6 +125,7 @@ class Programs {
   tenancy::Directory& directory_;
   hosting::Worker& worker_;
   const Compiler& compiler_;
+  const TenantFiles& files_;
   Clock& clock_;
   tenancy::Chance chance_;
   telemetry::Log* log_ = nullptr;

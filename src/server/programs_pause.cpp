@@ -1,6 +1,4 @@
 // A pipeline that is paused: it keeps its state and takes nothing, over all restarts, until it is resumed.
-#include <set>
-
 #include "server/programs.h"
 
 namespace varpulis::server {

@@ -62,10 +62,10 @@ std::optional<std::string> Quotas::take(const Call& call, std::uint64_t events) 
   return answer.warning.empty() ? std::string() : fmt::format("X-Usage-Warning: {}\r\n", answer.warning);
 }
 
-Quotas::Allowance Quotas::allow(const std::string& tenant, std::uint64_t events) {
+hosting::Allowance Quotas::allow(const std::string& tenant, std::uint64_t events) {
   const tenancy::Admission admission = meter_.count(tenancy::family_of(tenant), events, moment());
   const tenancy::Quota quota = quota_of(directory_, tenancy::family_of(tenant));
-  Allowance allowance{.wait_ns = std::min(admission.wait_ns, ask_interval)};
+  hosting::Allowance allowance{.wait_ns = std::min(admission.wait_ns, ask_interval)};
   // Small steps: a client that sends events to the same program does not wait for long.
   if (quota.events_per_second_max != 0) allowance.events_max = std::max<std::uint64_t>(quota.events_per_second_max / 10, 1);
   if (admission.answer == Admitted::too_fast) {

@@ -6,6 +6,7 @@
 
 #include "base/clock.h"
 #include "base/mutex.h"
+#include "hosting/allowance.h"
 #include "server/call.h"
 #include "tenancy/meter.h"
 #include "tenancy/tiers.h"
@@ -43,14 +44,8 @@ class Quotas {
   [[nodiscard]] Answer take(std::string_view tenant, std::uint64_t events);
   /// The same for a request. Gives further headers of its answer; nothing: it was refused.
   [[nodiscard]] std::optional<std::string> take(const Call& call, std::uint64_t events);
-  /// Whether a pipeline may take more from its connectors.
-  struct Allowance {
-    std::int64_t wait_ns = 0;           // then it asks again; 0: it may go on
-    std::size_t events_max = SIZE_MAX;  // in its next step
-    std::string why = {};               // it waits: a sentence for its notes
-  };
   /// Counts events of connectors, which can wait.
-  [[nodiscard]] Allowance allow(const std::string& tenant, std::uint64_t events);
+  [[nodiscard]] hosting::Allowance allow(const std::string& tenant, std::uint64_t events);
 
   [[nodiscard]] std::uint64_t events_of_month(std::string_view tenant) const { return meter_.usage(tenancy::family_of(tenant), clock_.date()); }
   /// Saves what was counted. Now and then, and at the end.

@@ -47,7 +47,7 @@ TEST_F(QuotasTest, say_which_limit_it_was_and_when_to_come_again) {
 
 TEST_F(QuotasTest, let_connectors_wait_and_leave_room_for_others) {
   const std::string tenant = add_tenant({.events_per_second_max = 100, .events_per_month_max = 200});
-  Quotas::Allowance allowance = quotas_.allow(tenant, 100);
+  hosting::Allowance allowance = quotas_.allow(tenant, 100);
   EXPECT_EQ(allowance.events_max, 10U);
   EXPECT_EQ(allowance.wait_ns, ns_per_s / 10);
   EXPECT_NE(allowance.why.find("100 in a second"), std::string::npos);

@@ -213,9 +213,10 @@ class RemoteWorker : public ::testing::Test {
   std::unique_ptr<tenancy::Directory> directory_ =
       tenancy::Directory::open(std::make_unique<NotingStore>(history_, is_full_)).value();
   Quotas quotas_{*directory_, clock_};
-  Compiler compiler_{catalog_, {}, nullptr};
+  TenantFiles files_{""};
+  Compiler compiler_{catalog_, files_, nullptr};
   FarWorker worker_{history_};
-  Services services_{*directory_, worker_, compiler_, clock_, quotas_, chance_};
+  Services services_{*directory_, worker_, compiler_, files_, clock_, quotas_, chance_};
 };
 
 TEST_F(RemoteWorker, answers_the_routes_of_a_pipeline) {

@@ -25,13 +25,14 @@ class Services {
  public:
   /// All outlive this.
   Services(tenancy::Directory& given_directory, hosting::Worker& given_worker, const Compiler& compiler,
-           Clock& given_clock, Quotas& given_quotas, const tenancy::Chance& given_chance)
+           const TenantFiles& tenant_files, Clock& given_clock, Quotas& given_quotas,
+           const tenancy::Chance& given_chance)
       : directory(given_directory),
         worker(given_worker),
         clock(given_clock),
         quotas(given_quotas),
         chance(given_chance),
-        programs(given_directory, given_worker, compiler, given_clock, work, given_chance),
+        programs(given_directory, given_worker, compiler, tenant_files, given_clock, work, given_chance),
         global_programs(given_directory, given_worker, given_clock, programs, given_chance),
         reports(given_clock, random_word(given_chance)),
         started_at(clock.now()) {}

@@ -128,6 +128,13 @@ class KafkaDetails(KafkaTest):
         # Others see there how far it is.
         self.assertEqual(self.client.offsets("varpulis-C", topic, 3), [3, 2, 2])
 
+    def test_a_late_event_is_named_by_topic_partition_and_offset(self) -> None:
+        run = self.begin("stream Ordered = Order.from(C) .watermark(out_of_order: 10s) .emit(id: id)", auto_offset_reset='"earliest"')
+        self.client.publish(self.topic, [json.dumps({"id": i, "timestamp": 1_700_000_000 + second}) for i, second in enumerate((60, 55, 38))])
+        wait_until(lambda: "is late, 12s behind the watermark" in run.said(), "it is told")
+        self.assertRegex(run.said(), f'is late, .*"topic": "{self.topic}".*"_partition": 0, "_offset": 2')
+        self.assertEqual(run.stop(), 0, run.said())
+
     def test_partitions_that_are_added(self) -> None:
         run = self.begin('connector Out = file(path: "out.jsonl")\nstream Seen = Order.from(C) .emit(id: id) .to(Out)', topic_metadata_refresh_interval_ms="300")
         wait_until(lambda: "connected" in run.said(), f"connected: {run.said()}")

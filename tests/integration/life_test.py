@@ -201,6 +201,21 @@ class OfEmbedding(Life, Changed):
             raise unittest.SkipTest("embedded_driver is built with the tests")
         super().setUp()
 
+    def test_the_commands_read_its_folder(self) -> None:
+        driver = ByEmbedding(self, HOUR)
+        self.path("in.jsonl", '{"v": \n{"v": 1}\n')
+        driver.start('connector Lines = file(path: "in.jsonl")\nconnector Copy = file(path: "copy.jsonl")\n'
+                     "stream Read = Line.from(Lines) .emit(v: v) .to(Copy)\n" + sums(1))
+        wait_until(lambda: len(rows_of(driver.file("copy.jsonl"))) == 1, "the file is read")
+        driver.feed([(v, "a", v) for v in range(4)])
+        before = driver.checkpoints()
+        self.assertEqual(driver.ask("checkpoint"), "")
+        self.assertEqual(len(driver.checkpoints() - before), 1)
+        driver.kill()
+        self.assertRegex(self.run_program("state", "show", "state").stdout, r"(?s)\b5 events.*Sums")
+        (letter,) = self.run_program("dlq", "list", "state", "--json").stdout.splitlines()
+        self.assertEqual((json.loads(letter)["kind"], json.loads(letter)["connector"]), ("unreadable", "Lines"))
+
 
 if __name__ == "__main__":
     main()

@@ -5,6 +5,7 @@
 #include "apps/varpulis/detect/detection_options.h"
 #include "apps/varpulis/text/listing.h"
 #include "apps/varpulis/text/text_table.h"
+#include "base/digits.h"
 #include "base/display_width.h"
 #include "data/text.h"
 

@@ -3,6 +3,7 @@
 #include "apps/varpulis/detect/detection_options.h"
 #include "apps/varpulis/text/listing.h"
 #include "apps/varpulis/text/text_table.h"
+#include "base/digits.h"
 #include "base/display_width.h"
 
 namespace varpulis::app {

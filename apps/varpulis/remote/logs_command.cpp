@@ -109,12 +109,7 @@ Command logs_command() {
           .positionals = {{.name = "PIPELINE",
                            .kind = ValueKind::text,
                            .summary = "Its name or id; not needed where there is only one"}},
-          .options = with_remote_options({{.name = "pipeline-id",
-                                           .aliases = {"id"},
-                                           .kind = ValueKind::text,
-                                           .value_name = "ID",
-                                           .summary = "The same as the argument"},
-                                          {.name = "json", .summary = "Print JSON Lines on a terminal too"}}),
+          .options = with_pipeline_options({{.name = "json", .summary = "Print JSON Lines on a terminal too"}}),
           .failure = "the server has no such pipeline, or none any more",
           .run = &run};
 }

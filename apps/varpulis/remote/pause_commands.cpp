@@ -9,29 +9,17 @@ namespace {
 /// `verb` is the name of the command and of its route.
 Result<void> ask_to(std::string_view verb, const Invocation& invocation, const std::string& wanted, Session& session) {
   VARPULIS_TRY(const Remote remote, open_remote(invocation, session));
-  VARPULIS_TRY(const std::vector<RemoteProgram> programs, remote_programs(*remote.server));
-  VARPULIS_TRY(const RemoteProgram program, choose_program(programs, wanted));
+  VARPULIS_TRY(const RemoteProgram program, find_program(*remote.server, wanted));
   VARPULIS_CHECK(remote.server->ask("POST", program.path(fmt::format("/{}", verb))));
   return {};
 }
 
 int run_verb(std::string_view verb, const Invocation& invocation, Session& session) {
-  if (invocation.has("pipeline-id") == !invocation.positionals.empty()) {
-    session.error.write(fmt::format("Error: {} needs the name or id of one pipeline\n", verb));
-    return exit_usage;
-  }
-  const std::string wanted = invocation.has("pipeline-id") ? invocation.text("pipeline-id") : invocation.positionals[0];
-  if (const Result<void> done = ask_to(verb, invocation, wanted, session); !done) return fail(session, done.error());
-  session.out.write(fmt::format("Pipeline {} {}d.\n", wanted, verb));
+  const std::optional<std::string> wanted = named_pipeline(verb, invocation, session);
+  if (!wanted) return exit_usage;
+  if (const Result<void> done = ask_to(verb, invocation, *wanted, session); !done) return fail(session, done.error());
+  session.out.write(fmt::format("Pipeline {} {}d.\n", *wanted, verb));
   return exit_fine;
-}
-
-std::vector<Option> pipeline_options() {
-  return with_remote_options({{.name = "pipeline-id",
-                               .aliases = {"id"},
-                               .kind = ValueKind::text,
-                               .value_name = "ID",
-                               .summary = "The same as the argument"}});
 }
 
 }  // namespace
@@ -44,7 +32,7 @@ Command pause_command() {
               "Events that are sent to it are refused. The server needs a --state-dir.",
           .examples = {{"while a database is moved", "varpulis pause rules"}},
           .positionals = {{.name = "PIPELINE", .kind = ValueKind::text, .summary = "Its name or id"}},
-          .options = pipeline_options(),
+          .options = with_pipeline_options(),
           .failure = "the server has no such pipeline, or cannot keep its state",
           .run = [](const Invocation& invocation, Session& session) { return run_verb("pause", invocation, session); }};
 }
@@ -56,7 +44,7 @@ Command resume_command() {
       .description = "A pipeline that has stopped with an error is tried again, too.",
       .examples = {{"after a pause", "varpulis resume rules"}},
       .positionals = {{.name = "PIPELINE", .kind = ValueKind::text, .summary = "Its name or id"}},
-      .options = pipeline_options(),
+      .options = with_pipeline_options(),
       .failure = "the server has no such pipeline, or cannot start it",
       .run = [](const Invocation& invocation, Session& session) { return run_verb("resume", invocation, session); }};
 }

@@ -36,6 +36,23 @@ std::vector<Option> with_remote_options(std::vector<Option> own) {
   return own;
 }
 
+std::vector<Option> with_pipeline_options(std::vector<Option> own) {
+  own.insert(own.begin(), {.name = "pipeline-id",
+                           .aliases = {"id"},
+                           .kind = ValueKind::text,
+                           .value_name = "ID",
+                           .summary = "The same as the argument"});
+  return with_remote_options(std::move(own));
+}
+
+std::optional<std::string> named_pipeline(std::string_view command, const Invocation& invocation, Session& session) {
+  if (invocation.has("pipeline-id") == !invocation.positionals.empty()) {
+    session.error.write(fmt::format("Error: {} needs the name or id of one pipeline\n", command));
+    return std::nullopt;
+  }
+  return invocation.has("pipeline-id") ? invocation.text("pipeline-id") : invocation.positionals[0];
+}
+
 Result<Remote> open_remote(const Invocation& invocation, Session& session) {
   std::error_code error;
   const std::string folder = std::filesystem::current_path(error).string();

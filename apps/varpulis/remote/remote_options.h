@@ -1,6 +1,7 @@
 #pragma once
 // Which server a command talks to, and with which key.
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -15,6 +16,11 @@ inline constexpr std::string_view local_server = "http://127.0.0.1:9000";
 
 /// `--server` and `--api-key`, behind options of a command's own.
 [[nodiscard]] std::vector<Option> with_remote_options(std::vector<Option> own);
+/// The same behind `--pipeline-id`, for commands whose argument names a pipeline.
+[[nodiscard]] std::vector<Option> with_pipeline_options(std::vector<Option> own = {});
+/// What the argument or `--pipeline-id` says. Nothing: both or neither was given, and the user was told.
+[[nodiscard]] std::optional<std::string> named_pipeline(std::string_view command, const Invocation& invocation,
+                                                        Session& session);
 
 struct Remote {
   std::unique_ptr<RemoteServer> server;

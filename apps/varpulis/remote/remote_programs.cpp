@@ -62,6 +62,11 @@ Result<RemoteProgram> choose_program(const std::vector<RemoteProgram>& programs,
                fmt::format("no pipeline has the name or id {}; `varpulis pipelines` lists them", wanted));
 }
 
+Result<RemoteProgram> find_program(RemoteServer& server, const std::string& wanted) {
+  VARPULIS_TRY(const std::vector<RemoteProgram> programs, remote_programs(server));
+  return choose_program(programs, wanted);
+}
+
 Result<Deployed> deploy_text(RemoteServer& server, const std::string& name, const RemoteText& text,
                              const RemoteProgram* former, Session& session) {
   std::string body = "{\"name\": ";

@@ -22,6 +22,8 @@ struct RemoteProgram {
 [[nodiscard]] Result<std::vector<RemoteProgram>> remote_programs(RemoteServer& server);
 /// The one of this id or name. Errors: there is none (`not_found`), or several have the name.
 [[nodiscard]] Result<RemoteProgram> choose_program(const std::vector<RemoteProgram>& programs, const std::string& wanted);
+/// The same among all that the server has.
+[[nodiscard]] Result<RemoteProgram> find_program(RemoteServer& server, const std::string& wanted);
 
 struct Deployed {
   RemoteProgram program;

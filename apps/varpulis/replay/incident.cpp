@@ -5,6 +5,7 @@
 #include "apps/varpulis/replay/pseudonyms.h"
 #include "apps/varpulis/run/run_options.h"
 #include "apps/varpulis/text/listing.h"
+#include "base/digits.h"
 #include "base/mutex.h"
 #include "journal/shared_journal.h"
 #include "library/run_clock.h"

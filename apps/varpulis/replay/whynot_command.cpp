@@ -5,6 +5,7 @@
 #include "apps/varpulis/input/program_file.h"
 #include "apps/varpulis/replay/recording.h"
 #include "apps/varpulis/text/listing.h"
+#include "base/digits.h"
 #include "codec/ordering.h"
 #include "library/run_clock.h"
 #include "whynot/investigate.h"

@@ -3,6 +3,7 @@
 #include "apps/varpulis/input/absent_types.h"
 #include "apps/varpulis/text/listing.h"
 #include "apps/varpulis/text/program_changes.h"
+#include "base/digits.h"
 #include "codec/utf8.h"
 
 namespace varpulis::app {

@@ -2,6 +2,7 @@
 
 #include "apps/varpulis/text/listing.h"
 #include "apps/varpulis/text/readable_times.h"
+#include "base/digits.h"
 #include "data/text.h"
 
 namespace varpulis::app {

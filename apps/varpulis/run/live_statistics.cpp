@@ -4,6 +4,7 @@
 
 #include "apps/varpulis/text/listing.h"
 #include "apps/varpulis/text/text_table.h"
+#include "base/digits.h"
 #include "data/text.h"
 #include "report/number_text.h"
 

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "apps/varpulis/text/listing.h"
+#include "base/digits.h"
 #include "whynot/investigate.h"
 #include "whynot/run_text.h"
 

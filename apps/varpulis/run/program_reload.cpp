@@ -2,6 +2,7 @@
 #include "apps/varpulis/run/program_run.h"
 #include "apps/varpulis/text/listing.h"
 #include "apps/varpulis/text/program_changes.h"
+#include "base/digits.h"
 
 namespace varpulis::app {
 

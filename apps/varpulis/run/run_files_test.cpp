@@ -5,6 +5,7 @@
 #include "apps/varpulis/run/run_summary.h"
 #include "apps/varpulis/text/listing.h"
 #include "apps/varpulis/text/text_spool.h"
+#include "base/digits.h"
 
 namespace varpulis::app {
 namespace {

@@ -141,25 +141,21 @@ Result<void> ServerRun::open() {
   VARPULIS_TRY(catalog::PermissionsPtr permissions, permissions_of(invocation_, is_local && administrator_key_.empty()));
   quotas_ = std::make_unique<server::Quotas>(*directory_, program_clock_, std::move(tiers));
   const std::string folder = invocation_.has("state-dir") ? invocation_.text("state-dir") : std::string();
-  compiler_.emplace(session_.catalog, folder, permissions);
-  VARPULIS_TRY(host_,
-               hosting::Host::open(
-                   session_.catalog, program_clock_,
-                   {.folder = folder,
-                    .threads = std::thread::hardware_concurrency(),
-                    .checkpoint_interval = invocation_.duration_ns("checkpoint-interval"),
-                    .memory = memory_limits_of(invocation_),
-                    .tenant_of = [](const std::string& tenant) { return std::string(tenancy::family_of(tenant)); },
-                    .stopped = [this](const std::string& id, const Error& cause) { tell_stop(id, cause); },
-                    .allow =
-                        [this](const std::string& tenant, std::uint64_t events) {
-                          server::Quotas::Allowance allowed = quotas_->allow(tenant, events);
-                          return hosting::Allowance{.wait_ns = allowed.wait_ns,
-                                                    .events_max = allowed.events_max,
-                                                    .why = std::move(allowed.why)};
-                        },
-                    .permissions = std::move(permissions),
-                    .release = std::string(version())}));
+  tenant_files_.emplace(folder);
+  compiler_.emplace(session_.catalog, *tenant_files_, permissions);
+  VARPULIS_TRY(
+      host_,
+      hosting::Host::open(
+          session_.catalog, program_clock_,
+          {.folder = folder,
+           .threads = std::thread::hardware_concurrency(),
+           .checkpoint_interval = invocation_.duration_ns("checkpoint-interval"),
+           .memory = memory_limits_of(invocation_),
+           .tenant_of = [](const std::string& tenant) { return std::string(tenancy::family_of(tenant)); },
+           .stopped = [this](const std::string& id, const Error& cause) { tell_stop(id, cause); },
+           .allow = [this](const std::string& tenant, std::uint64_t events) { return quotas_->allow(tenant, events); },
+           .permissions = std::move(permissions),
+           .release = std::string(version())}));
   if (!folder.empty()) hosting::watch_crashes();
   hosting::LocalWorker::Options local{
       .compile = [this](const hosting::Assignment& program) { return compiler_->plan_of(program); },
@@ -168,8 +164,8 @@ Result<void> ServerRun::open() {
         return answer.refusal ? Error(ErrorCode::limit_exceeded, answer.refusal->sentence) : Result<void>();
       }};
   worker_ = std::make_unique<hosting::LocalWorker>(*host_, program_clock_, std::move(local));
-  services_ =
-      std::make_unique<server::Services>(*directory_, *worker_, *compiler_, program_clock_, *quotas_, &fill_by_chance);
+  services_ = std::make_unique<server::Services>(*directory_, *worker_, *compiler_, *tenant_files_, program_clock_,
+                                                 *quotas_, &fill_by_chance);
   if (!folder.empty()) VARPULIS_CHECK(services_->audit.keep_in(folder + "/audit"));
   services_->version = version();
   telemetry_->watch(*services_);

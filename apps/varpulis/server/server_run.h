@@ -59,6 +59,7 @@ class ServerRun {
   std::atomic<bool>* questioned_ = nullptr;  // null: SIGUSR1 is not watched
   std::unique_ptr<tenancy::Directory> directory_;
   std::unique_ptr<server::Quotas> quotas_;  // which programs ask as long as they run
+  std::optional<server::TenantFiles> tenant_files_;
   std::optional<server::Compiler> compiler_;
   std::unique_ptr<hosting::Host> host_;
   std::unique_ptr<hosting::LocalWorker> worker_;

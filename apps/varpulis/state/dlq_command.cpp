@@ -3,6 +3,7 @@
 #include "apps/varpulis/state/letter_place.h"
 #include "apps/varpulis/text/listing.h"
 #include "apps/varpulis/text/text_table.h"
+#include "base/digits.h"
 #include "codec/bad_record.h"
 
 namespace varpulis::app {

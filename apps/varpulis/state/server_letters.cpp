@@ -90,8 +90,7 @@ class ServerLetters final : public LetterPlace {
 
 Result<std::unique_ptr<LetterPlace>> letters_on_server(const Invocation& invocation, const std::string& program, Session& session) {
   VARPULIS_TRY(Remote remote, open_remote(invocation, session));
-  VARPULIS_TRY(const std::vector<RemoteProgram> programs, remote_programs(*remote.server));
-  VARPULIS_TRY(const RemoteProgram chosen, choose_program(programs, program));
+  VARPULIS_TRY(const RemoteProgram chosen, find_program(*remote.server, program));
   return std::unique_ptr<LetterPlace>(std::make_unique<ServerLetters>(std::move(remote.server), chosen));
 }
 

@@ -6,6 +6,7 @@
 #include "apps/varpulis/state/stored_states.h"
 #include "apps/varpulis/text/listing.h"
 #include "apps/varpulis/text/text_table.h"
+#include "base/digits.h"
 #include "live/state_folder.h"
 
 namespace varpulis::app {

@@ -5,6 +5,7 @@
 
 #include "apps/varpulis/text/listing.h"
 #include "apps/varpulis/text/text_table.h"
+#include "base/digits.h"
 #include "live/message_lines.h"
 #include "live/state_folder.h"
 #include "report/number_text.h"

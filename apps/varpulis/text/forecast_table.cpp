@@ -2,6 +2,7 @@
 
 #include "apps/varpulis/text/listing.h"
 #include "apps/varpulis/text/text_table.h"
+#include "base/digits.h"
 
 namespace varpulis::app {
 namespace {

@@ -17,12 +17,6 @@ void append_debug_fields(std::string& out, const data::Rows& rows, std::size_t i
   out += '}';
 }
 
-std::string grouped(std::uint64_t number) {
-  std::string digits = fmt::format("{}", number);
-  for (std::size_t at = digits.size(); at > 3;) digits.insert(at -= 3, ",");
-  return digits;
-}
-
 std::string human_duration(double seconds) {
   if (seconds >= 1) return fmt::format("{:.2f}s", seconds);
   if (seconds >= 0.001) return fmt::format("{:.2f}ms", seconds * 1e3);

@@ -2,6 +2,7 @@
 
 #include "apps/varpulis/text/listing.h"
 #include "apps/varpulis/text/text_table.h"
+#include "base/digits.h"
 #include "report/number_text.h"
 
 namespace varpulis::app {

@@ -1,5 +1,6 @@
 // How the programs of a tenant are, and the page that shows it to people.
 #include <algorithm>
+#include <ranges>
 
 #include "engine/statistics_json.h"
 #include "server/awaited.h"
@@ -34,10 +35,11 @@ hosting::Status::State state_of(const View& view) {
 /// In the order of the programs.
 std::vector<View> look_at(Services& services, const std::vector<std::shared_ptr<const tenancy::Program>>& programs) {
   std::vector<std::string> ids;
+  ids.reserve(programs.size());
   for (const std::shared_ptr<const tenancy::Program>& program : programs) ids.push_back(program->id);
   std::vector<KnownNumbers::Known> known = services.numbers.ask(programs);
   const auto letters =
-      awaited<std::vector<std::uint64_t>>([&](auto done) { services.worker.count_letters(ids, done); });
+      awaited<std::vector<std::uint64_t>>([&](const auto& done) { services.worker.count_letters(ids, done); });
   std::vector<View> views;
   for (std::size_t i = 0; i < programs.size(); ++i) {
     View& view = views.emplace_back();
@@ -59,7 +61,8 @@ std::vector<View> look_at(Services& services, const std::vector<std::shared_ptr<
 }
 
 hosting::Recent recent_of(Services& services, const View& view) {
-  auto recent = awaited<Result<hosting::Recent>>([&](auto done) { services.worker.recent(view.program->id, done); });
+  auto recent =
+      awaited<Result<hosting::Recent>>([&](const auto& done) { services.worker.recent(view.program->id, done); });
   return recent ? std::move(*recent) : hosting::Recent();
 }
 
@@ -111,7 +114,7 @@ void show_program_overview(Services& services, const CallPtr& call) {
   text.set_json("streams", engine::streams_json(streams)).set_json("pagination", page->text(numbers.engine.streams.size()));
   text.set_json("sources", sources_json(numbers.input).text()).set_json("sinks", sinks_json(numbers.sinks).text());
   JsonList notes;
-  for (auto note = recent.notes.rbegin(); note != recent.notes.rend(); ++note) notes.add(*note);
+  for (const std::string& note : std::views::reverse(recent.notes)) notes.add(note);
   call->answer(200, text.set_json("notes", notes.text()).text());
 }
 

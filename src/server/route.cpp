@@ -1,0 +1,40 @@
+// Which route a request means.
+#include "server/route.h"
+
+namespace varpulis::server {
+namespace {
+
+/// Takes the part up to the next slash off the front.
+std::string_view next_part(std::string_view& path) {
+  const std::string_view part = path.substr(0, path.find('/'));
+  path.remove_prefix(std::min(path.size(), part.size() + 1));
+  return part;
+}
+
+bool matches(std::string_view pattern, std::string_view path, std::vector<std::string>& parameters) {
+  parameters.clear();
+  while (!pattern.empty() || !path.empty()) {
+    if (pattern.empty() || path.empty()) return false;
+    const std::string_view wanted = next_part(pattern), given = next_part(path);
+    if (wanted.starts_with('{') && !given.empty()) parameters.emplace_back(given);
+    else if (wanted != given) return false;
+  }
+  return true;
+}
+
+}  // namespace
+
+FoundRoute find_route(std::string_view method, std::string_view path) {
+  FoundRoute found;
+  if (path.size() > 1 && path.ends_with('/')) path.remove_suffix(1);
+  if (method == "HEAD") method = "GET";
+  std::vector<std::string> parameters;
+  for (const Route& route : all_routes()) {
+    if (!matches(route.path.substr(1), path.substr(path.starts_with('/') ? 1 : 0), parameters)) continue;
+    if (route.method == method) return {.route = &route, .parameters = std::move(parameters), .allowed = {}};
+    found.allowed += fmt::format("{}{}", found.allowed.empty() ? "" : ", ", route.method);
+  }
+  return found;
+}
+
+}  // namespace varpulis::server

@@ -1,0 +1,43 @@
+#include "server/tenant_files.h"
+
+#include <filesystem>
+
+#include "tenancy/confined.h"
+
+namespace varpulis::server {
+namespace {
+
+Result<void> make_folder(const std::filesystem::path& folder) {
+  std::error_code error;
+  std::filesystem::create_directories(folder, error);
+  if (error) return Error(ErrorCode::io, fmt::format("the folder for the file cannot be made: {}", error.message()));
+  return {};
+}
+
+}  // namespace
+
+std::string TenantFiles::folder_of(std::string_view tenant) const {
+  return fmt::format("{}/tenants/{}", folder_, tenant);
+}
+
+Result<std::string> TenantFiles::place_of(std::string_view tenant, std::string_view path) const {
+  if (folder_.empty())
+    return Error(ErrorCode::permission_denied,
+                 "this server keeps no files: who runs it can give it a folder by --state-dir");
+  const std::string folder = folder_of(tenant) + "/files";
+  VARPULIS_CHECK(make_folder(folder));
+  VARPULIS_TRY(std::string place, tenancy::confined_path(folder, path));
+  VARPULIS_CHECK(make_folder(std::filesystem::path(place).parent_path()));
+  return place;
+}
+
+Result<void> TenantFiles::remove(std::string_view tenant) const {
+  if (folder_.empty()) return {};
+  const std::string folder = folder_of(tenant);
+  std::error_code error;
+  std::filesystem::remove_all(folder, error);
+  if (error) return Error(ErrorCode::io, fmt::format("cannot remove {}: {}", folder, error.message()));
+  return {};
+}
+
+}  // namespace varpulis::server
