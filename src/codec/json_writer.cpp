@@ -57,6 +57,10 @@ class Phrase {
 
 class JsonLinesWriter final : public OutputWriter {
  public:
+  enum class Fields : std::uint8_t { beside_type, in_data };
+
+  explicit JsonLinesWriter(Fields fields) : is_nested_(fields == Fields::in_data) {}
+
   void write(const data::Rows& rows, std::size_t begin, std::size_t count, std::string& out) override {
     prepare(rows);
     // Rows are composed in a buffer of our own, without the checks that every append to a string makes.
@@ -94,8 +98,8 @@ class JsonLinesWriter final : public OutputWriter {
         names_bytes_ += text.size();
         names_.emplace_back(std::move(text));
       }
-      event_type_column_ = schema_->find("event_type");
-      timestamp_column_ = schema_->find("timestamp");
+      event_type_column_ = is_nested_ ? data::Schema::npos : schema_->find("event_type");
+      timestamp_column_ = is_nested_ ? data::Schema::npos : schema_->find("timestamp");
     }
     if (rows.types == nullptr) set_type(*rows.type);
     fields_.clear();
@@ -120,7 +124,7 @@ class JsonLinesWriter final : public OutputWriter {
     const data::Batch& batch = *rows.batch;
     const std::size_t row = rows.row(i);
     if (rows.types != nullptr) set_type(rows.type_of(i));
-    static constexpr std::size_t envelope_bytes_max = 160;
+    static constexpr std::size_t envelope_bytes_max = 176;
     // Room for all but texts and dynamic values, which make their own.
     room_ = envelope_bytes_max + Phrase::block_bytes + type_text_.size() + names_bytes_ + names_.size() * data::number_text_bytes_max;
     reserve(room_);
@@ -142,16 +146,31 @@ class JsonLinesWriter final : public OutputWriter {
         put("\": true");
       }
     }
-    if (batch.shapes.empty()) {
-      for (const Field& field : fields_) write_field(field, row);
-    } else {
-      batch.for_each_field(row, [&](std::size_t column) {
-        at_ = names_[column].write(at_);
-        write_value(*batch.columns[column], row);
-      });
-    }
+    if (is_nested_) write_data(batch, row);
+    else write_fields(batch, row);
     put("}\n");
     buffer_.resize(static_cast<std::size_t>(at_ - buffer_.data()));
+  }
+
+  void write_data(const data::Batch& batch, std::size_t row) {
+    put(", \"data\":");
+    const std::ptrdiff_t begin = at_ - buffer_.data();  // long texts may move the buffer
+    write_fields(batch, row);
+    if (at_ == buffer_.data() + begin) at_ += 2;
+    std::memcpy(buffer_.data() + begin, " {", 2);  // in place of the comma before the first field
+    *at_++ = '}';
+  }
+
+  /// Each with a comma in front.
+  [[gnu::always_inline]] void write_fields(const data::Batch& batch, std::size_t row) {
+    if (batch.shapes.empty()) {
+      for (const Field& field : fields_) write_field(field, row);
+      return;
+    }
+    batch.for_each_field(row, [&](std::size_t column) {
+      at_ = names_[column].write(at_);
+      write_value(*batch.columns[column], row);
+    });
   }
 
   void write_field(const Field& field, std::size_t row) {
@@ -248,6 +267,7 @@ class JsonLinesWriter final : public OutputWriter {
     reserve(bytes + room_);
   }
 
+  bool is_nested_;
   data::SchemaPtr schema_;          // that of the batch before: its names are prepared
   std::vector<Phrase> names_;       // `, "name": `
   std::size_t names_bytes_ = 0;
@@ -265,6 +285,12 @@ class JsonLinesWriter final : public OutputWriter {
 
 }  // namespace
 
-std::unique_ptr<OutputWriter> make_json_lines_writer() { return std::make_unique<JsonLinesWriter>(); }
+std::unique_ptr<OutputWriter> make_json_lines_writer() {
+  return std::make_unique<JsonLinesWriter>(JsonLinesWriter::Fields::beside_type);
+}
+
+std::unique_ptr<OutputWriter> make_nested_json_writer() {
+  return std::make_unique<JsonLinesWriter>(JsonLinesWriter::Fields::in_data);
+}
 
 }  // namespace varpulis::codec

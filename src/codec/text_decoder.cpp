@@ -252,8 +252,9 @@ void TextDecoder::decode_alike(const Chunk& chunk, std::size_t& used, data::Epoc
     const OwnTime given{.time = line_time};
     const OwnTime& own = is_json ? json_.time() : given;
     // Whatever there is to say about a time is for the general way.
-    const bool is_clear = own.time || (!faults_.times.arrival && options_.time_field.empty());
-    if (!is_clear || own.time.value_or(EventTime{0}) > faults_.times.not_after) return;
+    const bool is_clear = own.time || options_.time_field.empty();
+    const EventTime otherwise = faults_.times.arrival.value_or(EventTime{0});
+    if (!is_clear || own.time.value_or(otherwise) > faults_.times.not_after) return;
     const auto size = static_cast<std::size_t>(end - text.data());
     ++line_number_;
     line_offset_ = bytes_consumed_;
