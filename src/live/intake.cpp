@@ -5,23 +5,14 @@
 #include <cstring>
 
 #include "base/time.h"
-#include "codec/json_member.h"
 #include "codec/record_source.h"
 #include "data/text.h"
-#include "live/message_lines.h"
 
 namespace varpulis::live {
 namespace {
 
 constexpr std::size_t guest_bytes_max = 256U << 10U;  // of one entry in the journal
 constexpr std::int64_t ahead_max = 24 * ns_per_hour;  // beyond it the time of a live record is a mistake
-
-/// The same, ended as decoders want it.
-std::shared_ptr<const std::string> padded(std::string lines) {
-  lines += '\n';
-  lines.append(codec::Input::padding, '\0');
-  return std::make_shared<const std::string>(std::move(lines));
-}
 
 std::size_t lines_in(std::string_view text) { return static_cast<std::size_t>(std::ranges::count(text, '\n')); }
 
@@ -328,110 +319,6 @@ std::uint64_t Intake::take(std::span<const std::string_view> events) {
 bool Intake::has_room() {
   const MutexLock lock(mutex_);
   return waiting_bytes_ < options_.waiting_bytes_max;
-}
-
-/// Of an earlier run, which the journal does not have.
-void Intake::add_lines(Type& type, std::string lines, EventTime time, EventTime arrival) {
-  const std::size_t size = lines.size();
-  const std::shared_ptr<const std::string> kept = padded(std::move(lines));
-  lines_.push_back({.type = &type, .owner = kept, .text = std::string_view(*kept).substr(0, size), .time = time, .arrival = arrival});
-}
-
-/// What is known of a message beside its payload, as far as the program reads it.
-std::string Intake::members_of(const catalog::SourceMessage& message) const {
-  std::string members;
-  if (reads_topics_ && !message.topic.empty()) {
-    members = "\"_topic\": ";
-    data::append_json_text(members, message.topic);
-  }
-  if (reads_members_ && !message.members.empty()) {
-    if (!members.empty()) members += ", ";
-    members += message.members;
-  }
-  return members;
-}
-
-void Intake::open_batch(std::uint8_t kind, std::string bytes, std::uint64_t number) {
-  const auto whole = std::make_shared<const MessageBatch>(MessageBatch{.kind = kind, .bytes = std::move(bytes)});
-  MessageBatchView batch = MessageBatchView::of(kind, whole->bytes);
-  if (number == 0 && !before_first_ && !batch.messages.empty()) before_first_ = places();
-  last_arrival_ = std::max(last_arrival_, batch.arrival);
-  bytes_read_ += whole->bytes.size();
-  source_places_[{std::string(batch.connector), std::string(batch.part)}] = batch.place;
-  const auto origin = std::ranges::find(origins_, batch.connector, [](const std::unique_ptr<Origin>& each) -> std::string_view { return each->connector; });
-  catalog::SourceMessage message;
-  // Neighbours of one type and time are read together. All are in one text.
-  struct Piece {
-    Type* type;
-    std::int64_t time;
-    std::size_t begin;
-  };
-  std::vector<Piece> pieces;
-  std::string lines;
-  lines.reserve(whole->bytes.size());
-  while (batch.next(message)) {
-    if (origin == origins_.end()) {
-      ++strangers_;
-      continue;
-    }
-    // Nothing was written after it came, whatever a clock elsewhere says.
-    const std::int64_t time = message.time == catalog::SourceMessage::no_time ? batch.arrival : std::min(message.time, batch.arrival);
-    bool is_first = true;
-    for (const std::size_t each : types_of(**origin, message)) {
-      Type* const type = types_[each].get();
-      if (pieces.empty() || pieces.back().type != type || pieces.back().time != time) pieces.push_back({.type = type, .time = time, .begin = lines.size()});
-      type->reader.append(lines, message.payload, members_of(message), std::exchange(is_first, false));
-    }
-  }
-  const std::size_t size = lines.size();
-  const std::shared_ptr<const std::string> kept = padded(std::move(lines));
-  for (std::size_t i = 0; i < pieces.size(); ++i) {
-    const std::size_t begin = pieces[i].begin, end = i + 1 < pieces.size() ? pieces[i + 1].begin : size;
-    if (begin == end) continue;
-    lines_.push_back({.origin = origin->get(),
-                      .type = pieces[i].type,
-                      .owner = kept,
-                      .batch = bad_records_ || notes_origins_ ? whole : nullptr,
-                      .text = std::string_view(*kept).substr(begin, end - begin),
-                      .time = EventTime{pieces[i].time},
-                      .arrival = EventTime{batch.arrival},
-                      .number = number});
-  }
-}
-
-/// The types that a message stands for where it names none: one for each `.from` that means it and has another type.
-std::span<const std::size_t> Intake::types_of(const Origin& origin, const catalog::SourceMessage& message) {
-  static constexpr std::size_t topics_kept_max = 65'536;
-  if (types_of_topic_.size() >= topics_kept_max) types_of_topic_.clear();
-  const auto [known, is_new] = types_of_topic_.try_emplace(fmt::format("{}\n{}", origin.connector, message.topic));
-  std::vector<std::size_t>& types = known->second;
-  if (is_new) {
-    const std::string_view last = message.topic.substr(message.topic.find_last_of("/.") + 1);
-    const auto named = std::ranges::find(types_, last, [](const std::unique_ptr<Type>& type) -> std::string_view { return type->name; });
-    for (std::size_t i = 0; i < origin.subscriptions.size(); ++i) {
-      if (origin.support->matches != nullptr && !origin.support->matches(origin.subscriptions[i], message.topic)) continue;
-      const std::size_t type = named == types_.end() ? origin.types[i] : type_named(std::string(last), origin.readings[i]);
-      if (std::ranges::find(types, type) == types.end()) types.push_back(type);
-    }
-    if (types.empty()) types.push_back(origin.types.front());
-  }
-  const bool is_one = types.size() == 1 || names_type(*types_[types.front()], message.payload);
-  return std::span(types).first(is_one ? 1 : types.size());
-}
-
-bool Intake::names_type(Type& type, std::string_view payload) {
-  const std::string* const json = type.reader.json_of(payload);
-  if (json == nullptr) return false;
-  std::string line;
-  append_message(line, *json, {});
-  const std::shared_ptr<const std::string> kept = padded(std::move(line));
-  const char* const begin = kept->data();
-  codec::Faults faults({.source = {}});
-  codec::JsonRecordDecoder checker(types_.front()->decoding, faults);
-  if (!checker.read(begin, begin + kept->find('\n'), nullptr, nullptr)) return true;  // it is reported once
-  codec::JsonMembers members;
-  return std::ranges::any_of(std::initializer_list<std::string_view>{"event_type", "_event_type", "type"},
-                             [&](std::string_view name) { return members.find(begin, name) != nullptr; });
 }
 
 bool Intake::is_taken_alone(std::uint64_t entry) const {

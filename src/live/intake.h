@@ -240,7 +240,9 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   [[nodiscard]] std::unique_ptr<codec::BadRecords> with_origins(codec::BadRecords& to);
   [[nodiscard]] std::string origin_of(const Lines& lines, std::string_view record);
   [[nodiscard]] std::string members_of(const catalog::SourceMessage& message) const;
-  [[nodiscard]] std::span<const std::size_t> types_of(const Origin& origin, const catalog::SourceMessage& message);
+  [[nodiscard]] std::span<const std::size_t> types_of_topic(const Origin& origin, std::string_view topic);
+  [[nodiscard]] std::span<const std::size_t> types_among(std::span<const std::size_t> of_topic,
+                                                         std::string_view payload);
   [[nodiscard]] bool names_type(Type& type, std::string_view payload);
   [[nodiscard]] Result<void> decode(data::EpochBuilder& builder, std::size_t positions_max);
   [[nodiscard]] bool is_taken_alone(std::uint64_t entry) const;
@@ -259,6 +261,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   std::vector<std::unique_ptr<Type>> types_;
   std::vector<std::unique_ptr<Origin>> origins_;  // the last one is that of guests, if there are any; it has no source
   std::unordered_map<std::string, std::vector<std::size_t>> types_of_topic_;
+  std::string topic_key_;  // the last one that was looked for there
 
   // Of the thread that reads.
   bool has_begun_ = false, has_started_ = false, sources_run_ = false;

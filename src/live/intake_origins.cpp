@@ -49,7 +49,9 @@ std::string Intake::origin_of(const Lines& lines, std::string_view record) {
     search_.begin += search_.lines.size();
     search_.lines.clear();
     if (!search_.rest.next(search_.message)) return origin;
-    for (std::size_t copies = types_of(*lines.origin, search_.message).size(); copies > 0; --copies) append_message(search_.lines, search_.message.payload, members_of(search_.message));
+    const catalog::SourceMessage& message = search_.message;
+    const std::size_t copies = types_among(types_of_topic(*lines.origin, message.topic), message.payload).size();
+    for (std::size_t i = 0; i < copies; ++i) append_message(search_.lines, message.payload, members_of(message));
   }
   // Another version of the program can have asked for other fields in between.
   if (std::string_view(search_.lines).substr(at - search_.begin, record.size()) != record) return origin;

@@ -9,12 +9,12 @@
 namespace varpulis::live {
 namespace {
 
-constexpr std::string_view blanks = " \t\r\n";
+bool is_blank(char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; }
 
 std::string_view trimmed(std::string_view text) {
-  const std::size_t begin = text.find_first_not_of(blanks);
-  if (begin == std::string_view::npos) return {};
-  return text.substr(begin, text.find_last_not_of(blanks) + 1 - begin);
+  while (!text.empty() && is_blank(text.front())) text.remove_prefix(1);
+  while (!text.empty() && is_blank(text.back())) text.remove_suffix(1);
+  return text;
 }
 
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
@@ -52,6 +52,7 @@ bool is_json_value(std::string_view text) {
 void append_on_one_line(std::string& lines, std::string_view json) {
   const std::size_t begin = lines.size();
   lines += json;
+  if (json.find('\n') == std::string_view::npos && json.find('\r') == std::string_view::npos) return;
   std::replace_if(lines.begin() + static_cast<std::ptrdiff_t>(begin), lines.end(), [](char c) { return c == '\n' || c == '\r'; }, ' ');
 }
 

@@ -1,0 +1,144 @@
+// Batches of messages become lines for the decoders.
+#include <algorithm>
+
+#include "codec/input.h"
+#include "codec/json_member.h"
+#include "data/text.h"
+#include "live/intake.h"
+#include "live/message_lines.h"
+
+namespace varpulis::live {
+namespace {
+
+/// The same, ended as decoders want it.
+std::shared_ptr<const std::string> padded(std::string lines) {
+  lines += '\n';
+  lines.append(codec::Input::padding, '\0');
+  return std::make_shared<const std::string>(std::move(lines));
+}
+
+}  // namespace
+
+/// Of an earlier run, which the journal does not have.
+void Intake::add_lines(Type& type, std::string lines, EventTime time, EventTime arrival) {
+  const std::size_t size = lines.size();
+  const std::shared_ptr<const std::string> kept = padded(std::move(lines));
+  lines_.push_back({.type = &type,
+                    .owner = kept,
+                    .text = std::string_view(*kept).substr(0, size),
+                    .time = time,
+                    .arrival = arrival});
+}
+
+/// What is known of a message beside its payload, as far as the program reads it.
+std::string Intake::members_of(const catalog::SourceMessage& message) const {
+  std::string members;
+  if (reads_topics_ && !message.topic.empty()) {
+    members = "\"_topic\": ";
+    data::append_json_text(members, message.topic);
+  }
+  if (reads_members_ && !message.members.empty()) {
+    if (!members.empty()) members += ", ";
+    members += message.members;
+  }
+  return members;
+}
+
+void Intake::open_batch(std::uint8_t kind, std::string bytes, std::uint64_t number) {
+  const auto whole = std::make_shared<const MessageBatch>(MessageBatch{.kind = kind, .bytes = std::move(bytes)});
+  MessageBatchView batch = MessageBatchView::of(kind, whole->bytes);
+  if (number == 0 && !before_first_ && !batch.messages.empty()) before_first_ = places();
+  last_arrival_ = std::max(last_arrival_, batch.arrival);
+  bytes_read_ += whole->bytes.size();
+  source_places_[{std::string(batch.connector), std::string(batch.part)}] = batch.place;
+  const auto origin =
+      std::ranges::find(origins_, batch.connector,
+                        [](const std::unique_ptr<Origin>& each) -> std::string_view { return each->connector; });
+  catalog::SourceMessage message;
+  // Neighbours of one type and time are read together. All are in one text.
+  struct Piece {
+    Type* type;
+    std::int64_t time;
+    std::size_t begin;
+  };
+  std::vector<Piece> pieces;
+  std::string lines;
+  lines.reserve(whole->bytes.size() + codec::Input::padding);
+  // Messages that follow each other mostly have one topic.
+  std::string_view topic;
+  std::span<const std::size_t> of_topic;
+  while (batch.next(message)) {
+    if (origin == origins_.end()) {
+      ++strangers_;
+      continue;
+    }
+    // Nothing was written after it came, whatever a clock elsewhere says.
+    const std::int64_t time =
+        message.time == catalog::SourceMessage::no_time ? batch.arrival : std::min(message.time, batch.arrival);
+    if (of_topic.empty() || message.topic != topic) of_topic = types_of_topic(**origin, topic = message.topic);
+    bool is_first = true;
+    for (const std::size_t each : types_among(of_topic, message.payload)) {
+      Type* const type = types_[each].get();
+      if (pieces.empty() || pieces.back().type != type || pieces.back().time != time)
+        pieces.push_back({.type = type, .time = time, .begin = lines.size()});
+      type->reader.append(lines, message.payload, members_of(message), std::exchange(is_first, false));
+    }
+  }
+  const std::size_t size = lines.size();
+  const std::shared_ptr<const std::string> kept = padded(std::move(lines));
+  for (std::size_t i = 0; i < pieces.size(); ++i) {
+    const std::size_t begin = pieces[i].begin, end = i + 1 < pieces.size() ? pieces[i + 1].begin : size;
+    if (begin == end) continue;
+    lines_.push_back({.origin = origin->get(),
+                      .type = pieces[i].type,
+                      .owner = kept,
+                      .batch = bad_records_ || notes_origins_ ? whole : nullptr,
+                      .text = std::string_view(*kept).substr(begin, end - begin),
+                      .time = EventTime{pieces[i].time},
+                      .arrival = EventTime{batch.arrival},
+                      .number = number});
+  }
+}
+
+/// The types that a message stands for where it names none: one for each `.from` that means it and has another type.
+/// They are valid until the next call.
+std::span<const std::size_t> Intake::types_of_topic(const Origin& origin, std::string_view topic) {
+  static constexpr std::size_t topics_kept_max = 65'536;
+  if (origin.support == nullptr) return origin.types;
+  if (types_of_topic_.size() >= topics_kept_max) types_of_topic_.clear();
+  topic_key_.assign(origin.connector).append(1, '\n').append(topic);
+  const auto [known, is_new] = types_of_topic_.try_emplace(topic_key_);
+  std::vector<std::size_t>& types = known->second;
+  if (!is_new) return types;
+  const std::string_view last = topic.substr(topic.find_last_of("/.") + 1);
+  const bool is_named = std::ranges::any_of(types_, [last](const auto& type) { return type->name == last; });
+  for (std::size_t i = 0; i < origin.subscriptions.size(); ++i) {
+    if (origin.support->matches != nullptr && !origin.support->matches(origin.subscriptions[i], topic)) continue;
+    const std::size_t type = is_named ? type_named(std::string(last), origin.readings[i]) : origin.types[i];
+    if (std::ranges::find(types, type) == types.end()) types.push_back(type);
+  }
+  if (types.empty()) types.push_back(origin.types.front());
+  return types;
+}
+
+/// A message that names its type is read once.
+std::span<const std::size_t> Intake::types_among(std::span<const std::size_t> of_topic, std::string_view payload) {
+  return of_topic.size() == 1 || names_type(*types_[of_topic.front()], payload) ? of_topic.first(1) : of_topic;
+}
+
+bool Intake::names_type(Type& type, std::string_view payload) {
+  const std::string* const json = type.reader.json_of(payload);
+  if (json == nullptr) return false;
+  std::string line;
+  append_message(line, *json, {});
+  const std::shared_ptr<const std::string> kept = padded(std::move(line));
+  const char* const begin = kept->data();
+  codec::Faults faults({.source = {}});
+  codec::JsonRecordDecoder checker(types_.front()->decoding, faults);
+  if (!checker.read(begin, begin + kept->find('\n'), nullptr, nullptr)) return true;  // it is reported once
+  codec::JsonMembers members;
+  return std::ranges::any_of(std::initializer_list<std::string_view>{"event_type", "_event_type", "type"},
+                             [&](std::string_view name) { return members.find(begin, name) != nullptr; });
+}
+
+}  // namespace varpulis::live
