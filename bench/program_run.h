@@ -10,11 +10,11 @@
 #include <string>
 #include <vector>
 
+#include "apps/library/allocator.h"
 #include "bench/epoch_list.h"
 #include "engine/compile.h"
 #include "engine/engine.h"
 #include "engine/epoch_size.h"
-#include "library/allocator.h"
 #include "library/builtin_catalog.h"
 
 namespace varpulis::bench {
