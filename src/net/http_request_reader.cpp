@@ -1,7 +1,6 @@
 #include "net/http_request_reader.h"
 
 #include <boost/beast/http/parser.hpp>
-#include <boost/beast/http/string_body.hpp>
 
 #include "net/http_head.h"
 
@@ -9,7 +8,32 @@ namespace varpulis::net {
 
 constexpr std::uint32_t request_header_max = 16 * 1024;
 
-struct HttpRequestReader::Parser : boost::beast::http::request_parser<boost::beast::http::string_body> {};
+/// A text with some room behind it, so that handlers can append what their scanners need without a copy.
+struct RoomyBody {
+  static constexpr std::size_t spare_bytes = 128;
+  using value_type = std::string;  // NOLINT(readability-identifier-naming): Beast asks for these names
+
+  class reader {  // NOLINT(readability-identifier-naming)
+   public:
+    template <typename Header>
+    reader(Header& /*header*/, std::string& body) : body_(body) {}
+    void init(const boost::optional<std::uint64_t>& length, boost::beast::error_code& failure) {
+      if (length && *length > 0) body_.reserve(*length + spare_bytes);
+      failure = {};
+    }
+    std::size_t put(const boost::asio::const_buffer& bytes, boost::beast::error_code& failure) {
+      body_.append(static_cast<const char*>(bytes.data()), bytes.size());
+      failure = {};
+      return bytes.size();
+    }
+    static void finish(boost::beast::error_code& failure) { failure = {}; }
+
+   private:
+    std::string& body_;
+  };
+};
+
+struct HttpRequestReader::Parser : boost::beast::http::request_parser<RoomyBody> {};
 
 std::string body_limit_text(std::size_t bytes_max) {
   constexpr std::size_t kib = 1024, mib = kib * 1024;

@@ -102,8 +102,12 @@ void HttpServer::start() {
 
 Result<void> HttpServer::renew_certificate() { return work_->listener->renew_certificate(); }
 
-void HttpServer::answer(std::uint64_t number, const HttpAnswer& answer) {
-  if (HttpSession* const session = work_->find(number)) session->answer(answer);
+void HttpServer::answer(std::uint64_t number, HttpAnswer answer) {
+  if (HttpSession* const session = work_->find(number)) session->answer(number, std::move(answer));
+}
+
+void HttpServer::read_on(std::uint64_t number) {
+  if (HttpSession* const session = work_->find(number)) session->read_on();
 }
 
 void HttpServer::begin(std::uint64_t number, const HttpAnswer& head) {
@@ -126,6 +130,10 @@ void HttpServer::upgrade(std::uint64_t number, std::string_view headers) {
 
 void HttpServer::send_message(std::uint64_t number, std::string_view text) {
   if (HttpSession* const session = work_->find(number)) session->send_message(text);
+}
+
+void HttpServer::send_messages(std::uint64_t number, std::span<const std::string> texts) {
+  if (HttpSession* const session = work_->find(number)) session->send_messages(texts);
 }
 
 void HttpServer::close(std::uint64_t number, std::uint16_t code, std::string_view why) {

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -91,7 +92,10 @@ class HttpServer {
   /// As Listener::renew_certificate().
   [[nodiscard]] Result<void> renew_certificate();
 
-  void answer(std::uint64_t number, const HttpAnswer& answer);
+  void answer(std::uint64_t number, HttpAnswer answer);
+  /// In HttpHandler::handle(): the next request of this connection may be handled before this one is answered, if it has
+  /// the same method and path. For requests that take effect in the order of handle(), and end with answer().
+  void read_on(std::uint64_t number);
 
   /// Begins an answer whose length is not known: events, or more than should be in memory. The `body` of `head` is its beginning. There is no time
   /// limit until end().
@@ -109,6 +113,8 @@ class HttpServer {
   void upgrade(std::uint64_t number, std::string_view headers = {});
   /// `text` is UTF-8. For unsent() and drained() as send().
   void send_message(std::uint64_t number, std::string_view text);
+  /// Several with one write.
+  void send_messages(std::uint64_t number, std::span<const std::string> texts);
   /// `code` is one of RFC 6455, such as 1000 at the end and 1001 when the server stops. The reason may have 123 bytes; what is longer is cut.
   void close(std::uint64_t number, std::uint16_t code, std::string_view why);
 

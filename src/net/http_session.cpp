@@ -10,6 +10,7 @@ namespace {
 constexpr std::uint64_t passed_over_max = 64 * 1024;  // of the body of a refused request; where more follows the connection ends
 constexpr std::size_t unsent_max = 256 * 1024;        // beyond it, no more requests are read
 constexpr std::chrono::seconds opening_limit{10}, leaving_limit{2}, farewell_limit{10};
+constexpr std::size_t pipelined_max = 64;  // requests that wait for their answers
 constexpr std::uint64_t never = UINT64_MAX;
 
 }  // namespace
@@ -46,10 +47,12 @@ void HttpSession::closed(const std::string& /*cause*/) { vanish(); }
 /// The end of the session, and perhaps news for the handler.
 void HttpSession::vanish() {
   HttpSessions& all = all_;
-  const std::uint64_t request = request_;
-  all.requests.erase(request);
+  std::vector<std::uint64_t> open;
+  answers_.for_each_open([&open](std::uint64_t request) { open.push_back(request); });
+  if (request_ != 0) open.push_back(request_);
+  for (const std::uint64_t request : open) all.requests.erase(request);
   all.sessions.erase(number_);
-  if (request != 0) all.handler.gone(request);
+  for (const std::uint64_t request : open) all.handler.gone(request);
 }
 
 void HttpSession::fill(std::string& out) {
@@ -66,7 +69,8 @@ void HttpSession::fill(std::string& out) {
 
 void HttpSession::go_on() {
   if (outgoing_.size() > 0) return;
-  if (state_ == State::leaving) return connection_.finish(leaving_limit, [&all = all_, number = number_] { all.sessions.erase(number); });
+  if (state_ == State::leaving && answers_.empty())
+    return connection_.finish(leaving_limit, [&all = all_, number = number_] { all.sessions.erase(number); });
   HttpSessions& all = all_;
   const std::uint64_t number = number_;
   if (state_ >= State::streaming && request_ != 0) all.handler.drained(request_);
@@ -81,12 +85,31 @@ void HttpSession::resume() {
 }
 
 bool HttpSession::takes_input() const {
-  return (state_ == State::idle || state_ == State::reading || state_ == State::talking) && outgoing_.size() <= unsent_max;
+  if (outgoing_.size() > unsent_max) return false;
+  if (state_ == State::idle) return answers_.empty();
+  if (state_ == State::answering) return reads_on_ && answers_.size() + 1 < pipelined_max;
+  return state_ == State::reading || state_ == State::talking;
+}
+
+/// Whether the request that begins so has the method and the path of the one that is being answered.
+bool HttpSession::may_follow(std::string_view bytes) const {
+  const HttpRequest before = reader_->request();
+  for (const std::string_view word : {before.method, before.path}) {
+    if (!bytes.starts_with(word) || !bytes.substr(word.size()).starts_with(' ')) return false;
+    bytes.remove_prefix(word.size() + 1);
+  }
+  return true;
 }
 
 std::size_t HttpSession::received(std::string_view bytes) {
   std::size_t used = 0;
   while (used < bytes.size() && takes_input()) {
+    if (state_ == State::answering) {
+      if (!may_follow(bytes.substr(used))) break;
+      answers_.keep_place(std::exchange(request_, 0));
+      seat_.reset();  // the connection counts once
+      begin_request();
+    }
     const std::size_t more = state_ == State::talking ? talk(bytes.substr(used)) : read(bytes.substr(used));
     if (more == 0) return used;
     used += more;
@@ -99,13 +122,15 @@ std::size_t HttpSession::received(std::string_view bytes) {
   return used;
 }
 
+void HttpSession::begin_request() {
+  state_ = State::reading;
+  ends_at_ = in(all_.options.request_limit);
+  reader_ = std::make_shared<HttpRequestReader>(all_.options.body_bytes_max);
+  is_checked_ = reads_on_ = false;
+}
+
 std::size_t HttpSession::read(std::string_view bytes) {
-  if (state_ == State::idle) {
-    state_ = State::reading;
-    ends_at_ = in(all_.options.request_limit);
-    reader_ = std::make_shared<HttpRequestReader>(all_.options.body_bytes_max);
-    is_checked_ = false;
-  }
+  if (state_ == State::idle) begin_request();
   const std::shared_ptr<HttpRequestReader> reader = reader_;  // an answer is the end of it, while the handler still looks at the request
   std::optional<HttpAnswer> wrong;
   const std::size_t used = reader->read(bytes, wrong);
@@ -148,7 +173,7 @@ bool HttpSession::check(HttpRequestReader& reader) {
   if (reader.is_complete()) return true;
   if (!refusal_) {
     if (reader.expects_continue() && !reader.has_more_than(body_bytes_max_)) {
-      outgoing_.add("HTTP/1.1 100 Continue\r\n\r\n");
+      answers_.add("HTTP/1.1 100 Continue\r\n\r\n");
       connection_.wake();
     }
     return true;
@@ -166,10 +191,25 @@ HttpRequest HttpSession::request(const HttpRequestReader& reader) const {
   return request;
 }
 
-void HttpSession::answer(const HttpAnswer& answer) {
-  if (state_ != State::answering) return;
-  give(answer, !reader_->keeps_connection());
+void HttpSession::answer(std::uint64_t request, HttpAnswer answer) {
+  if (request != request_) answer_earlier(request, answer);
+  else if (state_ == State::answering) give(std::move(answer), !reader_->keeps_connection());
+  else return;
   resume();
+}
+
+/// It cannot end the connection: the requests behind it were taken, and have their answers to get.
+void HttpSession::answer_earlier(std::uint64_t request, const HttpAnswer& answer) {
+  std::string bytes = head_of(answer, {.length = answer.body.size()});
+  if (has_body(answer.status)) bytes += answer.body;
+  answers_.fill_place(request, std::move(bytes));
+  all_.requests.erase(request);
+  connection_.wake();
+}
+
+void HttpSession::read_on() {
+  reads_on_ =
+      state_ == State::answering && reader_->keeps_connection() && !reader_->is_old() && !is_head_ && !all_.is_stopping;
 }
 
 void HttpSession::begin(const HttpAnswer& head) {
@@ -201,7 +241,8 @@ void HttpSession::end() {
 void HttpSession::upgrade(std::string_view headers) {
   if (state_ != State::answering) return;
   const HttpRequest asked = request(*reader_);
-  if (!asks_for_websocket(asked)) return answer(http_refusal(426, "this is served by WebSocket", "Upgrade: websocket\r\n"));
+  if (!asks_for_websocket(asked))
+    return answer(request_, http_refusal(426, "this is served by WebSocket", "Upgrade: websocket\r\n"));
   outgoing_.add(fmt::format("HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Accept: {}\r\n{}\r\n",
                             websocket_accept(asked.headers["Sec-WebSocket-Key"]), headers));
   reader_.reset();
@@ -222,6 +263,12 @@ std::size_t HttpSession::talk(std::string_view bytes) {
 void HttpSession::send_message(std::string_view text) {
   if (state_ != State::talking) return;
   websocket_->send(text);
+  connection_.wake();
+}
+
+void HttpSession::send_messages(std::span<const std::string> texts) {
+  if (state_ != State::talking) return;
+  for (const std::string& text : texts) websocket_->send(text);
   connection_.wake();
 }
 
@@ -251,13 +298,15 @@ void HttpSession::refuse(HttpAnswer answer) {
   } else {
     all_.handler.refusing(nullptr, connection_.host(), answer);
   }
-  give(answer, true);
+  give(std::move(answer), true);
 }
 
-void HttpSession::give(const HttpAnswer& answer, bool is_last) {
+void HttpSession::give(HttpAnswer answer, bool is_last) {
   const bool ends = is_last || answer.is_last || all_.is_stopping;
-  outgoing_.add(head_of(answer, {.length = answer.body.size(), .is_last = ends, .is_old = reader_ && reader_->has_headers() && reader_->is_old()}));
-  if (!is_head_ && has_body(answer.status)) outgoing_.add(answer.body);
+  answers_.add(head_of(answer, {.length = answer.body.size(),
+                                .is_last = ends,
+                                .is_old = reader_ && reader_->has_headers() && reader_->is_old()}));
+  if (!is_head_ && has_body(answer.status)) answers_.add(std::move(answer.body));
   finish_request(ends);
 }
 
@@ -281,6 +330,7 @@ void HttpSession::leave() {
 }
 
 void HttpSession::stop() {
+  reads_on_ = false;
   if (state_ == State::idle) leave();
 }
 

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <unordered_map>
 
+#include "net/answer_queue.h"
 #include "net/connection.h"
 #include "net/http_server.h"
 #include "net/outgoing.h"
@@ -44,24 +45,28 @@ class HttpSession final : Connection::Events {
   HttpSession& operator=(const HttpSession&) = delete;
 
   // As those of HttpServer, for the request that waits for them.
-  void answer(const HttpAnswer& answer);
+  void answer(std::uint64_t request, HttpAnswer answer);
+  void read_on();
   void begin(const HttpAnswer& head);
   void send(std::string_view bytes);
   void end();
   void upgrade(std::string_view headers);
   void send_message(std::string_view text);
+  void send_messages(std::span<const std::string> texts);
   void close(std::uint16_t code, std::string_view why);
   [[nodiscard]] std::size_t unsent() const { return outgoing_.size(); }
 
-  [[nodiscard]] bool is_busy() const { return state_ != State::idle || outgoing_.size() > 0; }
+  [[nodiscard]] bool is_busy() const { return state_ != State::idle || outgoing_.size() > 0 || !answers_.empty(); }
   /// The handler does not count it and owes it no answer: it may be closed for another one.
-  [[nodiscard]] bool is_spare() const { return !seat_ && request_ == 0; }
+  [[nodiscard]] bool is_spare() const { return !seat_ && request_ == 0 && answers_.empty(); }
   /// When it came or got its last answer, in the order of HttpSessions::last.
   [[nodiscard]] std::uint64_t quiet_since() const { return quiet_since_; }
   [[nodiscard]] const std::string& peer() const { return connection_.host(); }
   /// Ends it if nothing is under way.
   void stop();
-  [[nodiscard]] bool is_overdue() const { return all_.now >= ends_at_; }
+  [[nodiscard]] bool is_overdue() const {
+    return all_.now >= ends_at_ && (state_ == State::reading || answers_.empty());
+  }
   void give_up();
   /// The other side has taken all there was.
   void go_on();
@@ -76,11 +81,14 @@ class HttpSession final : Connection::Events {
 
   [[nodiscard]] std::uint64_t in(std::chrono::seconds time) const { return all_.now + static_cast<std::uint64_t>(time.count()) + 1; }
   [[nodiscard]] bool takes_input() const;
+  [[nodiscard]] bool may_follow(std::string_view bytes) const;
+  void begin_request();
   std::size_t read(std::string_view bytes);
   bool check(HttpRequestReader& reader);
   void refuse(HttpAnswer answer);
   [[nodiscard]] HttpRequest request(const HttpRequestReader& reader) const;
-  void give(const HttpAnswer& answer, bool is_last);
+  void give(HttpAnswer answer, bool is_last);
+  void answer_earlier(std::uint64_t request, const HttpAnswer& answer);
   void finish_request(bool is_last);
   std::size_t talk(std::string_view bytes);
   void end_talk();
@@ -105,7 +113,9 @@ class HttpSession final : Connection::Events {
   bool is_chunked_ = false;            // the stream
   bool is_last_ = false;               // the request
   bool is_paused_ = false;             // something is there that has to wait
+  bool reads_on_ = false;              // the next request need not wait for the answer to this one
   Outgoing outgoing_;
+  AnswerQueue answers_{outgoing_};  // has the places of the requests before this one
   std::unique_ptr<WebSocketPeer> websocket_;
   Connection connection_;  // last: its events use the rest
 };

@@ -19,6 +19,11 @@ class Loop {
 
   /// Any thread: `work` is run on the network thread, after what was posted before. It must not block.
   void post(std::function<void()> work);
+  /// `is_lent` false: there is no thread to lend, and it must return at once.
+  using Borrower = std::function<void(bool is_lent)>;
+  /// Likewise for work that is mostly brief, and cannot be sure of it. Meanwhile its thread is not the network thread, and
+  /// after some milliseconds another one is.
+  void lend(Borrower borrower);
   /// Whether the caller runs on the network thread.
   [[nodiscard]] bool is_here() const;
   /// For files that include Asio.

@@ -33,7 +33,7 @@ class Told final : public net::HttpHandler {
   net::HttpServer* server = nullptr;
 
   std::optional<net::HttpAnswer> check(const net::HttpRequest& request) override {
-    if (request.path != "/refused") return std::nullopt;
+    if (request.path != "/refused" && request.headers["X-Refuse"].empty()) return std::nullopt;
     return net::HttpAnswer{.status = 403, .body = "refused", .headers = {}};
   }
   void handle(std::uint64_t number, net::HttpRequest&& request) override {
@@ -44,6 +44,7 @@ class Told final : public net::HttpHandler {
     if (request.path == "/echo") return server->answer(number, {.status = 200, .body = std::move(request.body), .headers = {}});
     if (request.path == "/size") return server->answer(number, {.status = 200, .body = std::string(std::stoull(std::string(request.query)), 'x'), .headers = {}});
     say("request {} {} {} peer={} secure={} certificate={} {}", number, request.method, request.path, request.peer, request.is_secure, request.certificate, request.body);
+    if (request.path == "/pipelined") server->read_on(number);
     if (request.path == "/talk") server->upgrade(number, request.query.empty() ? std::string() : fmt::format("Sec-WebSocket-Protocol: {}\r\n", request.query));
   }
   void drained(std::uint64_t number) override {

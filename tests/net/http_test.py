@@ -1,5 +1,6 @@
 """Answers that take their time, as clients get them.   usage: http_test.py PROGRAM"""
 import http.client
+import re
 import socket
 import time
 import unittest
@@ -55,6 +56,81 @@ class Requests(unittest.TestCase):
             time.sleep(0.2)
             said = until_closed(client)
         self.assertEqual((said.count(b"200 OK"), said.count(b"x")), (count, count * size))
+
+
+def post(path: str, body: str, *headers: str) -> bytes:
+    return "\r\n".join([f"POST {path} HTTP/1.1", "Host: a", f"Content-Length: {len(body)}", *headers, "", body]).encode()
+
+
+def answers(connection: socket.socket) -> list[str]:
+    """Status and body of each, until the server closes."""
+    found = re.findall(r"HTTP/1.1 (\d+) .*?\r\n\r\n(.*?)(?=HTTP/1.1|\Z)", until_closed(connection).decode(), re.DOTALL)
+    return [f"{status} {body}".strip() for status, body in found]
+
+
+class Pipelined(unittest.TestCase):
+    def setUp(self) -> None:
+        self.server = Server(self)
+        self.client = self.enterContext(socket.create_connection(("127.0.0.1", self.server.port), 10))
+
+    def handled(self, count: int) -> list[str]:
+        """The numbers of the next requests; no further one has come to the handler."""
+        numbers = [self.server.request() for _ in range(count)]
+        self.assertEqual([line for line in self.server.ask("busy") if line.startswith("request")], [])
+        return numbers
+
+    def test_answers_leave_in_the_order_of_the_requests(self) -> None:
+        self.client.sendall(post("/pipelined", "a") + post("/pipelined", "b") + post("/pipelined", "c", "Connection: close"))
+        first, second, third = self.handled(3)
+        self.server.tell(f"answer {third} three", f"answer {second} two", f"answer {first} one")
+        self.assertEqual(answers(self.client), ["200 one", "200 two", "200 three"])
+
+    def test_another_path_waits_for_all_before_it(self) -> None:
+        self.client.sendall(post("/pipelined", "a") * 2 + post("/pipelined/other", "b", "Connection: close"))
+        first, second = self.handled(2)
+        self.server.tell(f"answer {second} two")
+        self.handled(0)
+        self.server.tell(f"answer {first} one")
+        self.server.tell(f"answer {self.server.request()} three")
+        self.assertEqual(answers(self.client), ["200 one", "200 two", "200 three"])
+
+    def test_nothing_follows_unless_the_handler_says_so(self) -> None:
+        self.client.sendall(post("/plain", "a") * 2)
+        self.handled(1)
+
+    def test_refusals_and_interim_answers_keep_their_place(self) -> None:
+        self.client.sendall(post("/pipelined", "a") + post("/pipelined", "b", "X-Refuse: yes"))
+        (first,) = self.handled(1)
+        self.server.tell(f"answer {first} one")
+        self.client.sendall(post("/pipelined", "c") + post("/pipelined", "d", "Expect: 100-continue")[:-1])
+        (third,) = self.handled(1)
+        self.client.sendall(b"d" + b"POST /pipelined HTTP/1.1\r\nbroken\r\n\r\n")
+        (fourth,) = self.handled(1)
+        self.server.tell(f"answer {fourth} four", f"answer {third} three")
+        *good, broken = answers(self.client)
+        self.assertEqual([each for each in good if each != "100"], ["200 one", "403 refused", "200 three", "200 four"])
+        self.assertNotIn("100", good[:3])
+        self.assertTrue(broken.startswith("400 "), broken)
+
+    def test_so_many_wait_at_most(self) -> None:
+        self.client.sendall(post("/pipelined", "a") * 100)
+        first, *_ = self.handled(64)
+        self.server.tell(f"answer {first} one")
+        self.handled(1)
+
+    def test_all_are_told_whose_client_has_gone(self) -> None:
+        self.client.sendall(post("/pipelined", "a") * 3)
+        numbers = self.handled(3)
+        self.client.close()
+        self.assertEqual([self.server.next() for _ in numbers], [f"gone {number}" for number in numbers])
+
+    def test_all_that_were_taken_are_answered_when_the_server_stops(self) -> None:
+        self.client.sendall(post("/pipelined", "a") * 2)
+        first, second = self.handled(2)
+        self.server.tell("stop", f"answer {second} two")
+        self.assertEqual(self.server.number("busy"), 1)
+        self.server.tell(f"answer {first} one")
+        self.assertEqual(answers(self.client), ["200 one", "200 two"])
 
 
 class Streams(unittest.TestCase):
