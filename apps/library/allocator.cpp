@@ -13,4 +13,10 @@ void keep_freed_memory() {
 #endif
 }
 
+void keep_large_freed_blocks() {
+#ifdef __GLIBC__
+  mallopt(M_MMAP_THRESHOLD, 32 << 20);
+#endif
+}
+
 }  // namespace varpulis

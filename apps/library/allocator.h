@@ -7,4 +7,7 @@ namespace varpulis {
 /// when they are freed all the same.
 void keep_freed_memory();
 
+/// The same for blocks of up to 32 MB, for a server that has memory to spare: such are the bodies of requests and answers.
+void keep_large_freed_blocks();
+
 }  // namespace varpulis

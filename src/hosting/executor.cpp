@@ -14,6 +14,7 @@ namespace {
 constexpr std::int64_t modest_share = 4;
 constexpr std::int64_t beyond_allowed = 20 * ns_per_ms, beyond_max = 100 * ns_per_ms;
 constexpr int low_priority = 10;
+constexpr std::int64_t brief_max = 2 * ns_per_ms, barred_factor = 100;
 
 }  // namespace
 
@@ -58,8 +59,31 @@ void Executor::note_use(Group& group, std::int64_t begun, std::int64_t now) cons
 
 void Executor::wake(Task& task) {
   const MutexLock lock(mutex_);
+  note_wake(task);
+}
+
+void Executor::note_wake(Task& task) {
   if (task.state_ == State::running) task.state_ = State::running_and_woken;
   if (task.state_ == State::idle) queue(task);
+}
+
+void Executor::run_here(Task& task) {
+  const std::int64_t begun = clock_.now();
+  Group& group = task.group_;
+  MutexLock lock(mutex_);
+  const bool is_modest =
+      group.ready_.empty() && group.running_ == 0 && group.lane_ == 0 && begun >= group.borrows_from_;
+  if (task.state_ != State::idle || !is_modest) return note_wake(task);
+  set_alarm(task, std::nullopt);
+  task.state_ = State::running;
+  group.used_ = std::max(group.used_, lanes_[group.lane_].least);
+  ++group.running_;
+  lock.unlock();
+  const Task::Next next = task.run_briefly();
+  const std::int64_t ended = clock_.now();
+  lock.lock();
+  if (ended - begun > brief_max) group.borrows_from_ = ended + barred_factor * (ended - begun);
+  end_run(task, next, begun, ended);
 }
 
 void Executor::queue(Task& task) {
@@ -81,16 +105,26 @@ void Executor::set_alarm(Task& task, std::optional<std::int64_t> moment) {
   if (task.alarm_) alarms_.erase({*task.alarm_, &task});
   task.alarm_ = moment;
   if (!moment) return;
-  const auto alarm = alarms_.insert({*moment, &task}).first;
-  if (alarm == alarms_.begin()) lanes_.front().came.notify_one();  // a thread may wait for a later one
+  alarms_.insert({*moment, &task});
+  if (!is_watched(alarms_.begin()->first)) lanes_.front().came.notify_one();
 }
 
-/// Queues what is due, and gives the time until the next alarm.
-std::optional<std::int64_t> Executor::ring_alarms() {
-  if (alarms_.empty()) return std::nullopt;
+bool Executor::is_watched(std::int64_t alarm) const { return !watches_.empty() && *watches_.begin() <= alarm; }
+
+/// Queues what is due.
+void Executor::ring_alarms() {
+  if (alarms_.empty()) return;
   const std::int64_t now = clock_.now();
   while (!alarms_.empty() && alarms_.begin()->first <= now) queue(*alarms_.begin()->second);
-  return alarms_.empty() ? std::nullopt : std::optional(alarms_.begin()->first - now);
+}
+
+/// Until a task may be ready, or the next alarm is due.
+void Executor::wait(std::size_t lane, MutexLock& lock) {
+  std::condition_variable& came = lanes_[lane].came;
+  if (lane != 0 || alarms_.empty()) return came.wait(lock);
+  const auto watch = watches_.insert(alarms_.begin()->first);
+  came.wait_for(lock, std::chrono::nanoseconds(*watch - clock_.now()));
+  watches_.erase(watch);
 }
 
 /// Null: there is none that may run now.
@@ -109,37 +143,41 @@ Executor::Task* Executor::take_next(Lane& lane) {
 }
 
 void Executor::work(std::size_t lane) {
-  std::condition_variable& came = lanes_[lane].came;
   MutexLock lock(mutex_);
   while (!ends_) {
-    const std::optional<std::int64_t> pause = lane == 0 ? ring_alarms() : std::nullopt;
+    if (lane == 0) ring_alarms();
     Task* const task = take_next(lanes_[lane]);
     if (task == nullptr) {
-      if (pause) came.wait_for(lock, std::chrono::nanoseconds(*pause));
-      else came.wait(lock);
+      wait(lane, lock);
       continue;
     }
+    // This thread may have been the one that waited for the next alarm.
+    if (!alarms_.empty() && !is_watched(alarms_.begin()->first)) lanes_.front().came.notify_one();
     lock.unlock();
     const std::int64_t begun = clock_.now();
     const Task::Next next = task->run();
     const std::int64_t ended = clock_.now();
     lock.lock();
-    Group& group = task->group_;
-    change(group, [&] {
-      --group.running_;
-      group.used_ += ended - begun;
-      note_use(group, begun, ended);
-    });
-    if (task->state_ == State::leaving) {
-      task->state_ = State::gone;
-      gone_.notify_all();
-      continue;
-    }
-    const bool is_woken = task->state_ == State::running_and_woken;
-    task->state_ = State::idle;
-    if (is_woken || (next && *next == Task::at_once)) queue(*task);
-    else if (next) set_alarm(*task, next);
+    end_run(*task, next, begun, ended);
   }
+}
+
+void Executor::end_run(Task& task, Task::Next next, std::int64_t begun, std::int64_t ended) {
+  Group& group = task.group_;
+  change(group, [&] {
+    --group.running_;
+    group.used_ += ended - begun;
+    note_use(group, begun, ended);
+  });
+  if (task.state_ == State::leaving) {
+    task.state_ = State::gone;
+    gone_.notify_all();
+    return;
+  }
+  const bool is_woken = task.state_ == State::running_and_woken;
+  task.state_ = State::idle;
+  if (is_woken || (next && *next == Task::at_once)) queue(task);
+  else if (next) set_alarm(task, next);
 }
 
 void Executor::remove(Task& task) {

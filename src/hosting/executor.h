@@ -33,6 +33,7 @@ class Executor {
     std::int64_t beyond_ = 0;    // ns used lately beyond modest_share
     std::int64_t noted_ = 0;     // when
     std::size_t lane_ = 0;
+    std::int64_t borrows_from_ = INT64_MIN;  // not before, its tasks get threads that run_here() lends
   };
   enum class State : std::uint8_t { idle, queued, running, running_and_woken, leaving, gone };
   /// Runs on one thread at a time.
@@ -46,6 +47,8 @@ class Executor {
     static constexpr std::int64_t at_once = INT64_MIN;
     /// Works for some milliseconds at most, so that others get their turn.
     virtual Next run() = 0;
+    /// The same on a thread that has other duties: it waits for nothing, and leaves what may take long to run().
+    virtual Next run_briefly() { return at_once; }
 
    protected:
     virtual ~Task() = default;
@@ -71,6 +74,9 @@ class Executor {
 
   /// The task has something to do. Any thread.
   void wake(Task& task);
+  /// Likewise; if the task is idle it runs on this thread, which saves two threads a wake-up. A group that uses much
+  /// gets no thread that way, and one whose task has kept it for long gets none for a hundred times as long.
+  void run_here(Task& task);
   /// Afterwards the task is not run any more. Not from within the task.
   void remove(Task& task);
 
@@ -82,10 +88,14 @@ class Executor {
   };
 
   void work(std::size_t lane);
+  void wait(std::size_t lane, MutexLock& lock) VARPULIS_REQUIRES(mutex_);
+  void note_wake(Task& task) VARPULIS_REQUIRES(mutex_);
+  void end_run(Task& task, Task::Next next, std::int64_t begun, std::int64_t ended) VARPULIS_REQUIRES(mutex_);
+  [[nodiscard]] bool is_watched(std::int64_t alarm) const VARPULIS_REQUIRES(mutex_);
   void note_use(Group& group, std::int64_t begun, std::int64_t now) const;
   void queue(Task& task) VARPULIS_REQUIRES(mutex_);
   void set_alarm(Task& task, std::optional<std::int64_t> moment) VARPULIS_REQUIRES(mutex_);
-  [[nodiscard]] std::optional<std::int64_t> ring_alarms() VARPULIS_REQUIRES(mutex_);
+  void ring_alarms() VARPULIS_REQUIRES(mutex_);
   [[nodiscard]] Task* take_next(Lane& lane) VARPULIS_REQUIRES(mutex_);
   /// Changes a group, whose place in the order may follow from it.
   template <typename Change>
@@ -98,6 +108,7 @@ class Executor {
   std::array<Lane, 2>
       lanes_;  // the second one is that of the threads behind; changed with mutex_ held, as are groups and tasks
   std::set<std::pair<std::int64_t, Task*>> alarms_ VARPULIS_GUARDED_BY(mutex_);
+  std::multiset<std::int64_t> watches_ VARPULIS_GUARDED_BY(mutex_);  // when waiting threads look at the alarms again
   bool ends_ VARPULIS_GUARDED_BY(mutex_) = false;
   std::vector<std::thread> threads_;
 };

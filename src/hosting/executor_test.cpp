@@ -31,6 +31,7 @@ class Work final : public Executor::Task {
  public:
   Work(Executor::Group& group, std::function<Next()> work) : Task(group), work_(std::move(work)) {}
   Next run() override { return work_(); }
+  Next run_briefly() override { return work_(); }
 
  private:
   std::function<Next()> work_;
@@ -171,6 +172,51 @@ TEST(Executor, does_not_run_what_was_removed) {
   executor.wake(other);
   executor.remove(other);
   EXPECT_EQ(runs, then);
+}
+
+/// Whether the task ran on this thread when it was offered; else it has run on another one by now.
+bool ran_here(Executor& executor, Executor::Group& group, const std::function<void()>& work) {
+  std::promise<std::thread::id> thread;
+  Work task(group, [&] {
+    work();
+    thread.set_value(std::this_thread::get_id());
+    return Executor::Task::Next();
+  });
+  executor.run_here(task);
+  const bool is_here = thread.get_future().get() == std::this_thread::get_id();
+  executor.remove(task);
+  return is_here;
+}
+
+TEST(Executor, lends_no_thread_for_a_while_to_a_group_that_has_kept_one_for_long) {
+  CountingClock clock(ns_per_ms);
+  const auto pass = [&clock](int ms) {
+    for (int i = 0; i < ms; ++i) static_cast<void>(clock.now());
+  };
+  Executor::Group slow, other;
+  Executor executor(clock, {.threads = 1});
+  EXPECT_TRUE(ran_here(executor, slow, [] {}));
+  EXPECT_TRUE(ran_here(executor, slow, [&] { pass(9); }));
+  EXPECT_FALSE(ran_here(executor, slow, [] {}));
+  EXPECT_TRUE(ran_here(executor, other, [] {}));
+  pass(1000);
+  EXPECT_TRUE(ran_here(executor, slow, [] {}));
+}
+
+TEST(Executor, rings_the_alarm_of_a_task_that_has_run_on_a_lent_thread) {
+  CountingClock clock(ns_per_ms / 10);
+  Executor::Group group;
+  Executor executor(clock, {.threads = 1});
+  std::latch runs(2);
+  bool is_first = true;
+  Work task(group, [&] {
+    const bool asks_again = std::exchange(is_first, false);
+    runs.count_down();
+    return asks_again ? Executor::Task::Next(clock.now() + ns_per_ms) : Executor::Task::Next();
+  });
+  executor.run_here(task);
+  runs.wait();
+  executor.remove(task);
 }
 
 }  // namespace

@@ -330,14 +330,16 @@ void LocalWorker::remove(const std::string& id, std::uint32_t number, Done<void>
   });
 }
 
-void LocalWorker::take(std::string_view id, const std::vector<std::string_view>& events, Done<Taken> done) {
+void LocalWorker::take(std::string_view id, const std::vector<std::string_view>& events, Done<Taken> done,
+                       const Lend& lend) {
   Run run = run_of(id);
   if (!run.program) return done(not_here(id));
   if (!run.gate->enter()) return done(paused_error(*run.program));
-  run.program->take(events, [gate = std::move(run.gate), done = std::move(done)](Result<Taken> answer) {
+  auto leave = [gate = std::move(run.gate), done = std::move(done)](Result<Taken> answer) {
     done(std::move(answer));
     gate->leave();
-  });
+  };
+  run.program->take(events, std::move(leave), lend);
 }
 
 void LocalWorker::snapshot(std::string_view id, Done<Snapshot> done) {

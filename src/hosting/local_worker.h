@@ -53,7 +53,8 @@ class LocalWorker final : public Worker {
   void end(const std::string& id, std::function<void()> done) override;
   void remove(const std::string& id, std::uint32_t number, Done<void> done) override;
 
-  void take(std::string_view id, const std::vector<std::string_view>& events, Done<Taken> done) override;
+  void take(std::string_view id, const std::vector<std::string_view>& events, Done<Taken> done,
+            const Lend& lend) override;
   void snapshot(std::string_view id, Done<Snapshot> done) override;
   void restore(std::string_view id, std::string snapshot, Done<std::uint64_t> done) override;
   void numbers(std::string_view id, Done<Numbers> done) override;

@@ -108,10 +108,11 @@ Result<letters::Replayed> LocalWorker::replay_now(const std::string& id, const R
         fates->set(i, {.cause = admitted.error().message()});
         continue;
       }
-      take(id, {*event}, [i, fates](const Result<Taken>& taken) {
+      const auto note = [i, fates](const Result<Taken>& taken) {
         // A bad record counts as accepted: it is among the dead letters once more, with what is wrong with it today.
         fates->set(i, {.is_accepted = taken.ok(), .cause = taken ? std::string() : taken.error().message()});
-      });
+      };
+      take(id, {*event}, note, nullptr);
     }
     return fates->wait(std::max<std::int64_t>(until - clock_.now(), ns_per_s));
   };

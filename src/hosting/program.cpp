@@ -3,57 +3,20 @@
 #include <algorithm>
 #include <cstring>
 
-#include "data/text.h"
 #include "engine/epoch_size.h"
 #include "hosting/crash_watch.h"
+#include "hosting/program_sink.h"
 #include "live/identity.h"
 
 namespace varpulis::hosting {
 namespace {
 
-constexpr std::size_t requests_max = 10'000;
 constexpr std::string_view checkpoints_name = "state";
 constexpr std::int64_t time_slice = 5 * ns_per_ms, claim_interval = 20 * ns_per_ms;
 constexpr std::size_t positions_most = std::size_t{1} << 20U;
 constexpr std::size_t unsafe_bytes_max = std::size_t{1} << 20U;  // on their way through the journal, at which others wait, too
 
 }  // namespace
-
-/// What leaves the engine.
-class Program::Sink final : public engine::OutputSink {
- public:
-  explicit Sink(Program& program) : program_(program) {}
-
-  void output(const data::Rows& rows, std::size_t begin, std::size_t count) override {
-    writer_->write(rows, begin, count, events_.text);
-    program_.meter_.add_outputs(rows, begin, count);
-    events_.count += count;
-  }
-  void print(std::string_view line) override { program_.tell(line); }
-  void log(catalog::LogLevel level, std::string_view stream, std::string_view line) override {
-    program_.tell(fmt::format("[{}] {}: {}", catalog::name(level), stream, line));
-  }
-  void alert_origin(std::uint64_t /*root*/, EventTime time) override { alert_time_ = time; }
-  void alert(std::string_view stream, std::string_view message, std::string_view /*webhook*/) override {
-    Results alert{.kind = Results::Kind::alert, .text = "{\"stream\": "};
-    data::append_json_text(alert.text, stream);
-    alert.text += fmt::format(", \"timestamp\": \"{}\", \"message\": ", format_time(alert_time_));
-    data::append_json_text(alert.text, message);
-    alert.text += "}\n";
-    program_.give(std::move(alert));
-  }
-  void warning(std::string_view stream, std::string_view message) override { program_.tell(fmt::format("{}: {}", stream, message)); }
-  void write(std::size_t /*sink*/, const data::Rows& /*rows*/, std::size_t /*begin*/, std::size_t /*count*/) override {}
-
-  /// What has come out since the last call.
-  [[nodiscard]] Results take() { return std::exchange(events_, Results{.kind = Results::Kind::events, .text = {}, .count = 0}); }
-
- private:
-  Program& program_;
-  std::unique_ptr<codec::OutputWriter> writer_ = codec::make_nested_json_writer();
-  Results events_{.kind = Results::Kind::events, .text = {}, .count = 0};
-  EventTime alert_time_;
-};
 
 Program::Program(Identity who, std::shared_ptr<const plan::Plan> plan, const Surroundings& surroundings)
     : Task(*who.group), who_(std::move(who)), surroundings_(surroundings) {
@@ -63,6 +26,7 @@ Program::Program(Identity who, std::shared_ptr<const plan::Plan> plan, const Sur
 
 void Program::use(std::shared_ptr<const plan::Plan> plan) {
   plan_ = std::move(plan);
+  has_connectors_ = !plan_->sources.empty() || !plan_->sinks.empty() || live::asks_others(*plan_);
   const MutexLock lock(mutex_);
   stream_names_.clear();
   for (const plan::Stage& stage : plan_->stages) stream_names_.push_back(stage.name);
@@ -186,21 +150,6 @@ Result<void> Program::judge(const live::Past& past) {
                            who_.folder));
 }
 
-void Program::take(const std::vector<std::string_view>& events, std::function<void(Result<Taken>)> done) {
-  std::optional<Error> refusal;
-  {
-    const MutexLock lock(mutex_);
-    if (failure_) refusal = *failure_;
-    else if (std::optional<Error> lack = lack_of_room()) refusal = std::move(lack);
-    else if (is_replaced_) refusal = Error(ErrorCode::unavailable, fmt::format("{} is being changed: try again", who_.name));
-    else if (requests_.size() >= requests_max || !instance_->intake()->has_room())
-      refusal = Error(ErrorCode::limit_exceeded,
-                      fmt::format("{} has not kept up with what it got: try again later", who_.name));
-    else return requests_.push_back({.last = instance_->intake()->take(events), .answer = {}, .done = std::move(done)});
-  }
-  done(*refusal);
-}
-
 void Program::when_started(std::function<void(const Result<void>&)> done) {
   between_steps([this, done = std::move(done)] {
     if (state_ == State::running) return done({});
@@ -248,6 +197,10 @@ Program::Next Program::run() {
     const MutexLock lock(mutex_);
     if (is_closing_) return {};
   }
+  return step_or_stop();
+}
+
+Program::Next Program::step_or_stop() {
   if (state_ != State::stopped) {
     const Result<Next> next = step();
     if (next) return *next;
@@ -298,8 +251,9 @@ Result<Program::Next> Program::step() {
   note_time(surroundings_.clock.now() - begun, engine.next_position() - before);
   if (has_gone_on) meter_.add_step(static_cast<double>(surroundings_.clock.now() - begun) / static_cast<double>(ns_per_s));
   // What the journal gives again was counted when it came, and events that were handed over are counted by their route.
-  if (intake.has_started() && intake.guests().in_epoch == 0) brought_ += engine.events() - events_before;
-  give_results(intake.counts().bad_records - bad_before);
+  if (intake.has_started()) brought_ += engine.events() - events_before - guest_events();
+  bad_records_ += intake.counts().bad_records - bad_before;
+  give_results();
   if (!step) return step.error();
   VARPULIS_CHECK(check_limits());
   if (intake.has_started() && state_.exchange(State::running) == State::starting) {
@@ -337,29 +291,6 @@ void Program::note_time(std::int64_t used, std::uint64_t positions) {
   if (used > time_slice && positions > 0) positions_max_ = std::max<std::size_t>(positions * static_cast<std::uint64_t>(time_slice) / static_cast<std::uint64_t>(used), 1);
   else if (positions >= positions_max_ && positions_max_ < positions_most && used < time_slice / 2) positions_max_ *= 2;
   instance_->deployment().set_positions_max(positions_max_);
-}
-
-/// To the requests that wait for them, and to all listeners.
-void Program::give_results(std::uint64_t bad_records) {
-  Results results = sink_->take();
-  events_ = instance_->engine().events();
-  outputs_ += results.count;
-  bad_records_ += bad_records;
-  const live::Intake::Guests& guests = instance_->intake()->guests();
-  std::vector<Request> answered;
-  {
-    const MutexLock lock(mutex_);
-    for (; !requests_.empty(); requests_.pop_front()) {
-      Request& first = requests_.front();
-      const bool was_read = first.last == guests.in_epoch, is_done = first.last <= guests.read;
-      if (was_read) first.answer.results += results.text;
-      if (was_read || is_done) first.answer.bad_records += std::exchange(bad_records, 0);
-      if (!is_done) break;
-      answered.push_back(std::move(first));
-    }
-  }
-  if (results.count > 0) give(std::move(results));
-  for (Request& request : answered) request.done(std::move(request.answer));
 }
 
 void Program::close(std::function<void(Result<void>)> done) {

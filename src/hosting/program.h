@@ -11,11 +11,11 @@
 
 #include "base/mutex.h"
 #include "codec/dead_letter.h"
-#include "codec/writer.h"
 #include "engine/engine.h"
 #include "hosting/allowance.h"
 #include "hosting/disk_room.h"
 #include "hosting/executor.h"
+#include "hosting/lend.h"
 #include "hosting/memory_budget.h"
 #include "hosting/memory_watch.h"
 #include "hosting/results.h"
@@ -68,7 +68,7 @@ struct Identity {
 };
 
 /// Runs when there is something to do, on a thread of the executor. All its functions may be called on any thread.
-class Program final : Executor::Task {
+class Program final : Executor::Task, public std::enable_shared_from_this<Program> {
  public:
   enum class State : std::uint8_t { starting, running, stopped };
 
@@ -81,7 +81,9 @@ class Program final : Executor::Task {
 
   /// Events as JSON objects that name their type. They are safe, and all that they set off at once is out, when `done` is called, on the thread of the
   /// program. Errors: it has stopped, or so much waits already.
-  void take(const std::vector<std::string_view>& events, std::function<void(Result<Taken>)> done);
+  /// With `lend` that may be the caller's thread; it needs a program that is owned by shared pointers.
+  void take(const std::vector<std::string_view>& events, std::function<void(Result<Taken>)> done,
+            const Lend& lend = nullptr);
 
   /// Calls `done` once it has taken up its work, or cannot, on its thread.
   void when_started(std::function<void(const Result<void>&)> done);
@@ -131,6 +133,8 @@ class Program final : Executor::Task {
   [[nodiscard]] std::uint64_t bad_records() const { return bad_records_; }
 
  private:
+  static constexpr std::size_t requests_max = 10'000;
+
   class Sink;
   struct Stored;
   /// A reload that waits for the store.
@@ -169,10 +173,17 @@ class Program final : Executor::Task {
   void abandon_reload();
   void end_change(bool is_committed);
 
+  // program_requests.cpp
+  [[nodiscard]] std::optional<Error> refusal() const VARPULIS_REQUIRES(mutex_);
+  [[nodiscard]] bool is_step_brief() const;
+  Next run_briefly() override;
+  [[nodiscard]] std::uint64_t guest_events() const;
+  void give_results();
+
   Next run() override;
   void do_asked();
+  [[nodiscard]] Next step_or_stop();
   [[nodiscard]] Result<Next> step();
-  void give_results(std::uint64_t bad_records);
   // program_end.cpp
   [[nodiscard]] bool must_answer() const;
   [[nodiscard]] Result<void> save_last();
@@ -193,6 +204,7 @@ class Program final : Executor::Task {
   ResultFeed results_;
   std::atomic<State> state_ = State::starting;
   std::atomic<bool> ends_soon_ = false;
+  std::atomic<bool> awaits_lent_thread_ = false;
   std::atomic<bool> is_held_up_ = false;  // by a sink or a source
   std::atomic<std::uint64_t> events_ = 0, outputs_ = 0, bad_records_ = 0;
 
@@ -212,6 +224,7 @@ class Program final : Executor::Task {
   bool has_claim_for_request_ = false;
   std::int64_t asks_to_save_at_ = INT64_MIN;      // not before
   bool is_resumed_ = false;
+  bool has_connectors_ = false;                                       // or models: its steps may wait for others
   std::vector<std::function<void(const Result<void>&)>> to_be_told_;  // when it has started
   Recovery recovered_;
   std::size_t positions_max_ = 64;        // of an epoch, so that others get their turn

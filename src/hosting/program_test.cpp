@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <fstream>
 #include <future>
+#include <latch>
 
 #include <gtest/gtest.h>
 
@@ -37,11 +38,13 @@ std::shared_ptr<const plan::Plan> plan_of(std::string_view text) {
 /// The machine's own, for threads that wait.
 class SteadyClock final : public Clock {
  public:
-  [[nodiscard]] std::int64_t now() override { return ++ticks_ * 100'000; }
+  explicit SteadyClock(std::int64_t tick = 100'000) : tick_(tick) {}
+  [[nodiscard]] std::int64_t now() override { return ++ticks_ * tick_; }
   [[nodiscard]] std::int64_t date() override { return 1'700'000'000 * ns_per_s + now(); }
   [[nodiscard]] bool wait_until(std::int64_t /*moment*/) override { return true; }
 
  private:
+  const std::int64_t tick_;
   std::atomic<std::int64_t> ticks_ = 0;
 };
 
@@ -89,6 +92,101 @@ TEST(Program, counts_the_bad_records_of_all_pieces) {
   for (int i = 0; i < 9; ++i) texts.push_back(fmt::format(R"({{"event_type": "T", "text": "{}"}})", long_text));
   texts.emplace_back("{");
   EXPECT_TRUE(outcome(*program, {texts.begin(), texts.end()}).ends_with("3 bad"));
+}
+
+/// What listeners and clients get of requests that all wait when the program comes to them.
+std::vector<std::string> heard_of(Program& program, const std::vector<std::vector<std::string_view>>& requests) {
+  const auto values_in = [](std::string_view lines) {
+    std::string values;
+    for (std::size_t at = lines.find("\"v\": "); at != std::string_view::npos; at = lines.find("\"v\": ", at + 1))
+      values += lines[at + 5];
+    return values;
+  };
+  std::vector<std::string> heard;
+  const ResultFeed::Subscription listening = program.results().listen([&](const ResultsPtr& results) {
+    if (results->kind == Results::Kind::events) heard.push_back("given " + values_in(results->text));
+  });
+  std::promise<void> may_begin;
+  std::latch answered(static_cast<std::ptrdiff_t>(requests.size()));
+  program.between_steps([ready = may_begin.get_future().share()] { ready.wait(); });
+  for (const std::vector<std::string_view>& events : requests) {
+    program.take(events, [&](const Result<Taken>& answer) {
+      heard.push_back(fmt::format("answer {}, {} bad", values_in(answer->results), answer->bad_records));
+      answered.count_down();
+    });
+  }
+  may_begin.set_value();
+  answered.wait();
+  return heard;
+}
+
+std::uint64_t steps_of(Program& program) {
+  std::promise<std::uint64_t> steps;
+  program.between_steps([&] { steps.set_value(program.numbers().measured.steps.count()); });
+  return steps.get_future().get();
+}
+
+TEST(Program, tells_apart_what_comes_of_requests_that_share_an_epoch) {
+  SteadyClock clock;
+  const std::unique_ptr<Host> host = Host::open(extensions(), clock, {}).value();
+  const auto plan = plan_of(
+      "stream High = T .where(v > 2) .emit(v: v)\nstream Pairs = U .window(2) .aggregate(v: sum(v)) .emit(v: v)");
+  const std::shared_ptr<Program> program = host->start("owner", "a", "high", 1, plan).value();
+  const std::vector<std::string> heard = heard_of(
+      *program, {{R"({"event_type": "T", "v": 3})", R"({"event_type": "U", "v": 1})", R"({"event_type": "T", "v": 4})"},
+                 {"{"},
+                 {R"({"event_type": "T", "v": 1})"},
+                 {R"({"event_type": "U", "v": 6})", "{", R"({"event_type": "T", "v": 5})", "{"},
+                 {R"({"event_type": "T", "v": 9})"}});
+  const std::vector<std::string> expected = {"given 34", "answer 34, 0 bad", "answer , 1 bad", "answer , 0 bad",
+                                             "given 75", "answer 75, 2 bad", "given 9",        "answer 9, 0 bad"};
+  EXPECT_EQ(heard, expected);
+  EXPECT_EQ(steps_of(*program), 1U);
+}
+
+TEST(Program, answers_with_what_an_event_releases_or_closes_of_earlier_requests) {
+  SteadyClock clock;
+  const std::unique_ptr<Host> host = Host::open(extensions(), clock, {}).value();
+  const auto plan =
+      plan_of("stream Sums = T .watermark(out_of_order: 1h) .window(1h) .aggregate(v: sum(v)) .emit(v: v)");
+  const std::shared_ptr<Program> program = host->start("owner", "a", "sums", 1, plan).value();
+  const std::vector<std::string> heard =
+      heard_of(*program, {{R"({"event_type": "T", "timestamp": "2020-01-01T00:10:00Z", "v": 1})"},
+                          {R"({"event_type": "T", "timestamp": "2020-01-01T01:10:00Z", "v": 5})"},
+                          {R"({"event_type": "T", "timestamp": "2020-01-01T00:20:00Z", "v": 2})"},
+                          {R"({"event_type": "T", "timestamp": "2020-01-01T02:10:00Z", "v": 7})"},
+                          {R"({"event_type": "T", "timestamp": "2020-01-01T02:20:00Z", "v": 1})"}});
+  const std::vector<std::string> expected = {"answer , 0 bad", "answer , 0 bad",  "answer , 0 bad",
+                                             "given 3",        "answer 3, 0 bad", "answer , 0 bad"};
+  EXPECT_EQ(heard, expected);
+}
+
+/// Whether the answer to an event was given on this thread, which the program could borrow.
+bool answers_on_lent_thread(Program& program) {
+  std::promise<std::thread::id> thread;
+  std::function<void(bool)> lent;
+  program.take(
+      {R"({"event_type": "T", "v": 1})"},
+      [&thread](const Result<Taken>& /*answer*/) { thread.set_value(std::this_thread::get_id()); },
+      [&lent](std::function<void(bool)> work) { lent = std::move(work); });
+  lent(true);
+  return thread.get_future().get() == std::this_thread::get_id();
+}
+
+TEST(Program, borrows_a_thread_only_for_steps_that_wait_for_nothing) {
+  SteadyClock clock(1);
+  const TestFolder folder;
+  const std::unique_ptr<Host> host = Host::open(extensions(), clock, {}).value();
+  const std::string writing =
+      fmt::format("connector Out = file(path: \"{}\")\nstream All = T .to(Out)", folder / "out.jsonl");
+  const std::shared_ptr<Program> plain = host->start("one", "a", "plain", 1, plan_of(counts)).value(),
+                                 writes = host->start("other", "b", "writes", 2, plan_of(writing)).value();
+  // A program is not idle until the thread that started it has let go of it.
+  while (!answers_on_lent_thread(*plain)) std::this_thread::sleep_for(std::chrono::milliseconds(1));
+  for (int i = 0; i < 20; ++i) {
+    EXPECT_FALSE(answers_on_lent_thread(*writes));
+    std::this_thread::sleep_for(std::chrono::milliseconds(1));
+  }
 }
 
 TEST(Program, lets_others_have_their_turn_before_it_has_done_all) {

@@ -1,5 +1,8 @@
 #include "hosting/results.h"
 
+#include <array>
+#include <cstring>
+
 namespace varpulis::hosting {
 
 ResultFeed::Subscription ResultFeed::listen(Listener listener) {
@@ -20,16 +23,25 @@ void ResultFeed::give(const ResultsPtr& results) {
   // Only the last ones are looked at, however many came together.
   std::string_view rest = results->text;
   if (rest.ends_with('\n')) rest.remove_suffix(1);
-  std::deque<std::string> lines;
-  for (bool is_first = false; !is_first && lines.size() < lines_kept_max;) {
-    const std::size_t begin = rest.rfind('\n');
-    is_first = begin == std::string_view::npos;
+  std::array<std::string_view, lines_kept_max> lines;  // the newest first
+  std::size_t count = 0;
+  for (bool is_first = false; !is_first && count < lines_kept_max;) {
+    const void* const found = ::memrchr(rest.data(), '\n', rest.size());  // rfind() goes byte by byte
+    is_first = found == nullptr;
+    const std::size_t begin = is_first ? 0 : static_cast<std::size_t>(static_cast<const char*>(found) - rest.data());
     const std::string_view line = is_first ? rest : rest.substr(begin + 1);
-    if (line.size() <= line_bytes_max) lines.emplace_front(line);
+    if (line.size() <= line_bytes_max) lines[count++] = line;
     if (!is_first) rest = rest.substr(0, begin);
   }
-  kept.insert(kept.end(), std::make_move_iterator(lines.begin()), std::make_move_iterator(lines.end()));
-  while (kept.size() > lines_kept_max) kept.pop_front();
+  while (count > 0) {
+    std::string line;
+    if (kept.size() == lines_kept_max) {
+      line = std::move(kept.front());  // for its memory
+      kept.pop_front();
+    }
+    line = lines[--count];
+    kept.push_back(std::move(line));
+  }
 }
 
 std::deque<std::string> ResultFeed::last(Results::Kind kind) const {

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "hosting/lend.h"
 #include "hosting/results.h"
 #include "hosting/worker_values.h"
 #include "letters/letters.h"
@@ -62,8 +63,9 @@ class Worker {
   // A program that runs.
 
   /// Events as JSON objects that name their type; the texts are needed only during the call. With the answer they are
-  /// safe, and all that they set off at once is out. Further errors: so much waits already.
-  virtual void take(std::string_view id, const std::vector<std::string_view>& events, Done<Taken> done) = 0;
+  /// safe, and all that they set off at once is out. Further errors: so much waits already. `lend` may be null.
+  virtual void take(std::string_view id, const std::vector<std::string_view>& events, Done<Taken> done,
+                    const Lend& lend) = 0;
   virtual void snapshot(std::string_view id, Done<Snapshot> done) = 0;
   /// The state becomes that one; streams that it does not know begin anew. Gives the events that it has seen.
   virtual void restore(std::string_view id, std::string snapshot, Done<std::uint64_t> done) = 0;

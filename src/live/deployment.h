@@ -83,6 +83,10 @@ class Deployment {
   void wait_for_room();
   /// Saves a checkpoint now, and waits until it is there. False: not yet, for the outlets are not secure; nothing was saved.
   [[nodiscard]] Result<bool> save(codec::EventReader& reader);
+  /// Whether a step until then, as Clock::now(), may wait for the disk because of a checkpoint.
+  [[nodiscard]] bool may_save_until(std::int64_t moment, const codec::EventReader& reader) const {
+    return keeps_state() && (saving_ || moment >= next_checkpoint_ || reader.needs_checkpoint());
+  }
   /// No epoch has more positions, whatever Options::epoch_size says.
   void set_positions_max(std::size_t positions) { positions_max_ = positions; }
   /// After the last step. `ends_input`: nothing will ever follow, so what is open is closed; else it stays open in the checkpoint.

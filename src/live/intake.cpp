@@ -26,6 +26,7 @@ class Intake::Port final : public catalog::SourcePort {
   [[nodiscard]] bool take(std::span<const catalog::SourceMessage> messages, const catalog::SourcePlace& place) override {
     static_cast<void>(add(messages, place));
     const MutexLock lock(intake_.mutex_);
+    intake_.came();
     const bool has_room = intake_.waiting_bytes_ < intake_.options_.waiting_bytes_max;
     intake_.origins_[origin_]->has_paused = !has_room;
     return has_room;
@@ -42,7 +43,6 @@ class Intake::Port final : public catalog::SourcePort {
     statistics.last_message = MessageBatchView::of(batch.kind, batch.bytes).arrival;
     intake_.waiting_bytes_ += batch.bytes.size();
     intake_.waiting_.push_back(std::move(batch));
-    intake_.came();
     return last;
   }
   void end(std::optional<Error> cause) override {
@@ -221,16 +221,13 @@ Result<bool> Intake::read(data::EpochBuilder& builder, std::size_t positions_max
   VARPULIS_CHECK(begin());
   const std::size_t before = builder.positions();
   bool was_alone = false;
-  guests_.in_epoch = 0;
+  guests_.parts.clear();
   // While it goes to the disk, what has come there is read.
   if (has_started_) VARPULIS_CHECK(take_waiting());
   while (builder.positions() < positions_max && !builder.full()) {
     const bool is_alone = is_taken_alone(lines_.empty() ? number_ + 1 : lines_.front().number);
     if (builder.positions() > before && (is_alone || was_alone)) break;
     was_alone = is_alone;
-    const std::uint64_t guest = lines_.empty() ? guests_.in_epoch : lines_.front().guest;
-    if (builder.positions() > before && guest != guests_.in_epoch) break;
-    guests_.in_epoch = guest;
     if (!lines_.empty()) {
       VARPULIS_CHECK(decode(builder, positions_max));
       continue;
@@ -301,18 +298,18 @@ Result<bool> Intake::replay(data::EpochBuilder& builder) {
 }
 
 std::uint64_t Intake::take(std::span<const std::string_view> events) {
-  std::vector<catalog::SourceMessage> messages;
-  messages.reserve(events.size());
-  for (const std::string_view event : events) messages.push_back({.payload = event, .topic = {}});
   // In pieces, since all programs share the journal: a large one would hold up what others wait for.
+  std::vector<catalog::SourceMessage> piece;
   std::uint64_t last = 0;
-  std::span<const catalog::SourceMessage> rest(messages);
   do {
-    std::size_t count = 0, bytes = 0;
-    while (count < rest.size() && (count == 0 || bytes + rest[count].payload.size() <= guest_bytes_max)) bytes += rest[count++].payload.size();
-    last = origins_.back()->port->add(rest.first(count), {}, rest.size() - count);
-    rest = rest.subspan(count);
-  } while (!rest.empty());
+    piece.clear();
+    for (std::size_t bytes = 0; !events.empty(); events = events.subspan(1)) {
+      if ((bytes += events.front().size()) > guest_bytes_max && !piece.empty()) break;
+      piece.push_back({.payload = events.front(), .topic = {}});
+    }
+    last = origins_.back()->port->add(piece, {}, events.size());
+  } while (!events.empty());
+  came_.notify_one();
   return last;
 }
 
@@ -345,6 +342,13 @@ void Intake::note_taking(const JournalRecord& record, bool is_alone) {
   taking_.is_alone = is_alone;
 }
 
+void Intake::note_guests(const Guests::Part& part) {
+  Guests::Part* const last = guests_.parts.empty() ? nullptr : &guests_.parts.back();
+  if (last == nullptr || last->call != part.call || last->end != part.begin) return guests_.parts.push_back(part);
+  last->end = part.end;
+  last->bad_records += part.bad_records;
+}
+
 Result<void> Intake::decode(data::EpochBuilder& builder, std::size_t positions_max) {
   Lines& lines = lines_.front();
   Type& type = *lines.type;
@@ -360,6 +364,7 @@ Result<void> Intake::decode(data::EpochBuilder& builder, std::size_t positions_m
   note_taking(record, is_alone);
   std::size_t used = text.size();
   const std::uint64_t bad_before = type.faults.counts.bad_records;
+  const std::size_t positions_before = builder.positions();
   if (is_alone && is_left_out(record)) {
     leave_out(type, text);
   } else {
@@ -377,7 +382,11 @@ Result<void> Intake::decode(data::EpochBuilder& builder, std::size_t positions_m
       return *type.faults.stop();
     }
   }
-  if (lines.origin != nullptr) lines.origin->statistics.bad_records += type.faults.counts.bad_records - bad_before;
+  const std::uint64_t bad_records = type.faults.counts.bad_records - bad_before;
+  if (lines.origin != nullptr) lines.origin->statistics.bad_records += bad_records;
+  if (lines.guest > 0)
+    note_guests(
+        {.call = lines.guest, .begin = positions_before, .end = builder.positions(), .bad_records = bad_records});
   if (is_by_line && used == text.size()) --next_record_.left;
   lines.text.remove_prefix(used);
   if (!lines.text.empty()) return {};

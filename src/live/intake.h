@@ -87,17 +87,25 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
     return options_.journal != nullptr && options_.journal->needs_room();
   }
 
-  /// Events that the driver hands over itself, with Options::takes_guests: JSON objects that name their type. No epoch holds others with them, so
-  /// that what comes of them can be told. Any thread. Gives the number of the last one.
+  /// Events that the driver hands over itself, with Options::takes_guests: JSON objects that name their type. Any
+  /// thread. Options::wake is not called: the driver knows. Gives the number of the last one.
   [[nodiscard]] std::uint64_t take(std::span<const std::string_view> events);
   /// False: so many wait already that no more should come. Any thread.
   [[nodiscard]] bool has_room();
   /// What became of them.
   struct Guests {
-    std::uint64_t read = 0;      // up to this number
-    std::uint64_t in_epoch = 0;  // the last number of the call whose events the last read() gave; 0: it gave others
+    /// What the last read() has read of one call of take().
+    struct Part {
+      std::uint64_t call = 0;          // the number that it gave
+      std::size_t begin = 0, end = 0;  // positions in the epoch
+      std::uint64_t bad_records = 0;
+    };
+    std::uint64_t read = 0;   // up to this number
+    std::vector<Part> parts;  // in their order
   };
   [[nodiscard]] const Guests& guests() const { return guests_; }
+  /// For a driver that has dealt with them, and whose next step may do without read().
+  void forget_guest_parts() { guests_.parts.clear(); }
 
   /// The run ends its input here: for the recording.
   [[nodiscard]] Result<void> note_end();
@@ -250,6 +258,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   void leave_out(Type& type, std::string_view line) const;
   [[nodiscard]] std::size_t read_lines(Type& type, const Lines& lines, std::string_view text, data::EpochBuilder& builder, std::size_t positions_max) const;
   [[nodiscard]] std::uint64_t records_left(std::uint64_t entry) const;
+  void note_guests(const Guests::Part& part);
   void note_taking(const JournalRecord& record, bool is_alone);
 
   Clock& clock_;

@@ -63,7 +63,8 @@ net::HttpAnswer refusal(int status, std::string_view code, std::string_view mess
 }
 
 void Call::answer(int status, std::string json, std::string_view further_headers) const {
-  client->answer(*this, {.status = status, .body = std::move(json), .headers = fmt::format("{}{}", headers, further_headers)});
+  client->answer(*this,
+                 {.status = status, .body = std::move(json), .headers = std::string(headers).append(further_headers)});
 }
 
 void Call::refuse(int status, std::string_view code, std::string_view message, std::string_view further_headers) const {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "hosting/lend.h"
 #include "net/http_server.h"
 #include "server/request_reports.h"
 #include "tenancy/audit_entry.h"
@@ -31,6 +32,8 @@ class Client {
   virtual void end(std::uint64_t number) = 0;
   /// The request becomes a WebSocket. `heard` is called for each message and `gone` at the end, both on the network thread. send() is one message.
   virtual void open_socket(const Call& call, std::string headers, std::function<void(std::string_view text)> heard, std::function<void()> gone) = 0;
+  /// What lends the calling thread to a program; null: this is not the network thread.
+  [[nodiscard]] virtual hosting::Lend lend() = 0;
   /// Ends what goes on for callers whose keys do not count any more.
   virtual void end_outdated() = 0;
 
@@ -44,7 +47,7 @@ struct Call {
   const Route* route = nullptr;
   std::vector<std::string> parameters;                      // of the path
   std::map<std::string, std::string, std::less<>> query;
-  std::string body;
+  mutable std::string body;  // the handler may work in it
   std::string peer, request_id;
   std::string cookies, query_text;  // as they were sent
   std::string headers;     // of the answer, whatever it is

@@ -1,5 +1,6 @@
 #pragma once
-// Events as clients of the API write them, and results as they read them.
+// Events as clients of the API write them.
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -8,18 +9,18 @@
 
 namespace varpulis::server {
 
-/// The event of a request, `{"event_type": "T", "fields": {...}}` or with its fields beside the type, as programs take it.
-[[nodiscard]] Result<std::string> event_of_body(std::string& body);
-
-/// Those of `{"events": [...]}`.
+/// Events as programs take them.
 struct EventList {
-  std::vector<std::string> events;
-  std::vector<std::string> errors;  // of those that are none: `event 3: ...`
+  std::vector<std::string_view> events;  // in the body, or in `rewritten`
+  std::vector<std::string> errors;       // of those that are none: `event 3: ...`
+  std::unique_ptr<char[]> rewritten;
 };
-[[nodiscard]] Result<EventList> events_of_body(std::string& body);
 
-/// `results` are lines `{"event_type", "timestamp", "data"}`. The same as a list of objects that have the fields twice, in `fields` and beside the
-/// type: clients expect one or the other.
-[[nodiscard]] std::string output_events(std::string_view results);
+/// The event of a request, `{"event_type": "T", "fields": {...}}` or with its fields beside the type. The body is
+/// changed, and outlives the list.
+[[nodiscard]] Result<EventList> event_of_body(std::string& body);
+
+/// Those of `{"events": [...]}`, likewise. Without `fast_paths` each is parsed, however much it is like the one before.
+[[nodiscard]] Result<EventList> events_of_body(std::string& body, bool fast_paths = true);
 
 }  // namespace varpulis::server

@@ -98,7 +98,8 @@ class FarWorker final : public hosting::Worker {
   void remove(const std::string& /*id*/, std::uint32_t /*number*/, Done<void> done) override {
     become("removed", std::nullopt, [done] { done({}); });
   }
-  void take(std::string_view /*id*/, const std::vector<std::string_view>& events, Done<hosting::Taken> done) override {
+  void take(std::string_view /*id*/, const std::vector<std::string_view>& events, Done<hosting::Taken> done,
+            const hosting::Lend& /*lend*/) override {
     line_.add([this, count = events.size(), done] {
       const std::string result = fmt::format(
           R"({{"event_type": "Count", "timestamp": "2026-03-02T09:00:00Z", "data": {{"n": {}}}}})", events_ += count);
@@ -165,6 +166,7 @@ class OneAnswer final : public Client {
   void end(std::uint64_t /*number*/) override {}
   void open_socket(const Call& /*call*/, std::string /*headers*/, std::function<void(std::string_view)> /*heard*/,
                    std::function<void()> /*gone*/) override {}
+  hosting::Lend lend() override { return nullptr; }
   void end_outdated() override {}
 
   std::promise<std::string> text;

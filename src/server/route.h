@@ -17,7 +17,8 @@ struct Route {
     either,         // one of the two
   };
   /// `quick` handlers must not wait for anything: they are called on the network thread, unless there is a large body to be read.
-  enum class Pace : std::uint8_t { quick, slow };
+  /// `pipelined` ones are quick, and also called while earlier requests of the connection wait for their answers.
+  enum class Pace : std::uint8_t { quick, pipelined, slow };
   static constexpr std::size_t quick_body = std::size_t{64} << 10U;
   static constexpr std::size_t small_body = std::size_t{1} << 20U, large_body = std::size_t{16} << 20U, state_body = std::size_t{256} << 20U;
 

@@ -119,13 +119,17 @@ std::string Server::client_of(const net::HttpRequest& request) const {
   return client_address(request.peer, request.headers.all("X-Forwarded-For"), options_.settings.proxies);
 }
 
-FoundRoute Server::find(const net::HttpRequest& request) const {
+const FoundRoute& Server::find(const net::HttpRequest& request) {
+  if (request.method == last_route_.method && request.path == last_route_.path) return last_route_.found;
+  last_route_.method = request.method;
+  last_route_.path = request.path;
   FoundRoute found = find_route(request.method, request.path);
-  return options_.has_probes_alone && !(found.route != nullptr && is_probe(*found.route)) ? FoundRoute() : found;
+  const bool is_hidden = options_.has_probes_alone && (found.route == nullptr || !is_probe(*found.route));
+  return last_route_.found = is_hidden ? FoundRoute() : std::move(found);
 }
 
 std::optional<net::HttpAnswer> Server::check(const net::HttpRequest& request) {
-  const FoundRoute found = find(request);
+  const FoundRoute& found = find(request);
   const std::string peer = client_of(request);
   std::optional<net::HttpAnswer> refused = refuse(request, found, peer);
   if (refused) report_refusal(&request, peer, found.route == nullptr ? std::string_view() : found.route->path, *refused);
@@ -133,7 +137,7 @@ std::optional<net::HttpAnswer> Server::check(const net::HttpRequest& request) {
 }
 
 std::size_t Server::body_bytes_max(const net::HttpRequest& request) {
-  const FoundRoute found = find(request);
+  const FoundRoute& found = find(request);
   return found.route == nullptr ? 0 : std::min<std::uint64_t>(found.route->body_bytes_max, std::max<std::uint64_t>(options_.connections.body_bytes, Route::small_body));
 }
 
@@ -142,7 +146,7 @@ void Server::refusing(const net::HttpRequest* request, std::string_view peer, ne
   const Result<std::string> why = body ? body->text("error") : Result<std::string>(body.error());
   answer.body = refusal_text(net::refusal_code(answer.status), why ? std::string_view(*why) : std::string_view(), {});
   if (request == nullptr) return report_refusal(nullptr, peer, {}, answer);
-  const FoundRoute found = find(*request);
+  const FoundRoute& found = find(*request);
   report_refusal(request, client_of(*request), found.route == nullptr ? std::string_view() : found.route->path, answer);
 }
 
@@ -208,12 +212,12 @@ void Server::handle(std::uint64_t number, net::HttpRequest&& request) {
   const auto call = std::make_shared<Call>();
   call->client = this;
   call->number = number;
-  FoundRoute found = find(request);
+  const FoundRoute& found = find(request);
   call->route = found.route;
-  call->parameters = std::move(found.parameters);
+  call->parameters = found.parameters;
   call->peer = client_of(request);
   // The key may have been revoked since the headers came.
-  if (std::optional<net::HttpAnswer> refused = turn_away({.route = found.route, .parameters = call->parameters, .allowed = {}}, request, *call)) {
+  if (std::optional<net::HttpAnswer> refused = turn_away(found, request, *call)) {
     report_refusal(&request, call->peer, found.route->path, *refused);
     return http_->answer(number, *refused);
   }
@@ -234,8 +238,11 @@ void Server::handle(std::uint64_t number, net::HttpRequest&& request) {
   if (call->is_upgrade && services_.sockets >= options_.settings.sockets_max) {
     return call->refuse(503, "unavailable", fmt::format("too many WebSocket connections: {} are allowed", options_.settings.sockets_max), "Retry-After: 5\r\n");
   }
-  const bool is_quick = found.route->pace == Route::Pace::quick;
-  if (is_quick && call->body.size() <= Route::quick_body) return found.route->handle(services_, call);
+  const bool is_quick = found.route->pace != Route::Pace::slow;
+  if (is_quick && call->body.size() <= Route::quick_body) {
+    if (found.route->pace == Route::Pace::pipelined) http_->read_on(number);
+    return found.route->handle(services_, call);
+  }
   const bool is_taken = services_.work.try_add(call->caller.tenant.empty() ? call->peer : call->caller.tenant, [this, call, is_quick] {
     const Result<void> checked = is_quick ? Result<void>() : check_body(*call);
     if (!checked) return call->refuse(checked.error());
@@ -270,7 +277,7 @@ void Server::message(std::uint64_t number, std::string_view text) {
 void Server::open_socket(const Call& call, std::string headers, std::function<void(std::string_view text)> heard, std::function<void()> gone) {
   {
     const MutexLock lock(mutex_);
-    streams_[call.number] = {.caller = call.caller, .queued = 0, .gone = std::move(gone), .heard = std::move(heard)};
+    streams_[call.number] = {.caller = call.caller, .gone = std::move(gone), .heard = std::move(heard)};
   }
   ++services_.sockets;
   report(call, 101);
@@ -294,15 +301,20 @@ void Server::answer(const Call& call, net::HttpAnswer answer) {
 }
 
 void Server::send_answer(std::uint64_t number, net::HttpAnswer answer) {
-  if (loop_.is_here()) return http_->answer(number, answer);
-  loop_.post([this, number, answer = std::move(answer)] { http_->answer(number, answer); });
+  if (loop_.is_here()) return http_->answer(number, std::move(answer));
+  loop_.post([this, number, answer = std::move(answer)]() mutable { http_->answer(number, std::move(answer)); });
+}
+
+hosting::Lend Server::lend() {
+  if (!loop_.is_here()) return nullptr;
+  return [this](net::Loop::Borrower borrower) { loop_.lend(std::move(borrower)); };
 }
 
 void Server::begin(const Call& call, net::HttpAnswer head, std::function<void()> gone) {
   report(call, head.status);
   {
     const MutexLock lock(mutex_);
-    streams_[call.number] = {.caller = call.caller, .queued = 0, .gone = std::move(gone)};
+    streams_[call.number] = {.caller = call.caller, .gone = std::move(gone)};
   }
   loop_.post([this, number = call.number, head = std::move(head)] { http_->begin(number, head); });
 }
@@ -310,23 +322,38 @@ void Server::begin(const Call& call, net::HttpAnswer head, std::function<void()>
 bool Server::send(std::uint64_t number, std::string bytes) {
   {
     const MutexLock lock(mutex_);
-    const auto stream = streams_.find(number);
-    if (stream == streams_.end() || stream->second.queued > stream_bytes_max) return false;
-    stream->second.queued += bytes.size();
+    const auto found = streams_.find(number);
+    if (found == streams_.end()) return false;
+    Stream& stream = found->second;
+    if (stream.waiting_bytes + stream.unsent > stream_bytes_max) return false;
+    stream.waiting_bytes += bytes.size();
+    stream.waiting.push_back(std::move(bytes));
+    if (stream.waiting.size() > 1) return true;  // it goes with the first one
   }
-  loop_.post([this, number, bytes = std::move(bytes)] {
-    const bool is_socket = [&] {
-      const MutexLock lock(mutex_);
-      const auto stream = streams_.find(number);
-      return stream != streams_.end() && stream->second.heard;
-    }();
-    if (is_socket) http_->send_message(number, bytes);
-    else http_->send(number, bytes);
-    const MutexLock lock(mutex_);
-    const auto stream = streams_.find(number);
-    if (stream != streams_.end()) stream->second.queued = http_->unsent(number);
-  });
+  loop_.post([this, number] { send_waiting(number); });
   return true;
+}
+
+void Server::send_waiting(std::uint64_t number) {
+  std::vector<std::string> waiting;
+  bool is_socket = false;
+  {
+    const MutexLock lock(mutex_);
+    const auto found = streams_.find(number);
+    if (found == streams_.end()) return;
+    waiting.swap(found->second.waiting);
+    found->second.unsent += std::exchange(found->second.waiting_bytes, 0);
+    is_socket = found->second.heard != nullptr;
+  }
+  if (is_socket) http_->send_messages(number, waiting);
+  else http_->send(number, fmt::format("{}", fmt::join(waiting, "")));
+  drained(number);
+}
+
+void Server::drained(std::uint64_t number) {
+  const MutexLock lock(mutex_);
+  if (const auto stream = streams_.find(number); stream != streams_.end())
+    stream->second.unsent = http_->unsent(number);
 }
 
 void Server::end(std::uint64_t number) { end(number, 1001, "the server stops"); }

@@ -53,7 +53,9 @@ class Server final : net::HttpHandler, Client {
   /// An answer that goes on.
   struct Stream {
     tenancy::Caller caller;
-    std::size_t queued = 0;  // bytes that the client has not taken
+    std::vector<std::string> waiting = {};  // for the network thread
+    std::size_t waiting_bytes = 0;
+    std::size_t unsent = 0;  // bytes that the connection has, and the client has not taken
     std::function<void()> gone;
     std::function<void(std::string_view text)> heard = nullptr;  // of a WebSocket
   };
@@ -68,7 +70,8 @@ class Server final : net::HttpHandler, Client {
   [[nodiscard]] std::optional<net::HttpAnswer> take_seat(const net::HttpRequest& request, const Route& route, const Call& call);
   void made_room(std::size_t connections) override { services_.connections.closed += connections; }
   [[nodiscard]] std::string client_of(const net::HttpRequest& request) const;
-  [[nodiscard]] FoundRoute find(const net::HttpRequest& request) const;
+  /// Valid until the next call.
+  [[nodiscard]] const FoundRoute& find(const net::HttpRequest& request);
   [[nodiscard]] std::size_t body_bytes_max(const net::HttpRequest& request) override;
   void refusing(const net::HttpRequest* request, std::string_view peer, net::HttpAnswer& answer) override;
   /// The log and metrics have it, and the answer the name of the request.
@@ -76,6 +79,8 @@ class Server final : net::HttpHandler, Client {
   [[nodiscard]] std::optional<net::HttpAnswer> check_page(const net::HttpRequest& request) const;
   void handle(std::uint64_t number, net::HttpRequest&& request) override;
   void gone(std::uint64_t number) override;
+  void send_waiting(std::uint64_t number);
+  void drained(std::uint64_t number) override;
   void message(std::uint64_t number, std::string_view text) override;
   /// Fills in the caller as far as known, even if refused.
   [[nodiscard]] std::optional<net::HttpAnswer> authorize(const Route& route, const net::HttpRequest& request, Call& call) const;
@@ -88,6 +93,7 @@ class Server final : net::HttpHandler, Client {
   void send_answer(std::uint64_t number, net::HttpAnswer answer);
   void begin(const Call& call, net::HttpAnswer head, std::function<void()> gone) override;
   [[nodiscard]] bool send(std::uint64_t number, std::string bytes) override;
+  [[nodiscard]] hosting::Lend lend() override;
   void end(std::uint64_t number) override;
   void end(std::uint64_t number, std::uint16_t code, std::string_view why);
   void open_socket(const Call& call, std::string headers, std::function<void(std::string_view text)> heard, std::function<void()> gone) override;
@@ -97,6 +103,11 @@ class Server final : net::HttpHandler, Client {
   Options options_;
   RequestLimits limits_;  // of the network thread, as are the settings
   ConnectionShares shares_;  // likewise; outlives the connections
+  /// A request is looked up several times, and the next one is often like it. Likewise of the network thread.
+  struct {
+    std::string method, path;
+    FoundRoute found;
+  } last_route_;
   Mutex mutex_;
   std::unordered_map<std::uint64_t, Stream> streams_ VARPULIS_GUARDED_BY(mutex_);
   std::unique_ptr<net::HttpServer> http_;

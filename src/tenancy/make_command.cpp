@@ -7,9 +7,11 @@ namespace {
 
 void append_hexadecimal(std::string& to, std::span<const std::uint8_t> bytes) {
   constexpr std::string_view digits = "0123456789abcdef";
+  std::size_t at = to.size();
+  to.resize(at + 2 * bytes.size());
   for (const std::uint8_t byte : bytes) {
-    to += digits[byte >> 4U];
-    to += digits[byte & 0xfU];
+    to[at++] = digits[byte >> 4U];
+    to[at++] = digits[byte & 0xfU];
   }
 }
 

@@ -12,6 +12,7 @@
 #include "apps/varpulis/server/server_sign_in.h"
 #include "apps/varpulis/server/trial.h"
 #include "hosting/crash_watch.h"
+#include "library/allocator.h"
 #include "net/egress.h"
 #include "net/listener.h"
 
@@ -143,6 +144,8 @@ Result<void> ServerRun::open() {
   const std::string folder = invocation_.has("state-dir") ? invocation_.text("state-dir") : std::string();
   tenant_files_.emplace(folder);
   compiler_.emplace(session_.catalog, *tenant_files_, permissions);
+  const hosting::MemoryLimits memory = memory_limits_of(invocation_);
+  if (constexpr std::uint64_t plenty = std::uint64_t{4} << 30U; memory.server >= plenty) keep_large_freed_blocks();
   VARPULIS_TRY(
       host_,
       hosting::Host::open(
@@ -150,7 +153,7 @@ Result<void> ServerRun::open() {
           {.folder = folder,
            .threads = std::thread::hardware_concurrency(),
            .checkpoint_interval = invocation_.duration_ns("checkpoint-interval"),
-           .memory = memory_limits_of(invocation_),
+           .memory = memory,
            .tenant_of = [](const std::string& tenant) { return std::string(tenancy::family_of(tenant)); },
            .stopped = [this](const std::string& id, const Error& cause) { tell_stop(id, cause); },
            .allow = [this](const std::string& tenant, std::uint64_t events) { return quotas_->allow(tenant, events); },

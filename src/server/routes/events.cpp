@@ -1,6 +1,7 @@
 // Events that clients send, and what comes of them.
 #include "server/event_json.h"
 #include "server/json_text.h"
+#include "server/output_events.h"
 #include "server/routes/handlers.h"
 #include "server/services.h"
 
@@ -11,6 +12,17 @@ void refuse_absent(const Call& call, const tenancy::Program& program) {
   call.refuse(503, "unavailable",
               fmt::format("{} does not run{}{}", program.name, program.reason.empty() ? "" : ": ", program.reason),
               "Retry-After: 1\r\n");
+}
+
+/// The answer with the member `output_events` behind those of `before`, and open for more. Results are written into it
+/// once, however many they are.
+std::string open_answer(std::string_view before, std::string_view results) {
+  constexpr std::size_t other_bytes_max = 128;
+  std::string text;
+  text.reserve(before.size() + 2 * results.size() + other_bytes_max);
+  text.append(before).append(R"(, "output_events": )");
+  append_output_events(text, results);
+  return text;
 }
 
 }  // namespace
@@ -28,47 +40,45 @@ std::shared_ptr<const tenancy::Program> running_program(Services& services, cons
 void take_event(Services& services, const CallPtr& call) {
   const auto running = running_program(services, *call);
   if (!running) return;
-  std::string body = call->body;
-  const Result<std::string> event = event_of_body(body);
-  if (!event) return call->refuse(event.error());
-  const std::optional<std::string> headers = services.quotas.take(*call, 1);
+  std::string body = std::move(call->body);
+  const Result<EventList> list = event_of_body(body);
+  if (!list) return call->refuse(list.error());
+  std::optional<std::string> headers = services.quotas.take(*call, 1);
   if (!headers) return;
-  services.worker.take(
-      running->id, {*event}, [call, running, headers = *headers](const Result<hosting::Taken>& answer) {
-        if (!answer) return refuse_for(*call, *running, answer.error());
-        if (answer->bad_records > 0)
-          return call->refuse(400, "invalid_request",
-                              "the event could not be read: it is among the dead letters of the pipeline");
-        call->answer(
-            200, JsonObject().set("accepted", true).set_json("output_events", output_events(answer->results)).text(),
-            headers);
-      });
+  auto finish = [call, running, headers = std::move(*headers)](const Result<hosting::Taken>& answer) {
+    if (!answer) return refuse_for(*call, *running, answer.error());
+    if (answer->bad_records > 0)
+      return call->refuse(400, "invalid_request",
+                          "the event could not be read: it is among the dead letters of the pipeline");
+    call->answer(200, open_answer(R"({"accepted": true)", answer->results) + '}', headers);
+  };
+  services.worker.take(running->id, list->events, std::move(finish), call->client->lend());
 }
 
 void take_events(Services& services, const CallPtr& call) {
   const auto running = running_program(services, *call);
   if (!running) return;
-  std::string body = call->body;
+  std::string body = std::move(call->body);
   const std::int64_t begun = services.clock.now();
-  const Result<EventList> list = events_of_body(body);
+  Result<EventList> list = events_of_body(body);
   if (!list) return call->refuse(list.error());
-  const std::optional<std::string> headers = services.quotas.take(*call, list->events.size());
+  std::optional<std::string> headers = services.quotas.take(*call, list->events.size());
   if (!headers) return;
-  const auto finish = [call, &clock = services.clock, begun, taken = list->events.size(), errors = list->errors,
-                       headers = *headers](const hosting::Taken& answer) {
+  auto finish = [call, running, &clock = services.clock, begun, taken = list->events.size(),
+                 errors = std::move(list->errors),
+                 headers = std::move(*headers)](const Result<hosting::Taken>& answer) {
+    if (!answer) return refuse_for(*call, *running, answer.error());
     JsonList causes;
     for (const std::string& error : errors) causes.add(error);
-    JsonObject text;
-    text.set("accepted", taken - answer.bad_records).set("rejected", errors.size() + answer.bad_records).set_json("errors", causes.text());
-    text.set_json("output_events", output_events(answer.results)).set("processing_time_us", (clock.now() - begun) / 1000);
-    call->answer(200, text.text(), headers);
+    std::string text =
+        open_answer(fmt::format(R"({{"accepted": {}, "rejected": {}, "errors": {})", taken - answer->bad_records,
+                                errors.size() + answer->bad_records, causes.text()),
+                    answer->results);
+    text += fmt::format(R"(, "processing_time_us": {}}})", (clock.now() - begun) / 1000);
+    call->answer(200, std::move(text), headers);
   };
-  if (list->events.empty()) return finish({});
-  const std::vector<std::string_view> events(list->events.begin(), list->events.end());
-  services.worker.take(running->id, events, [call, running, finish](const Result<hosting::Taken>& answer) {
-    if (!answer) return refuse_for(*call, *running, answer.error());
-    finish(*answer);
-  });
+  if (list->events.empty()) return finish(hosting::Taken());
+  services.worker.take(running->id, list->events, std::move(finish), call->client->lend());
 }
 
 /// Server-Sent Events: what the pipeline gives out from now on; a paused one once it is resumed.

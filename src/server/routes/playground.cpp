@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "server/body.h"
-#include "server/event_json.h"
+#include "server/output_events.h"
 #include "server/playground.h"
 #include "server/routes/handlers.h"
 #include "server/services.h"
@@ -76,8 +76,12 @@ void run_playground(Services& services, const CallPtr& call) {
     const Result<std::optional<bool>> ok = head.truth_if_given("ok"), truncated = head.truth_if_given("truncated");
     const Result<std::optional<std::int64_t>> events = head.number_if_given("events_processed");
     const Result<std::optional<std::string>> error = head.text_if_given("error");
+    std::string outputs;
+    append_output_events(outputs, results);
     JsonObject text;
-    text.set("ok", ok && ok->value_or(false)).set("events_processed", events ? events->value_or(0) : 0).set_json("output_events", output_events(results));
+    text.set("ok", ok && ok->value_or(false))
+        .set("events_processed", events ? events->value_or(0) : 0)
+        .set_json("output_events", outputs);
     text.set("latency_ms", (clock.now() - begun) / ns_per_ms).set_json("diagnostics", head.json("diagnostics").empty() ? "[]" : head.json("diagnostics"));
     if (truncated && truncated->value_or(false)) text.set("truncated", true);
     if (error && *error) text.set("error", **error);

@@ -5,10 +5,10 @@
 #include <algorithm>
 
 #include "server/body.h"
-#include "server/event_json.h"
 #include "server/json_text.h"
 #include "server/routes/handlers.h"
 #include "server/services.h"
+#include "server/socket_event.h"
 
 namespace varpulis::server {
 namespace {
@@ -26,6 +26,15 @@ ProcessUse process_use() {
 
 JsonObject message(std::string_view type) { return JsonObject().set("type", type); }
 
+std::string joined(std::initializer_list<std::string_view> parts) {
+  std::size_t size = 0;
+  for (const std::string_view part : parts) size += part.size();
+  std::string text;
+  text.reserve(size);
+  for (const std::string_view part : parts) text += part;
+  return text;
+}
+
 /// One client. Its messages come on the network thread.
 class Conversation final : public std::enable_shared_from_this<Conversation> {
  public:
@@ -41,11 +50,12 @@ class Conversation final : public std::enable_shared_from_this<Conversation> {
   void end() { subscription_ = {}; }
 
   void hear(std::string_view text) {
+    if (std::optional<SocketEvent> event = plain_socket_event(text)) return inject(std::move(*event));
     const Result<Body> body = Body::parse(text);
     const Result<std::string> type = body ? body->text("type") : Result<std::string>(body.error());
     if (!type) return fail(type.error().message());
     if (*type == "load_file") return load(*body);
-    if (*type == "inject_event") return inject(*body);
+    if (*type == "inject_event") return inject(socket_event_of(*body));
     if (*type == "get_streams") return say_streams();
     if (*type == "get_metrics") return say_metrics();
     if (*type == "subscribe" || *type == "unsubscribe") return say(message(*type + "d").set_json("topics", body->json("topics").empty() ? "[]" : body->json("topics")));
@@ -53,9 +63,10 @@ class Conversation final : public std::enable_shared_from_this<Conversation> {
   }
 
  private:
-  void say(const JsonObject& text) {
-    if (!call_->client->send(call_->number, text.text())) ++skipped_;
+  void say(std::string text) {
+    if (!call_->client->send(call_->number, std::move(text))) ++skipped_;
   }
+  void say(const JsonObject& text) { say(text.text()); }
   void fail(std::string_view why) { say(message("error").set("message", why)); }
 
   struct Running {
@@ -86,8 +97,8 @@ class Conversation final : public std::enable_shared_from_this<Conversation> {
     for (std::string_view rest = results.text; !rest.empty();) {
       const std::string_view line = rest.substr(0, rest.find('\n'));
       rest.remove_prefix(std::min(rest.size(), line.size() + 1));
-      const std::string text = results.kind == hosting::Results::Kind::events ? fmt::format("{{\"type\": \"output_event\", {}", line.substr(1)) : alert_message(results.program, line);
-      if (!call_->client->send(call_->number, text)) ++skipped_;
+      if (results.kind == hosting::Results::Kind::alert) say(alert_message(results.program, line));
+      else say(joined({R"({"type": "output_event", )", line.substr(1)}));
     }
   }
 
@@ -121,30 +132,41 @@ class Conversation final : public std::enable_shared_from_this<Conversation> {
     if (!is_taken) fail("the server is busy: try again");
   }
 
-  void inject(const Body& body) {
-    const Result<std::string> type = body.text("event_type");
-    if (!type) return fail(type.error().message());
+  /// An event that goes to all programs of the tenant.
+  struct Injection {
+    std::shared_ptr<Conversation> conversation;
+    std::string type;  // as JSON
+    std::int64_t begun = 0;
+    std::atomic<std::size_t> left = 0;  // programs that have not answered
+    std::atomic<bool> is_fine = true;
+  };
+
+  void inject(Result<SocketEvent> event) {
+    if (!event) return fail(event.error().message());
     if (!call_->caller.rights.has(tenancy::Right::inject)) return fail("Insufficient permissions for this operation");
     const std::vector<Running> running = programs();
     if (running.empty()) return fail_without_programs();
     const Quotas::Answer quota = services_.quotas.take(call_->caller.tenant, running.size());
     if (quota.refusal) return say(message("error").set("message", quota.refusal->sentence).set("code", quota.refusal->code).set("retry_after", quota.refusal->retry_after_s));
-    const std::string data = body.json("data");
-    const std::string event = JsonObject().set("event_type", *type).set_json("data", data.empty() ? "{}" : data).text();
-    const auto left = std::make_shared<std::atomic<std::size_t>>(running.size());
-    const auto is_fine = std::make_shared<std::atomic<bool>>(true);
-    for (const Running& each : running) {
-      services_.worker.take(
-          each.program->id, {event},
-          [own = shared_from_this(), left, is_fine, type = *type,
-           begun = services_.clock.now()](const Result<hosting::Taken>& answer) {
-            if (!answer || answer->bad_records > 0) *is_fine = false;
-            own->answer_time_ += own->services_.clock.now() - begun;
-            ++own->answers_;
-            if (--*left == 0)
-              own->say(message("event_injected").set("event_type", type).set("success", is_fine->load()));
-          });
-    }
+    const auto injection = std::make_shared<Injection>();
+    injection->conversation = shared_from_this();
+    injection->type = std::move(event->type);
+    injection->begun = services_.clock.now();
+    injection->left = running.size();
+    const auto done = [injection](const Result<hosting::Taken>& answer) {
+      injection->conversation->note(*injection, answer);
+    };
+    for (const Running& each : running)
+      services_.worker.take(each.program->id, {event->text}, done, call_->client->lend());
+  }
+
+  void note(Injection& injection, const Result<hosting::Taken>& answer) {
+    if (!answer || answer->bad_records > 0) injection.is_fine = false;
+    answer_time_ += services_.clock.now() - injection.begun;
+    ++answers_;
+    if (--injection.left > 0) return;
+    say(joined({R"({"type": "event_injected", "event_type": )", injection.type,
+                injection.is_fine ? R"(, "success": true})" : R"(, "success": false})"}));
   }
 
   /// Of the server, in seconds.

@@ -1,0 +1,106 @@
+// Events that clients hand over, and the answers that they get.
+#include "hosting/crash_watch.h"
+#include "hosting/program_sink.h"
+
+namespace varpulis::hosting {
+namespace {
+
+// With more state one event may close so many windows that it takes long.
+constexpr std::uint64_t brief_state_bytes_max = 1 << 20;
+constexpr std::int64_t checkpoint_margin = 100 * ns_per_ms;
+
+}  // namespace
+
+std::optional<Error> Program::refusal() const {
+  if (failure_) return failure_;
+  if (std::optional<Error> lack = lack_of_room()) return lack;
+  if (is_replaced_) return Error(ErrorCode::unavailable, fmt::format("{} is being changed: try again", who_.name));
+  if (requests_.size() < requests_max && instance_->intake()->has_room()) return std::nullopt;
+  return Error(ErrorCode::limit_exceeded,
+               fmt::format("{} has not kept up with what it got: try again later", who_.name));
+}
+
+void Program::take(const std::vector<std::string_view>& events, std::function<void(Result<Taken>)> done,
+                   const Lend& lend) {
+  {
+    MutexLock lock(mutex_);
+    if (const std::optional<Error> refused = refusal()) {
+      lock.unlock();
+      return done(*refused);
+    }
+    requests_.push_back({.last = instance_->intake()->take(events), .answer = {}, .done = std::move(done)});
+  }
+  if (!lend) return wake();
+  // All that comes until the thread is free shares one step.
+  if (awaits_lent_thread_.exchange(true)) return;
+  lend([weak = weak_from_this()](bool is_lent) {
+    const std::shared_ptr<Program> own = weak.lock();
+    if (!own) return;
+    own->awaits_lent_thread_ = false;
+    if (is_lent) own->surroundings_.executor.run_here(*own);
+    else own->wake();
+  });
+}
+
+bool Program::is_step_brief() const {
+  {
+    const MutexLock lock(mutex_);
+    if (!asked_.empty() || is_closing_) return false;
+  }
+  if (state_ != State::running || reload_ || has_connectors_ || account_->bytes() > brief_state_bytes_max) return false;
+  return !instance_->deployment().may_save_until(surroundings_.clock.now() + checkpoint_margin, instance_->input());
+}
+
+Program::Next Program::run_briefly() {
+  if (!is_step_brief()) return at_once;
+  const RunningHere running(crash_note_);
+  const MemoryWatch::Step watched(surroundings_.memory_watch, who_.folder);
+  const Next next = step_or_stop();
+  // A step that has taken something asks for another one, which mostly finds out that nothing is left.
+  return next == Next(at_once) && is_step_brief() ? step_or_stop() : next;
+}
+
+/// In the last epoch.
+std::uint64_t Program::guest_events() const {
+  std::uint64_t events = 0;
+  for (const live::Intake::Guests::Part& part : instance_->intake()->guests().parts) events += part.end - part.begin;
+  return events;
+}
+
+/// Listeners get the results of a request before it is answered, and those of the next one afterwards.
+void Program::give_results() {
+  live::Intake& intake = *instance_->intake();
+  const live::Intake::Guests& guests = intake.guests();
+  std::vector<Sink::Piece> pieces = sink_->take();
+  events_ = instance_->engine().events();
+  for (const Sink::Piece& piece : pieces) outputs_ += piece.results.count;
+
+  std::vector<Request> answered;
+  {
+    const MutexLock lock(mutex_);
+    auto piece = pieces.cbegin();
+    auto part = guests.parts.begin();
+    for (; !requests_.empty(); requests_.pop_front()) {
+      Request& first = requests_.front();
+      for (; piece != pieces.cend() && piece->call <= first.last; ++piece) {
+        if (piece->call == first.last) first.answer.results += piece->results.text;
+      }
+      for (; part != guests.parts.end() && part->call <= first.last; ++part) {
+        if (part->call == first.last) first.answer.bad_records += part->bad_records;
+      }
+      if (first.last > guests.read) break;
+      answered.push_back(std::move(first));
+    }
+  }
+  intake.forget_guest_parts();
+
+  auto request = answered.begin();
+  for (Sink::Piece& piece : pieces) {
+    for (; request != answered.end() && request->last < piece.call; ++request)
+      request->done(std::move(request->answer));
+    give(std::move(piece.results));
+  }
+  for (; request != answered.end(); ++request) request->done(std::move(request->answer));
+}
+
+}  // namespace varpulis::hosting

@@ -1,0 +1,53 @@
+#include "hosting/program_sink.h"
+
+#include <algorithm>
+
+#include "data/text.h"
+
+namespace varpulis::hosting {
+
+Program::Sink::Stretch Program::Sink::stretch_at(std::size_t position) const {
+  const live::Intake* const intake = program_.instance_->intake();
+  if (intake == nullptr) return {};
+  const std::vector<live::Intake::Guests::Part>& parts = intake->guests().parts;
+  const auto part =
+      std::partition_point(parts.begin(), parts.end(), [&](const auto& each) { return each.end <= position; });
+  if (part == parts.end()) return {};
+  return part->begin <= position ? Stretch{.call = part->call, .end = part->end}
+                                 : Stretch{.call = 0, .end = part->begin};
+}
+
+void Program::Sink::output(const data::Rows& rows, std::size_t begin, std::size_t count) {
+  program_.meter_.add_outputs(rows, begin, count);
+  for (const std::size_t end = begin + count; begin < end;) {
+    // Rows come in the order of their positions.
+    const Stretch stretch = stretch_at(rows.position(begin));
+    std::size_t behind = rows.position(end - 1) < stretch.end ? end : begin + 1;
+    while (behind < end && rows.position(behind) < stretch.end) ++behind;
+    if (pieces_.empty() || pieces_.back().call != stretch.call)
+      pieces_.push_back({.call = stretch.call, .results = {.text = {}, .count = 0}});
+    Results& results = pieces_.back().results;
+    writer_->write(rows, begin, behind - begin, results.text);
+    results.count += behind - begin;
+    begin = behind;
+  }
+}
+
+void Program::Sink::log(catalog::LogLevel level, std::string_view stream, std::string_view line) {
+  program_.tell(fmt::format("[{}] {}: {}", catalog::name(level), stream, line));
+}
+
+void Program::Sink::alert(std::string_view stream, std::string_view message, std::string_view /*webhook*/) {
+  Results alert{.kind = Results::Kind::alert, .text = "{\"stream\": "};
+  data::append_json_text(alert.text, stream);
+  alert.text += fmt::format(R"(, "timestamp": "{}", "message": )", format_time(alert_time_));
+  data::append_json_text(alert.text, message);
+  alert.text += "}\n";
+  program_.give(std::move(alert));
+}
+
+void Program::Sink::warning(std::string_view stream, std::string_view message) {
+  program_.tell(fmt::format("{}: {}", stream, message));
+}
+
+}  // namespace varpulis::hosting

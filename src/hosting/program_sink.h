@@ -1,0 +1,45 @@
+#pragma once
+// What leaves the engine of a hosted program.
+#include "codec/writer.h"
+#include "hosting/program.h"
+
+namespace varpulis::hosting {
+
+/// Alerts and notes go to the listeners at once. Rows are written once, and kept apart by the request whose event has
+/// set them off, so that many requests can share an epoch.
+class Program::Sink final : public engine::OutputSink {
+ public:
+  /// Rows that follow each other, of one request or of none.
+  struct Piece {
+    std::uint64_t call = 0;  // as in live::Intake::Guests::Part; 0: none
+    Results results;
+  };
+
+  explicit Sink(Program& program) : program_(program) {}
+
+  void output(const data::Rows& rows, std::size_t begin, std::size_t count) override;
+  void print(std::string_view line) override { program_.tell(line); }
+  void log(catalog::LogLevel level, std::string_view stream, std::string_view line) override;
+  void alert_origin(std::uint64_t /*root*/, EventTime time) override { alert_time_ = time; }
+  void alert(std::string_view stream, std::string_view message, std::string_view webhook) override;
+  void warning(std::string_view stream, std::string_view message) override;
+  void write(std::size_t /*sink*/, const data::Rows& /*rows*/, std::size_t /*begin*/, std::size_t /*count*/) override {}
+
+  /// What has come out since the last call, in its order.
+  [[nodiscard]] std::vector<Piece> take() { return std::exchange(pieces_, {}); }
+
+ private:
+  /// Positions of the epoch that belong to one request, or to none.
+  struct Stretch {
+    std::uint64_t call = 0;
+    std::size_t end = SIZE_MAX;
+  };
+  [[nodiscard]] Stretch stretch_at(std::size_t position) const;
+
+  Program& program_;
+  std::unique_ptr<codec::OutputWriter> writer_ = codec::make_nested_json_writer();
+  std::vector<Piece> pieces_;
+  EventTime alert_time_;
+};
+
+}  // namespace varpulis::hosting

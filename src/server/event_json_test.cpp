@@ -1,0 +1,103 @@
+#include "server/event_json.h"
+
+#include <fmt/ranges.h>
+#include <gtest/gtest.h>
+
+#include "codec/testing/chance.h"
+
+namespace varpulis::server {
+namespace {
+
+using codec::testing::Chance;
+
+std::string text_of(const Result<EventList>& list) {
+  if (!list) return list.error().message();
+  return fmt::format("{}|{}", fmt::join(list->events, "\n"), fmt::join(list->errors, "\n"));
+}
+std::string one(std::string body) { return text_of(event_of_body(body)); }
+std::string many(std::string body, bool fast_paths = true) { return text_of(events_of_body(body, fast_paths)); }
+
+TEST(EventJson, puts_fields_into_data_and_leaves_flat_events_as_they_are) {
+  EXPECT_EQ(one(R"({"fields":{"a":1},"note":2,"timestamp":5,"event_type":"T"})"),
+            R"({"event_type": "T", "timestamp": 5, "data": {"a":1}}|)");
+  EXPECT_EQ(one(R"({"event_type":"","fields":{}})"), R"({"event_type": "", "data": {}}|)");
+  EXPECT_EQ(one("{\"event_type\": \"T\",\n\"fields\": 5}\n"), R"({"event_type": "T", "fields": 5}|)");
+}
+
+TEST(EventJson, says_what_is_wrong_with_a_body) {
+  EXPECT_EQ(one("[]"), "Invalid request body: expected a JSON object");
+  EXPECT_EQ(one("{} x"), "Invalid request body: something follows the event");
+  EXPECT_EQ(one("{}"), "Invalid request body: missing field `event_type`");
+  EXPECT_EQ(one("{\"event_type\": \"\xff\"}"), "Invalid request body: it is not in UTF-8");
+  EXPECT_EQ(many(R"({"events": {}})"), "Invalid request body: `events` is a list of events");
+  EXPECT_EQ(many(R"({"events": [{"event_type": "T"} {}]})"), "Invalid request body: invalid JSON: expected ',' or ']'");
+  EXPECT_EQ(many(R"({"events": []} x)"), "Invalid request body: something follows the object");
+}
+
+TEST(EventJson, rejects_single_events_of_a_batch) {
+  EXPECT_EQ(many(R"({"events": [5, {"event_type": "T"}, {"event_type": 1}]})"),
+            R"({"event_type": "T"}|event 1: Invalid request body: expected a JSON object)"
+            "\nevent 3: Invalid request body: `event_type` is a text");
+}
+
+constexpr const char* usual_values[] = {
+    "1", "-7", "0.5", R"("T")", R"("a longer text than sixteen bytes")", "0.12345678901234567", "true"};
+constexpr const char* unusual_values[] = {"1e5",
+                                          "01",
+                                          "1.",
+                                          "-",
+                                          "",
+                                          " 1",
+                                          "1 ",
+                                          "nul",
+                                          "null",
+                                          R"("\n\"")",
+                                          "\"caf\u00e9\"",
+                                          R"("half)",
+                                          "[1, {}]",
+                                          "{}",
+                                          R"({"event_type": "U"})",
+                                          R"(1, "fields": {})",
+                                          "1}",
+                                          "12345678901234567890"};
+constexpr const char* member_names[] = {
+    "event_type", "event_type", "timestamp", "fields", "a", "a name of more than sixteen bytes", R"(\u0066ields)"};
+
+/// An object with `?` in the place of each value.
+std::string outline(Chance& chance, bool is_event) {
+  const std::string colon = chance.one_in(2) ? ": " : ":";
+  std::vector<std::string> members;
+  if (is_event && !chance.one_in(9)) members.push_back(R"("event_type")" + colon + (chance.one_in(3) ? "?" : R"("T")"));
+  for (std::size_t i = chance.below(4); i > 0; --i)
+    members.push_back(fmt::format(R"("{}"{}?)", chance.of(member_names), colon));
+  if (is_event && !chance.one_in(4)) {
+    const auto place = members.begin() + static_cast<std::ptrdiff_t>(chance.below(members.size() + 1));
+    members.insert(place, R"("fields")" + colon + outline(chance, false));
+  }
+  return fmt::format("{{{}}}", fmt::join(members, chance.one_in(2) ? ", " : ","));
+}
+
+TEST(EventJson, reads_events_that_are_laid_out_alike_as_any_others) {
+  std::size_t accepted = 0;
+  for (std::uint64_t seed = 0; seed < 2000; ++seed) {
+    Chance chance(seed);
+    const std::string outlines[] = {outline(chance, true), outline(chance, true)};
+    std::string body = R"({"events": [)";
+    for (std::size_t i = 0; i < 30; ++i) {
+      if (i > 0) body += ", ";
+      for (const char c : outlines[chance.below(2)]) {
+        if (c != '?') body += c;
+        else body += chance.one_in(100) ? chance.of(unusual_values) : chance.of(usual_values);
+      }
+    }
+    body += "]}";
+    if (chance.one_in(10)) body.resize(chance.below(body.size()));
+    const std::string general = many(body, false);
+    ASSERT_EQ(many(body), general) << "seed " << seed;
+    accepted += general.starts_with('{') ? 1U : 0U;
+  }
+  EXPECT_GT(accepted, 500U);
+}
+
+}  // namespace
+}  // namespace varpulis::server
