@@ -22,7 +22,8 @@ esac
 build "$preset" "${targets[@]}"
 
 if [ "$preset" = release ] && [ -f "$(program release)" ]; then
-  strip --strip-debug -o build/release/varpulis "$(program release)"
+  # As in the packages. For a debugger or a profiler there is the program that this is made of.
+  strip -o build/release/varpulis "$(program release)"
   ln -sf varpulis build/release/varpulis-lsp  # as `cmake --install` does it
   libraries=$(ldd build/release/varpulis | grep -vE 'linux-vdso|/ld-linux|lib(c|m)\.so' || true)
   [ -z "$libraries" ] || fail "build/release/varpulis has to be one file, but needs:
