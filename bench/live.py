@@ -1,131 +1,109 @@
 #!/usr/bin/env python3
-"""What it costs to lose nothing: live programs beside the same without a journal or a checkpoint, in one run.
+"""What live events cost, each way beside what it is compared with, in one run. Writes the table of bench/results/live.md.
 
-usage: bench/live.py [--program build/release/varpulis] [--messages 20000] [--lines 1000000] [--keys 1000000] [--repeat 3]
+usage: bench/live.py [--build build/bench] [--program PROGRAM] [--repeat 3] [--page bench/results/live.md]
 
-* MQTT: a queue of messages with QoS 1 that mosquitto keeps, taken by `mosquitto_sub` and by a program with `--durability sync`.
-* Files: lines of a followed file, with `sync`, `interval` and `none`.
-* Checkpoints: the longest that one event waits for its answer while the state of so many keys is saved every second.
-The best of --repeat runs that take turns."""
+The best of --repeat turns counts. `./dev bench live` builds what it needs, and runs it."""
 import argparse
-import collections
-import json
+import dataclasses
+import os
 import pathlib
-import subprocess
+import re
 import sys
 import tempfile
 import time
-from collections.abc import Callable
+from collections.abc import Iterator
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "tests" / "integration"))
-from brokers import Mosquitto  # noqa: E402
+import live_connectors
+import live_server
+
+ROOT = pathlib.Path(__file__).resolve().parent.parent
+TABLE = re.compile(r"(?<=<!-- measured -->\n).*?(?=<!-- end -->)", re.DOTALL)
 
 
-class Bench:
-    def __init__(self, program: str, folder: pathlib.Path) -> None:
-        self.program, self.folder, self.runs = str(pathlib.Path(program).resolve()), folder, 0
+@dataclasses.dataclass
+class Row:
+    way: str
+    ours: str
+    beside: str
+    ratio: float | None
+    aim: str
 
-    def until_counted(self, connector: str, count: int, durability: str) -> float:
-        """Seconds until a program has taken so many events."""
-        self.runs += 1
-        rules = self.folder / "rules.vpl"
-        rules.write_text(f"{connector}\nstream All = Reading.from(Input) .window({count}) .aggregate(n: count()) .emit(n: n)\n")
+    def text(self) -> str:
+        return f"| {self.way} | {self.ours} | {self.beside} | {'' if self.ratio is None else f'{self.ratio:.2f}'} | {self.aim} |"
+
+
+def us(value: float) -> str:
+    return f"{value:.2f} µs" if value < 10 else f"{value:.0f} µs"
+
+
+def rate(value: float) -> str:
+    return f"{float(f'{value:.3g}'):,.0f} /s"
+
+
+def syncs_per_second(folder: pathlib.Path, count: int = 300) -> float:
+    """Of small writes to a file that has its size already, as the journal makes them."""
+    with (folder / "syncs").open("wb", buffering=0) as file:
+        os.posix_fallocate(file.fileno(), 0, 1 << 20)
         begin = time.perf_counter()
-        with subprocess.Popen([self.program, "run", str(rules), "--state-dir", str(self.folder / f"state-{self.runs}"), "--durability", durability],
-                              stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as process:
-            assert process.stdout is not None
-            assert f'"n": {count}' in process.stdout.readline().decode()
-            seconds = time.perf_counter() - begin
-            process.terminate()
-        return seconds
+        for _ in range(count):
+            file.write(b"x" * 200)
+            os.fdatasync(file.fileno())
+        return count / (time.perf_counter() - begin)
 
-    def mqtt(self, messages: int, repeat: int) -> None:
-        broker = Mosquitto("allow_anonymous true", "max_queued_messages 0", "log_type error", "log_type notice")
-        port = str(broker.port)
-        lines = "".join(json.dumps({"id": i, "text": "x" * 80}) + "\n" for i in range(messages))
 
-        def bare() -> float:
-            begin = time.perf_counter()
-            subprocess.run(["mosquitto_sub", "-p", port, "-i", "receiver", "-c", "-q", "1", "-t", "load", "-C", str(messages)], stdout=subprocess.DEVNULL, check=True)
-            return time.perf_counter() - begin
+def server_rows(program: str, folder: pathlib.Path, repeat: int) -> Iterator[Row]:
+    got = live_server.batches(program, folder, repeat)
+    file = got["file_few_us"]
+    yield Row("`events-batch`, a result for one event in 100", us(got["batch_few_us"]), f"the same from a file: {us(file)}", got["batch_few_us"] / file, "2")
+    yield Row("`events-batch`, a result for each event", us(got["batch_each_us"]), f"that file; with all results it takes {us(got['file_each_us'])}",
+              got["batch_each_us"] / file, "4")
+    got = live_server.one_by_one(program, folder, repeat)
+    health = got["health_us"]
+    yield Row("single events by HTTP, one after the other", us(got["event_us"]), f"`GET /health`: {us(health)}", got["event_us"] / health, "1.5")
+    yield Row("the same with a state folder", us(got["kept_event_us"]), "", got["kept_event_us"] / health, "")
+    got = live_server.together(program, folder, repeat)
+    disk = f"syncs of the disk: {rate(syncs_per_second(folder))}"
+    yield Row("single events with a state folder, pipelined", rate(got["pipelined_per_s"]), disk, None, "40,000 /s")
+    yield Row("the same from 32 connections", rate(got["connections_per_s"]), "", None, "40,000 /s")
+    yield Row("WebSocket, 256 under way", us(live_server.websocket(program, folder, repeat)["websocket_us"]), "", None, "4 µs")
 
-        def ours() -> float:
-            return self.until_counted(f'connector Input = mqtt(host: "127.0.0.1", port: {port}, client_id: "receiver", topic: "load")', messages, "sync")
 
-        def each(take: Callable[[], float]) -> float:
-            broker.keep_for("receiver", "load")
-            subprocess.run(["mosquitto_pub", "-p", port, "-q", "1", "-t", "load", "-l"], input=lines, text=True, check=True)
-            seconds = take()
-            subprocess.run(["mosquitto_sub", "-p", port, "-i", "receiver", "-t", "load", "-E"], check=True, timeout=30)
-            return seconds
-
-        try:
-            taken = self.best({"mosquitto_sub": lambda: each(bare), "sync": lambda: each(ours)}, repeat)
-        finally:
-            broker.close()
-        self.tell("MQTT, QoS 1", messages, taken, "mosquitto_sub")
-
-    def files(self, lines: int, repeat: int) -> None:
-        path = self.folder / "events.jsonl"
-        with path.open("w", encoding="utf-8") as file:
-            for i in range(lines):
-                file.write(f'{{"type": "Reading", "timestamp": {1772000000000 + i}, "machine": "M{i % 100}", "celsius": {i % 90}.5, "state": "running"}}\n')
-        connector = f'connector Input = file(path: "{path}")'
-        taken = self.best({durability: lambda durability=durability: self.until_counted(connector, lines, durability) for durability in ("none", "sync", "interval")},  # type: ignore[misc]
-                          repeat)
-        self.tell("followed file", lines, taken, "none")
-
-    def checkpoints(self, keys: int) -> None:
-        """A mean of five readings for each key; every event is answered."""
-        program = "stream Mean = Reading .partition_by(key) .window(5) .aggregate(mean: avg(value)) .emit(mean: mean)\nstream Echo = Question .emit(id: id)\n"
-        rules = self.folder / "keys.vpl"
-        rules.write_text(program)
-        for name, options in (("without checkpoints", []), ("with one a second", ["--checkpoint-dir", str(self.folder / "keys"), "--checkpoint-interval", "1s"])):
-            with subprocess.Popen([self.program, "run", str(rules), *options], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as process:
-                assert process.stdin is not None and process.stdout is not None
-                for first in range(0, keys, 10_000):
-                    process.stdin.write("".join(f'{{"type": "Reading", "timestamp": 1772000000, "key": "key-{i}", "value": {i % 100}}}\n'
-                                                for i in range(first, min(first + 10_000, keys))).encode())
-                waits: list[float] = []
-                end = time.perf_counter() + 15
-                while time.perf_counter() < end:
-                    begin = time.perf_counter()
-                    process.stdin.write(b'{"type": "Question", "timestamp": 1772000001, "id": 1}\n')
-                    process.stdin.flush()
-                    process.stdout.readline()
-                    waits.append((time.perf_counter() - begin) * 1000)
-                process.kill()
-            waits = sorted(waits[1:])  # the first one waits for all keys
-            print(f"{keys:,} keys, {name}: {len(waits):,} answers, half of them within {waits[len(waits) // 2]:.3f} ms, "
-                  f"99.9 % within {waits[len(waits) * 999 // 1000]:.2f} ms, the longest took {waits[-1]:.1f} ms")
-
-    @staticmethod
-    def best(ways: dict[str, Callable[[], float]], repeat: int) -> dict[str, float]:
-        taken: dict[str, float] = collections.defaultdict(lambda: float("inf"))
-        for _ in range(repeat):
-            for name, way in ways.items():
-                taken[name] = min(taken[name], way())
-        return taken
-
-    @staticmethod
-    def tell(what: str, count: int, taken: dict[str, float], beside: str) -> None:
-        for name, seconds in taken.items():
-            print(f"{what}, {name}: {count / seconds:,.0f} /s, {taken[beside] / seconds:.2f} times {beside}")
+def connector_rows(program: str, bare_loop: pathlib.Path, folder: pathlib.Path, repeat: int) -> Iterator[Row]:
+    got = live_connectors.mqtt(program, folder, repeat)
+    for way, ours, theirs, aim in (("MQTT, QoS 0", "qos0_us", "mosquitto_sub_qos0_us", "3 µs"),
+                                   ("MQTT, QoS 1, `--durability sync`", "qos1_sync_us", "mosquitto_sub_qos1_us", "8 µs")):
+        yield Row(way, us(got[ours]), f"`mosquitto_sub`: {us(got[theirs])}", got[ours] / got[theirs], aim)
+    if bare_loop.exists() and (ROOT / "build" / "kafka" / "server").is_dir():
+        got = live_connectors.kafka(program, str(bare_loop), folder, repeat)
+        yield Row("Kafka to Kafka, JSON", f"{rate(got['ours_per_s'])}, {us(got['ours_us'])}",
+                  f"a loop of librdkafka and simdjson: {rate(got['bare_per_s'])}, {us(got['bare_us'])}", got["ours_per_s"] / got["bare_per_s"], "0.8")
+    else:
+        yield Row("Kafka to Kafka, JSON", "not measured", "it needs Java, Maven, librdkafka and simdjson", None, "0.8")
+    got = live_connectors.followed_file(program, folder, repeat)
+    yield Row("a followed file with the journal", rate(got["sync_per_s"]), f"without: {rate(got['none_per_s'])}", got["sync_per_s"] / got["none_per_s"], "0.85")
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--program", default="build/release/varpulis")
-    parser.add_argument("--messages", type=int, default=20_000)
-    parser.add_argument("--lines", type=int, default=1_000_000)
-    parser.add_argument("--keys", type=int, default=1_000_000)
+    parser.add_argument("--build", type=pathlib.Path, default=ROOT / "build" / "bench")
+    parser.add_argument("--program", type=pathlib.Path, help="another one than that of --build")
     parser.add_argument("--repeat", type=int, default=3)
-    arguments = parser.parse_args()
-    with tempfile.TemporaryDirectory() as folder:
-        bench = Bench(arguments.program, pathlib.Path(folder))
-        bench.checkpoints(arguments.keys)
-        bench.files(arguments.lines, arguments.repeat)
-        bench.mqtt(arguments.messages, arguments.repeat)
+    parser.add_argument("--page", type=pathlib.Path, default=ROOT / "bench" / "results" / "live.md")
+    given = parser.parse_args()
+    program = str((given.program or given.build / "apps" / "varpulis" / "varpulis").resolve())
+    page = given.page.read_text(encoding="utf-8")
+    if not TABLE.search(page):
+        sys.exit(f"{given.page} has no place for the table: it stands between the lines <!-- measured --> and <!-- end -->")
+    lines = ["| way | ours | beside | ratio | aim |", "|---|---|---|---|---|"]
+    with tempfile.TemporaryDirectory() as name:
+        folder = pathlib.Path(name)
+        for rows in (server_rows(program, folder, given.repeat),
+                     connector_rows(program, given.build.resolve() / "bench" / "kafka_loop", folder, given.repeat)):
+            for row in rows:
+                lines.append(row.text())
+                print(lines[-1], flush=True)
+    given.page.write_text(TABLE.sub(lambda _: "\n".join(lines) + "\n", page), encoding="utf-8")
 
 
 if __name__ == "__main__":

@@ -1,11 +1,19 @@
 # usage: ./dev bench [name] [--save] [--compare COMMIT] [--peers]
-# run the benchmarks; --save: keep the numbers in bench/results/; --compare: instructions of short workloads then and now (minutes); --peers: beside Esper, Siddhi and Flink CEP, which takes long
+# run the benchmarks; `live`: the server and the connectors, into bench/results/live.md; --save: keep the numbers in bench/results/; --compare: instructions of short workloads then and now (minutes); --peers: beside Esper, Siddhi and Flink CEP, which takes long
 if [ "${1:-}" = --peers ]; then
   shift
   require build
   peer_engines
   build release engine_turns varpulis
   exec python3 bench/peers/compare.py "$@"
+fi
+
+if [ "${1:-}" = live ]; then
+  shift
+  require build clients bench services
+  kafka_server
+  build bench varpulis varpulis_client_kafka kafka_loop
+  exec python3 bench/live.py "$@"
 fi
 
 save=false
