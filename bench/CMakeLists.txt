@@ -15,3 +15,11 @@ if(simdjson_FOUND)
   target_compile_options(json_loop PRIVATE -march=native)
   target_link_libraries(json_loop PRIVATE simdjson::simdjson)
 endif()
+
+# What live_connectors.py compares with, where librdkafka is installed too.
+if(simdjson_FOUND AND TARGET varpulis_client_kafka)
+  add_executable(kafka_loop kafka_loop.cpp)
+  target_compile_options(kafka_loop PRIVATE -march=native)
+  target_include_directories(kafka_loop SYSTEM PRIVATE ${VARPULIS_KAFKA_INCLUDE})
+  target_link_libraries(kafka_loop PRIVATE simdjson::simdjson ${VARPULIS_KAFKA_LIBRARY})
+endif()

@@ -102,11 +102,6 @@ endif()
 # Older ones are untested.
 if(VARPULIS_KAFKA AND VARPULIS_KAFKA_LIBRARY AND rdkafka_version STRGREATER_EQUAL 0x02000000)
   varpulis_client(kafka INCLUDES ${VARPULIS_KAFKA_INCLUDE} LINKS ${VARPULIS_KAFKA_LIBRARY})
-  # For bench/kafka.py.
-  add_executable(kafka_load EXCLUDE_FROM_ALL ${PROJECT_SOURCE_DIR}/bench/kafka_load.cpp)
-  target_include_directories(kafka_load PRIVATE ${PROJECT_SOURCE_DIR})
-  target_include_directories(kafka_load SYSTEM PRIVATE ${VARPULIS_KAFKA_INCLUDE})
-  target_link_libraries(kafka_load PRIVATE varpulis_connect ${VARPULIS_KAFKA_LIBRARY})
 else()
   message(STATUS "varpulis_kafka.so is left out: install librdkafka-dev, 2.0 or newer, for connectors of type kafka")
 endif()
