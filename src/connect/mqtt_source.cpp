@@ -74,6 +74,7 @@ Result<std::unique_ptr<catalog::Source>> open_mqtt_source(const std::vector<cata
   VARPULIS_TRY(mqtt::ClientOptions options, mqtt_options(subscriptions.front(), host.identity));
   options.egress = catalog::egress_of(host.permissions);
   options.keeps_session = !host.identity.empty();
+  options.now = [] { return std::chrono::nanoseconds(std::chrono::steady_clock::now().time_since_epoch()).count(); };
   std::vector<mqtt::Subscription> wanted;
   for (const catalog::ConnectorSettings& each : subscriptions) {
     const std::string_view filter = filter_of(each);

@@ -5,6 +5,7 @@
 
 #include "base/assert.h"
 #include "base/mutex.h"
+#include "mqtt/gathering.h"
 #include "mqtt/loss_watch.h"
 #include "mqtt/session.h"
 #include "net/backoff.h"
@@ -30,6 +31,8 @@ class Client::Work final : public net::Connection::Events,
         version_(options.version),
         connect_limit_(options.connect_limit),
         outgoing_max_bytes_(options.outgoing_max_bytes),
+        // A read over TLS gives one record, however many are waiting: pauses between reads would throttle the stream.
+        now_(options.tls ? nullptr : options.now),
         backoff_(options.retry_min, options.retry_max),
         losses_(loop, address_.text(), events),
         session_(std::move(options), std::move(subscriptions), *this) {}
@@ -42,7 +45,8 @@ class Client::Work final : public net::Connection::Events,
   void acknowledge(std::uint64_t number) {
     std::uint64_t before = acknowledged_.load();
     while (before < number && !acknowledged_.compare_exchange_weak(before, number)) {}
-    call();
+    // For messages with QoS 0 the network thread has nothing to do.
+    if (before < awaited_) call();
   }
   void set_paused(bool is_paused) {
     is_paused_ = is_paused;
@@ -75,6 +79,7 @@ class Client::Work final : public net::Connection::Events,
     is_leaving_ = true;
     timer_.reset();
     ticker_.reset();
+    pause_.reset();
     losses_.end();
     if (!connection_) return done();
     session_.leave();
@@ -101,13 +106,35 @@ class Client::Work final : public net::Connection::Events,
     losses_.acknowledged(acknowledged_);
     session_.set_paused(is_paused_);
     if (!connection_ || is_leaving_) return;
-    connection_->set_reading(session_.takes_input());
-    if (connection_) connection_->wake();
+    if (wait_ == Gathering::Wait::until_acknowledged && session_.unacknowledged() == 0) end_pause();
+    connection_->wake();
+    if (connection_) set_reading();
+  }
+  void set_reading() { connection_->set_reading(wait_ == Gathering::Wait::not_at_all && session_.takes_input()); }
+  /// After a read of so many bytes.
+  void gather(std::size_t bytes) {
+    if (!now_) return;
+    wait_ = gathering_.after({.now = now_(),
+                              .bytes = bytes,
+                              .messages = std::exchange(messages_read_, 0),
+                              .unacknowledged = session_.unacknowledged()});
+    if (wait_ == Gathering::Wait::not_at_all) return;
+    pause_->start(Gathering::pause * (wait_ == Gathering::Wait::double_pause ? 2 : 1), [this] {
+      end_pause();
+      set_reading();
+    });
+  }
+  void end_pause() {
+    wait_ = Gathering::Wait::not_at_all;
+    pause_->stop();
   }
 
   void connect() {
     if (!timer_) timer_.emplace(loop_);
     if (!ticker_) ticker_.emplace(loop_);
+    if (!pause_) pause_.emplace(loop_);
+    gathering_ = {};
+    messages_read_ = 0;
     say(fmt::format("connecting to {}", address_.text()));
     is_open_ = false;
     timer_->start(connect_limit_, [this] {
@@ -123,6 +150,7 @@ class Client::Work final : public net::Connection::Events,
   void lose(const std::string& cause) {
     connection_.reset();
     ticker_->stop();
+    end_pause();
     is_connected_ = false;
     session_.end();
     losses_.end();
@@ -162,7 +190,8 @@ class Client::Work final : public net::Connection::Events,
       lose(taken.error().message());
       return 0;
     }
-    connection_->set_reading(session_.takes_input());
+    gather(bytes.size());
+    set_reading();
     return *taken;
   }
   void fill(std::string& out) override { session_.fill(out); }
@@ -188,6 +217,8 @@ class Client::Work final : public net::Connection::Events,
   void received(std::span<const Message> messages) override {
     if (is_leaving_) return;
     losses_.received(messages);
+    awaited_ = losses_.awaited();
+    messages_read_ += messages.size();
     events_.received(messages);
   }
   void published(std::uint64_t number) override {
@@ -205,10 +236,12 @@ class Client::Work final : public net::Connection::Events,
   const int version_;
   const std::chrono::milliseconds connect_limit_;
   const std::size_t outgoing_max_bytes_;
+  const std::function<std::int64_t()> now_;  // null: each read follows the one before at once
 
   // Between the threads.
   std::atomic<bool> is_called_ = false;  // attend() is going to run
   std::atomic<std::uint64_t> acknowledged_ = 0;
+  std::atomic<std::uint64_t> awaited_ = 0;  // LossWatch::awaited()
   std::atomic<bool> is_paused_ = false;
   std::atomic<bool> is_connected_ = false;
   Mutex outgoing_;
@@ -226,6 +259,10 @@ class Client::Work final : public net::Connection::Events,
   std::unique_ptr<net::Connection> connection_;
   std::optional<net::Timer> timer_;   // for the end of an attempt, or the beginning of the next
   std::optional<net::Timer> ticker_;  // for the keep-alive
+  Gathering gathering_;
+  Gathering::Wait wait_ = Gathering::Wait::not_at_all;  // for the next read
+  std::optional<net::Timer> pause_;                     // for the end of that wait
+  std::size_t messages_read_ = 0;                       // that gathering_ has not heard of
   bool is_open_ = false;
   bool is_leaving_ = false;
 };

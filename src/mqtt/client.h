@@ -2,6 +2,7 @@
 // A client of an MQTT broker that acknowledges a message only when it is told that the message is safe.
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -38,6 +39,8 @@ struct ClientOptions {
   std::chrono::milliseconds connect_limit{20'000};                // until an attempt has to have succeeded
   std::chrono::milliseconds retry_min{1'000}, retry_max{30'000};  // from one attempt to the next, longer each time
   std::size_t outgoing_max_bytes = std::size_t{16} << 20;         // what publish() takes before the broker has it
+  /// ns since some moment. With it a dense stream is read in larger pieces (gathering.h), unless it comes over TLS.
+  std::function<std::int64_t()> now = nullptr;
 };
 
 /// Filters are checked by check_filter() (topic_filter.h).

@@ -19,9 +19,10 @@ void LossWatch::connected(bool session_present) {
 }
 
 void LossWatch::received(std::span<const Message> messages) {
-  received_ += messages.size();
   for (const Message& message : messages) {
+    ++received_;
     if (message.qos == 0) continue;
+    awaited_ = received_;
     ++backlog_;
     ids_.see(message.id);
   }
@@ -30,7 +31,7 @@ void LossWatch::received(std::span<const Message> messages) {
 
 /// A gap shows only with the message behind it, which may be long in coming. Until then the size of the backlog is the only sign.
 void LossWatch::watch_backlog() {
-  quiet_->start(quiet_time, [this, before = received_, was_waited_for = acknowledged_ < received_, dropped = dropped_] {
+  quiet_->start(quiet_time, [this, before = received_, was_waited_for = acknowledged_ < awaited_, dropped = dropped_] {
     if (backlog_ > usual_queue + usual_in_flight || dropped_ > dropped) return;
     if (received_ > before || was_waited_for) return watch_backlog();
     if (backlog_ < usual_queue) return;

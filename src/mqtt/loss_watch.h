@@ -22,6 +22,8 @@ class LossWatch {
   void received(std::span<const Message> messages);
   /// The messages up to this number, as ClientEvents::received() counts them.
   void acknowledged(std::uint64_t number) { acknowledged_ = number; }
+  /// The number of the last message for whose acknowledgement the broker waits or has waited.
+  [[nodiscard]] std::uint64_t awaited() const { return awaited_; }
   /// The connection is over: tells what has not been told.
   void end();
 
@@ -35,6 +37,7 @@ class LossWatch {
   SkippedIds ids_;
   std::uint64_t dropped_ = 0;                      // for the life of the client
   std::uint64_t received_ = 0, acknowledged_ = 0;  // likewise
+  std::uint64_t awaited_ = 0;                      // the number of the last message with QoS 1 or 2
   std::uint64_t backlog_ = 0;                      // messages with QoS 1 and 2 of this connection
   std::optional<net::Timer> quiet_;                // while what the broker had kept is coming
   std::optional<net::Timer> gathering_;            // while gaps are added up for one warning

@@ -29,6 +29,8 @@ class Session {
   void fill(std::string& out);
 
   void acknowledge(std::uint64_t number);
+  /// Messages with QoS 1 and 2 for which the broker waits.
+  [[nodiscard]] std::size_t unacknowledged() const { return unacknowledged_.size(); }
   void publish(Publication publication) { publications_.add(std::move(publication)); }
   /// Publication::bytes() of what is done since the last call.
   [[nodiscard]] std::size_t take_freed_bytes() { return publications_.take_freed_bytes(); }

@@ -55,6 +55,7 @@ int number(std::string_view text) { return std::stoi(std::string(text)); }
 
 int main(int count, char** arguments) {
   mqtt::ClientOptions options{.host = "127.0.0.1"};
+  options.now = [] { return std::chrono::nanoseconds(std::chrono::steady_clock::now().time_since_epoch()).count(); };
   std::vector<mqtt::Subscription> subscriptions;
   std::chrono::milliseconds acknowledge_after{0};
   for (int i = 1; i < count; ++i) {
