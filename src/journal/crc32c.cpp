@@ -25,13 +25,48 @@ constexpr CrcTables make_crc_tables() {
 constexpr CrcTables crc_tables = make_crc_tables();
 
 #if defined(__x86_64__)
+/// The instruction takes three cycles and can begin in each, so long texts go in three lanes of so many bytes.
+constexpr std::size_t lane_bytes = 1024;
+
+using LaneTables = std::array<std::array<std::uint32_t, 256>, 4>;
+
+/// Table k: what byte k of a checksum becomes behind a lane of zeros. That is linear, so single bits tell it.
+constexpr LaneTables make_lane_tables() {
+  LaneTables tables{};
+  for (std::size_t bit = 0; bit < 32; ++bit) {
+    std::uint32_t crc = 1U << bit;
+    for (std::size_t i = 0; i < lane_bytes; ++i) crc = (crc >> 8U) ^ crc_tables[0][crc & 0xFFU];
+    for (std::size_t byte = 0; byte < 256; ++byte) tables[bit / 8][byte] ^= (byte >> bit % 8 & 1U) != 0 ? crc : 0;
+  }
+  return tables;
+}
+
+constexpr LaneTables lane_tables = make_lane_tables();
+
+std::uint64_t behind_lane(std::uint64_t crc) {
+  std::uint64_t moved = 0;
+  for (std::size_t k = 0; k < lane_tables.size(); ++k) moved ^= lane_tables[k][crc >> 8 * k & 0xFFU];
+  return moved;
+}
+
+[[gnu::target("sse4.2")]] std::uint64_t with_word(std::uint64_t crc, const char* bytes) {
+  std::uint64_t word = 0;
+  std::memcpy(&word, bytes, sizeof word);
+  return __builtin_ia32_crc32di(crc, word);
+}
+
 [[gnu::target("sse4.2")]] std::uint32_t crc32c_by_instruction(std::string_view bytes, std::uint32_t so_far) {
   std::uint64_t crc = ~so_far;
-  for (; bytes.size() >= 8; bytes.remove_prefix(8)) {
-    std::uint64_t word = 0;
-    std::memcpy(&word, bytes.data(), 8);
-    crc = __builtin_ia32_crc32di(crc, word);
+  for (; bytes.size() >= 3 * lane_bytes; bytes.remove_prefix(3 * lane_bytes)) {
+    std::uint64_t second = 0, third = 0;
+    for (std::size_t at = 0; at < lane_bytes; at += 8) {
+      crc = with_word(crc, &bytes[at]);
+      second = with_word(second, &bytes[lane_bytes + at]);
+      third = with_word(third, &bytes[2 * lane_bytes + at]);
+    }
+    crc = behind_lane(behind_lane(crc) ^ second) ^ third;
   }
+  for (; bytes.size() >= 8; bytes.remove_prefix(8)) crc = with_word(crc, &bytes.front());
   auto narrow = static_cast<std::uint32_t>(crc);
   for (const char byte : bytes) narrow = __builtin_ia32_crc32qi(narrow, static_cast<unsigned char>(byte));
   return ~narrow;

@@ -24,5 +24,14 @@ TEST(Crc32c, is_the_same_by_table_and_in_parts) {
   }
 }
 
+TEST(Crc32c, is_the_same_by_table_for_long_texts) {
+  std::string text;
+  for (unsigned i = 0; i < 10'000; ++i) text += static_cast<char>(i * i / 7);
+  for (const std::size_t size : {3071U, 3072U, 3073U, 6144U, 9999U}) {
+    const std::string_view part = std::string_view(text).substr(1, size);
+    EXPECT_EQ(crc32c(part, 17), crc32c_by_table(part, 17)) << size;
+  }
+}
+
 }  // namespace
 }  // namespace varpulis::journal

@@ -10,12 +10,15 @@ namespace {
 
 /// Of the first segment; each is twice as large as the one before, up to Options::segment_bytes.
 constexpr std::uint64_t first_segment_bytes = 1 << 20;
+/// Instead of twice, where large entries come so fast that an append has to wait for the next segment.
+constexpr std::uint64_t growth_in_a_rush = 8;
 /// A segment takes at most one part in so many of the free room.
 constexpr std::uint64_t parts_of_free = 16;
 /// Of Options::left_free_bytes so much is left on the smallest disk.
 constexpr std::uint64_t left_free_least = 8 << 20;
-/// An append beyond that writes what is pending, without write() or sync().
-constexpr std::uint64_t pending_bytes_max = 4 << 20;
+/// An append beyond that writes what is pending, without write() or sync(). It is more than a program appends ahead of
+/// its syncs, so that the writing is left to the thread that syncs.
+constexpr std::uint64_t pending_bytes_max = 32 << 20;
 /// Such entries are copied before the lock is taken, and written by themselves.
 constexpr std::uint64_t large_entry_bytes = 64 << 10;
 /// Kept in each segment for the record that ends it.
@@ -239,11 +242,13 @@ Result<void> Journal::check() const {
   return {};
 }
 
+bool Journal::lacks_ahead() const {
+  const MutexLock lock(mutex_);
+  return !ahead_ && current_->used >= current_->header.bytes / 2;
+}
+
 Result<void> Journal::make_ahead() {
-  {
-    const MutexLock lock(mutex_);
-    if (ahead_ || current_->used < current_->header.bytes / 2) return {};
-  }
+  if (!lacks_ahead()) return {};
   VARPULIS_TRY([[maybe_unused]] const bool is_made, make_segment(0));
   return {};
 }
@@ -269,7 +274,10 @@ Result<bool> Journal::make_segment(std::uint64_t record) {
     ahead_ = nullptr;
     header.number = current_ ? current_->header.number + 1 : 1;
     header.first = current_ ? current_->header.first + current_->header.bytes : 0;
-    const std::uint64_t usual = std::min(options_.segment_bytes, current_ ? current_->header.bytes * 2 : first_segment_bytes);
+    const std::uint64_t growth =
+        record > large_entry_bytes && pending_bytes_ > large_entry_bytes ? growth_in_a_rush : 2;
+    const std::uint64_t usual =
+        std::min(options_.segment_bytes, current_ ? current_->header.bytes * growth : first_segment_bytes);
     header.bytes = std::max(std::min(usual, fitting), (least + 7) / 8 * 8);
     taken = bytes_of(segments_);
     held = segments_.size() < 2 ? 0 : taken + bytes_of(aside_);

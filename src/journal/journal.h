@@ -68,6 +68,8 @@ class Journal {
   /// where it will soon be needed.
   [[nodiscard]] Result<void> sync_entries();
   [[nodiscard]] Result<void> make_ahead();
+  /// Whether the second step has anything to do.
+  [[nodiscard]] bool lacks_ahead() const;
   /// Any thread. Everything that was appended before the call is with the operating system: it survives the process, not the machine.
   [[nodiscard]] Result<void> write();
   /// All places below it are on the disk.

@@ -50,9 +50,12 @@ void SyncThread::run() {
       lock.unlock();
       for (Waiter* const waiter : told) waiter->synced();
     }
+    const bool lacks_ahead = journal_.lacks_ahead();
     lock.lock();
-    is_ahead_asked_ = true;
-    ahead_asked_.notify_one();
+    if (lacks_ahead) {
+      is_ahead_asked_ = true;
+      ahead_asked_.notify_one();
+    }
     if (interval_.count() > 0) asked_.wait_for(lock, interval_, [this]() VARPULIS_REQUIRES(mutex_) { return ends_; });
   }
 }

@@ -62,6 +62,7 @@ class SystemFile final : public File {
   Result<std::size_t> write(std::uint64_t offset, std::string_view bytes) override {
     for (;;) {
       const ssize_t written = ::pwrite(file_.number(), bytes.data(), bytes.size(), static_cast<off_t>(offset));
+      if (written >= early_bytes_min) send_to_disk(offset, written);
       if (written > 0) return static_cast<std::size_t>(written);
       if (written == 0) return disk_error("write", file_.path(), EIO);
       if (errno != EINTR) return disk_error("write", file_.path(), errno);
@@ -84,6 +85,16 @@ class SystemFile final : public File {
   }
 
  private:
+  /// Of one write, from which on the disk gets it while the next one is copied, and not only with the sync behind all.
+  static constexpr ssize_t early_bytes_min = 128 << 10;
+
+  /// Does not wait, and promises nothing: what goes wrong is told by sync().
+  void send_to_disk([[maybe_unused]] std::uint64_t offset, [[maybe_unused]] ssize_t bytes) const {
+#ifdef SYNC_FILE_RANGE_WRITE
+    ::sync_file_range(file_.number(), static_cast<off_t>(offset), bytes, SYNC_FILE_RANGE_WRITE);
+#endif
+  }
+
   OpenFile file_;
 };
 
