@@ -149,8 +149,17 @@ std::unique_ptr<Client> Client::open(const Settings& settings, const Host& host,
 
 Client::~Client() {
   if (client_ == nullptr) return;
+  topic_ = nullptr;
   if (rd_kafka_type(client_) == RD_KAFKA_PRODUCER) rd_kafka_purge(client_, RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT);
   rd_kafka_destroy_flags(client_, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
+}
+
+rd_kafka_topic_t* Client::topic(std::string_view name) {
+  if (topic_ == nullptr || topic_name_ != name) {
+    topic_name_ = name;
+    topic_.reset(rd_kafka_topic_new(client_, topic_name_.c_str(), nullptr));
+  }
+  return topic_.get();
 }
 
 int Client::connect(int socket, const sockaddr* address, int size, const char* broker, void* self) {

@@ -43,6 +43,8 @@ class Client {
   Client& operator=(const Client&) = delete;
 
   [[nodiscard]] rd_kafka_t* get() const { return client_; }
+  /// Valid until the next call; that is cheap where it names the same topic. Null: rd_kafka_last_error() says why.
+  [[nodiscard]] rd_kafka_topic_t* topic(std::string_view name);
   /// Since the last call no broker could be reached.
   [[nodiscard]] bool was_cut_off();
   /// Why the other side cannot be reached or does not do what it is asked, as far as that is known; else the words for `error`.
@@ -63,6 +65,8 @@ class Client {
   std::string refusal_ VARPULIS_GUARDED_BY(mutex_);  // an address that this program may not reach
   bool is_cut_off_ VARPULIS_GUARDED_BY(mutex_) = false;
   rd_kafka_t* client_ = nullptr;
+  std::string topic_name_;
+  Owned<rd_kafka_topic_t> topic_;  // of that name
 };
 
 /// How long a call may wait for an answer.

@@ -1,7 +1,6 @@
 #include "clients/kafka/kafka_sink.h"
 
 #include <algorithm>
-#include <array>
 #include <charconv>
 #include <chrono>
 
@@ -24,17 +23,12 @@ std::string refusal(rd_kafka_resp_err_t error, const varpulis_record& record) {
 }
 
 rd_kafka_resp_err_t produce(Client& client, const varpulis_record& record, std::int32_t partition, void* mark) {
-  const std::string topic(view(record.topic));
-  const std::array<rd_kafka_vu_t, 6> parts = {{
-      {.vtype = RD_KAFKA_VTYPE_TOPIC, .u = {.cstr = topic.c_str()}},
-      {.vtype = RD_KAFKA_VTYPE_PARTITION, .u = {.i32 = partition}},
-      {.vtype = RD_KAFKA_VTYPE_VALUE, .u = {.mem = {.ptr = const_cast<char*>(record.payload.data), .size = record.payload.size}}},
-      {.vtype = RD_KAFKA_VTYPE_KEY, .u = {.mem = {.ptr = record.key.size == 0 ? nullptr : const_cast<char*>(record.key.data), .size = record.key.size}}},
-      {.vtype = RD_KAFKA_VTYPE_MSGFLAGS, .u = {.i = RD_KAFKA_MSG_F_COPY}},
-      {.vtype = RD_KAFKA_VTYPE_OPAQUE, .u = {.ptr = mark}},
-  }};
-  const Owned<rd_kafka_error_t> error(rd_kafka_produceva(client.get(), parts.data(), parts.size()));
-  return error == nullptr ? RD_KAFKA_RESP_ERR_NO_ERROR : rd_kafka_error_code(error.get());
+  rd_kafka_topic_t* const topic = client.topic(view(record.topic));
+  if (topic == nullptr) return rd_kafka_last_error();
+  const int result =
+      rd_kafka_produce(topic, partition, RD_KAFKA_MSG_F_COPY, const_cast<char*>(record.payload.data),
+                       record.payload.size, record.key.size == 0 ? nullptr : record.key.data, record.key.size, mark);
+  return result == 0 ? RD_KAFKA_RESP_ERR_NO_ERROR : rd_kafka_last_error();
 }
 
 std::string why_silent(Client& client, std::string_view topic) {
@@ -72,9 +66,25 @@ std::size_t Sink::done() const {
   return static_cast<std::size_t>(std::find_if(fates_.begin(), fates_.end(), [](const Fate& each) { return !each.is_done; }) - fates_.begin());
 }
 
+void Sink::wait_for_room(Window& window, Clock::time_point& end) {
+  while (window.is_full()) {
+    const Fate& oldest = fates_[window.oldest()];
+    if (!oldest.is_sent) {
+      window.drop_oldest();
+      continue;
+    }
+    if (Clock::now() > end) return;
+    rd_kafka_poll(client_->get(), 50);
+    if (oldest.is_done) end = Clock::now() + patience;
+  }
+}
+
 bool Sink::try_all(std::span<const varpulis_record> records) {
   Clock::time_point end = Clock::now() + patience;
+  Window window(*client_, records, partition_ != RD_KAFKA_PARTITION_UA);
   for (std::size_t i = 0; i < records.size(); ++i) {
+    wait_for_room(window, end);
+    window.add(i);
     if (i == fates_.size()) fates_.emplace_back();
     Fate& fate = fates_[i];
     if (fate.is_done || fate.is_sent) continue;
@@ -88,8 +98,10 @@ bool Sink::try_all(std::span<const varpulis_record> records) {
   }
   const auto count_waiting = [&] { return static_cast<std::size_t>(std::count_if(fates_.begin(), fates_.end(), [](const Fate& each) { return each.is_sent; })); };
   for (std::size_t waiting = count_waiting(); waiting > 0;) {
-    // It gives all answers that there are, and waits only for the first.
-    rd_kafka_poll(client_->get(), 50);
+    // Behind a full call more rows are waiting, so its last batch does not linger. Else the library gives all answers
+    // that there are, and waits only for the first.
+    if (records.size() == records_max) rd_kafka_flush(client_->get(), 50);
+    else rd_kafka_poll(client_->get(), 50);
     const std::size_t left = count_waiting();
     if (left < waiting) end = Clock::now() + patience;
     else if (Clock::now() > end) return false;

@@ -1,8 +1,10 @@
 #pragma once
+#include <chrono>
 #include <deque>
 #include <span>
 
 #include "clients/kafka/kafka_client.h"
+#include "clients/kafka/kafka_window.h"
 
 namespace varpulis::clients::kafka {
 
@@ -27,6 +29,8 @@ class Sink {
   Sink(const Settings& settings, const Host& host) : settings_(settings), host_(host) {}
   static void note(rd_kafka_t* client, const rd_kafka_message_t* record, void* unused);
   [[nodiscard]] std::size_t done() const;
+  /// Until the window has room, or no answer has come by `end`, which each answer puts off.
+  void wait_for_room(Window& window, std::chrono::steady_clock::time_point& end);
   /// Hands over those that are not on their way, and waits for the answers. False: none came for a while.
   [[nodiscard]] bool try_all(std::span<const varpulis_record> records);
 

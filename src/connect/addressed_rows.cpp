@@ -1,5 +1,7 @@
 #include "connect/addressed_rows.h"
 
+#include <algorithm>
+
 #include "connect/loaded_lookup.h"
 #include "connect/row_format.h"
 #include "data/text.h"
@@ -10,7 +12,7 @@ namespace {
 constexpr char separator = '\x1f', escape = '\\';
 
 void append_escaped(std::string& to, std::string_view text) {
-  if (text.find_first_of("\n\x1f\\") == std::string_view::npos) {
+  if (std::ranges::none_of(text, [](char c) { return c == '\n' || c == separator || c == escape; })) {
     to += text;
     return;
   }
@@ -31,12 +33,6 @@ std::string_view read_escaped(std::string_view text, std::deque<std::string>& un
     else plain += c == 's' ? separator : escape;
   }
   return plain;
-}
-
-std::string_view cut_field(std::string_view& rest) {
-  const std::string_view field = rest.substr(0, rest.find(separator));
-  rest.remove_prefix(field.size() + 1);
-  return field;
 }
 
 }  // namespace
@@ -66,9 +62,13 @@ void AddressedRows::write(const data::Rows& rows, std::size_t begin, std::size_t
 }
 
 AddressedRows::Record AddressedRows::read(std::string_view line, std::deque<std::string>& unescaped) const {
-  if (line.find(separator) == line.rfind(separator)) return {.topic = read_escaped(topic_, unescaped), .key = {}, .text = payload_of(line, unescaped)};
-  const std::string_view topic = cut_field(line), key = cut_field(line);
-  return {.topic = read_escaped(topic, unescaped), .key = read_escaped(key, unescaped), .text = payload_of(line, unescaped)};
+  const std::size_t topic_end = line.find(separator);
+  const std::size_t key_end = topic_end == std::string_view::npos ? topic_end : line.find(separator, topic_end + 1);
+  if (key_end == std::string_view::npos)
+    return {.topic = read_escaped(topic_, unescaped), .key = {}, .text = payload_of(line, unescaped)};
+  return {.topic = read_escaped(line.substr(0, topic_end), unescaped),
+          .key = read_escaped(line.substr(topic_end + 1, key_end - topic_end - 1), unescaped),
+          .text = payload_of(line.substr(key_end + 1), unescaped)};
 }
 
 }  // namespace varpulis::connect

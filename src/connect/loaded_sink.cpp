@@ -168,26 +168,37 @@ class LoadedSink final : public catalog::Sink {
     return varpulis_fine;
   }
 
-  varpulis_result send(std::string& cause) {
-    records_.clear();
-    unescaped_.clear();
+  /// Fills records_ with the next ones, and gives the number of the first.
+  std::uint64_t take_records() {
+    std::vector<std::string_view> texts;
     std::uint64_t first = 0;
     {
       const MutexLock lock(mutex_);
       first = before_ + done_ + 1;
-      for (const Block& block : waiting_) {
-        std::string_view rest = std::string_view(block.lines).substr(block.begin);
-        while (!rest.empty() && records_.size() < client_.records_max) {
-          const std::string_view line = rest.substr(0, rest.find('\n'));
-          rest.remove_prefix(line.size() + 1);
-          const AddressedRows::Record record = rows_.read(line, unescaped_);
-          records_.push_back({.topic = part_text(record.topic), .key = part_text(record.key), .payload = part_text(record.text)});
-        }
-        if (records_.size() >= client_.records_max) break;
+      std::size_t count = 0;
+      for (auto block = waiting_.begin(); block != waiting_.end() && count < client_.records_max; ++block) {
+        texts.push_back(std::string_view(block->lines).substr(block->begin));
+        count += block->count;
       }
       is_trying_ = true;
     }
-    // Blocks are added behind these, which stay where they are until they are settled.
+    // Without the lock: the program adds blocks behind these, which stay where they are until they are settled.
+    records_.clear();
+    unescaped_.clear();
+    for (std::string_view rest : texts) {
+      while (!rest.empty() && records_.size() < client_.records_max) {
+        const std::string_view line = rest.substr(0, rest.find('\n'));
+        rest.remove_prefix(line.size() + 1);
+        const AddressedRows::Record record = rows_.read(line, unescaped_);
+        records_.push_back(
+            {.topic = part_text(record.topic), .key = part_text(record.key), .payload = part_text(record.text)});
+      }
+    }
+    return first;
+  }
+
+  varpulis_result send(std::string& cause) {
+    const std::uint64_t first = take_records();
     if (known_to_it_ >= first) {
       settle(std::min<std::size_t>(records_.size(), known_to_it_ - first + 1), {});
       return varpulis_fine;
