@@ -29,7 +29,8 @@ varpulis_result reach(const varpulis_settings* settings, const varpulis_host* ho
   return tell(varpulis_fine, text);
 }
 
-constexpr varpulis_connector connector = {.source = &source_client<Source>, .sink = &sink_client<Sink>, .reach = &reach};
+constexpr varpulis_connector connector = {.source = nullptr, .sink = &sink_client<Sink>, .reach = &reach};
+constexpr varpulis_connector source = {.source = &source_client<Source>, .sink = nullptr, .reach = &reach};
 constexpr varpulis_connector transactions = {.source = nullptr, .sink = &sink_client<TransactionalSink>, .reach = &reach};
 
 }  // namespace
@@ -38,5 +39,6 @@ constexpr varpulis_connector transactions = {.source = nullptr, .sink = &sink_cl
 const varpulis_connector* varpulis_connector_1(varpulis_text type) {
   using namespace varpulis::clients;
   if (view(type) == "kafka") return &kafka::connector;
+  if (view(type) == "kafka, packed members") return &kafka::source;
   return view(type) == "kafka, exactly once" ? &kafka::transactions : nullptr;
 }

@@ -3,11 +3,9 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <charconv>
+#include <utility>
 
 #include <sys/socket.h>
-
-#include <nlohmann/json.hpp>
 
 namespace varpulis::clients::kafka {
 namespace {
@@ -221,56 +219,6 @@ Owned<const rd_kafka_metadata_t> look_up(Client& client, std::string& cause) {
   const rd_kafka_resp_err_t error = rd_kafka_metadata(client.get(), 0, nullptr, &found, answer_ms);
   if (error != RD_KAFKA_RESP_ERR_NO_ERROR) cause = client.why(error);
   return Owned<const rd_kafka_metadata_t>(found);
-}
-
-void append_json(std::string& to, std::string_view text) {
-  const bool is_plain = std::all_of(text.begin(), text.end(), [](char c) { return c >= ' ' && c != '"' && c != '\\' && c != 0x7f; });
-  if (!is_plain) {
-    to += nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
-    return;
-  }
-  to += '"';
-  to += text;
-  to += '"';
-}
-
-namespace {
-
-void append_number(std::string& to, std::int64_t number) {
-  std::array<char, 24> digits{};
-  to.append(digits.data(), std::to_chars(digits.data(), digits.data() + digits.size(), number).ptr);
-}
-
-/// One that comes several times has a list.
-void append_headers(std::string& to, const rd_kafka_headers_t& headers) {
-  nlohmann::ordered_json all = nlohmann::ordered_json::object();
-  const char* name = nullptr;
-  const void* value = nullptr;
-  std::size_t size = 0;
-  for (std::size_t i = 0; rd_kafka_header_get_all(&headers, i, &name, &value, &size) == RD_KAFKA_RESP_ERR_NO_ERROR; ++i) {
-    const nlohmann::ordered_json text = value == nullptr ? nlohmann::ordered_json() : nlohmann::ordered_json(std::string(static_cast<const char*>(value), size));
-    if (!all.contains(name)) all[name] = text;
-    else if (all[name].is_array()) all[name].push_back(text);
-    else all[name] = nlohmann::ordered_json::array({all[name], text});
-  }
-  to += all.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
-}
-
-}  // namespace
-
-void append_members(std::string& to, std::string_view place, const rd_kafka_message_t& message) {
-  if (message.key != nullptr) {
-    to += "\"_key\": ";
-    append_json(to, {static_cast<const char*>(message.key), message.key_len});
-    to += ", ";
-  }
-  if (rd_kafka_headers_t* headers = nullptr; rd_kafka_message_headers(&message, &headers) == RD_KAFKA_RESP_ERR_NO_ERROR) {
-    to += "\"_headers\": ";
-    append_headers(to, *headers);
-    to += ", ";
-  }
-  to += place;
-  append_number(to, message.offset);
 }
 
 }  // namespace varpulis::clients::kafka

@@ -75,9 +75,4 @@ inline constexpr int answer_ms = 1'000;
 /// What a broker knows of the topics that the client has. Null after saying why not in `cause`.
 [[nodiscard]] Owned<const rd_kafka_metadata_t> look_up(Client& client, std::string& cause);
 
-/// Adds `text` as JSON writes it. Bytes that are no UTF-8 become U+FFFD.
-void append_json(std::string& to, std::string_view text);
-/// The members of a message: key, headers, partition and offset. `place` is what comes before the offset: it is the same for all of a partition.
-void append_members(std::string& to, std::string_view place, const rd_kafka_message_t& message);
-
 }  // namespace varpulis::clients::kafka

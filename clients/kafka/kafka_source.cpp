@@ -3,7 +3,10 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <cstring>
 #include <utility>
+
+#include "client/packed_members.h"
 
 namespace varpulis::clients::kafka {
 namespace {
@@ -21,6 +24,21 @@ bool read_number(std::string_view text, std::int64_t& number) {
 }
 
 std::string count_of(std::int64_t count, std::string_view thing) { return std::to_string(count) + " " + std::string(thing) + (count == 1 ? "" : "s"); }
+
+void pack_members(std::string& to, const rd_kafka_message_t& message) {
+  client::pack_place(to, message.partition, message.offset);
+  client::pack_text(to, message.key, message.key_len);
+  rd_kafka_headers_t* headers = nullptr;
+  if (rd_kafka_message_headers(&message, &headers) != RD_KAFKA_RESP_ERR_NO_ERROR) return;
+  const char* name = nullptr;
+  const void* value = nullptr;
+  std::size_t size = 0;
+  for (std::size_t i = 0; rd_kafka_header_get_all(headers, i, &name, &value, &size) == RD_KAFKA_RESP_ERR_NO_ERROR;
+       ++i) {
+    client::pack_text(to, name, std::strlen(name));
+    client::pack_text(to, value, size);
+  }
+}
 
 }  // namespace
 
@@ -274,14 +292,13 @@ void Source::take(Partition& partition, std::span<rd_kafka_message_t* const> mes
   given_.clear();
   members_.clear();
   ends_.clear();
-  const std::string place = "\"_partition\": " + std::to_string(partition.id) + ", \"_offset\": ";
   for (const rd_kafka_message_t* const message : messages) {
     // After a broker has come back, the client may ask for messages that it has given already.
     if (message->offset < partition.next) continue;
     partition.next = message->offset + 1;
     rd_kafka_timestamp_type_t type = RD_KAFKA_TIMESTAMP_NOT_AVAILABLE;
     const std::int64_t time = rd_kafka_message_timestamp(message, &type);
-    append_members(members_, place, *message);
+    pack_members(members_, *message);
     ends_.push_back(members_.size());
     // What has a key and no payload says that there is nothing under this key any more.
     const std::string_view payload = message->payload == nullptr ? std::string_view("null") : std::string_view(static_cast<const char*>(message->payload), message->len);

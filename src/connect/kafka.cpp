@@ -29,9 +29,17 @@ Result<void> check_topic_name(std::string_view name) {
 }
 
 constexpr catalog::SourceSupport sources = {
-    .open = [](const std::vector<catalog::ConnectorSettings>& subscriptions, const catalog::SourceHost& host) { return open_loaded_source(part, subscriptions, host); },
-    .matches = [](const catalog::ConnectorSettings& subscription, std::string_view topic) { return text_of(subscription, "topic") == topic; },
-    .recurrence = [](const catalog::ConnectorSettings& /*subscription*/) { return catalog::Recurrence::from_every_place; },
+    .open =
+        [](const std::vector<catalog::ConnectorSettings>& subscriptions, const catalog::SourceHost& host) {
+          // By a name of its own, so that a program that cannot read client/packed_members.h never gets them.
+          std::vector<catalog::ConnectorSettings> chosen = subscriptions;
+          chosen.front().type = "kafka, packed members";
+          return open_loaded_source(part, chosen, host);
+        },
+    .matches = [](const catalog::ConnectorSettings& subscription,
+                  std::string_view topic) { return text_of(subscription, "topic") == topic; },
+    .recurrence =
+        [](const catalog::ConnectorSettings& /*subscription*/) { return catalog::Recurrence::from_every_place; },
 };
 constexpr catalog::SinkSupport sinks = {
     .target = &target_of_loaded,

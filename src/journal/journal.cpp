@@ -167,7 +167,9 @@ Result<void> Journal::flush() {
   }
   for (const Chunk& chunk : chunks) {
     chunk.segment->is_dirty = true;
-    if (Result<void> written = write_all(*chunk.segment->file, chunk.offset, chunk.bytes); !written) return fail(std::move(written).error());
+    Result<void> written = raise_version(*chunk.segment);
+    if (written) written = write_all(*chunk.segment->file, chunk.offset, chunk.bytes);
+    if (!written) return fail(std::move(written).error());
   }
   return {};
 }

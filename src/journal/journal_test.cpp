@@ -146,6 +146,18 @@ TEST_F(JournalTest, refuses_what_was_damaged_after_a_sync) {
   EXPECT_EQ(refusal(), path + " was written by a newer release: go on with that one");
 }
 
+TEST_F(JournalTest, keeps_the_version_of_an_earlier_release_until_something_is_added) {
+  const auto version = [this] { return std::ifstream(files().front(), std::ios::binary).seekg(8).get(); };
+  append(*open(), 1, "first");
+  const int newest = version();
+  overwrite(files().front(), 8, "\x01");
+  EXPECT_EQ(entries(*open(), 1, 1), "1:first ");
+  EXPECT_EQ(version(), 1);
+  append(*open(), 1, "second");
+  EXPECT_EQ(version(), newest);
+  EXPECT_EQ(entries(*open(), 1, 1), "1:first 2:second ");
+}
+
 TEST_F(JournalTest, belongs_to_one_process) {
   const auto journal = open();
   EXPECT_EQ(refusal(), fmt::format("{} is in use by process {}: stop that first, or choose another folder", folder_, ::getpid()));

@@ -2,6 +2,7 @@
 
 #include <bit>
 #include <charconv>
+#include <utility>
 
 #include "journal/crc32c.h"
 
@@ -13,8 +14,9 @@ static_assert(std::endian::native == std::endian::little, "the journal is writte
 constexpr std::string_view segment_prefix = "journal-";
 constexpr std::size_t segment_digits = 16;
 constexpr std::string_view segment_magic = "VPJRNL\r\n";
-/// 2 has messages with times and members of their own, 3 receipts of sinks, 4 answers of lookups and models.
-constexpr std::uint32_t segment_version = 4, oldest_version = 1;
+/// 2 has messages with times and members of their own, 3 receipts of sinks, 4 answers of lookups and models,
+/// 5 messages that say only what differs from the one before, and members that are packed.
+constexpr std::uint32_t segment_version = 5, oldest_version = 1;
 /// No journal gets there; so sums of places cannot overflow.
 constexpr std::uint64_t place_max = std::uint64_t{1} << 62U;
 
@@ -79,7 +81,15 @@ Result<SegmentHeader> read_segment_header(File& file, const std::string& path, s
   const bool makes_sense = text.number == number && text.first < place_max && text.first % 8 == 0 && text.bytes < place_max && text.bytes % 8 == 0 &&
                            text.bytes >= segment_header_bytes;
   if (!is_whole || !makes_sense) return Error(ErrorCode::invalid_data, fmt::format("{} is damaged at its beginning", path));
-  return SegmentHeader{.number = text.number, .first = text.first, .bytes = text.bytes};
+  return SegmentHeader{
+      .number = text.number, .first = text.first, .bytes = text.bytes, .is_older = text.version < segment_version};
+}
+
+Result<void> raise_version(Segment& segment) {
+  if (!segment.header.is_older || std::exchange(segment.is_raised, true)) return {};
+  // The checksum does not cover the version, so one byte changes: a crash leaves the old header or the new one.
+  VARPULIS_CHECK(write_all(*segment.file, 0, header_text(segment.header)));
+  return segment.file->sync();
 }
 
 std::uint32_t header_checksum(const RecordHeader& header, std::uint64_t place) {

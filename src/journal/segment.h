@@ -21,6 +21,7 @@ struct SegmentHeader {
   std::uint64_t number = 0;  // 1, 2, ... as in the name of the file
   std::uint64_t first = 0;   // place of its first byte in the journal as a whole: behind all that the segment before it has room for
   std::uint64_t bytes = 0;   // with this header
+  bool is_older = false;     // it had the version of an earlier release when it was read
 };
 inline constexpr std::uint64_t segment_header_bytes = 64;
 
@@ -68,9 +69,14 @@ struct Segment {
   std::uint32_t needed_by = 0;                // programs (programs.h)
   bool is_full = false;                       // nothing more may be added
   bool is_dirty = false;                      // written since the last sync; belongs to the writing thread
+  bool is_raised = false;                     // by raise_version(); likewise
 
   [[nodiscard]] std::uint64_t end() const { return header.first + used; }
 };
+
+/// Before anything is added to a segment of an earlier release: that release refuses it from then on, rather than pass
+/// over entries that it does not know.
+[[nodiscard]] Result<void> raise_version(Segment& segment);
 
 /// Reads the records of a segment, best from front to back.
 class SegmentReader {

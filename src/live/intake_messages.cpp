@@ -6,6 +6,7 @@
 #include "data/text.h"
 #include "live/intake.h"
 #include "live/message_lines.h"
+#include "live/message_members.h"
 
 namespace varpulis::live {
 namespace {
@@ -39,7 +40,7 @@ std::string Intake::members_of(const catalog::SourceMessage& message) const {
   }
   if (reads_members_ && !message.members.empty()) {
     if (!members.empty()) members += ", ";
-    members += message.members;
+    append_members(members, message.members);
   }
   return members;
 }

@@ -5,6 +5,7 @@
 #include "data/text.h"
 #include "live/intake.h"
 #include "live/message_lines.h"
+#include "live/message_members.h"
 
 namespace varpulis::live {
 
@@ -59,7 +60,7 @@ std::string Intake::origin_of(const Lines& lines, std::string_view record) {
     origin += ", \"topic\": ";
     data::append_json_text(origin, search_.message.topic);
   }
-  if (!search_.message.members.empty()) origin += fmt::format(", {}", search_.message.members);
+  if (!search_.message.members.empty()) append_members(origin.append(", "), search_.message.members);
   return origin;
 }
 

@@ -1,6 +1,5 @@
 #include "live/message_batch.h"
 
-#include <algorithm>
 #include <cstring>
 
 #include "base/assert.h"
@@ -8,16 +7,36 @@
 namespace varpulis::live {
 namespace {
 
-template <typename Number>
-void put(std::string& to, Number number) {
-  char bytes[sizeof number];
-  std::memcpy(bytes, &number, sizeof number);
-  to.append(bytes, sizeof number);
+// What a message has anew, as bits.
+constexpr unsigned new_topic = 1, new_time = 2, new_members = 4;
+
+/// Sources mostly hand over the very same topic with each message.
+bool differ(std::string_view one, std::string_view other) {
+  return one.size() != other.size() || (one.data() != other.data() && one != other);
 }
 
-void put_text(std::string& to, std::string_view text) {
-  put(to, static_cast<std::uint32_t>(text.size()));
-  to += text;
+/// Hands the bytes of a batch to `put`, piece by piece.
+template <typename Put>
+void spell(const MessageBatchView& head, std::span<const catalog::SourceMessage> messages, const Put& put) {
+  const auto put_number = [&](auto number) { put(&number, sizeof number); };
+  const auto put_text = [&](std::string_view text) {
+    put_number(static_cast<std::uint32_t>(text.size()));
+    if (!text.empty()) put(&text.front(), text.size());
+  };
+  put_number(head.arrival);
+  for (const std::string_view text : {head.connector, head.part, head.place}) put_text(text);
+  const catalog::SourceMessage* before = &head.last;
+  for (const catalog::SourceMessage& message : messages) {
+    const unsigned news = (differ(message.topic, before->topic) ? new_topic : 0) |
+                          (message.time != before->time ? new_time : 0) |
+                          (differ(message.members, before->members) ? new_members : 0);
+    put_number(static_cast<std::uint8_t>(news));
+    if ((news & new_topic) != 0) put_text(message.topic);
+    if ((news & new_time) != 0) put_number(message.time);
+    if ((news & new_members) != 0) put_text(message.members);
+    put_text(message.payload);
+    before = &message;
+  }
 }
 
 template <typename Number>
@@ -30,7 +49,7 @@ Number get(std::string_view& from) {
   return number;
 }
 
-std::string_view get_text(std::string_view& from) {
+inline std::string_view get_text(std::string_view& from) {
   const auto size = get<std::uint32_t>(from);
   VARPULIS_ASSERT(from.size() >= size);
   const std::string_view text = from.substr(0, size);
@@ -41,31 +60,24 @@ std::string_view get_text(std::string_view& from) {
 }  // namespace
 
 void MessageBatch::encode(std::string_view connector, std::int64_t arrival, const catalog::SourcePlace& place, std::span<const catalog::SourceMessage> messages) {
-  static constexpr std::size_t lengths = 2 * sizeof(std::uint32_t), description = sizeof(std::int64_t) + sizeof(std::uint32_t);
-  const bool is_described = std::ranges::any_of(messages, [](const catalog::SourceMessage& each) { return each.time != catalog::SourceMessage::no_time || !each.members.empty(); });
-  kind = is_described ? described_messages_entry : messages_entry;
-  std::size_t size = sizeof arrival + 2 * lengths + connector.size() + place.part.size() + place.text.size();
-  for (const catalog::SourceMessage& message : messages) size += lengths + description + message.topic.size() + message.payload.size() + message.members.size();
-  bytes.clear();
-  bytes.reserve(size);
-  put(bytes, arrival);
-  put_text(bytes, connector);
-  put_text(bytes, place.part);
-  put_text(bytes, place.text);
-  for (const catalog::SourceMessage& message : messages) {
-    put_text(bytes, message.topic);
-    put_text(bytes, message.payload);
-    if (!is_described) continue;
-    put(bytes, message.time);
-    put_text(bytes, message.members);
-  }
+  const MessageBatchView head{
+      .connector = connector, .part = place.part, .place = place.text, .arrival = arrival, .messages = {}};
+  std::size_t size = 0;
+  spell(head, messages, [&size](const void* /*piece*/, std::size_t piece_size) { size += piece_size; });
+  kind = messages_entry;
+  bytes.resize(size);
+  char* end = bytes.data();
+  spell(head, messages, [&end](const void* piece, std::size_t piece_size) {
+    std::memcpy(end, piece, piece_size);
+    end += piece_size;
+  });
 }
 
 void MessageBatch::set_arrival(std::int64_t arrival) { std::memcpy(bytes.data(), &arrival, sizeof arrival); }
 
 MessageBatchView MessageBatchView::of(std::uint8_t kind, std::string_view bytes) {
   MessageBatchView view;
-  view.is_described = kind == described_messages_entry;
+  view.kind = kind;
   view.arrival = get<std::int64_t>(bytes);
   view.connector = get_text(bytes);
   view.part = get_text(bytes);
@@ -76,9 +88,18 @@ MessageBatchView MessageBatchView::of(std::uint8_t kind, std::string_view bytes)
 
 bool MessageBatchView::next(catalog::SourceMessage& message) {
   if (messages.empty()) return false;
+  if (kind == messages_entry) {
+    const unsigned news = get<std::uint8_t>(messages);
+    if ((news & new_topic) != 0) last.topic = get_text(messages);
+    if ((news & new_time) != 0) last.time = get<std::int64_t>(messages);
+    if ((news & new_members) != 0) last.members = get_text(messages);
+    message = last;
+    message.payload = get_text(messages);
+    return true;
+  }
   message.topic = get_text(messages);
   message.payload = get_text(messages);
-  if (!is_described) return true;
+  if (kind == plain_messages_entry) return true;
   message.time = get<std::int64_t>(messages);
   message.members = get_text(messages);
   return true;

@@ -11,20 +11,25 @@ namespace varpulis::live {
 
 /// What an entry of the journal is.
 enum EntryKind : std::uint8_t {
-  messages_entry = 1,  // MessageBatch
+  plain_messages_entry = 1,  // of earlier releases: messages, each with topic and payload
   tick_entry = 2,      // the clock has come so far while nothing came
   end_entry = 3,       // of a recording: the run ended its input here
   left_out_entry =
       4,           // of a recording: JournalRecord::left of the records of the next entry that the program did without
   lost_entry = 5,  // it was damaged or missing, and the operator has said to go on without it
-  described_messages_entry = 6,  // MessageBatch whose messages have times or members of their own
+  described_messages_entry = 6,  // of earlier releases: the same, each with time and members too
   receipt_entry = 7,             // rows that a sink has confirmed (receipts.h); no input
   answers_entry = 8,             // what lookups and models have answered (answer_journal.h); no input
+  messages_entry = 9,            // MessageBatch
 };
 [[nodiscard]] constexpr bool is_input(std::uint8_t kind) { return kind != receipt_entry && kind != answers_entry; }
-[[nodiscard]] constexpr bool has_messages(std::uint8_t kind) { return kind == messages_entry || kind == described_messages_entry; }
+[[nodiscard]] constexpr bool has_messages(std::uint8_t kind) {
+  return kind == messages_entry || kind == plain_messages_entry || kind == described_messages_entry;
+}
 
-/// Messages that a source handed over at once, in the form in which the journal keeps them.
+/// Messages that a source handed over at once, in the form in which the journal keeps them: arrival (8 bytes),
+/// connector, part and place. Then for each message a byte that says which of topic, time (8 bytes) and members differ
+/// from those of the message before, these, and the payload. A text has its size in front of it (4 bytes).
 struct MessageBatch {
   std::size_t origin = 0;       // in the intake
   std::uint64_t last = 0;       // number of its last message, for the source
@@ -42,7 +47,8 @@ struct MessageBatchView {
   std::string_view connector, part, place;
   std::int64_t arrival = 0;
   std::string_view messages;
-  bool is_described = false;
+  std::uint8_t kind = messages_entry;
+  catalog::SourceMessage last = {};  // that was taken
 
   /// `kind`: one that has messages.
   [[nodiscard]] static MessageBatchView of(std::uint8_t kind, std::string_view bytes);

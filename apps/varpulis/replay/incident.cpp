@@ -10,6 +10,7 @@
 #include "journal/shared_journal.h"
 #include "library/run_clock.h"
 #include "live/message_batch.h"
+#include "live/message_members.h"
 
 namespace varpulis::app {
 namespace {
@@ -74,7 +75,9 @@ Result<Copied> copy(journal::ProgramJournal& from, journal::ProgramJournal& to, 
         copied.messages += has_begun ? 1 : 0;
         if (names == nullptr) continue;
         payloads.push_back(names->masked(message.payload));
-        members.push_back(message.members.empty() ? std::string() : names->masked(fmt::format("{{{}}}", message.members)));
+        std::string text;
+        live::append_members(text, message.members);
+        members.push_back(text.empty() ? text : names->masked(fmt::format("{{{}}}", text)));
         messages.push_back(message);
       }
       for (std::size_t i = 0; i < messages.size(); ++i) {

@@ -1,0 +1,48 @@
+#include "live/message_batch.h"
+
+#include <gtest/gtest.h>
+
+namespace varpulis::live {
+namespace {
+
+/// "payload/topic/time/members " of each message.
+std::string messages_in(std::uint8_t kind, std::string_view bytes) {
+  std::string text;
+  MessageBatchView batch = MessageBatchView::of(kind, bytes);
+  for (catalog::SourceMessage each; batch.next(each);) {
+    const std::string time = each.time == catalog::SourceMessage::no_time ? "" : std::to_string(each.time);
+    text += fmt::format("{}/{}/{}/{} ", each.payload, each.topic, time, each.members);
+  }
+  return text;
+}
+
+TEST(MessageBatch, gives_back_what_stays_changes_and_goes) {
+  const std::vector<catalog::SourceMessage> messages = {{.payload = "1", .topic = {}},
+                                                        {.payload = "2", .topic = "a", .time = 5, .members = "m"},
+                                                        {.payload = "", .topic = "a", .time = 5, .members = "m"},
+                                                        {.payload = "4", .topic = "b", .time = 5, .members = "n"},
+                                                        {.payload = "5", .topic = {}}};
+  MessageBatch batch;
+  batch.encode("Bus", 7, {.part = "part", .text = "place"}, messages);
+  const MessageBatchView view = MessageBatchView::of(batch.kind, batch.bytes);
+  EXPECT_EQ(fmt::format("{} {} {} {}", view.connector, view.arrival, view.part, view.place), "Bus 7 part place");
+  EXPECT_EQ(messages_in(batch.kind, batch.bytes), "1/// 2/a/5/m /a/5/m 4/b/5/n 5/// ");
+}
+
+TEST(MessageBatch, takes_five_bytes_beside_the_payload_where_nothing_changes) {
+  const std::vector<catalog::SourceMessage> messages(2, {.payload = "123", .topic = "a/long/topic", .time = 5});
+  MessageBatch one, two;
+  one.encode("Bus", 0, {}, std::span(messages).first(1));
+  two.encode("Bus", 0, {}, messages);
+  EXPECT_EQ(two.bytes.size() - one.bytes.size(), 5U + 3U);
+}
+
+TEST(MessageBatch, reads_the_entries_of_earlier_releases) {
+  using namespace std::string_literals;
+  const std::string plain = std::string(8 + 3 * 4, '\0') + "\1\0\0\0t\2\0\0\0{}"s;
+  EXPECT_EQ(messages_in(plain_messages_entry, plain), "{}/t// ");
+  EXPECT_EQ(messages_in(described_messages_entry, plain + "\5\0\0\0\0\0\0\0\1\0\0\0m"s), "{}/t/5/m ");
+}
+
+}  // namespace
+}  // namespace varpulis::live
