@@ -81,6 +81,15 @@ class Stored(unittest.TestCase):
 
 
 class StoredFiles(Program):
+    def test_members_that_a_source_has_packed_are_read(self) -> None:
+        """A recording of three messages of Kafka, from partition 1. In `.emit`, a name that is no field comes out as text."""
+        (example,) = STORED.glob("*/members.tar.gz")
+        unpack(example, self.path("members"))
+        done = subprocess.run([PROGRAM, "replay", "-o", "json", self.path("members/recording")], capture_output=True, text=True, timeout=60, check=True)
+        rows = [json.loads(line) for line in done.stdout.splitlines()]
+        self.assertEqual([[row.get(name) for name in ("id", "key", "partition", "offset", "headers")] for row in rows],
+                         [[0, 'k"0', 1, 0, {"from": "a", "step": ["1", "2"]}], [1, "k1", 1, 1, "_headers"], [2, "_key", 1, 2, "_headers"]])
+
     def test_files_that_have_grown_are_read_as_the_first_run_read_them(self) -> None:
         examples = sorted(STORED.glob("*/files.tar.gz"))
         self.assertGreaterEqual(len(examples), 1)
