@@ -7,6 +7,7 @@ import dataclasses
 import os
 import pathlib
 import shutil
+import signal
 import socket
 import struct
 import subprocess
@@ -16,11 +17,11 @@ import time
 from collections.abc import Callable, Iterator
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "tests" / "integration"))
-from brokers import Mosquitto  # noqa: E402
-from kafka_broker import KafkaBroker, KafkaClient  # noqa: E402
+from brokers import Mosquitto  # type: ignore[import-not-found, unused-ignore]
+from kafka_broker import KafkaBroker, KafkaClient  # type: ignore[import-not-found, unused-ignore]
 
 MQTT_EVENTS = 100_000
-KAFKA_EVENTS, KAFKA_PARTITIONS = 1_500_000, 4
+KAFKA_EVENTS, KAFKA_PARTITIONS = 1_000_000, 4
 FILE_EVENTS = 2_000_000
 PATIENCE_S = 120  # with one run
 
@@ -65,7 +66,7 @@ class Receiver:
         assert f'"n": {count}}}' in self.output.read_text(), self.output.read_text()
 
     def stop(self) -> None:
-        os.kill(self.process.pid, 9)
+        os.kill(self.process.pid, signal.SIGKILL)
         _, status, used = os.wait4(self.process.pid, 0)
         self.process.returncode = os.waitstatus_to_exitcode(status)
         self.process.communicate()
@@ -182,8 +183,8 @@ class KafkaLoad:
 
     def stored_in(self, topic: str) -> int:
         """-1: the topic is so new that it has no leader yet."""
-        from confluent_kafka import KafkaException, TopicPartition
-        from confluent_kafka.admin import OffsetSpec
+        from confluent_kafka import KafkaException, TopicPartition  # type: ignore[import-not-found, unused-ignore]
+        from confluent_kafka.admin import OffsetSpec  # type: ignore[import-not-found, unused-ignore]
         (end,) = self.client.admin.list_offsets({TopicPartition(topic, 0): OffsetSpec.latest()}).values()
         try:
             return int(end.result(PATIENCE_S).offset)
