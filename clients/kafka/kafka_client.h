@@ -43,6 +43,8 @@ class Client {
   Client& operator=(const Client&) = delete;
 
   [[nodiscard]] rd_kafka_t* get() const { return client_; }
+  /// Valid until the next call; that is cheap where it names the same topic. Null: rd_kafka_last_error() says why.
+  [[nodiscard]] rd_kafka_topic_t* topic(std::string_view name);
   /// Since the last call no broker could be reached.
   [[nodiscard]] bool was_cut_off();
   /// Why the other side cannot be reached or does not do what it is asked, as far as that is known; else the words for `error`.
@@ -63,6 +65,8 @@ class Client {
   std::string refusal_ VARPULIS_GUARDED_BY(mutex_);  // an address that this program may not reach
   bool is_cut_off_ VARPULIS_GUARDED_BY(mutex_) = false;
   rd_kafka_t* client_ = nullptr;
+  std::string topic_name_;
+  Owned<rd_kafka_topic_t> topic_;  // of that name
 };
 
 /// How long a call may wait for an answer.
@@ -70,10 +74,5 @@ inline constexpr int answer_ms = 1'000;
 
 /// What a broker knows of the topics that the client has. Null after saying why not in `cause`.
 [[nodiscard]] Owned<const rd_kafka_metadata_t> look_up(Client& client, std::string& cause);
-
-/// Adds `text` as JSON writes it. Bytes that are no UTF-8 become U+FFFD.
-void append_json(std::string& to, std::string_view text);
-/// The members of a message: key, headers, partition and offset. `place` is what comes before the offset: it is the same for all of a partition.
-void append_members(std::string& to, std::string_view place, const rd_kafka_message_t& message);
 
 }  // namespace varpulis::clients::kafka
