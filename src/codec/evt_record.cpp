@@ -19,8 +19,8 @@ bool EvtRecordDecoder::read(const char* begin, const char* end, const std::share
   if (at_ == end_) return fail("Invalid event format");
   const std::string_view name = trimmed({begin, static_cast<std::size_t>(at_ - begin)});
   if (builder != nullptr) type_ = &builder->type(name);
+  counts_before_ = faults_.counts;
   if (!options_.time_field.empty() || !asked_times_.empty()) {
-    counts_before_ = faults_.counts;
     event_type_ = name;
     time_parts_ = {};
   }

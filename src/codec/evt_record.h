@@ -94,7 +94,7 @@ class EvtRecordDecoder {
   AskedTimes asked_times_;
   data::Map time_parts_;  // fields that a composed time is made of
   std::string event_type_;  // where the time depends on it
-  ReadCounts counts_before_;  // only where fields hold times
+  ReadCounts counts_before_;
   std::vector<std::string> positional_names_;
   std::string decoded_;  // a quoted text with escapes
 
