@@ -59,13 +59,10 @@ bool JsonRecordDecoder::find_known_time() {
 
 std::optional<EventTime> JsonRecordDecoder::time_of_digits(const ValueSpan& span) {
   static constexpr std::uint32_t front_size = sizeof(std::uint64_t);
-  static constexpr bool can_cut = std::endian::native == std::endian::little;
-  const std::uint64_t front = detail::load8(span.begin);
-  if (can_cut && span.size == digit_times_.size && front == digit_times_.front) [[likely]] {
-    const std::uint32_t known_bits = 8 * (2 * front_size - span.size);  // of the last eight digits, those that are in front too
-    const std::uint64_t rest = detail::eight_digits(detail::load8(span.begin + span.size - front_size) >> known_bits << known_bits);
-    return EventTime{digit_times_.begin_ns + static_cast<std::int64_t>(rest) * digit_times_.unit_ns};
+  if (begins_with_digits(span, digit_times_.front, digit_times_.size)) [[likely]] {
+    return EventTime{digit_times_.begin_ns + digits_behind_eight(span) * digit_times_.unit_ns};
   }
+  const std::uint64_t front = detail::load8(span.begin);
   const std::int64_t value = number_of(span).as_integer();
   const auto read = [&](std::int64_t number) { return time_reader_.read(Number::integer(number), span.view()); };
   const std::optional<EventTime> time = read(value);

@@ -3,9 +3,11 @@
 
 #include "codec/decoder.h"
 #include "codec/json_layout.h"
-#include "codec/line_marks.h"
+#include "codec/json_run.h"
 #include "codec/known_fields.h"
 #include "codec/known_layouts.h"
+#include "codec/line_marks.h"
+#include "codec/minute_times.h"
 
 namespace varpulis::codec {
 
@@ -16,6 +18,8 @@ struct KnownJsonLayout {
   std::vector<std::uint32_t> times;  // members that may tell it
   const DeclaredFields* declared = nullptr;
   KnownFields fields;
+  JsonRun run;
+  MinuteTimes minute;  // of its runs
 };
 
 /// Finds JSON Lines that are laid out like earlier ones.

@@ -5,16 +5,10 @@
 
 #include "codec/json_special.h"
 #include "codec/same_bytes.h"
+#include "codec/value_span.h"
 
 namespace varpulis::codec {
 namespace {
-
-bool may_begin_number(char c) { return is_digit(c) || c == '-' || c == '+' || c == '.'; }
-
-void write_number(data::ColumnBuilder& column, std::size_t row, Number number) {
-  if (number.is_integer) column.integer(row, number.as_integer());
-  else column.real(row, number.as_real());
-}
 
 std::string type_of_windows_record(std::int64_t id, bool is_sysmon) {
   if (!is_sysmon) return fmt::format("WinEvent{}", id);

@@ -1,6 +1,7 @@
 #pragma once
 #include <deque>
 #include <memory>
+#include <span>
 
 #include "codec/asked_time.h"
 #include "codec/decoder.h"
@@ -48,7 +49,10 @@ class JsonRecordDecoder {
   [[nodiscard]] bool recognise(std::string_view text, std::uint64_t offset, bool takes_utf8 = false);
   /// Does with that line what read() would do, which can't fail.
   void read_recognised(const std::shared_ptr<const void>* owner, data::EpochBuilder& builder);
-  /// Behind the line feed of that line.
+  /// Reads up to `lines_max` lines of that layout which follow it in `text`, and ends their events, whose times `keeper`
+  /// keeps. Returns how many they are. To be called when the event of that line is ended.
+  [[nodiscard]] std::size_t read_run(std::string_view text, std::size_t lines_max, TimeKeeper& keeper);
+  /// Behind the line feed of that line, or of the last one of its run.
   [[nodiscard]] const char* recognised_end() const { return end_; }
   /// To be called before records are written to another builder, or to the same one after it was used by others.
   void forget_types();
@@ -110,6 +114,10 @@ class JsonRecordDecoder {
   [[nodiscard]] std::optional<EventTime> time_of_digits(const ValueSpan& span);
   [[nodiscard]] bool find_uses(KnownJsonLayout& known, const LineValues& values) const;
   void write_span(data::ColumnBuilder& column, std::uint32_t value);
+  [[nodiscard]] std::size_t find_run_times(std::span<EventTime> times, TimeKeeper& keeper);
+  void write_run(std::span<const EventTime> times);
+  void write_run_values(data::ColumnBuilder& column, std::uint32_t member, std::size_t first_row,
+                        std::pair<std::size_t, std::size_t> lines);
 
   const DecodeOptions& options_;
   Faults& faults_;

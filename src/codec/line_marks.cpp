@@ -68,13 +68,44 @@ template <class Mark>
   }
   return static_cast<std::size_t>(to - marks);
 }
+
+[[gnu::target("avx2,bmi,popcnt")]] std::size_t find_ends_by_avx2(std::string_view text, std::size_t lines_max,
+                                                                 std::uint32_t* ends) {
+  constexpr std::size_t line_of_cache = 64, bytes_ahead = 2048;
+  const CsvMark line_feed{'\n'};
+  std::size_t count = 0;
+  for (std::size_t i = 0; i < text.size() && count < lines_max; i += line_of_cache) {
+    __builtin_prefetch(text.data() + i + bytes_ahead);
+    std::uint64_t bits = line_feed.of_32(text.data() + i) | std::uint64_t{line_feed.of_32(text.data() + i + 32)} << 32U;
+    // The first one is written whether it is there or not; few lines are so short that there is a second.
+    ends[count] = static_cast<std::uint32_t>(i + 1 + _tzcnt_u64(bits));
+    count += bits != 0 ? 1 : 0;
+    while ((bits &= bits - 1) != 0) ends[count++] = static_cast<std::uint32_t>(i + 1 + _tzcnt_u64(bits));
+  }
+  while (count > 0 && ends[count - 1] > text.size()) --count;
+  return std::min(count, lines_max);
+}
+
+bool has_avx2() {
+  static const bool has = __builtin_cpu_supports("avx2") != 0 && __builtin_cpu_supports("bmi") != 0 &&
+                          __builtin_cpu_supports("popcnt") != 0;
+  return has;
+}
 #endif
+
+std::size_t find_ends_by_search(std::string_view text, std::size_t lines_max, std::uint32_t* ends) {
+  std::size_t count = 0;
+  for (std::size_t at = text.find('\n'); at != std::string_view::npos && count < lines_max;
+       at = text.find('\n', at + 1)) {
+    ends[count++] = static_cast<std::uint32_t>(at + 1);
+  }
+  return count;
+}
 
 template <class Mark>
 std::size_t find_marks(std::string_view text, Mark mark, std::uint32_t* marks) {
 #if VARPULIS_HAS_AVX2_VARIANT
-  static const bool has_avx2 = __builtin_cpu_supports("avx2") != 0 && __builtin_cpu_supports("bmi") != 0 && __builtin_cpu_supports("popcnt") != 0;
-  if (has_avx2) return find_by_avx2(text, mark, marks);
+  if (has_avx2()) return find_by_avx2(text, mark, marks);
 #endif
   return find_by_bytes(text, mark, marks);
 }
@@ -83,6 +114,14 @@ std::size_t find_marks(std::string_view text, Mark mark, std::uint32_t* marks) {
 
 std::size_t find_json_marks(std::string_view text, std::uint32_t* marks) { return find_marks(text, JsonMark{}, marks); }
 std::size_t find_csv_marks(std::string_view text, char delimiter, std::uint32_t* marks) { return find_marks(text, CsvMark{delimiter}, marks); }
+
+std::size_t find_line_starts(std::string_view text, std::size_t lines_max, std::uint32_t* starts) {
+  starts[0] = 0;
+#if VARPULIS_HAS_AVX2_VARIANT
+  if (has_avx2()) return find_ends_by_avx2(text, lines_max, starts + 1);
+#endif
+  return find_ends_by_search(text, lines_max, starts + 1);
+}
 
 const std::uint32_t* LineMarks::look_at(std::uint64_t offset, std::string_view text, std::size_t wanted) {
   const std::string_view near = text.substr(0, bytes_max);

@@ -13,6 +13,12 @@ std::size_t find_json_marks(std::string_view text, std::uint32_t* marks);
 std::size_t find_csv_marks(std::string_view text, char delimiter, std::uint32_t* marks);
 constexpr std::size_t line_marks_max(std::size_t bytes) { return bytes + 8; }
 
+/// Writes where the first whole lines of the text begin, and behind them where the last one ends, to `starts`, and
+/// returns how many they are, at most `lines_max`. Reads as far as the others; `starts` has room for
+/// line_starts_max(lines_max).
+std::size_t find_line_starts(std::string_view text, std::size_t lines_max, std::uint32_t* starts);
+constexpr std::size_t line_starts_max(std::size_t lines) { return lines + 66; }
+
 /// The marks of the lines ahead. They stay while the text moves, as they are kept by its place in the input.
 class LineMarks {
  public:

@@ -265,6 +265,13 @@ void TextDecoder::decode_alike(const Chunk& chunk, std::size_t& used, data::Epoc
     else evt_.read_recognised(chunk.owner, builder);
     builder.end_event(is_json ? *json_.type() : *evt_.type(), time);
     ++faults_.counts.events;
+    if (!is_json) continue;
+    const std::size_t lines = json_.read_run(text.substr(size), positions_max - builder.positions(), time_keeper_);
+    const auto bytes = static_cast<std::size_t>(json_.recognised_end() - end);
+    line_number_ += lines;
+    faults_.counts.events += lines;
+    bytes_consumed_ += bytes;
+    used += bytes;
   }
 }
 

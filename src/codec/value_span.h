@@ -90,11 +90,34 @@ inline std::uint64_t eight_digits(std::uint64_t word) {
   return number;
 }
 
+/// Whether an integer has `size` digits, 9 to 15, of which the first eight are the bytes of `front`.
+[[nodiscard]] inline bool begins_with_digits(const ValueSpan& span, std::uint64_t front, std::uint32_t size) {
+  return std::endian::native == std::endian::little && span.size == size && detail::load8(span.begin) == front;
+}
+/// The number that the other digits of such an integer make.
+[[nodiscard]] inline std::int64_t digits_behind_eight(const ValueSpan& span) {
+  const std::uint32_t known_bits = 8 * (16 - span.size);  // of the last eight digits, those that are in front too
+  const std::uint64_t last = detail::load8(span.begin + span.size - 8);
+  return static_cast<std::int64_t>(detail::eight_digits(last >> known_bits << known_bits));
+}
+
+[[nodiscard]] inline bool may_begin_number(char c) { return is_digit(c) || c == '-' || c == '+' || c == '.'; }
+
+inline void write_number(data::ColumnBuilder& column, std::size_t row, Number number) {
+  if (number.is_integer) column.integer(row, number.as_integer());
+  else column.real(row, number.as_real());
+}
+
+/// More than two.
+[[nodiscard]] inline bool has_many_places(const ValueSpan& decimal) {
+  return decimal.begin[decimal.size - 2] != '.' && decimal.begin[decimal.size - 3] != '.';
+}
 /// Whether a decimal is to be written as it is where it is written again: that takes less than to write it anew, which with up to two places is as
 /// quick, and data::write_real() would write it just so, in its shortest way and plain notation.
 [[nodiscard]] inline bool is_worth_keeping(const ValueSpan& decimal, double value) {
   const char* const last = decimal.begin + decimal.size - 1;
-  return last[-1] != '.' && last[-2] != '.' && *last != '0' && decimal.size <= data::NumberText::size_max && std::abs(value) >= data::plain_real_min;
+  return has_many_places(decimal) && *last != '0' && decimal.size <= data::NumberText::size_max &&
+         std::abs(value) >= data::plain_real_min;
 }
 /// Writes an integer or decimal to the row that comes next.
 [[gnu::always_inline]] inline void write_number_of(const ValueSpan& span, data::ColumnBuilder& column, std::size_t row) {
