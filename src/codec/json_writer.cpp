@@ -1,3 +1,4 @@
+#include <array>
 #ifdef __SSE2__
 #include <emmintrin.h>
 #endif
@@ -38,21 +39,29 @@ bool is_plain(const char* text, std::size_t size) {
 /// A text that is written again and again: copied by blocks of a fixed size, as a call for each few bytes would cost more than they do.
 class Phrase {
  public:
-  static constexpr std::size_t block_bytes = 32;
+  static constexpr std::size_t block_bytes = 48;
 
   Phrase() = default;
-  explicit Phrase(std::string text) : text_(std::move(text)), size_(text_.size()) { text_.resize(size_ + block_bytes, ' '); }
-  [[nodiscard]] std::size_t size() const { return size_; }
+  explicit Phrase(std::string_view text) : size_(text.size()) {
+    text.remove_prefix(text.copy(front_.data(), block_bytes));
+    if (!text.empty()) rest_ = std::string(text) + std::string(block_bytes, ' ');
+  }
   /// Writes up to block_bytes more than the text has, and returns its end.
-  char* write(char* to) const {
-    std::memcpy(to, text_.data(), block_bytes);
-    for (std::size_t done = block_bytes; done < size_; done += block_bytes) std::memcpy(to + done, text_.data() + done, block_bytes);
-    return to + size_;
+  [[gnu::always_inline]] char* write(char* to) const {
+    const std::size_t size = size_;
+    std::memcpy(to, front_.data(), block_bytes);
+    if (size > block_bytes) [[unlikely]] {
+      for (std::size_t done = block_bytes; done < size; done += block_bytes) {
+        std::memcpy(to + done, rest_.data() + done - block_bytes, block_bytes);
+      }
+    }
+    return to + size;
   }
 
  private:
-  std::string text_ = std::string(block_bytes, ' ');
+  std::array<char, block_bytes> front_{};
   std::size_t size_ = 0;
+  std::string rest_;
 };
 
 class JsonLinesWriter final : public OutputWriter {
@@ -62,11 +71,25 @@ class JsonLinesWriter final : public OutputWriter {
   explicit JsonLinesWriter(Fields fields) : is_nested_(fields == Fields::in_data) {}
 
   void write(const data::Rows& rows, std::size_t begin, std::size_t count, std::string& out) override {
+    if (count == 0) return;
     prepare(rows);
-    // Rows are composed in a buffer of our own, without the checks that every append to a string makes.
-    buffer_.resize(0);
-    for (std::size_t i = 0; i < count; ++i) write_row(rows, begin + i);
-    out.append(buffer_.data(), buffer_.size());
+    // Rows are composed in a buffer of our own, without the checks that every append to a string makes. The place in it
+    // goes from function to function: as a member it would be stored and loaded around each byte.
+    char* at = buffer_.data();
+    const std::uint32_t* const selected = rows.selection.is_all() ? nullptr : rows.selection.rows();
+    const std::int64_t* const times = rows.keys->time.data();
+    const bool has_marks = !rows.keys->flags.empty();
+    const bool has_one_envelope =
+        rows.types == nullptr && event_type_column_ == data::Schema::npos && timestamp_column_ == data::Schema::npos;
+    const data::Batch& batch = *rows.batch;
+    for (std::size_t i = begin; i < begin + count; ++i) {
+      const std::size_t row = selected == nullptr ? i : selected[i];
+      at = has_one_envelope ? envelope_.write(with_room(at, 0)) : write_envelope(at, rows, i);
+      at = put(time_writer_.write(at, {times[row]}), "\"");
+      if (has_marks) at = write_marks(at, rows.flags(i));
+      at = put(is_nested_ ? write_data(at, batch, row) : write_fields(at, batch, row), "}\n");
+    }
+    out.append(buffer_.data(), static_cast<std::size_t>(at - buffer_.data()));
   }
   [[nodiscard]] std::uint64_t non_finite() const override { return losses_.non_finite; }
 
@@ -77,6 +100,9 @@ class JsonLinesWriter final : public OutputWriter {
     const data::Column* column;
     const Phrase* name;
     Way way;
+    // The column's arrays, as far as it has them.
+    const data::TextView* texts;
+    const data::NumberText* number_texts;
   };
   /// Most columns have a value of one kind in each row, which is looked at once for all rows.
   static Way way_of(const data::Column& column) {
@@ -96,17 +122,23 @@ class JsonLinesWriter final : public OutputWriter {
         data::append_json_text(text, name);
         text += ": ";
         names_bytes_ += text.size();
-        names_.emplace_back(std::move(text));
+        names_.emplace_back(text);
       }
       event_type_column_ = is_nested_ ? data::Schema::npos : schema_->find("event_type");
       timestamp_column_ = is_nested_ ? data::Schema::npos : schema_->find("timestamp");
     }
     if (rows.types == nullptr) set_type(*rows.type);
+    find_room();
     fields_.clear();
-    if (!rows.batch->shapes.empty()) return;
+    has_shapes_ = !rows.batch->shapes.empty();
+    if (has_shapes_) return;
     for (std::size_t i = 0; i < names_.size(); ++i) {
       const data::Column& column = *rows.batch->columns[i];
-      fields_.push_back({.column = &column, .name = &names_[i], .way = way_of(column)});
+      fields_.push_back({.column = &column,
+                         .name = &names_[i],
+                         .way = way_of(column),
+                         .texts = column.texts.data(),
+                         .number_texts = column.number_texts.empty() ? nullptr : column.number_texts.data()});
     }
   }
   void set_type(std::string_view type) {
@@ -115,156 +147,138 @@ class JsonLinesWriter final : public OutputWriter {
     type_text_.clear();
     data::append_json_text(type_text_, type);
     envelope_ = Phrase("{\"event_type\": " + type_text_ + ", \"timestamp\": \"");
+    find_room();
+  }
+  /// For all but long texts and dynamic values, which make their own.
+  void find_room() {
+    static constexpr std::size_t envelope_bytes_max = 176;
+    room_ = envelope_bytes_max + Phrase::block_bytes + type_text_.size() + names_bytes_ +
+            names_.size() * data::number_text_bytes_max;
   }
   [[nodiscard]] static bool has(const data::Batch& batch, std::size_t column, std::size_t row) {
     return column != data::Schema::npos && !batch.columns[column]->is_missing(row);
   }
 
-  void write_row(const data::Rows& rows, std::size_t i) {
-    const data::Batch& batch = *rows.batch;
-    const std::size_t row = rows.row(i);
+  /// Up to the time, where rows differ in their types or have fields that are called like its members.
+  [[gnu::noinline]] char* write_envelope(char* at, const data::Rows& rows, std::size_t i) {
     if (rows.types != nullptr) set_type(rows.type_of(i));
-    static constexpr std::size_t envelope_bytes_max = 176;
-    // Room for all but texts and dynamic values, which make their own.
-    room_ = envelope_bytes_max + Phrase::block_bytes + type_text_.size() + names_bytes_ + names_.size() * data::number_text_bytes_max;
-    reserve(room_);
-    const bool has_own_type = has(batch, event_type_column_, row), has_own_time = has(batch, timestamp_column_, row);
-    if (!has_own_type && !has_own_time) [[likely]] {
-      at_ = envelope_.write(at_);
-    } else {
-      put(has_own_type ? "{\"_event_type\": " : "{\"event_type\": ");
-      put(type_text_);
-      put(has_own_time ? ", \"_timestamp\": \"" : ", \"timestamp\": \"");
-    }
-    at_ = time_writer_.write(at_, rows.time(i));
-    *at_++ = '"';
-    if (const std::uint8_t flags = rows.flags(i); flags != 0) {
-      for (const data::ResultMark& mark : data::result_marks) {
-        if ((flags & mark.bit) == 0) continue;
-        put(", \"");
-        put(mark.name);
-        put("\": true");
-      }
-    }
-    if (is_nested_) write_data(batch, row);
-    else write_fields(batch, row);
-    put("}\n");
-    buffer_.resize(static_cast<std::size_t>(at_ - buffer_.data()));
+    at = with_room(at, 0);
+    const bool has_own_type = has(*rows.batch, event_type_column_, rows.row(i));
+    const bool has_own_time = has(*rows.batch, timestamp_column_, rows.row(i));
+    if (!has_own_type && !has_own_time) return envelope_.write(at);
+    at = put(put(at, has_own_type ? "{\"_event_type\": " : "{\"event_type\": "), type_text_);
+    return put(at, has_own_time ? ", \"_timestamp\": \"" : ", \"timestamp\": \"");
   }
 
-  void write_data(const data::Batch& batch, std::size_t row) {
-    put(", \"data\":");
-    const std::ptrdiff_t begin = at_ - buffer_.data();  // long texts may move the buffer
-    write_fields(batch, row);
-    if (at_ == buffer_.data() + begin) at_ += 2;
-    std::memcpy(buffer_.data() + begin, " {", 2);  // in place of the comma before the first field
-    *at_++ = '}';
+  static char* write_marks(char* at, std::uint8_t flags) {
+    for (const data::ResultMark& mark : data::result_marks) {
+      if ((flags & mark.bit) != 0) at = put(put(put(at, ", \""), mark.name), "\": true");
+    }
+    return at;
+  }
+
+  char* write_data(char* at, const data::Batch& batch, std::size_t row) {
+    at = put(at, ", \"data\":");
+    const std::ptrdiff_t begin = at - buffer_.data();  // long texts may move the buffer
+    at = write_fields(at, batch, row);
+    if (at == buffer_.data() + begin) at += 2;
+    put(buffer_.data() + begin, " {");  // in place of the comma before the first field
+    return put(at, "}");
   }
 
   /// Each with a comma in front.
-  [[gnu::always_inline]] void write_fields(const data::Batch& batch, std::size_t row) {
-    if (batch.shapes.empty()) {
-      for (const Field& field : fields_) write_field(field, row);
-      return;
-    }
-    batch.for_each_field(row, [&](std::size_t column) {
-      at_ = names_[column].write(at_);
-      write_value(*batch.columns[column], row);
-    });
+  [[gnu::always_inline]] char* write_fields(char* at, const data::Batch& batch, std::size_t row) {
+    if (has_shapes_) return write_shaped_fields(at, batch, row);
+    for (const Field& field : fields_) at = write_field(at, field, row);
+    return at;
+  }
+  [[gnu::noinline]] char* write_shaped_fields(char* at, const data::Batch& batch, std::size_t row) {
+    batch.for_each_field(
+        row, [&](std::size_t column) { at = write_value(names_[column].write(at), *batch.columns[column], row); });
+    return at;
   }
 
-  void write_field(const Field& field, std::size_t row) {
-    if (field.way == Way::any && field.column->is_missing(row)) return;
-    at_ = field.name->write(at_);
+  [[gnu::always_inline]] char* write_field(char* at, const Field& field, std::size_t row) {
+    const data::Column& column = *field.column;
     switch (field.way) {
-      case Way::texts: return write_text(field.column->texts[row]);
-      case Way::integers: at_ = data::write_integer(at_, field.column->as_integers()[row]); return;
-      case Way::reals: return write_real(*field.column, row);
-      case Way::any: return write_value(*field.column, row);
+      case Way::texts: return write_text(field.name->write(at), field.texts[row]);
+      case Way::integers: return data::write_integer(field.name->write(at), column.as_integers()[row]);
+      case Way::reals:
+        if (field.number_texts == nullptr || field.number_texts[row].size == 0) {
+          return write_real(field.name->write(at), column.as_reals()[row]);
+        }
+        return write_kept(field.name->write(at), field.number_texts[row]);
+      case Way::any: break;
     }
+    return column.is_missing(row) ? at : write_value(field.name->write(at), column, row);
   }
 
-  void write_value(const data::Column& column, std::size_t row) {
-    if (column.is_null(row)) return put("null");
+  [[gnu::noinline]] char* write_value(char* at, const data::Column& column, std::size_t row) {
+    if (column.is_null(row)) return put(at, "null");
     switch (column.kind) {
       case data::ColumnKind::number:
-        if (column.is_integer(row)) at_ = data::write_integer(at_, column.as_integers()[row]);
-        else write_real(column, row);
-        return;
-      case data::ColumnKind::text: return write_text(column.texts[row]);
-      case data::ColumnKind::boolean: return put(column.truth[row] ? "true" : "false");
-      case data::ColumnKind::timestamp: at_ = data::write_integer(at_, column.as_integers()[row]); return;
-      case data::ColumnKind::duration: at_ = data::write_unsigned(at_, column.words[row]); return;
-      case data::ColumnKind::dynamic:
-        scratch_.clear();
-        data::append_json(scratch_, column.values[row], losses_);
-        put_long(scratch_);
-        return;
+        if (column.is_integer(row)) return data::write_integer(at, column.as_integers()[row]);
+        if (!column.number_texts.empty() && column.number_texts[row].size > 0)
+          return write_kept(at, column.number_texts[row]);
+        return write_real(at, column.as_reals()[row]);
+      case data::ColumnKind::text: return write_text(at, column.texts[row]);
+      case data::ColumnKind::boolean: return put(at, column.truth[row] ? "true" : "false");
+      case data::ColumnKind::timestamp: return data::write_integer(at, column.as_integers()[row]);
+      case data::ColumnKind::duration: return data::write_unsigned(at, column.words[row]);
+      case data::ColumnKind::dynamic: break;
     }
+    scratch_.clear();
+    data::append_json(scratch_, column.values[row], losses_);
+    return put(with_room(at, scratch_.size()), scratch_);
   }
-  void write_real(const data::Column& column, std::size_t row) {
-    if (!column.number_texts.empty() && column.number_texts[row].size > 0) {
-      std::memcpy(at_, &column.number_texts[row], sizeof(data::NumberText));
-      at_ += column.number_texts[row].size;
-      return;
-    }
-    const double value = column.as_reals()[row];
-    if (value - value == 0) {  // finite
-      at_ = data::write_real(at_, value);
-    } else {
-      ++losses_.non_finite;
-      put("null");
-    }
+  static char* write_kept(char* at, const data::NumberText& kept) {
+    const std::size_t size = kept.size;
+    std::memcpy(at, &kept, sizeof kept);
+    return at + size;
   }
-  void write_text(const data::TextView& view) {
+  [[gnu::always_inline]] char* write_real(char* at, double value) {
+    if (value - value == 0) return data::write_real(at, value);  // finite
+    ++losses_.non_finite;
+    return put(at, "null");
+  }
+  [[gnu::always_inline]] char* write_text(char* at, const data::TextView& view) {
 #ifdef __SSE2__
-    if (view.is_inline()) {
-      // The view holds the text behind its size of four bytes.
+    if (const std::uint32_t size = view.size(); view.is_inline()) {
+      // The view holds the text behind its size of four bytes. It takes no more room than a number.
       const __m128i text = _mm_srli_si128(_mm_loadu_si128(reinterpret_cast<const __m128i*>(&view)), 4);
       const __m128i is_special = _mm_or_si128(_mm_cmpeq_epi8(_mm_min_epu8(text, _mm_set1_epi8(0x1f)), text),
                                               _mm_or_si128(_mm_cmpeq_epi8(text, _mm_set1_epi8('"')), _mm_cmpeq_epi8(text, _mm_set1_epi8('\\'))));
-      if ((static_cast<std::uint32_t>(_mm_movemask_epi8(is_special)) & ((1U << view.size()) - 1)) == 0) [[likely]] {
-        grow_by(view.size() + 2 + sizeof text);
-        *at_++ = '"';
-        _mm_storeu_si128(reinterpret_cast<__m128i*>(at_), text);
-        at_ += view.size();
-        *at_++ = '"';
-        return;
+      // The zeros behind the text are special too.
+      if (static_cast<std::uint32_t>(__builtin_ctz(static_cast<std::uint32_t>(_mm_movemask_epi8(is_special)))) >= size)
+          [[likely]] {
+        *at = '"';
+        _mm_storeu_si128(reinterpret_cast<__m128i*>(at + 1), text);
+        return put(at + 1 + size, "\"");
       }
     }
 #endif
-    const std::string_view text = view.view();
-    if (!is_plain(text.data(), text.size())) {
-      scratch_.clear();
-      data::append_json_text(scratch_, text);
-      return put_long(scratch_);
-    }
-    grow_by(text.size() + 2);
-    *at_++ = '"';
-    put(text);
-    *at_++ = '"';
+    return write_any_text(at, view.view());
+  }
+  [[gnu::noinline]] char* write_any_text(char* at, std::string_view text) {
+    if (is_plain(text.data(), text.size())) return put(put(put(with_room(at, text.size()), "\""), text), "\"");
+    scratch_.clear();
+    data::append_json_text(scratch_, text);
+    return put(with_room(at, scratch_.size()), scratch_);
   }
 
-  void put(std::string_view text) {
-    std::memcpy(at_, text.data(), text.size());
-    at_ += text.size();
+  [[gnu::always_inline]] static char* put(char* at, std::string_view text) {
+    std::memcpy(at, text.data(), text.size());
+    return at + text.size();
   }
-  void put_long(std::string_view text) {
-    grow_by(text.size());
-    put(text);
+  /// The same place in a buffer that has room behind it for a row and `bytes` more.
+  [[gnu::always_inline]] char* with_room(char* at, std::size_t bytes) {
+    const auto used = static_cast<std::size_t>(at - buffer_.data());
+    return used + bytes + room_ <= buffer_.capacity() ? at : grow(used, bytes);
   }
-  /// Makes room for `bytes` at the end of the buffer.
-  void reserve(std::size_t bytes) {
-    const std::size_t used = buffer_.size();
-    buffer_.reserve(used + bytes);
-    at_ = buffer_.data() + used;
-  }
-  /// Makes room for `bytes` more than the row was given.
-  void grow_by(std::size_t bytes) {
-    const auto used = static_cast<std::size_t>(at_ - buffer_.data());
-    if (used + bytes + room_ <= buffer_.capacity()) return;
+  [[gnu::noinline]] char* grow(std::size_t used, std::size_t bytes) {
     buffer_.resize(used);
-    reserve(bytes + room_);
+    buffer_.reserve(used + bytes + room_);
+    return buffer_.data() + used;
   }
 
   bool is_nested_;
@@ -272,13 +286,13 @@ class JsonLinesWriter final : public OutputWriter {
   std::vector<Phrase> names_;       // `, "name": `
   std::size_t names_bytes_ = 0;
   std::vector<Field> fields_;       // of the batch at hand, where all rows have them in the order of its columns
+  bool has_shapes_ = false;         // they have not
   std::size_t event_type_column_ = 0, timestamp_column_ = 0;
   std::string type_, type_text_;
   Phrase envelope_;  // up to the time
   TimeWriter time_writer_;
   data::JsonLosses losses_;
   data::Buffer<char> buffer_;
-  char* at_ = nullptr;    // in buffer_, behind what is written
   std::size_t room_ = 0;  // what a row needs besides its texts
   std::string scratch_;
 };

@@ -23,11 +23,10 @@ char* TimeWriter::write_anew(char* to, EventTime time) {
   return write_fraction(to + second_bytes, static_cast<std::uint32_t>(within));
 }
 
-char* TimeWriter::write_fraction(char* to, std::uint32_t ns) {
+char* TimeWriter::write_any_fraction(char* to, std::uint32_t ns) {
   if (ns != 0) {
     *to++ = '.';
-    if (ns % 1'000'000 == 0) to = write_digits(to, ns / 1'000'000, 3);
-    else if (ns % 1'000 == 0) to = write_digits(to, ns / 1'000, 6);
+    if (ns % 1'000 == 0) to = write_digits(to, ns / 1'000, 6);
     else to = write_digits(to, ns, 9);
   }
   *to++ = 'Z';

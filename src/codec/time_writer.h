@@ -20,7 +20,17 @@ class TimeWriter {
  private:
   static constexpr std::size_t second_bytes = 19;
   char* write_anew(char* to, EventTime time);
-  static char* write_fraction(char* to, std::uint32_t ns);
+  static char* write_fraction(char* to, std::uint32_t ns) {
+    const std::uint32_t ms = ns / 1'000'000;
+    if (ms == 0 || ms * 1'000'000 != ns) return write_any_fraction(to, ns);
+    to[0] = '.';
+    to[1] = static_cast<char>('0' + ms / 100);
+    to[2] = static_cast<char>('0' + ms / 10 % 10);
+    to[3] = static_cast<char>('0' + ms % 10);
+    to[4] = 'Z';
+    return to + 5;
+  }
+  static char* write_any_fraction(char* to, std::uint32_t ns);
 
   char second_[24] = {};  // "2024-02-29T12:00:05"; as many bytes as are copied quickly
   std::int64_t second_ns_ = 0;

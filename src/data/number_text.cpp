@@ -28,7 +28,7 @@ char* write_pair(char* to, std::uint64_t below_100) {
 [[gnu::noinline]] char* write_long_whole(char* to, std::uint64_t value);
 
 /// Most numbers are small.
-char* write_whole(char* to, std::uint64_t value) {
+[[gnu::always_inline]] inline char* write_whole(char* to, std::uint64_t value) {
   if (value >= 10'000) return write_long_whole(to, value);
   if (value >= 100) {
     if (value >= 1'000) to = write_pair(to, value / 100);
@@ -50,8 +50,11 @@ char* write_long_whole(char* to, std::uint64_t value) {
 /// value again; it is then the shortest, because no two decimals of at most 15 digits are the same double. Null: it is not that short.
 template <std::uint64_t scale, int digits>
 char* write_short_decimal(char* to, double value) {
-  const auto scaled = static_cast<std::uint64_t>(value * static_cast<double>(scale) + 0.5);
-  if (static_cast<double>(scaled) / static_cast<double>(scale) != value) return nullptr;
+  // Signed numbers are converted by one instruction.
+  const double above = value * static_cast<double>(scale) + 0.5;
+  const auto rounded = static_cast<std::int64_t>(above);
+  if (static_cast<double>(rounded) / static_cast<double>(scale) != value) return nullptr;
+  const auto scaled = static_cast<std::uint64_t>(rounded);
   to = write_whole(to, scaled / scale);
   *to++ = '.';
   std::uint64_t fraction = scaled % scale;
