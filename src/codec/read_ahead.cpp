@@ -1,17 +1,19 @@
 #include "codec/read_ahead.h"
 
 #include <atomic>
-#include <condition_variable>
 #include <deque>
 #include <thread>
 
 #include "base/mutex.h"
+#include "codec/thread_pair.h"
 
 namespace varpulis::codec {
 namespace {
 
 /// Portions that wait for the caller: enough that neither side often waits for the other.
 constexpr std::size_t portions_max = 3;
+/// When the thread has taken work off the caller it reads on at once: the caller is then at work that cannot be shared.
+constexpr std::size_t portions_max_after_work = 5;
 /// Bad records in a portion without events: an input may have nothing else.
 constexpr std::size_t bad_bytes_max = std::size_t{1} << 20U;
 
@@ -34,13 +36,15 @@ struct Portion {
 
 class ReadAhead final : public EventReader, BadRecords {
  public:
-  explicit ReadAhead(BadRecords* bad_records) : bad_records_(bad_records) {}
+  ReadAhead(BadRecords* bad_records, std::shared_ptr<ThreadPair> threads)
+      : bad_records_(bad_records), threads_(std::move(threads)) {}
   ~ReadAhead() override { stop(); }
   ReadAhead(const ReadAhead&) = delete;
   ReadAhead& operator=(const ReadAhead&) = delete;
 
   Result<void> open(const OpenReader& open) {
     VARPULIS_TRY(reader_, open(bad_records_ == nullptr ? nullptr : static_cast<BadRecords*>(this)));
+    if (auto* const sharing = dynamic_cast<SharingReader*>(reader_.get())) sharing->share_decoding(threads_->running);
     note_state(now_);
     return {};
   }
@@ -117,34 +121,42 @@ class ReadAhead final : public EventReader, BadRecords {
 
   /// False: the consumer wants no more.
   [[nodiscard]] bool give(Portion portion) {
-    MutexLock lock(mutex_);
-    changed_.wait(lock, [this]() VARPULIS_REQUIRES(mutex_) { return is_stopped_ || portions_.size() < portions_max; });
+    std::size_t most = portions_max;
+    while (threads_->reading.wait_or_work([&] { return is_stopped_ || waiting() < most; }))
+      most = portions_max_after_work;
     if (is_stopped_) return false;
-    portions_.push_back(std::move(portion));
-    changed_.notify_one();
+    {
+      const MutexLock lock(mutex_);
+      portions_.push_back(std::move(portion));
+    }
+    threads_->wake();
     return true;
   }
 
   [[nodiscard]] Portion take() {
+    while (threads_->running.wait_or_work([this] { return waiting() > 0; })) {}
     MutexLock lock(mutex_);
-    changed_.wait(lock, [this]() VARPULIS_REQUIRES(mutex_) { return !portions_.empty(); });
     Portion portion = std::move(portions_.front());
     portions_.pop_front();
-    changed_.notify_one();
+    lock.unlock();
+    threads_->wake();
     return portion;
+  }
+
+  [[nodiscard]] std::size_t waiting() {
+    const MutexLock lock(mutex_);
+    return portions_.size();
   }
 
   void stop() {
     if (!thread_.joinable()) return;
-    {
-      const MutexLock lock(mutex_);
-      is_stopped_ = true;
-    }
-    changed_.notify_all();
+    is_stopped_ = true;
+    threads_->wake();
     thread_.join();
   }
 
   BadRecords* bad_records_;
+  std::shared_ptr<ThreadPair> threads_;
   std::unique_ptr<EventReader> reader_;  // the thread's, while there is one
   Portion now_;                          // that was given out last, without its events
   data::Projection projection_;
@@ -155,16 +167,16 @@ class ReadAhead final : public EventReader, BadRecords {
   std::size_t kept_bytes_ = 0;
 
   Mutex mutex_;
-  std::condition_variable changed_;
   std::deque<Portion> portions_ VARPULIS_GUARDED_BY(mutex_);
-  bool is_stopped_ VARPULIS_GUARDED_BY(mutex_) = false;
+  std::atomic<bool> is_stopped_ = false;
   std::thread thread_;
 };
 
 }  // namespace
 
-Result<std::unique_ptr<EventReader>> open_read_ahead(const OpenReader& open, BadRecords* bad_records) {
-  auto reader = std::make_unique<ReadAhead>(bad_records);
+Result<std::unique_ptr<EventReader>> open_read_ahead(const OpenReader& open, BadRecords* bad_records,
+                                                     std::shared_ptr<ThreadPair> threads) {
+  auto reader = std::make_unique<ReadAhead>(bad_records, std::move(threads));
   VARPULIS_CHECK(reader->open(open));
   return std::unique_ptr<EventReader>(std::move(reader));
 }

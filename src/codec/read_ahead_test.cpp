@@ -2,7 +2,10 @@
 
 #include <gtest/gtest.h>
 
+#include "codec/record_source.h"
+#include "codec/testing/offers_by_chance.h"
 #include "codec/testing/read_all.h"
+#include "codec/thread_pair.h"
 
 namespace varpulis::codec {
 namespace {
@@ -16,7 +19,8 @@ std::vector<std::string> seen(const std::string& text, bool is_strict, bool is_a
     options.bad_records = to;
     return open_reader(options);
   };
-  Result<std::unique_ptr<EventReader>> opened = is_ahead ? open_read_ahead(open, &bad) : open(&bad);
+  Result<std::unique_ptr<EventReader>> opened =
+      is_ahead ? open_read_ahead(open, &bad, std::make_shared<ThreadPair>()) : open(&bad);
   if (!opened) return {opened.error().message()};
   EventReader& reader = **opened;
   std::vector<std::string> seen;
@@ -90,12 +94,17 @@ TEST(ReadAhead, goes_on_where_an_earlier_run_ended) {
 }
 
 /// Events, and what is said of them in the end; epochs may end anywhere.
-std::vector<std::string> read_whole(const std::string& text, bool in_two) {
+std::vector<std::string> read_whole(const std::string& text, WorkOffer* offers, bool is_ahead = false) {
   testing::BadRecordLog bad;
-  ReaderOptions options = testing::text_options(text);
-  options.bad_records = &bad;
-  options.decodes_in_two = in_two;
-  const auto reader = open_reader(options);
+  const OpenReader open = [&](BadRecords* to) {
+    ReaderOptions options = testing::text_options(text);
+    options.bad_records = to;
+    options.chunk_bytes = 300'000;
+    options.decodes_in_two = offers != nullptr || is_ahead;
+    return open_reader(options);
+  };
+  const auto reader = is_ahead ? open_read_ahead(open, &bad, std::make_shared<ThreadPair>()) : open(&bad);
+  if (reader && offers != nullptr) dynamic_cast<SharingReader&>(**reader).share_decoding(*offers);
   if (!reader) return {reader.error().message()};
   const data::Projection projection = data::Projection::all();
   data::EpochBuilder builder(projection);
@@ -132,18 +141,54 @@ TEST(ReadAhead, two_threads_decode_what_one_does) {
   for (std::size_t at = 0; (at = untimed.find("\"timestamp\"", at)) != std::string::npos;) untimed.replace(at, 11, "\"number_of\"");
   std::string backwards;
   for (int i = 0; i < 20'000; ++i) backwards += fmt::format("{{\"type\": \"T\", \"timestamp\": {}, \"n\": {}}}\n", 1'700'000'000'000 - i, i);
-  for (const std::string& text : {plain, untimed, backwards, with("# a comment\n\n"), with("{\"type\": \n"), with("BATCH 5000\n"), with("@7s T { n: 1 }\n"),
-                                  with("{\"type\": \"T\", \"name\": \"caf\xe9\"}\n"), with("{\"type\": \"T\", \"name\": \"caf\xc3\xa9\"}\n"),
-                                  with("{\"type\": \"T\", \"timestamp\": \"soon\"}\n"), with("{\"type\": \"T\", \"timestamp\": \"3/2/2026 10:00\"}\n")}) {
-    const std::vector<std::string> expected = read_whole(text, false), found = read_whole(text, true);
-    ASSERT_EQ(found.size(), expected.size());
-    for (std::size_t i = 0; i < expected.size(); ++i) ASSERT_EQ(found[i], expected[i]) << i;
+  std::string with_gap = plain;  // in which a half has no event
+  with_gap.insert(plain.find('\n', plain.size() - 20'000) + 1, std::string(500'000, '\n'));
+  testing::OffersByChance offers(1);
+  for (const std::string& text :
+       {plain, untimed, backwards, with_gap, with("# a comment\n\n"), with("{\"type\": \n"), with("BATCH 5000\n"),
+        with("@7s T { n: 1 }\n"), with("{\"type\": \"T\", \"name\": \"caf\xe9\"}\n"),
+        with("{\"type\": \"T\", \"name\": \"caf\xc3\xa9\"}\n"), with("{\"type\": \"T\", \"timestamp\": \"soon\"}\n"),
+        with("{\"type\": \"T\", \"timestamp\": \"3/2/2026 10:00\"}\n")}) {
+    const std::vector<std::string> expected = read_whole(text, nullptr);
+    for (const std::vector<std::string>& found : {read_whole(text, &offers), read_whole(text, nullptr, true)}) {
+      ASSERT_EQ(found.size(), expected.size());
+      for (std::size_t i = 0; i < expected.size(); ++i) ASSERT_EQ(found[i], expected[i]) << i;
+    }
   }
+  EXPECT_GT(offers.taken(), 10U);
+}
+
+/// Gives a text, and then fails.
+class BreakingSource final : public ByteSource {
+ public:
+  explicit BreakingSource(std::string text) : text_(memory_source(std::move(text))) {}
+  Result<std::size_t> read(char* to, std::size_t size) override {
+    VARPULIS_TRY(const std::size_t count, text_->read(to, size));
+    if (count == 0) return Error(ErrorCode::io, "broken");
+    return count;
+  }
+  bool ready(int /*wait_ms*/) override { return true; }
+
+ private:
+  std::unique_ptr<ByteSource> text_;
+};
+
+TEST(ReadAhead, two_threads_give_all_events_before_an_error) {
+  ReaderOptions options = testing::text_options("");
+  options.decodes_in_two = true;
+  auto source = RecordSource::open(options, std::make_unique<BreakingSource>(events_with(20'000, 0)));
+  ASSERT_TRUE(source.ok());
+  testing::OffersByChance offers(2);
+  (*source)->share_decoding(offers);
+  std::string error;
+  EXPECT_EQ(testing::read_events(*make_arrival_reader(std::move(*source)), 3000, &error).size(), 20'000U);
+  EXPECT_EQ(error, "broken");
 }
 
 TEST(ReadAhead, ends_with_whoever_wants_no_more) {
   const std::string text = events_with(100'000, 0);
-  const auto reader = open_read_ahead([&](BadRecords*) { return open_reader(testing::text_options(text)); }, nullptr);
+  const auto reader = open_read_ahead([&](BadRecords*) { return open_reader(testing::text_options(text)); }, nullptr,
+                                      std::make_shared<ThreadPair>());
   ASSERT_TRUE(reader.ok());
   const data::Projection projection = data::Projection::all();
   data::EpochBuilder builder(projection);

@@ -1,16 +1,18 @@
 #include "codec/reader.h"
 
 #include "codec/record_source.h"
+#include "codec/work_offer.h"
 
 namespace varpulis::codec {
 namespace {
 
-class ArrivalReader final : public EventReader {
+class ArrivalReader final : public EventReader, public SharingReader {
  public:
   explicit ArrivalReader(std::unique_ptr<RecordSource> source) : source_(std::move(source)) {}
   Result<bool> read(data::EpochBuilder& builder, std::size_t positions_max) override {
     return source_->decode(builder, positions_max);
   }
+  void share_decoding(WorkOffer& offers) override { source_->share_decoding(offers); }
   [[nodiscard]] ReadCounts counts() const override { return source_->faults().counts; }
   [[nodiscard]] std::vector<Finding> findings() const override { return source_->faults().findings(); }
   [[nodiscard]] std::vector<InputPlace> places() const override { return {source_->place()}; }

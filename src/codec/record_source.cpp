@@ -263,20 +263,25 @@ Result<void> RecordSource::look_for_list() {
   return {};
 }
 
-std::size_t RecordSource::decode_chunk(data::EpochBuilder& builder, std::size_t positions_max) {
+bool RecordSource::decode_chunk(data::EpochBuilder& builder, std::size_t positions_max) {
   Chunk front = chunk();
-  if (!options_.decodes_in_two || text_decoder_ == nullptr || builder.positions() > 0) return decoder_->decode(front, builder, positions_max);
+  if (offers_ == nullptr || text_decoder_ == nullptr || builder.positions() > 0) {
+    input_.consume(decoder_->decode(front, builder, positions_max));
+    return false;
+  }
   if (builder_ != &builder) {
-    second_ = std::make_unique<SecondDecoder>(options_.decode, builder.projection(), *text_decoder_, faults_);
+    second_ = std::make_unique<SecondDecoder>(options_.decode, builder.projection(), *text_decoder_, faults_, *offers_);
     builder_ = &builder;
   }
-  if (const std::size_t half = second_->begin(front, positions_max); half > 0) {
+  const std::size_t half = second_->begin(front, positions_max);
+  if (half > 0) {
     front.bytes = front.bytes.substr(0, half);
     front.is_last = false;
   }
   const std::size_t used = decoder_->decode(front, builder, positions_max);
   second_->end(used, builder.positions());
-  return used;
+  input_.consume(used);
+  return half > 0;
 }
 
 Result<bool> RecordSource::decode(data::EpochBuilder& builder, std::size_t positions_max) {
@@ -290,10 +295,11 @@ Result<bool> RecordSource::decode(data::EpochBuilder& builder, std::size_t posit
       input_.consume(second_->take(builder));
       return true;
     }
-    input_.consume(decode_chunk(builder, positions_max));
+    if (builder.positions() == 0) fill_early();
+    const bool was_half = decode_chunk(builder, positions_max);
     if (faults_.stop()) return *faults_.stop();
     if (builder.positions() >= positions_max || builder.full()) return true;
-    if (second_ && second_->has_events()) continue;
+    if (was_half) continue;
     if (input_.at_end()) {
       if (builder.positions() == before) tell_emptiness();
       return builder.positions() > before;
@@ -320,7 +326,13 @@ bool RecordSource::pauses() {
 
 Result<void> RecordSource::fill() {
   has_paused_ = false;
+  if (early_error_) return *early_error_;
   return input_.fill();
+}
+
+void RecordSource::fill_early() {
+  if (!second_ || !second_->wants_more_than(input_.bytes().size()) || !input_.ready(0)) return;
+  if (Result<void> filled = fill(); !filled) early_error_ = std::move(filled).error();
 }
 
 Result<std::optional<std::size_t>> RecordSource::recognise(const std::vector<InputPlace>& places) {

@@ -7,6 +7,7 @@ namespace varpulis::codec {
 
 class SecondDecoder;
 class TextDecoder;
+class WorkOffer;
 
 /// One input with its decoder: the part that all readers share.
 class RecordSource {
@@ -23,6 +24,8 @@ class RecordSource {
   ~RecordSource();
 
   [[nodiscard]] Result<bool> decode(data::EpochBuilder& builder, std::size_t positions_max);
+  /// As SharingReader::share_decoding(), where the options allow it.
+  void share_decoding(WorkOffer& offers) { offers_ = options_.decodes_in_two ? &offers : nullptr; }
   /// Appends up to `records_max` records that lie in one chunk; valid until the next call, or as long as `owner` is kept. None: the end.
   [[nodiscard]] Result<void> scan(std::vector<Record>& records, std::size_t records_max, bool times_only = false);
   /// As EventReader::resume() for this input. A place that is found is taken out of `places`.
@@ -67,8 +70,10 @@ class RecordSource {
   /// A file in which nothing was, as a failed export leaves it.
   void tell_emptiness();
   [[nodiscard]] Result<void> fill();
-  /// Decodes what is at hand, or the first half of it; returns the bytes consumed.
-  [[nodiscard]] std::size_t decode_chunk(data::EpochBuilder& builder, std::size_t positions_max);
+  /// Before an epoch begins with so little that it cannot be shared.
+  void fill_early();
+  /// Decodes what is at hand, or the first half of it. True: it was a half.
+  [[nodiscard]] bool decode_chunk(data::EpochBuilder& builder, std::size_t positions_max);
 
   ReaderOptions options_;
   Faults faults_;
@@ -87,6 +92,8 @@ class RecordSource {
   bool found_list_ = false;   // by look_for_list()
   bool knows_times_ = false;  // look_for_times() is done
   bool has_followed_ = false;
+  std::optional<Error> early_error_;  // of fill_early(): the records before it come first
+  WorkOffer* offers_ = nullptr;       // null: no other thread decodes
 };
 
 /// The error of an input that lacks events which an earlier run has taken from it.

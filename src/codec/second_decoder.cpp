@@ -4,7 +4,6 @@ namespace varpulis::codec {
 namespace {
 
 constexpr std::size_t half_min = std::size_t{64} << 10U;  // bytes: else the threads would rather wait for each other
-constexpr int patience = 6000;                            // looks, each some half a microsecond
 constexpr int failures_max = 4;                           // then its lines depend on others, or many are bad
 
 /// Whether both inputs have shown the same of how they write times.
@@ -15,19 +14,10 @@ bool tell_the_same(const InputTimes& a, const InputTimes& b) {
 
 }  // namespace
 
-SecondDecoder::SecondDecoder(const DecodeOptions& options, const data::Projection& projection, TextDecoder& first, Faults& faults)
-    : options_(options), first_(first), faults_of_first_(faults), builder_(projection) {
+SecondDecoder::SecondDecoder(const DecodeOptions& options, const data::Projection& projection, TextDecoder& first,
+                             Faults& faults, WorkOffer& offers)
+    : options_(options), first_(first), faults_of_first_(faults), offers_(offers), builder_(projection) {
   forget();
-  thread_ = std::thread([this] { run(); });
-}
-
-SecondDecoder::~SecondDecoder() {
-  {
-    const MutexLock lock(mutex_);
-    is_stopped_ = true;
-  }
-  changed_.notify_all();
-  thread_.join();
 }
 
 /// What an input has that begins here.
@@ -36,60 +26,60 @@ void SecondDecoder::forget() {
   decoder_.emplace(options_, *faults_);
 }
 
+bool SecondDecoder::may_begin() const {
+  return failures_ <= failures_max && bytes_of_event_ > 0 && first_.reads_alike();
+}
+
+bool SecondDecoder::wants_more_than(std::size_t bytes) const { return bytes < 4 * half_min && may_begin(); }
+
 std::size_t SecondDecoder::begin(const Chunk& chunk, std::size_t positions_max) {
-  if (failures_ > failures_max || bytes_of_event_ == 0 || !first_.reads_alike()) return 0;
-  const double bytes_max = 0.9 * bytes_of_event_ * static_cast<double>(positions_max);
-  std::size_t half = chunk.bytes.size() / 2;
-  if (bytes_max < static_cast<double>(half)) half = static_cast<std::size_t>(bytes_max);
+  if (!may_begin()) return 0;
+  // The chunk is cut into pairs of equal halves: small epochs cost more for each event.
+  const auto bytes_max = static_cast<std::size_t>(0.9 * bytes_of_event_ * static_cast<double>(positions_max));
+  const std::size_t pairs = chunk.bytes.size() / (2 * bytes_max + 1) + 1;
+  const std::size_t half = chunk.bytes.size() / (2 * pairs);
   if (half < half_min) return 0;
   const std::size_t line_end = chunk.bytes.rfind('\n', half);
   if (line_end == std::string_view::npos) return 0;
   begins_at_ = line_end + 1;
   times_ = faults_of_first_.times;
   times_.last = EventTime::min();
-  {
-    const MutexLock lock(mutex_);
-    faults_->times = times_;
-    faults_->counts = {};
-    faults_->untimed = 0;
-    decoder_->go_on_from(first_, begins_at_);
-    builder_.resume(0, EventTime::min());
-    // A few lines left over would begin an epoch for the reader alone.
-    chunk_ = {.bytes = chunk.bytes.substr(begins_at_, begins_at_ + half_min), .is_last = false, .has_paused = false, .owner = chunk.owner};
-    positions_max_ = positions_max;
-    has_work_ = true;
-  }
-  changed_.notify_all();
+  faults_->times = times_;
+  faults_->counts = {};
+  faults_->untimed = 0;
+  decoder_->go_on_from(first_, begins_at_);
+  builder_.resume(0, EventTime::min());
+  // A few lines left over would begin an epoch for the reader alone.
+  chunk_ = {.bytes = chunk.bytes.substr(begins_at_, begins_at_ + half_min),
+            .is_last = false,
+            .has_paused = false,
+            .owner = chunk.owner};
+  positions_max_ = positions_max;
+  is_stopped_ = false;
+  offers_.offer(work_);
   return begins_at_;
 }
 
-void SecondDecoder::wait_until(bool has_work) {
-  const auto is_over = [&] { return has_work_ == has_work || is_stopped_; };
-  // A virtual machine may take milliseconds to wake up a thread, and both mostly wait for less.
-  for (int i = 0; i < patience && !is_over(); ++i) std::this_thread::yield();
-  MutexLock lock(mutex_);
-  changed_.wait(lock, is_over);
-}
-
 void SecondDecoder::run() {
-  for (;;) {
-    wait_until(true);
-    if (is_stopped_) return;
-    used_ = decoder_->decode(chunk_, builder_, positions_max_);
-    {
-      const MutexLock lock(mutex_);
-      has_work_ = false;
-    }
-    changed_.notify_all();
+  // The reader waits for no more than so many.
+  static constexpr std::size_t events_at_once = 384;
+  used_ = 0;
+  for (bool goes_on = true; goes_on;) {
+    const std::size_t wanted = std::min(builder_.positions() + events_at_once, positions_max_);
+    const std::size_t used = decoder_->decode(chunk_, builder_, wanted);
+    chunk_.bytes.remove_prefix(used);
+    used_ += used;
+    goes_on = builder_.positions() == wanted && wanted < positions_max_ && !is_stopped_;
   }
 }
 
 void SecondDecoder::end(std::size_t used, std::size_t events) {
   if (events > 0) bytes_of_event_ = static_cast<double>(used) / static_cast<double>(events);
   if (begins_at_ == 0) return;
-  wait_until(false);
-  is_waiting_ = used == begins_at_ && is_as_if_first();
-  begins_at_ = 0;
+  is_stopped_ = true;
+  const bool follows = used == std::exchange(begins_at_, 0);
+  if (!offers_.withdraw()) return;
+  is_waiting_ = follows && is_as_if_first();
   failures_ = is_waiting_ ? 0 : failures_ + 1;
   if (is_waiting_) return;
   static_cast<void>(builder_.finish());

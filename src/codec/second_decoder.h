@@ -1,29 +1,30 @@
 #pragma once
-// A thread that decodes the lines behind those that its reader is at.
+// The lines behind those that a reader is at, decoded by another thread.
 #include <atomic>
-#include <condition_variable>
 #include <optional>
-#include <thread>
 
-#include "base/mutex.h"
 #include "codec/text_decoder.h"
+#include "codec/work_offer.h"
 
 namespace varpulis::codec {
 
-/// Most lines of an input mean the same wherever they stand. So half of the text at hand is decoded here, as if it had begun there, while the reader is at
-/// the other half. If some line did depend on others, or there is anything to say about it, the reader decodes that half once more.
+/// Most lines of an input mean the same wherever they stand. So half of the text at hand is offered to another thread,
+/// which decodes it as if the input began there, for as long as the reader is at the first half. If some line did depend
+/// on others, or there is anything to say about it, the reader decodes those lines once more.
 class SecondDecoder {
  public:
-  /// `options`, `projection` and `first` outlive it; `faults` are those of `first`.
-  SecondDecoder(const DecodeOptions& options, const data::Projection& projection, TextDecoder& first, Faults& faults);
-  ~SecondDecoder();
+  /// `options`, `projection`, `first` and `offers` outlive it; `faults` are those of `first`.
+  SecondDecoder(const DecodeOptions& options, const data::Projection& projection, TextDecoder& first, Faults& faults,
+                WorkOffer& offers);
   SecondDecoder(const SecondDecoder&) = delete;
   SecondDecoder& operator=(const SecondDecoder&) = delete;
 
-  /// Begins with the second half of the chunk, if that pays, and returns where it begins: the first decoder is to read no more than what is before.
+  /// Whether a chunk of so many bytes is too small to be worth halving, while a larger one would be.
+  [[nodiscard]] bool wants_more_than(std::size_t bytes) const;
+  /// Offers the second half of the chunk, if that pays, and returns where it begins: the first decoder is to read no more than what is before.
   /// 0: it does not pay. No half has more than about `positions_max` events.
   [[nodiscard]] std::size_t begin(const Chunk& chunk, std::size_t positions_max);
-  /// Waits for it. The reader has used so many bytes of the chunk, with `events`.
+  /// Stops it. The reader has used so many bytes of the chunk, with `events`.
   void end(std::size_t used, std::size_t events);
   /// Whether events wait here that come next.
   [[nodiscard]] bool has_events() const { return is_waiting_; }
@@ -32,16 +33,17 @@ class SecondDecoder {
 
  private:
   void run();
+  [[nodiscard]] bool may_begin() const;
   [[nodiscard]] bool is_as_if_first();
   void forget();
-  /// Returns when has_work_ is as wanted, or the thread is to stop.
-  void wait_until(bool has_work);
 
   const DecodeOptions& options_;
   TextDecoder& first_;
   Faults& faults_of_first_;
+  WorkOffer& offers_;
+  const std::function<void()> work_ = [this] { run(); };
 
-  // The thread's while there is work.
+  // The other thread's while the offer stands.
   std::optional<Faults> faults_;
   std::optional<TextDecoder> decoder_;
   data::EpochBuilder builder_;
@@ -53,11 +55,7 @@ class SecondDecoder {
   double bytes_of_event_ = 0;         // in the last chunk; 0: there was none
   int failures_ = 0;                  // one after the other
   bool is_waiting_ = false;
-
-  Mutex mutex_;
-  std::condition_variable changed_;
-  std::atomic<bool> has_work_ = false, is_stopped_ = false;
-  std::thread thread_;
+  std::atomic<bool> is_stopped_ = false;  // the reader is through with its half
 };
 
 }  // namespace varpulis::codec

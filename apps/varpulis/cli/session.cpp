@@ -12,6 +12,25 @@
 #include "apps/varpulis/connectors/credentials.h"
 
 namespace varpulis::app {
+namespace {
+
+/// Returns the number of the error, or 0.
+int write_whole_text(int descriptor, std::string_view text) {
+  while (!text.empty()) {
+    const ssize_t written = ::write(descriptor, text.data(), text.size());
+    if (written > 0) {
+      text.remove_prefix(static_cast<std::size_t>(written));
+    } else if (errno == EAGAIN) {  // a process sharing the descriptor made it non-blocking
+      pollfd ready{.fd = descriptor, .events = POLLOUT, .revents = 0};
+      ::poll(&ready, 1, -1);
+    } else if (errno != EINTR) {
+      return errno;
+    }
+  }
+  return 0;
+}
+
+}  // namespace
 
 std::size_t DescriptorOutput::columns() const {
   winsize size{};
@@ -21,25 +40,19 @@ std::size_t DescriptorOutput::columns() const {
 
 bool DescriptorOutput::write(std::string_view text) {
   if (error_number_ != 0) return false;
-  if (secrets_ != nullptr && !secrets_->empty()) buffer_ += secrets_->hidden(text);
+  const bool hides = secrets_ != nullptr && !secrets_->empty();
+  if (!hides && text.size() >= buffer_bytes_max) {
+    if (flush()) error_number_ = write_whole_text(descriptor_, text);
+    return error_number_ == 0;
+  }
+  if (hides) buffer_ += secrets_->hidden(text);
   else buffer_ += text;
   const bool line_ended = !text.empty() && text.back() == '\n';
   return buffer_.size() >= buffer_bytes_max || (is_terminal_ && line_ended) ? flush() : true;
 }
 
 bool DescriptorOutput::flush() {
-  std::string_view rest = buffer_;
-  while (!rest.empty() && error_number_ == 0) {
-    const ssize_t written = ::write(descriptor_, rest.data(), rest.size());
-    if (written > 0) {
-      rest.remove_prefix(static_cast<std::size_t>(written));
-    } else if (errno == EAGAIN) {  // a process sharing the descriptor made it non-blocking
-      pollfd ready{.fd = descriptor_, .events = POLLOUT, .revents = 0};
-      ::poll(&ready, 1, -1);
-    } else if (errno != EINTR) {
-      error_number_ = errno;
-    }
-  }
+  if (error_number_ == 0) error_number_ = write_whole_text(descriptor_, buffer_);
   buffer_.clear();
   return error_number_ == 0;
 }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "codec/thread_pair.h"
+
 namespace varpulis::app {
 
 bool can_read_ahead(const Invocation& invocation, std::span<const std::string> paths) {
@@ -16,8 +18,12 @@ bool can_read_ahead(const Invocation& invocation, std::span<const std::string> p
   return invocation.integer("workers") > 1 && !has_small_epochs && std::ranges::all_of(paths, is_file);
 }
 
-Result<std::unique_ptr<codec::EventReader>> open_input(const codec::OpenReader& open, codec::BadRecords* bad_records, bool is_ahead) {
-  return is_ahead ? codec::open_read_ahead(open, bad_records) : open(bad_records);
+Result<OpenInput> open_input(const codec::OpenReader& open, codec::BadRecords* bad_records, bool is_ahead) {
+  const auto threads = is_ahead ? std::make_shared<codec::ThreadPair>() : nullptr;
+  OpenInput input;
+  VARPULIS_TRY(input.reader, is_ahead ? codec::open_read_ahead(open, bad_records, threads) : open(bad_records));
+  if (is_ahead) input.offers = {threads, &threads->reading};
+  return input;
 }
 
 void leave_thread_to_reader(engine::EngineOptions& engine, live::Deployment::Options& deployment, const plan::Plan& plan) {

@@ -111,7 +111,9 @@ Result<void> ProgramRun::open_input_into(live::Instance::Options& options) {
   const bool reads_ahead = can_read_ahead(invocation_, event_paths(invocation_)) && !invocation_.has("watch");
   if (reads_ahead) leave_thread_to_reader(options.engine, options.steps, *plan_);
   const auto open = [this](codec::BadRecords* to) { return open_files(invocation_, *plan_, to, session_); };
-  VARPULIS_TRY(options.reader, open_input(open, dead_letters_ ? &*dead_letters_ : nullptr, reads_ahead));
+  VARPULIS_TRY(OpenInput input, open_input(open, dead_letters_ ? &*dead_letters_ : nullptr, reads_ahead));
+  options.reader = std::move(input.reader);
+  sink_->share_writing(std::move(input.offers));
   return {};
 }
 

@@ -2,20 +2,21 @@
 
 #include "apps/varpulis/text/listing.h"
 #include "apps/varpulis/text/readable_times.h"
+#include "codec/json_pieces.h"
 #include "data/text.h"
 #include "report/match_timeline.h"
 
 namespace varpulis::app {
 namespace {
 
-/// What turns rows into text as they come; null for styles that collect or only count.
+/// What turns rows into text as they come; null for JSON Lines, and for styles that collect or only count.
 std::unique_ptr<codec::OutputWriter> make_writer(OutputStyle style, const Session& session) {
   switch (style) {
-    case OutputStyle::json_lines: return codec::make_json_lines_writer();
     case OutputStyle::readable: return codec::make_terminal_writer(session.out.is_colored());
     case OutputStyle::table: return codec::make_table_writer();
     case OutputStyle::listing_lines:
       return codec::make_debug_listing_writer({.prefix = "OUTPUT EVENT: ", .separator = " - "});
+    case OutputStyle::json_lines:
     case OutputStyle::timeline:
     case OutputStyle::listing:
     case OutputStyle::listing_verbose:
@@ -33,6 +34,14 @@ ResultSink::ResultSink(const Options& options, const plan::Plan& plan, Session& 
       writer_(make_writer(options.style, session)),
       unsent_(plan.sinks.size(), 0) {
   if (options.shows_origins) origins_.emplace(plan);
+  if (options.style != OutputStyle::json_lines) return;
+  json_ = std::make_unique<codec::JsonPieces>([&session](std::string_view text) { session.out.write(text); });
+}
+
+ResultSink::~ResultSink() = default;
+
+void ResultSink::share_writing(std::shared_ptr<codec::WorkOffer> offers) {
+  if (json_) json_->share_writing(std::move(offers));
 }
 
 void ResultSink::output(const data::Rows& rows, std::size_t begin, std::size_t count) {
@@ -55,15 +64,11 @@ void ResultSink::match(const catalog::MatchRecord& record) {
 }
 
 void ResultSink::show(const data::Rows& rows, std::size_t begin, std::size_t count) {
-  // What is written at once stays in the cache until it has left.
-  static constexpr std::size_t rows_at_once = 256;
-  if (options_.style == OutputStyle::json_lines && !options_.has_readable_times && count > rows_at_once) {
-    for (std::size_t done = 0; done < count; done += rows_at_once) show(rows, begin + done, std::min(rows_at_once, count - done));
-    return;
-  }
   buffer_.clear();
   switch (options_.style) {
     case OutputStyle::json_lines:
+      if (options_.has_readable_times) return json_->write(with_readable_times(rows, begin, count), 0, count);
+      return json_->write(rows, begin, count);
     case OutputStyle::readable:
     case OutputStyle::table:
     case OutputStyle::listing_lines: {
@@ -148,8 +153,8 @@ std::vector<std::string> ResultSink::losses() const {
   }
   if (alerts_unsent_ > 0 && !options_.has_connectors)
     lines.push_back(fmt::format("{} {} printed and not sent: this command opens no connectors", alerts_unsent_, alerts_unsent_ == 1 ? "alert was" : "alerts were"));
-  if (writer_ && writer_->non_finite() > 0)
-    lines.push_back(fmt::format("{} values were written as null: NaN or infinite", writer_->non_finite()));
+  const std::uint64_t non_finite = (json_ ? json_->non_finite() : 0) + (writer_ ? writer_->non_finite() : 0);
+  if (non_finite > 0) lines.push_back(fmt::format("{} values were written as null: NaN or infinite", non_finite));
   if (origins_) {
     for (std::string& loss : origins_->losses()) lines.push_back(std::move(loss));
   }

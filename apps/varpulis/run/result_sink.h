@@ -8,9 +8,14 @@
 #include "apps/varpulis/cli/session.h"
 #include "apps/varpulis/run/match_origins.h"
 #include "apps/varpulis/text/text_spool.h"
+#include "codec/work_offer.h"
 #include "codec/writer.h"
 #include "engine/engine.h"
 #include "report/match_drawing.h"
+
+namespace varpulis::codec {
+class JsonPieces;
+}
 
 namespace varpulis::app {
 
@@ -39,6 +44,7 @@ class ResultSink final : public engine::OutputSink {
   };
   /// `session` and `plan` outlive the sink.
   ResultSink(const Options& options, const plan::Plan& plan, Session& session);
+  ~ResultSink() override;
 
   void output(const data::Rows& rows, std::size_t begin, std::size_t count) override;
   void print(std::string_view line) override;
@@ -53,6 +59,8 @@ class ResultSink final : public engine::OutputSink {
   [[nodiscard]] data::Rows with_origins(const data::Rows& rows, std::size_t begin, std::size_t count) {
     return origins_->of(rows, begin, count);
   }
+  /// Another thread may make part of the text of outputs; null: there is none.
+  void share_writing(std::shared_ptr<codec::WorkOffer> offers);
   /// Another version of the program takes over: its sinks are counted anew.
   void use(const plan::Plan& plan);
   /// Gives standard output the rows that are held back to be laid out together.
@@ -71,7 +79,9 @@ class ResultSink final : public engine::OutputSink {
   Options options_;
   const plan::Plan* plan_;
   Session& session_;
-  std::unique_ptr<codec::OutputWriter> writer_;  // of styles that write to standard output as rows come; else null
+  std::unique_ptr<codec::JsonPieces> json_;  // of the style json_lines; else null
+  std::unique_ptr<codec::OutputWriter>
+      writer_;  // of other styles that write to standard output as rows come; else null
   engine::HandedOut handed_out_;
   std::vector<std::uint64_t> unsent_;            // by sink
   std::uint64_t alerts_unsent_ = 0;

@@ -122,13 +122,13 @@ int simulate(const Invocation& invocation, Session& session) {
     input.bad_records = to;
     return codec::open_ordered_reader(input, ordering);
   };
-  Result<std::unique_ptr<codec::EventReader>> reader = open_input(open, dead_letters ? &*dead_letters : nullptr, is_ahead);
-  if (!reader) return fail(session, reader.error());
+  Result<OpenInput> events = open_input(open, dead_letters ? &*dead_letters : nullptr, is_ahead);
+  if (!events) return fail(session, events.error());
 
   const bool verbose = as_text && invocation.has("verbose"), timed = invocation.has("timed"),
              traced = invocation.has("trace");
   live::Instance::Options options = instance_options_of(invocation, *plan);
-  options.reader = std::move(*reader);
+  options.reader = std::move(events->reader);
   ResultSink::Options sink_options{.style = output_style(invocation), .shows_origins = invocation.has("provenance"), .drawings_max = drawings_max_of(invocation), .has_readable_times = invocation.text("times") == "text"};
   TracePrinter trace(as_text ? session.out : session.error, traced ? count_events(invocation) : std::nullopt);
   if (traced) {
@@ -138,6 +138,7 @@ int simulate(const Invocation& invocation, Session& session) {
     };
   }
   ResultSink sink(sink_options, *plan, session);
+  sink.share_writing(std::move(events->offers));
   const std::unique_ptr<live::CheckpointFolder> checkpoints = checkpoints_of(invocation, "varpulis-simulate");
   if (checkpoints && as_text) {
     session.out.write(fmt::format("Checkpointing: {} (every {})\n", invocation.text("checkpoint-dir"), invocation.text("checkpoint-interval")));
