@@ -4,7 +4,7 @@
 usage: bench/end_to_end.py [--program build/release/varpulis] [--loop build/bench/bench/json_loop] [--events 2000000] [--repeat 5] [--only W3] [--stream-gigabytes N]
 
 Prints for each workload events and bytes per second of processor time, the best of --repeat runs that take turns with md5sum, and the
-ratio to md5sum; what else the machine does counts as little as may be. The filter of JSON Lines also takes turns with json_loop.cpp, a plain loop
+ratio to md5sum; what else the machine does counts as little as may be. The filters of JSON Lines also take turns with json_loop.cpp, a plain loop
 over simdjson that does nothing else. The number of outputs has to be that of an evaluation in here;
 the workload with disorder must give the bytes of the sorted events, and W14 with two workers those of one.
 --stream-gigabytes also pipes that much JSON through the filter and prints its peak memory."""
@@ -23,6 +23,7 @@ import time
 EPOCH_MS = 1700000000000
 SYMBOLS = ["AAPL", "GOOG", "MSFT"]
 FILTER = "stream S = StockTick .where(price > 50) .emit(symbol: symbol, price: price)"
+TUMBLING = ".partition_by(symbol) .window(100) .aggregate(vwap: sum(price * volume) / sum(volume)) .emit(symbol: symbol, vwap: vwap)"
 SLIDING = (".partition_by(symbol) .window(100, sliding: 1) .aggregate(vwap: sum(price * volume) / sum(volume)) "
            ".emit(symbol: symbol, vwap: vwap)")
 
@@ -44,6 +45,11 @@ def quote_nested(i):
     p = 40 + i % 100
     return (f'{{"event_type": "StockTick", "timestamp": "{stamp(i)}", "data": {{"symbol": "{SYMBOLS[i % 3]}", "price": {p}.5, '
             f'"volume": {100 + i % 900}, "bid": {p}.25, "ask": {p}.75, "venue": "X{i % 7}"}}}}\n')
+
+
+def quote_live(i):
+    """The fields in `data` and no time, as the server passes events on."""
+    return quote_nested(i).replace(f'"timestamp": "{stamp(i)}", ', "")
 
 
 def quote_csv(i):
@@ -158,15 +164,17 @@ def disturbed(events, symbols):
     return ([trade(i, symbols) for _, i in arrivals], [trade(i, symbols) for i in accepted], sum(max(0, n - 99) for n in seen.values()))
 
 
-BESIDE_LOOP = "W1 filter, JSON Lines"
+FLAT = "W1 filter, JSON Lines"
+NESTED = f"{FLAT} with the fields in `data`"
+LIVE = f"{NESTED} and no time"
+LOOP_ARGUMENTS = {FLAT: [], NESTED: ["data"], LIVE: ["data"]}
 WORKLOADS = [
-    (BESIDE_LOOP, "jsonl", FILTER, filtered(quote_json)),
-    ("W1 filter, JSON Lines with the fields in `data`", "jsonl", FILTER, filtered(quote_nested)),
+    (FLAT, "jsonl", FILTER, filtered(quote_json)),
+    (NESTED, "jsonl", FILTER, filtered(quote_nested)),
+    (LIVE, "jsonl", FILTER, filtered(quote_live)),
     ("W1 filter, .evt", "evt", FILTER, filtered(quote_evt)),
     ("W1 filter, CSV", "csv", FILTER, filtered(quote_csv)),
-    *((f"W2a VWAP of 100 by symbol, {n} symbols", "jsonl",
-       "stream S = Trade .partition_by(symbol) .window(100) .aggregate(vwap: sum(price * volume) / sum(volume)) .emit(symbol: symbol, vwap: vwap)",
-       tumbling(n)) for n in (1, 1000)),
+    *((f"W2a VWAP of 100 by symbol, {n} symbols", "jsonl", f"stream S = Trade {TUMBLING}", tumbling(n)) for n in (1, 1000)),
     *((f"W2b VWAP of the last 100, {n} symbols", "jsonl", f"stream S = Trade {SLIDING}", sliding(n)) for n in (1, 1000)),
     *((f"W3 join, {n} users", "jsonl", JOIN, logins(n)) for n in (100, 100000)),
     *((f"W5 crossover, {n} symbols", "jsonl", CROSSOVER, crossovers(n)) for n in (1, 1000)),
@@ -175,12 +183,19 @@ WORKLOADS = [
 
 # ---- Measuring
 
+def new_file(path):
+    """A file that is written over is sent to the disk when it is closed, which would take a core from the next run."""
+    if os.path.exists(path):
+        os.remove(path)
+    return open(path, "wb")
+
+
 def processor_time(command, output):
     """Seconds that the process took of a core, the kernel's work for it included."""
     def used():
         usage = resource.getrusage(resource.RUSAGE_CHILDREN)
         return usage.ru_utime + usage.ru_stime
-    with open(output, "wb") as out:
+    with new_file(output) as out:
         begin = used()
         subprocess.run(command, stdout=out, stderr=subprocess.DEVNULL, check=True)
         return used() - begin
@@ -201,10 +216,10 @@ class Bench:
         size = os.path.getsize(path)
         output = os.path.join(self.folder, output)
         ours = md5 = loop = math.inf
-        has_loop = name == BESIDE_LOOP and os.path.exists(self.loop)
+        has_loop = name in LOOP_ARGUMENTS and os.path.exists(self.loop)
         for _ in range(self.repeat):
             if has_loop:
-                loop = min(loop, processor_time([self.loop, path], output))
+                loop = min(loop, processor_time([self.loop, path, *LOOP_ARGUMENTS[name]], output))
             ours = min(ours, processor_time([self.program, "run", "-e", rule, path], output))
             md5 = min(md5, processor_time(["md5sum", path], os.path.join(self.folder, "sum")))
         with open(output, "rb") as file:
@@ -235,8 +250,11 @@ class Bench:
     def two_workers(self, events):
         """W14: by the clock, with two workers and with one before and behind it; the bytes have to be the same."""
         for name, rule, workload in (("filter", FILTER, filtered(quote_json)), ("VWAP of the last 100, 1000 symbols", f"stream S = Trade {SLIDING}", sliding(1000)),
+                                     ("VWAP of 100, 1000 symbols", f"stream S = Trade {TUMBLING}", tumbling(1000)),
                                      ("join, 100 users", JOIN, logins(100))):
             path = self.write("events.jsonl", workload(events)[0])
+            with open(path, "rb") as file:
+                os.fsync(file.fileno())  # or the kernel writes it during the runs
             outputs = [os.path.join(self.folder, f"output.{workers}") for workers in (1, 2)]
             ratios = []
             for _ in range(self.repeat):
@@ -250,7 +268,7 @@ class Bench:
 
     @staticmethod
     def elapsed(command, output):
-        with open(output, "wb") as out:
+        with new_file(output) as out:
             begin = time.perf_counter()
             subprocess.run(command, stdout=out, stderr=subprocess.DEVNULL, check=True)
             return time.perf_counter() - begin

@@ -3,7 +3,7 @@
 //
 // It is compiled for the machine at hand: simdjson's On-Demand interface does not choose when running.
 //
-// usage: json_loop FILE > OUTPUT
+// usage: json_loop FILE [OBJECT] > OUTPUT, where OBJECT is the member that has the fields
 #include <simdjson.h>
 
 #include <charconv>
@@ -58,8 +58,9 @@ class Writer {
 
 int main(int count, char** arguments) {
   using namespace simdjson;
-  const int input = count == 2 ? ::open(arguments[1], O_RDONLY | O_CLOEXEC) : -1;
-  if (input < 0) return fail("usage: json_loop FILE > OUTPUT");
+  const int input = count == 2 || count == 3 ? ::open(arguments[1], O_RDONLY | O_CLOEXEC) : -1;
+  if (input < 0) return fail("usage: json_loop FILE [OBJECT] > OUTPUT");
+  const std::string_view object = count == 3 ? arguments[2] : "";
   ondemand::parser parser;
   const auto writer = std::make_unique<Writer>();
   const auto bytes = std::make_unique<char[]>(input_bytes + SIMDJSON_PADDING);
@@ -74,7 +75,11 @@ int main(int count, char** arguments) {
     for (auto event : events) {
       std::string_view symbol;
       double price = 0;
-      if (event["symbol"].get_string().get(symbol) != SUCCESS || event["price"].get_double().get(price) != SUCCESS) return fail("no such event");
+      const auto take = [&](auto&& fields) {
+        return fields["symbol"].get_string().get(symbol) == SUCCESS &&
+               fields["price"].get_double().get(price) == SUCCESS;
+      };
+      if (!(object.empty() ? take(event) : take(event[object].get_object()))) return fail("no such event");
       if (price > 50 && !writer->write(symbol, price)) return fail("cannot write");
     }
     kept = there.size() - whole;
