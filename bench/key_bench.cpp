@@ -1,5 +1,6 @@
 // A million keys (workload W11a): the sum of each key, keys being integers or texts of 12 bytes, uniform or by Zipf's law. Each key has
 // one window, which comes out at the end. `bytes_per_key` is what the operators keep before that.
+// And the mean of every five events of a key, of 50,000 keys and of a million.
 #include "bench/key_choice.h"
 
 namespace varpulis::bench {
@@ -46,6 +47,21 @@ void sum_by_integer(benchmark::State& state) { sum_by(state, "id"); }
 BENCHMARK(sum_by_integer)->Arg(0)->Arg(99)->Unit(benchmark::kMillisecond);
 void sum_by_text(benchmark::State& state) { sum_by(state, "symbol"); }
 BENCHMARK(sum_by_text)->Arg(0)->Arg(99)->Unit(benchmark::kMillisecond);
+
+/// The argument: how many keys there are. It divides key_count, so that they stay equally likely.
+void mean_of_five(benchmark::State& state) {
+  std::vector<std::uint32_t> chosen = choose_keys(events, 0);
+  std::vector<std::uint32_t> events_of_key(key_count);
+  std::uint64_t expected = 0;
+  for (std::uint32_t& key : chosen) {
+    key %= static_cast<std::uint32_t>(state.range(0));
+    if (++events_of_key[key] % 5 == 0) ++expected;
+  }
+  const std::string program =
+      "stream S = Tick .partition_by(symbol) .window(5) .aggregate(mean: avg(price)) .emit(symbol: symbol, mean: mean)";
+  run(state, program, expected, [&](const data::Projection& projection) { return events_of(projection, chosen); });
+}
+BENCHMARK(mean_of_five)->Arg(50'000)->Arg(1'000'000)->Unit(benchmark::kMillisecond);
 
 }  // namespace
 }  // namespace varpulis::bench

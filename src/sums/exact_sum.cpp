@@ -1,6 +1,7 @@
 #include "sums/exact_sum.h"
 
 #include <bit>
+#include <cstring>
 #include <limits>
 #include <span>
 
@@ -16,35 +17,60 @@ double rounded_sum(std::span<const double> parts) {
   return sum.total();
 }
 
-}  // namespace
-
-bool ExactSum::accumulate(double& high, double& low, const double* numbers, std::size_t count) {
-  // Two sums side by side, which are added in the end: exact sums do not depend on the order.
-  using Pair [[gnu::vector_size(16)]] = double;
-  using Mask [[gnu::vector_size(16)]] = std::int64_t;
-  Pair highs = {high, 0}, lows = {low, 0};
-  Mask any_lost = {0, 0};
-  const auto two_sums = [](Pair sum, Pair x, Pair& error) {
-    const Pair result = sum + x;
-    const Pair shadow = result - sum;
-    error = (sum - (result - shadow)) + (x - shadow);
-    return result;
-  };
-  const std::size_t even = count / 2 * 2;
-  for (std::size_t i = 0; i < even; i += 2) {
-    const Pair x = {numbers[i], numbers[i + 1]};
-    Pair error, lost;
-    highs = two_sums(highs, x, error);
-    lows = two_sums(lows, error, lost);
-    any_lost |= lost != Pair{0, 0};  // also for NaN
+/// Several sums side by side, which are added in the end: exact sums do not depend on the order. Doubles and Bits are
+/// vectors of one length.
+template <typename Doubles, typename Bits>
+[[gnu::always_inline]] inline bool accumulate_side_by_side(double& high, double& low, const double* numbers,
+                                                           std::size_t count) {
+  constexpr std::size_t lanes = sizeof(Doubles) / sizeof(double);
+  Doubles highs = {high}, lows = {low};
+  Bits any_lost = {};
+  const std::size_t whole = count / lanes * lanes;
+  for (std::size_t i = 0; i < whole; i += lanes) {
+    Doubles x;
+    std::memcpy(&x, numbers + i, sizeof x);
+    // two_sum(), twice.
+    const Doubles next_highs = highs + x, high_shadow = next_highs - highs;
+    const Doubles error = (highs - (next_highs - high_shadow)) + (x - high_shadow);
+    const Doubles next_lows = lows + error, low_shadow = next_lows - lows;
+    any_lost |= (lows - (next_lows - low_shadow)) + (error - low_shadow) != Doubles{};  // also for NaN
+    highs = next_highs;
+    lows = next_lows;
   }
-  if ((any_lost[0] | any_lost[1]) != 0) return false;
   double next_high = highs[0], next_low = lows[0];
-  if (even < count && !accumulate(next_high, next_low, numbers[even])) return false;
-  if (!accumulate(next_high, next_low, highs[1]) || !accumulate(next_high, next_low, lows[1])) return false;
+  bool is_exact = any_lost[0] == 0;
+  for (std::size_t lane = 1; lane < lanes; ++lane) {
+    double lost = 0;
+    two_sum(next_low, lows[lane], next_low, lost);
+    is_exact = is_exact && any_lost[lane] == 0 && lost == 0 && ExactSum::accumulate(next_high, next_low, highs[lane]);
+  }
+  for (std::size_t i = whole; i < count; ++i)
+    is_exact = is_exact && ExactSum::accumulate(next_high, next_low, numbers[i]);
+  if (!is_exact) return false;
   high = next_high;
   low = next_low;
   return true;
+}
+
+#if defined(__x86_64__) && defined(__GNUC__)
+[[gnu::target("avx2")]] bool accumulate_by_avx2(double& high, double& low, const double* numbers, std::size_t count) {
+  using Four [[gnu::vector_size(32)]] = double;
+  using FourMasks [[gnu::vector_size(32)]] = std::int64_t;
+  return accumulate_side_by_side<Four, FourMasks>(high, low, numbers, count);
+}
+#endif
+
+}  // namespace
+
+bool ExactSum::accumulate(double& high, double& low, const double* numbers, std::size_t count) {
+#if defined(__x86_64__) && defined(__GNUC__)
+  constexpr std::size_t for_four_min = 32;  // fewer do not pay for adding four sums up
+  if (count >= for_four_min && __builtin_cpu_supports("avx2") != 0)
+    return accumulate_by_avx2(high, low, numbers, count);
+#endif
+  using Pair [[gnu::vector_size(16)]] = double;
+  using PairMasks [[gnu::vector_size(16)]] = std::int64_t;
+  return accumulate_side_by_side<Pair, PairMasks>(high, low, numbers, count);
 }
 
 namespace {

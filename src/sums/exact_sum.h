@@ -43,7 +43,7 @@ struct alignas(64) ExactSum {
     low = next_low;
     return true;
   }
-  /// accumulate() of several numbers, at half the cost; false and nothing changed if it does not do for them together.
+  /// accumulate() of several numbers, at a half or a quarter of the cost; false and nothing changed if it does not do for them together.
   [[nodiscard]] static bool accumulate(double& high, double& low, const double* numbers, std::size_t count);
   /// Adds numbers one by one, takes as many others away, and tells the sum after each pair. Ends before the first pair for which accumulate() does not do;
   /// how many there were.

@@ -4,6 +4,7 @@
 #include "functions/inputs.h"
 #include "functions/of_quantities.h"
 #include "functions/window/argument.h"
+#include "functions/window/growing_sums.h"
 #include "functions/window/number_view.h"
 #include "functions/window/run_script.h"
 #include "sums/exact_sum.h"
@@ -38,7 +39,7 @@ class Average final : public Total {
   }
 };
 
-enum class Wanted : std::uint8_t { total, average };
+using Wanted = SumResult;
 
 template <Wanted wanted>
 void append(data::ColumnBuilder& results, std::size_t row, double total, std::uint64_t count) {
@@ -283,11 +284,11 @@ struct TaggedKernel {
   void clear() { sum->release(); }
 };
 
+/// Of windows that rows leave, or that go on after a result.
 template <Wanted wanted>
-class WindowedSum final : public NumberAggregate {
+class SlidingSums final : public NumberAggregate {
  public:
-  explicit WindowedSum(bool sliding) : sliding_(sliding) {}
-  ~WindowedSum() override { release_all(); }
+  ~SlidingSums() override { release_all(); }
 
   void run(const catalog::WindowScript& script, const catalog::WindowColumns& columns, data::ColumnBuilder& results,
            std::size_t first) override {
@@ -306,7 +307,7 @@ class WindowedSum final : public NumberAggregate {
       case NumberView::Shape::tagged: run_script(script, TaggedKernel<wanted>{sums_.data(), added, evicted, results, first});
     }
   }
-  [[nodiscard]] bool wants_evicted() const override { return sliding_; }
+  [[nodiscard]] bool wants_evicted() const override { return true; }
   [[nodiscard]] std::uint64_t bytes() const override {
     std::uint64_t bytes = sums_.size() * sizeof(ExactSum);
     for (const ExactSum& sum : sums_) bytes += sum.heap_bytes();
@@ -334,7 +335,6 @@ class WindowedSum final : public NumberAggregate {
     for (ExactSum& sum : sums_) sum.release();
     sums_.clear();
   }
-  bool sliding_;
   data::LargeVector<ExactSum> sums_;  // by slot
   NumberViews views_;
 };
@@ -346,7 +346,8 @@ std::unique_ptr<catalog::Accumulator> make(Arguments) {
 
 template <Wanted wanted>
 std::unique_ptr<catalog::WindowedAggregate> make_windowed(Arguments, bool sliding) {
-  return windows_of_quantities([sliding] { return std::make_unique<WindowedSum<wanted>>(sliding); }, sliding);
+  if (!sliding) return windows_of_quantities([] { return growing_sums(wanted); }, false);
+  return windows_of_quantities([] { return std::make_unique<SlidingSums<wanted>>(); }, true);
 }
 
 }  // namespace

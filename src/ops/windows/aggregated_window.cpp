@@ -12,11 +12,15 @@ using namespace catalog;
 
 class AggregatedWindow final : public WindowedOperator {
  public:
-  AggregatedWindow(std::shared_ptr<const WindowPlan> plan, std::shared_ptr<const AggregatePlan> aggregate, RootNumbers roots)
+  AggregatedWindow(std::shared_ptr<const WindowPlan> plan, std::shared_ptr<const AggregatePlan> aggregate,
+                   RootNumbers roots)
       : WindowedOperator(plan, aggregate->tells_span),
         fold_(std::move(aggregate), roots, plan->policy->slides() || plan->policy->gives_early_results()),
         rings_(fold_.arguments()),
-        slides_(plan->policy->slides()), rejoins_(plan->policy->rejoins()) {}
+        slides_(plan->policy->slides()),
+        rejoins_(plan->policy->rejoins()) {
+    allow_fast_paths();  // without them a window is not fused with its aggregate
+  }
 
   [[nodiscard]] StateUsage usage() const override {
     StateUsage usage{.keys = keys_in_use(), .rows = 0, .bytes = windows_bytes() + fold_.bytes()};

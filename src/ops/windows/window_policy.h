@@ -39,6 +39,7 @@ struct WindowChanges {
   catalog::WindowScript script;
   std::vector<std::uint32_t> joining;  // of the adding steps, which row joins; empty: all rows, in order
   data::Buffer<std::uint32_t> slot, position, list;
+  data::Buffer<std::uint32_t> emitting_rows;  // the row of each emitting step, if the policy tells them
   data::Buffer<std::int64_t> time;
   data::Buffer<std::int64_t> deadline;  // filled if any_deadline
   data::Buffer<std::uint8_t> flags;     // filled if any_flags
@@ -57,6 +58,7 @@ struct WindowChanges {
     script.slides.clear();
     script.added = script.evicted = 0;
     joining.clear();
+    emitting_rows.clear();
     slot.clear();
     position.clear();
     list.clear();
@@ -175,6 +177,8 @@ class WindowPolicy {
   WindowPolicy& operator=(const WindowPolicy&) = delete;
   virtual ~WindowPolicy() = default;
 
+  /// From now on it may take special ways to the same script. Operators that run under `fast_paths: false` never say so.
+  virtual void allow_fast_paths() {}
   /// Rows arrive; time does not move.
   virtual void arrive(const WindowRows& rows, WindowChanges& changes) = 0;
   /// Rows arrive and stream time moves by `steps`, merged by position: at one position first the deadlines that it reaches.

@@ -83,6 +83,8 @@ data::ColumnPtr WindowedOperator::emitted_keys() const {
     return keys_.keys_of({changes_.slot.data(), changes_.slot.size()});
   }
   if (script.emitted == script.added) return keys_.column_pointer();
+  if (changes_.emitting_rows.size() == script.emitted)
+    return data::gather(keys_.column(), changes_.emitting_rows.data(), script.emitted);
   data::Buffer<std::uint32_t> rows;
   rows.reserve(script.emitted);
   for (std::uint32_t i = 0; i < script.added; ++i) {

@@ -39,6 +39,7 @@ class WindowedOperator : public catalog::Operator {
  protected:
   /// What the policy said of `rows` (none for deadlines and the end of input).
   virtual void consume(const data::Rows& rows, WindowChanges& changes, catalog::OperatorContext& context, catalog::Emitter& out) = 0;
+  void allow_fast_paths() { policy_->allow_fast_paths(); }
   /// Keys whose windows hold something.
   [[nodiscard]] std::uint64_t keys_in_use() const { return std::min(policy_->occupied(), keys_.size()); }
   /// The keys of the windows that come out, one for each emitting step; null without partition. For consume().
