@@ -67,7 +67,9 @@ class JoinSpec final : public OperatorSpec {
     plan.event_time = true;
     return std::make_shared<JoinSpec>(std::move(plan), roots_, type_);
   }
-  [[nodiscard]] bool may_accept_unmerged_inputs() const override { return plan_->joins_latest() && plan_->has_types_apart(); }
+  [[nodiscard]] bool may_accept_unmerged_inputs() const override {
+    return (plan_->joins_latest() || plan_->logs_pairs()) && plan_->has_types_apart();
+  }
   [[nodiscard]] OperatorSpecPtr without_fast_paths() const override {
     JoinPlan plan = *plan_;
     plan.fast_paths = false;

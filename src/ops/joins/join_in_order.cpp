@@ -92,11 +92,13 @@ void JoinOperator::end_in_order() {
 // ---- Rows of each source by themselves ----
 
 bool JoinOperator::accepts_unmerged_inputs(std::span<const RowsOfType> by_type) {
+  if (plan_->logs_pairs()) return offer_to_log(by_type);
   return is_in_order_ && !by_type.empty() &&
          std::ranges::all_of(by_type, [&](const RowsOfType& each) { return each.rows->selection.is_all() && each.rows->time(0).ns >= greatest_time_; });
 }
 
 void JoinOperator::process_by_type(std::span<const RowsOfType> by_type, OperatorContext& context, catalog::Emitter& out) {
+  if (is_logged_) return take_logged(context, out);
   const data::Epoch& epoch = context.epoch;
   std::vector<std::uint32_t> source_of_type(epoch.types.size(), none);
   std::vector<data::Buffer<std::uint32_t>> keys(plan_->width());
@@ -197,15 +199,19 @@ std::size_t JoinOperator::match_by_type(const data::Epoch& epoch, std::span<cons
 void JoinOperator::save_in_order(state::SnapshotWriter& to) const {
   const std::vector<LatestRows::Held> all = latest_.all();
   to.put(std::uint64_t{all.size()});
-  for (const LatestRows::Held& each : all) {
-    to.put(std::uint64_t{each.source});
-    to.put(each.time);
-    to.put(std::uint64_t{0});  // its position: of interest where rows come out at the end of their window
-    to.put(false);
-    save_key(keys_.key(each.key), to);
-    to.put(true);
-    to.put(data::Value::map(rows_[each.source].map(each.row)));
-  }
+  for (const LatestRows::Held& each : all) save_plain_row(keys_.key(each.key), each.source, each.time, each.row, to);
+}
+
+/// A row of a join in which none comes out at the end of its window.
+void JoinOperator::save_plain_row(std::span<const data::Value> key, std::uint32_t source, std::int64_t time,
+                                  std::uint32_t fields, state::SnapshotWriter& to) const {
+  to.put(std::uint64_t{source});
+  to.put(time);
+  to.put(std::uint64_t{0});  // its position, and whether it has found a partner: neither matters
+  to.put(false);
+  save_key(key, to);
+  to.put(true);
+  to.put(data::Value::map(rows_[source].map(fields)));
 }
 
 }  // namespace varpulis::ops

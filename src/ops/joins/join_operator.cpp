@@ -47,6 +47,7 @@ void JoinOperator::process(const Rows& rows, OperatorContext& context, catalog::
 void JoinOperator::advance(catalog::TimeSteps steps, const Rows& rows, OperatorContext& context, catalog::Emitter& out) {
   std::span<JoinArrival> all;
   if (!rows.empty()) {
+    if (is_logged_) leave_log();
     all = input_.arrivals(rows, context);
     if (plan_->joins_latest()) choose_way(all);
     if (is_in_order_) latest_.reserve_keys(keys_.id_end());
@@ -345,7 +346,9 @@ data::KeysPtr JoinOperator::keys_of_results(const Rows& rows, OperatorContext& c
 // ---- State ----
 
 catalog::StateUsage JoinOperator::usage() const {
-  catalog::StateUsage usage{.keys = buffer_.keys(), .rows = buffer_.size(), .bytes = buffer_.bytes() + latest_.bytes()};
+  catalog::StateUsage usage{.keys = buffer_.keys() + log_.keys(),
+                            .rows = buffer_.size() + log_.size(),
+                            .bytes = buffer_.bytes() + latest_.bytes() + log_.bytes()};
   for (std::uint32_t key = 0; is_in_order_ && key < keys_.id_end(); ++key) {
     const std::uint32_t rows = latest_.rows_of_key(key);
     usage.rows += rows;
@@ -360,6 +363,7 @@ void JoinOperator::save(state::SnapshotWriter& to) const {
   roots_.save(to);
   to.put(time_);
   if (is_in_order_) return save_in_order(to);
+  if (is_logged_) return save_logged(to);
   to.put(buffer_.size());
   buffer_.for_each([&](std::uint32_t id) {
     const JoinBuffer::Entry& entry = buffer_.entry(id);

@@ -1,10 +1,12 @@
 #pragma once
+#include <array>
 #include <memory>
 
 #include "ops/joins/join_buffer.h"
 #include "ops/joins/join_input.h"
 #include "ops/joins/join_results.h"
 #include "ops/joins/latest_rows.h"
+#include "ops/joins/pair_log.h"
 #include "ops/joins/unmatched_rows.h"
 #include "ops/rows/derived_rows.h"
 
@@ -14,7 +16,7 @@ namespace varpulis::ops {
 /// makes results with its partners. Amortised O(1) for each row that comes in order, besides its results.
 ///
 /// Where only the latest partner counts and rows come in order of time, a table of the latest rows is all that is needed (join_in_order.cpp); from a row out
-/// of order on, and until its window has passed, the lists are.
+/// of order on, and until its window has passed, the lists are. Likewise all pairs of two sources are found in a PairLog (join_logged.cpp).
 class JoinOperator final : public catalog::Operator {
  public:
   JoinOperator(std::shared_ptr<const JoinPlan> plan, RootNumbers roots, std::shared_ptr<const std::string> type);
@@ -45,6 +47,14 @@ class JoinOperator final : public catalog::Operator {
     bool inferred = false;
   };
 
+  /// The rows that an epoch has of one source, on their way into the log.
+  struct LoggedSource {
+    const data::Rows* rows = nullptr;  // null: there are none
+    const data::Column* keys = nullptr;
+    std::size_t column = 0;  // of the keys
+    data::Buffer<std::uint64_t> hashes;
+  };
+
   void choose_way(std::span<const JoinArrival> arrivals);
   void go_in_order(std::int64_t horizon);
   void leave_order();
@@ -54,6 +64,18 @@ class JoinOperator final : public catalog::Operator {
   void save_in_order(state::SnapshotWriter& to) const;
   std::size_t match_by_type(const data::Epoch& epoch, std::span<const std::uint32_t> source_of_type, std::span<const data::Buffer<std::uint32_t>> keys,
                             std::span<const data::Rows* const> rows, data::Keys& results);
+  void save_plain_row(std::span<const data::Value> key, std::uint32_t source, std::int64_t time, std::uint32_t fields,
+                      state::SnapshotWriter& to) const;
+
+  [[nodiscard]] bool offer_to_log(std::span<const catalog::RowsOfType> by_type);
+  [[nodiscard]] bool enter_log(std::int64_t time);
+  void leave_log();
+  void take_logged(catalog::OperatorContext& context, catalog::Emitter& out);
+  void log_rows(data::Keys& results);
+  void add_logged_results(const PairLog::Row& row);
+  void number_results(data::Keys& results, catalog::OperatorContext& context);
+  void keep_logged(std::uint64_t first);
+  void save_logged(state::SnapshotWriter& to) const;
 
   void keep_rows(std::span<const JoinArrival> arrivals);
   void take(JoinArrival& arrival, const data::Rows& rows, catalog::OperatorContext& context);
@@ -92,6 +114,11 @@ class JoinOperator final : public catalog::Operator {
   bool is_in_order_;
   std::int64_t greatest_time_ = EventTime::min().ns;     // of the rows that came
   std::int64_t disordered_until_ = EventTime::min().ns;  // an arrival later than that finds only rows that came in order
+  PairLog log_;                                          // while is_logged_; the buffer has no rows then
+  bool is_logged_ = false;
+  std::int64_t next_log_time_ = EventTime::min().ns;  // before it the lists stay
+  std::array<LoggedSource, 2> logged_sources_;
+  std::vector<std::uint32_t> partners_of_row_;  // scratch memory: their fields, the newest first
   JoinInput input_;
   JoinResults results_;
   std::vector<std::uint32_t> idle_keys_;     // that had no live rows at some time since the last clearing

@@ -38,6 +38,11 @@ struct JoinPlan {
 
   /// Of each key and source only the latest row counts, as long as rows come in order of time.
   [[nodiscard]] bool joins_latest() const { return fast_paths && !options.all_pairs && !options.at_expiry && !options.bounds; }
+  /// All pairs of two sources with a key of one field, which a PairLog can find as long as rows come in order of time.
+  [[nodiscard]] bool logs_pairs() const {
+    return fast_paths && options.all_pairs && !options.at_expiry && !options.bounds && width() == 2 &&
+           sources.front().key.size() == 1;
+  }
   /// No two sources read the same rows.
   [[nodiscard]] bool has_types_apart() const;
   [[nodiscard]] std::size_t width() const { return sources.size(); }
