@@ -88,6 +88,7 @@ OneRunMatcher::OneRunMatcher(const Program& program)
     else plan.at_first.slot = slot_before;
   }
   replaces_first_ = compares && !program.overlapping && program.replaceable_anchor && program.steps[1].refers_to_itself;
+  plan_table();
   matches_.rows.resize(steps_);
   matches_.values.resize(program.values.size());
   if (!program.partitioned) add_partitions(1);
@@ -115,7 +116,7 @@ void OneRunMatcher::begin_epoch(Events& events, std::size_t size) {
   events_ = &events;
   size_ = static_cast<std::uint32_t>(size);
   if (!program_.partitioned || size == 0) return;
-  ids_ = partitions_.find_or_add(std::span(&events.partition_column, 1), size);
+  ids_ = small_keys_.find_or_add(partitions_, events.partition_column, size);
   add_partitions(partitions_.id_end());
 }
 

@@ -1,9 +1,12 @@
 #pragma once
+#include <optional>
 #include <span>
 #include <utility>
 #include <vector>
 
 #include "data/key_table.h"
+#include "pattern/chain/small_keys.h"
+#include "pattern/chain/step_table.h"
 #include "pattern/epoch_matching.h"
 #include "pattern/events.h"
 #include "pattern/expired_runs.h"
@@ -24,7 +27,7 @@ struct OneRunMatches {
 /// Matches a sequence of which a partition has one run at a time: because a repeated step compares its elements, or by `.stnm()`. Gives what
 /// Matcher gives for it. A run lies where the number of its partition says: the step it has come to, the values it has captured, and the
 /// last event of each step; what stands there of later steps means nothing. An event costs O(1). Where events have just numbers for all that is
-/// compared, and come in order of time, no expression is evaluated and most branches go (one_run_numbers.cpp).
+/// compared, and come in order of time, no expression is evaluated and most branches go (one_run_numbers.cpp); of rises and falls, all (one_run_table.cpp).
 class OneRunMatcher final : public EpochMatching {
  public:
   /// Whether it finds the matches of a program, of which no single elements are asked for.
@@ -146,6 +149,18 @@ class OneRunMatcher final : public EpochMatching {
   template <typename Number>
   [[nodiscard]] bool prepare(std::uint32_t partition);
 
+  // ---- Events through a table (one_run_table.cpp) ----
+  void plan_table();
+  [[nodiscard]] const std::uint64_t* find_compared_numbers() const;
+  [[nodiscard]] bool take_by_table(std::uint32_t begin, std::uint32_t end, const std::uint64_t* numbers,
+                                   data::Kind kind);
+  void find_walkers(std::uint32_t begin, std::uint32_t end);
+  [[nodiscard]] bool take_out(std::uint32_t partition, data::Kind kind, StepTable::Run& to);
+  void add_walked_matches();
+  void add_shown_of_run(std::uint32_t partition, const StepTable::Path& path);
+  void put_back(std::uint32_t partition, const StepTable::Run& from, data::Kind kind);
+  void enter_walkers();
+
   void enter(std::uint32_t partition, std::uint64_t position);
   void enter_expiry(std::uint32_t partition);
   [[nodiscard]] std::vector<std::uint32_t> in_order() const;
@@ -159,7 +174,9 @@ class OneRunMatcher final : public EpochMatching {
   std::vector<std::uint32_t> shown_;     // steps
   std::vector<std::uint32_t> step_of_slot_;
   std::vector<bool> may_lack_;           // by slot: if it has nothing, any event may follow
+  std::optional<StepTable> table_;       // where the program is one for it
   data::KeyTable partitions_{1};
+  SmallKeys small_keys_;
   // By partition.
   std::vector<Run> runs_;
   std::vector<Taken> taken_;
@@ -185,6 +202,13 @@ class OneRunMatcher final : public EpochMatching {
   std::vector<std::uint32_t> to_keep_, dropped_;
   std::vector<Taken*> holders_;                // of what is to be kept
   std::vector<data::Value> registers_;         // scratch
+
+  // Of a walk through the table. The partitions that take part are walkers.
+  data::Buffer<std::uint32_t> walkers_;
+  data::Buffer<std::uint32_t> walker_of_event_;
+  data::Buffer<std::uint32_t> walker_of_partition_;  // none but in find_walkers()
+  data::Buffer<StepTable::Run> walking_;             // by walker
+  StepTable::Output walked_;
 };
 
 }  // namespace varpulis::pattern

@@ -76,6 +76,7 @@ void OneRunMatcher::take_in_order() {
   const std::int64_t* const times = events_->times;
   const Kind kind = find_numbers();
   enters_later_ = kind != Kind::missing;
+  const std::uint64_t* const compared = table_ && kind != Kind::missing ? find_compared_numbers() : nullptr;
   for (std::uint32_t begin = 0; begin < size_;) {
     expire_before(times[begin]);
     if (kind == Kind::missing) {
@@ -87,6 +88,10 @@ void OneRunMatcher::take_in_order() {
     std::int64_t until = program_.within ? deadline_of(times[begin], *program_.within) : INT64_MAX;
     if (const data::DeadlineQueue::Entry* const next = next_expiry(); next != nullptr) until = std::min(until, next->time);
     const std::uint32_t end = first_after(times, begin, size_, until);
+    if (compared != nullptr && take_by_table(begin, end, compared, kind)) {
+      begin = end;
+      continue;
+    }
     if (kind == Kind::integer) take_numbers<std::int64_t>(begin, end);
     else take_numbers<double>(begin, end);
     for (; begin < end; ++begin) {
