@@ -12,6 +12,23 @@ using data::Rows;
 
 static_assert(KeptRows::id_of(0) == pattern::Chain::of_epoch);
 
+namespace {
+
+/// Calls use(i) for all i below `size`, which reads from[row_at(i)]. That is fetched ahead once for a line of the cache,
+/// so that the calls for a line can be made together.
+template <typename T, typename RowAt, typename Use>
+void for_each_fetching(std::size_t size, const T* from, RowAt row_at, Use use) {
+  constexpr std::size_t line = 64 / sizeof(T);
+  std::size_t begin = 0;
+  for (; begin + line <= size; begin += line) {
+    data::fetch_ahead(from + row_at(begin));
+    for (std::size_t i = 0; i < line; ++i) use(begin + i);
+  }
+  for (; begin < size; ++begin) use(begin);
+}
+
+}  // namespace
+
 ChainInput::ChainInput(std::shared_ptr<const MatchPlan> plan) : plan_(std::move(plan)), steps_(plan_->programs.front().steps.size()) {
   noted_fields_.resize(steps_.size());
   for (std::uint32_t step = 0; step < steps_.size() && !plan_->keeps_whole_events; ++step) {
@@ -42,7 +59,9 @@ void ChainInput::begin(std::span<const Rows* const> parts, catalog::OperatorCont
   auto keys = std::make_shared<data::Keys>();
   keys->first_position = context.epoch.first_position;
   keys->position.resize(positions_.size());
-  for (std::size_t i = 0; i < positions_.size(); ++i) keys->position[i] = static_cast<std::uint32_t>(positions_[i] - keys->first_position);
+  std::ranges::transform(positions_, keys->position.begin(), [first = keys->first_position](std::uint64_t position) {
+    return static_cast<std::uint32_t>(position - first);
+  });
   rows_.selection = data::Selection::all(items_.size());
   rows_.keys = std::move(keys);
 }
@@ -57,18 +76,17 @@ void ChainInput::add(const Rows& part, catalog::OperatorContext& context, KeptRo
   const std::int64_t* const times = part.keys->time.data();
   const std::uint32_t* const positions = part.keys->position.data();
   const std::uint64_t first_position = part.keys->first_position;
-  const auto read = [&](auto row_at) {
-    for (std::size_t i = 0; i < size; ++i) {
-      data::fetch_ahead(times + row_at(i));
-      times_[first + i] = times[row_at(i)];
-    }
-    for (std::size_t i = 0; i < size; ++i) {
-      data::fetch_ahead(positions + row_at(i));
-      positions_[first + i] = first_position + positions[row_at(i)];
-    }
-    for (std::size_t i = 0; i < size; ++i) ids_[first + i] = KeptRows::id_of(rows_before_ + row_at(i));
+  const auto read = [&, rows_before = rows_before_](auto row_at) {
+    std::int64_t* const to_times = times_.data() + first;
+    std::uint64_t* const to_positions = positions_.data() + first;
+    std::uint32_t* const ids = ids_.data() + first;
+    for_each_fetching(size, times, row_at, [=](std::size_t i) { to_times[i] = times[row_at(i)]; });
+    for_each_fetching(size, positions, row_at,
+                      [=](std::size_t i) { to_positions[i] = first_position + positions[row_at(i)]; });
+    for (std::size_t i = 0; i < size; ++i)
+      ids[i] = KeptRows::id_of(rows_before + static_cast<std::uint32_t>(row_at(i)));
   };
-  if (part.selection.is_all()) read([](std::size_t i) { return static_cast<std::uint32_t>(i); });
+  if (part.selection.is_all()) read([](std::size_t i) { return i; });
   else read([rows = part.selection.rows()](std::size_t i) { return rows[i]; });
   // Of rows of one type only what its steps show.
   const auto is_shown = [&](std::string_view field) {
@@ -154,6 +172,14 @@ void ChainInput::find_order(std::span<const Rows* const> parts, const data::Epoc
       std::inplace_merge(order_.begin(), order_.begin() + before, order_.end(),
                          [this](std::uint32_t a, std::uint32_t b) { return positions_[a] < positions_[b]; });
     }
+    return;
+  }
+  // Where each position has an event that means something, there is nothing to leave out.
+  std::uint64_t any_without = 0;
+  for (const std::uint64_t items : items_) any_without |= (items - 1) & ~items;
+  if (size == epoch.positions && any_without >> 63U == 0) {
+    order_.resize(size);
+    for (std::uint32_t event = 0; event < size; ++event) order_[positions_[event] - epoch.first_position] = event;
     return;
   }
   event_at_.clear();

@@ -336,11 +336,11 @@ data::KeysPtr MatchResults::keys_by_row(const data::Rows& rows, RootNumbers& roo
   keys->time = std::move(times_);
   const std::uint32_t* const made_by = made_by_.data();
   std::uint32_t list = context.next_list;
-  for (std::size_t i = 0; i < size_; ++i) {
-    list += static_cast<std::uint32_t>(i > 0 && made_by[i] != made_by[i - 1]);
-    keys->list[i] = list;
-    keys->position[i] = rows.position(made_by[i]);
-  }
+  const std::span<std::uint32_t> lists = keys->list, positions = keys->position;
+  lists[0] = list;
+  for (std::size_t i = 1; i < lists.size(); ++i)
+    lists[i] = list += static_cast<std::uint32_t>(made_by[i] != made_by[i - 1]);
+  for (std::size_t i = 0; i < positions.size(); ++i) positions[i] = rows.position(made_by[i]);
   context.next_list = list + 1;
   if (!rows.keys->deadline.empty()) {
     keys->deadline.resize(size_);

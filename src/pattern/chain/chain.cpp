@@ -92,6 +92,23 @@ void Chain::begin_epoch(const ChainEvents& events) {
     step.numbers.clear();
     if (from.size == 0) continue;
     if (s == 0 && program_.partitioned) partition_ = read(from.partition);
+    step.columns.clear();
+    if (program_.partitioned) step.columns.push_back(read(from.partition));
+    for (const data::ColumnPtr& column : from.keys) step.columns.push_back(read(column));
+    step.captured.clear();
+    for (const StepPlan::Capture& capture : step.captures) step.captured.push_back(read(from.slots[capture.place]));
+    for (const data::ColumnPtr& column : from.numbers) step.numbers.push_back(column->words.data());
+  }
+  has_hashes_ = false;
+}
+
+/// Not before a list is asked for: pairs of neighbours need none.
+void Chain::find_hashes() {
+  if (std::exchange(has_hashes_, true)) return;
+  for (std::size_t s = 0; s < steps_.size(); ++s) {
+    StepPlan& step = steps_[s];
+    const ChainEvents::Step& from = events_.steps[s];
+    if (from.size == 0) continue;
     std::vector<data::ColumnPtr> key, to_wait;
     if (program_.partitioned) {
       key.push_back(from.partition);
@@ -99,11 +116,6 @@ void Chain::begin_epoch(const ChainEvents& events) {
     }
     key.insert(key.end(), from.keys.begin(), from.keys.end());
     for (const std::uint32_t place : step.to_wait) to_wait.push_back(from.slots[place]);
-    step.columns.clear();
-    for (const data::ColumnPtr& column : key) step.columns.push_back(read(column));
-    step.captured.clear();
-    for (const StepPlan::Capture& capture : step.captures) step.captured.push_back(read(from.slots[capture.place]));
-    for (const data::ColumnPtr& column : from.numbers) step.numbers.push_back(column->words.data());
     if (s > 0) step.hashes = hashes_of(key, from.size);
     if (s + 1 < steps_.size() && steps_[s + 1].hash_from == HashFrom::event) step.hashes_to_wait = hashes_of(to_wait, from.size);
   }

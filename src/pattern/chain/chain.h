@@ -142,6 +142,7 @@ class Chain final : public EpochMatching {
   [[nodiscard]] bool fits(const ChainRun& run, std::int64_t time) const;
   [[nodiscard]] bool has_key(std::uint32_t run, std::uint32_t step, std::uint32_t event) const;
   [[nodiscard]] bool have_same_key(std::uint32_t run, std::uint32_t other) const;
+  void find_hashes();
   void find_lists();
   void fetch(std::size_t at);
   void take_each(const std::int64_t* now, bool fetches);
@@ -156,11 +157,14 @@ class Chain final : public EpochMatching {
   void offer_all(std::uint32_t list, std::uint32_t step, std::uint32_t event, Complete complete);
   [[nodiscard]] std::uint32_t open(std::uint32_t event, std::uint64_t serial);
   void take_step(std::uint32_t run, std::uint32_t event);
-  template <bool pairs>
+  enum class Completes : std::uint8_t { runs, events, both };
+  template <Completes What>
   void complete(std::span<const Completed> runs);
   void complete_all();
   template <typename RowOf, typename NumberOf>
   void show(std::uint32_t step, std::span<const Completed> runs, RowOf row_of, NumberOf number_of);
+  template <typename EventOf>
+  void show_events(std::uint32_t step, std::span<const Completed> runs, EventOf event_of);
   void wait(std::uint32_t run, std::uint32_t event);
   void join(std::uint32_t run);
   [[nodiscard]] std::uint32_t list_of(std::uint32_t run) const;
@@ -181,9 +185,13 @@ class Chain final : public EpochMatching {
   [[nodiscard]] bool take_pairs(const std::int64_t* now);
   template <typename T>
   void take_pairs(const data::Column& first_column, const data::Column& second_column, const std::int64_t* now);
+  template <typename T, typename IsConcerned>
+  [[nodiscard]] std::size_t take_neighbours(std::size_t at, const T* first_keys, const T* second_keys,
+                                            IsConcerned is_concerned);
   void wait_behind(std::uint32_t list, std::uint32_t event, std::uint32_t hash, std::uint64_t serial);
   void open_waiting(std::uint64_t serial);
   void complete_pairs();
+  void complete_neighbours(std::span<const Completed> pairs);
   [[nodiscard]] std::uint32_t open_run(std::uint32_t event, std::uint64_t serial);
   void offer_to_runs(std::uint32_t list, std::uint32_t event);
 
@@ -203,6 +211,7 @@ class Chain final : public EpochMatching {
 
   // Of the epoch.
   ChainEvents events_;
+  bool has_hashes_ = false;
   StepPlan::Read partition_;  // of first events
   data::Buffer<std::uint32_t> lists_;  // by event: hash of a list that it will look up or join
   ChainMatches matches_;

@@ -178,10 +178,33 @@ inline void Chain::show(std::uint32_t step, std::span<const Completed> runs, Row
   }
 }
 
-/// The runs become matches, field by field. `pairs`: events that wait themselves may be among them.
-template <bool pairs>
+/// The same where all that the step has taken are events of the epoch.
+template <typename EventOf>
+inline void Chain::show_events(std::uint32_t step, std::span<const Completed> runs, EventOf event_of) {
+  const StepPlan& plan = steps_[step];
+  if (plan.numbers.empty()) {
+    const auto row_of = [&](const Completed& each) { return events_.rows[event_of(each)]; };
+    return show(step, runs, row_of, [](const Completed&, std::size_t) { return std::uint64_t{0}; });
+  }
+  std::fill_n(data::extend(matches_.rows[step], runs.size()), runs.size(), noted);
+  matches_.noted[step] += runs.size();
+  const std::uint32_t first = plan.first;
+  for (std::size_t place = 0; place < matches_.numbers[step].size(); ++place) {
+    const std::uint64_t* const from = plan.numbers[place];
+    std::uint64_t* const numbers = data::extend(matches_.numbers[step][place], runs.size());
+    for (std::size_t i = 0; i < runs.size(); ++i) {
+      data::fetch_ahead(from + (event_of(runs[i]) - first));
+      numbers[i] = from[event_of(runs[i]) - first];
+    }
+  }
+}
+
+/// The runs become matches, field by field. `What`: whether they are runs, or events that wait themselves.
+template <Chain::Completes What>
 inline void Chain::complete(std::span<const Completed> runs) {
-  const auto is_event = [](const Completed& each) { return pairs && (each.run & itself) != 0; };
+  const auto is_event = [](const Completed& each) {
+    return What == Completes::events || (What == Completes::both && (each.run & itself) != 0);
+  };
   const auto event_of = [](const Completed& each) { return each.run & ~itself; };
   std::uint32_t* const events = data::extend(matches_.events, runs.size());
   for (std::size_t i = 0; i < runs.size(); ++i) events[i] = runs[i].event;
@@ -191,6 +214,10 @@ inline void Chain::complete(std::span<const Completed> runs) {
   for (std::uint32_t s = 0; s + 1 < steps_.size(); ++s) {
     const StepPlan& step = steps_[s];
     if (step.place == none) continue;
+    if (What == Completes::events) {
+      show_events(s, runs, event_of);
+      continue;
+    }
     const auto row_of = [&](std::uint32_t event) { return step.numbers.empty() ? events_.rows[event] : noted; };
     const auto number_of = [&](std::uint32_t event, std::size_t place) { return step.numbers.empty() ? 0 : step.numbers[place][event - step.first]; };
     show(s, runs, [&](const Completed& each) { return is_event(each) ? row_of(event_of(each)) : runs_.row(each.run, step.place); },
@@ -199,12 +226,7 @@ inline void Chain::complete(std::span<const Completed> runs) {
          });
   }
   const auto last = static_cast<std::uint32_t>(steps_.size()) - 1;
-  if ((program_.shown >> last & 1U) != 0) {
-    const StepPlan& step = steps_[last];
-    const bool notes = !step.numbers.empty();
-    show(last, runs, [&](const Completed& each) { return notes ? noted : events_.rows[each.event]; },
-         [&](const Completed& each, std::size_t place) { return notes ? step.numbers[place][each.event - step.first] : 0; });
-  }
+  if ((program_.shown >> last & 1U) != 0) show_events(last, runs, [](const Completed& each) { return each.event; });
   if (program_.shows_partition) {
     for (const Completed& each : runs) {
       matches_.partitions.push_back(is_event(each) ? value_of(partition_, event_of(each) - steps_[0].first) : runs_.value(each.run, 0));
@@ -218,15 +240,19 @@ inline void Chain::complete(std::span<const Completed> runs) {
 
 /// Those that wait for it.
 [[gnu::flatten, gnu::noinline]] void Chain::complete_all() {
-  complete<false>({completed_.data(), completed_.size()});
+  complete<Completes::runs>({completed_.data(), completed_.size()});
   completed_.clear();
 }
 [[gnu::flatten, gnu::noinline]] void Chain::complete_pairs() {
-  complete<true>({completed_.data(), completed_.size()});
+  complete<Completes::both>({completed_.data(), completed_.size()});
   completed_.clear();
+}
+[[gnu::flatten, gnu::noinline]] void Chain::complete_neighbours(std::span<const Completed> pairs) {
+  complete<Completes::events>(pairs);
 }
 
 void Chain::take(std::uint32_t event, std::int64_t now) {
+  find_hashes();
   take(event, now, runs_.next_serial(), [this](std::uint32_t run, std::uint32_t by) { completed_.push_back({.run = run, .event = by}); });
   complete_all();
   runs_.count_most(runs_.size());
@@ -332,6 +358,7 @@ void Chain::find_lists() {
 void Chain::take_all(const std::int64_t* now) {
   position_ = UINT64_MAX;
   if (take_pairs(now)) return;
+  find_hashes();
   const bool fetches = runs_.lists().is_large();
   if (fetches) find_lists();
   take_each(now, fetches);

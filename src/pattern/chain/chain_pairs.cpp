@@ -2,7 +2,7 @@
 //
 // An event that opens a run waits itself: the lists hold its number where that of a run would stand, and nothing is written of it. It becomes a
 // run when another one comes with its key before it is taken, or the epoch ends. What an epoch completes takes less than half of the instructions
-// that a run of its own would take.
+// that a run of its own would take. An event that the very next one answers does not even enter the lists.
 #include <algorithm>
 
 #include "data/key_table.h"
@@ -29,12 +29,9 @@ bool Chain::come_in_pairs(const std::int64_t* now) const {
   const std::uint32_t first = events_.order.front(), last = events_.order.back();
   if (program_.within && static_cast<std::uint64_t>(now[last]) - static_cast<std::uint64_t>(now[first]) > static_cast<std::uint64_t>(*program_.within)) return false;
   std::uint64_t steps_of_both = 0;
-  bool all_in_order = true;
-  for (const std::uint32_t event : events_.order) {
-    steps_of_both |= events_.items[event] & (events_.items[event] - 1);
-    all_in_order &= events_.times[event] == now[event];
-  }
-  return steps_of_both == 0 && all_in_order;
+  for (const std::uint64_t items : std::span(events_.items, events_.size)) steps_of_both |= items & (items - 1);
+  const auto is_in_order = [&](std::uint32_t event) { return events_.times[event] == now[event]; };
+  return steps_of_both == 0 && (now == events_.times || std::ranges::all_of(events_.order, is_in_order));
 }
 
 bool Chain::take_pairs(const std::int64_t* now) {
@@ -53,13 +50,47 @@ bool Chain::take_pairs(const std::int64_t* now) {
   return true;
 }
 
+/// From `at` on in the order of events, takes those of the first step that the next event answers, as long as nothing
+/// else is concerned: is_concerned(event), of the answer. Where it has come to.
+template <typename T, typename IsConcerned>
+[[gnu::noinline]] std::size_t Chain::take_neighbours(std::size_t at, const T* first_keys, const T* second_keys,
+                                                     IsConcerned is_concerned) {
+  const std::span<const std::uint32_t> order = events_.order;
+  const std::uint64_t* const items = events_.items;
+  const std::uint32_t first = steps_[0].first, second = steps_[1].first;
+  const std::size_t before = completed_.size();
+  completed_.resize(before + (order.size() - at) / 2);
+  Completed* const pairs = completed_.data() + before;
+  std::size_t count = 0;
+  for (; at + 1 < order.size(); at += 2) {
+    const std::uint32_t event = order[at], answer = order[at + 1];
+    if (items[event] != 1 || items[answer] != 2 || first_keys[event - first] != second_keys[answer - second] ||
+        is_concerned(answer))
+      break;
+    pairs[count++] = {.run = event | itself, .event = answer};
+  }
+  // Few are not worth a call of their own.
+  constexpr std::size_t together_min = 16;
+  completed_.resize(before + (count < together_min ? count : 0));
+  if (count < together_min) return at;
+  complete_pairs();
+  complete_neighbours({pairs, count});
+  return at;
+}
+
 /// T: what the columns hold that tie the events of the two steps.
 template <typename T>
 [[gnu::flatten]] void Chain::take_pairs(const data::Column& first_column, const data::Column& second_column, const std::int64_t* now) {
   constexpr std::size_t completed_max = 256;
+  constexpr std::uint32_t few_open = 8;  // where more wait, answers are too far away to be looked for next door
   const T* const first_keys = elements<T>(&first_column);
   const T* const second_keys = elements<T>(&second_column);
   const std::uint32_t first = steps_[0].first, second = steps_[1].first;
+  const std::size_t answered =
+      runs_.size() > 0 ? 0 : take_neighbours(0, first_keys, second_keys, [](std::uint32_t) { return false; });
+  if (answered > 0) runs_.count_most(1);
+  if (answered == events_.order.size()) return complete_pairs();
+  find_hashes();
   const std::uint64_t* const first_hashes = steps_[0].hashes_to_wait;
   const std::uint64_t* const second_hashes = steps_[1].hashes;
   const std::uint64_t serial = runs_.next_serial();  // of the run of the first event, if that opens one
@@ -72,10 +103,20 @@ template <typename T>
     return data::same_key_at(column, at, known);
   };
 
-  lists_.resize(events_.size);
+  lists_.clear();
+  lists_.resize(events_.size, 0);
   const bool some_expire = expires_before(now[order.back()]);
+  const auto concerns_others = [&](std::uint32_t answer) {
+    if (some_expire && expires_before(now[answer])) return true;
+    return !runs_.lists().empty() &&
+           runs_.lists().find(list_hash(second_hashes, answer - second, 1), [](std::uint32_t) { return true; }) != none;
+  };
+  const auto is_answered = [&](std::size_t at) {
+    return at + 1 < order.size() && events_.items[order[at + 1]] == 2 &&
+           first_keys[order[at] - first] == second_keys[order[at + 1] - second];
+  };
   std::uint32_t open = runs_.size(), most = 0;
-  for (std::size_t at = 0; at < order.size(); ++at) {
+  for (std::size_t at = answered; at < order.size(); ++at) {
     const std::uint32_t event = order[at];
     if (some_expire && expires_before(now[event]) && (at == 0 || events_.positions[event] != events_.positions[order[at - 1]])) {
       complete_pairs();
@@ -84,6 +125,13 @@ template <typename T>
       open += runs_.size();
     }
     if ((events_.items[event] & 1U) != 0) {
+      if (const std::size_t next =
+              open <= few_open && is_answered(at) ? take_neighbours(at, first_keys, second_keys, concerns_others) : at;
+          next > at) {
+        most = std::max(most, open + 1);
+        at = next - 1;
+        continue;
+      }
       const std::uint32_t own = event - first;
       const std::uint32_t hash = list_hash(first_hashes, own, 1);
       const std::uint32_t list = runs_.wait_alone(hash, event | itself, [&](std::uint32_t waiting) {
@@ -113,7 +161,7 @@ template <typename T>
   }
   complete_pairs();
   runs_.count_most(most);
-  open_waiting(serial);
+  if (open > runs_.size() || !opened_.empty()) open_waiting(serial);
 }
 
 /// The event opens a run in a list that has others.
