@@ -115,7 +115,32 @@ void MatchOperator::take_quiet_rows(catalog::TimeSteps steps, const Rows& rows, 
   if (plan_->description->within && first != INT64_MAX) quiet_until_ = std::min(quiet_until_, later_by(first, *plan_->description->within));
 }
 
+/// All rows at once, where the pattern is one for pattern::Triples and each row comes at its own time. False: none is taken.
+bool MatchOperator::take_triples(catalog::TimeSteps steps, const Rows& rows) {
+  if (matchings_.size() != 1 || enumerators_.empty() || !enumerators_.front().is_of_triples()) return false;
+  if (takes_rows_itself_ || watch_ || !silences_.empty() || state_max_ != UINT64_MAX || rows.empty()) return false;
+  std::int64_t now = time_;
+  bool is_in_order = true;
+  for_each_position(
+      steps, rows.size(), [&](std::uint32_t event) { return rows.position(event); },
+      [&](const catalog::TimeStep& step) { now = std::max(now, step.time.ns); },
+      [&](std::uint32_t event) { is_in_order = is_in_order && events_.times[event] == now; });
+  if (!is_in_order) return false;
+  pattern::Enumerator& enumerator = enumerators_.front();
+  results_.set_cause(enumerator.elements(), {.index = 0, .list = list_});
+  const auto before_matches = [this](std::uint32_t event) { results_.set_row(event, ++list_); };
+  if (!enumerator.take_triples(static_cast<std::uint32_t>(rows.size()), events_, *matches_, before_matches))
+    return false;
+  time_ = now;
+  if (!steps.empty()) inferred_ = steps.back().inferred;
+  // Nothing comes of these expiries, so that their position does not matter.
+  quiet_until_ = EventTime::min().ns;
+  expire_due(false, {.position = rows.position(rows.size() - 1), .inferred = inferred_});
+  return true;
+}
+
 void MatchOperator::take_rows(catalog::TimeSteps steps, const Rows& rows, OperatorContext& context) {
+  if (!context.end_of_input && take_triples(steps, rows)) return;
   if (!context.end_of_input && is_quiet(steps, rows)) return take_quiet_rows(steps, rows, context);
   const auto reach = [this](const catalog::TimeStep& step) {
     time_ = std::max(time_, step.time.ns);

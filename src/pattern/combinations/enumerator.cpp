@@ -53,7 +53,9 @@ Enumerator::Enumerator(const Program& program)
   onward_.resize(steps_);
   floor_.resize(steps_);
   for (std::uint32_t p = 0; p < steps_; ++p) latest_.emplace_back(places_[p].counts + 1);
-  if (!program.partitioned && program.shared_key.empty()) logs_.resize(places_.size());
+  if (program.partitioned || !program.shared_key.empty()) return;
+  logs_.resize(places_.size());
+  if (ranges_ && ranges_->is_of_pairs() && program.items() == steps_) triples_.emplace(program);
 }
 
 void Enumerator::add_place(std::uint32_t item, const Condition& condition, const Step* step) {

@@ -9,6 +9,7 @@
 #include "pattern/combinations/candidate_log.h"
 #include "pattern/combinations/combination_count.h"
 #include "pattern/combinations/range_search.h"
+#include "pattern/combinations/triples.h"
 #include "pattern/expired_runs.h"
 #include "pattern/matching.h"
 #include "pattern/runs/sequence_state.h"
@@ -37,6 +38,12 @@ class Enumerator final : public Matching, public MatchElements {
   explicit Enumerator(const Program& program);
 
   void take(std::uint32_t event, std::int64_t now, Events& events, Matches& matches) override;
+  /// Whether the program is one for take_triples().
+  [[nodiscard]] bool is_of_triples() const { return triples_.has_value(); }
+  /// Takes all events of an epoch, whose times are stream time, and expires what is due between them. False: it has
+  /// taken none, and they have to come one by one (enumerator_triples.cpp).
+  [[nodiscard]] bool take_triples(std::uint32_t size, Events& events, Matches& matches,
+                                  const Triples::BeforeMatches& before);
   [[nodiscard]] bool sees_every_event() const override { return false; }
   [[nodiscard]] std::optional<Expiry> next_expiry() override;
   void expire(Events& events, Matches& matches) override;
@@ -197,6 +204,7 @@ class Enumerator final : public Matching, public MatchElements {
   bool is_local_ = true;                   // no condition compares events, and no negation is there
   bool has_negations_ = false;
   std::optional<RangeSearch> ranges_;      // where it finds all there is
+  std::optional<Triples> triples_;
   data::KeyTable keys_{1};
   std::vector<CandidateLog> logs_;         // by key and place
   std::vector<CombinationCount::Place> counted_places_;  // where all combinations can be counted; else empty

@@ -25,6 +25,8 @@ class RangeSearch {
   [[nodiscard]] static bool covers(const Program& program);
   explicit RangeSearch(const Program& program);
 
+  /// Three steps of one event each, of which nothing is compared or counted.
+  [[nodiscard]] bool is_of_pairs() const { return is_of_pairs_; }
   /// How many numbers comparisons read of a place's candidates.
   [[nodiscard]] std::size_t width(std::size_t place) const { return places_[place].numbers.size(); }
   /// Those of a candidate, from its values (of its slots, then its own side of the comparison); NaN where that is no number which a double
