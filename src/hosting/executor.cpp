@@ -14,7 +14,13 @@ namespace {
 constexpr std::int64_t modest_share = 4;
 constexpr std::int64_t beyond_allowed = 20 * ns_per_ms, beyond_max = 100 * ns_per_ms;
 constexpr int low_priority = 10;
-constexpr std::int64_t brief_max = 2 * ns_per_ms, barred_factor = 100;
+
+/// For how long a group gets no thread lent after it has had one for so long. What the system adds to a brief run now
+/// and then costs little; runs that others have noticed may take a hundredth of the time.
+std::int64_t barred_after(std::int64_t run) {
+  constexpr std::int64_t brief = ns_per_ms / 4, noticed = 2 * ns_per_ms;
+  return run > noticed ? 100 * run : 10 * std::max<std::int64_t>(run - brief, 0);
+}
 
 }  // namespace
 
@@ -48,8 +54,9 @@ void Executor::change(Group& group, Change change) {
   if (lane != group.lane_) group.used_ = lanes_[lane].least;
   group.lane_ = lane;
   if (!may_run()) return;
-  lanes_[lane].ready.emplace(group.used_, &group);
-  lanes_[lane].came.notify_one();
+  Lane& own = lanes_[lane];
+  own.ready.emplace(group.used_, &group);
+  if (!own.has_free_thread || own.ready.size() > 1) own.came.notify_one();
 }
 
 void Executor::note_use(Group& group, std::int64_t begun, std::int64_t now) const {
@@ -71,9 +78,8 @@ void Executor::run_here(Task& task) {
   const std::int64_t begun = clock_.now();
   Group& group = task.group_;
   MutexLock lock(mutex_);
-  const bool is_modest =
-      group.ready_.empty() && group.running_ == 0 && group.lane_ == 0 && begun >= group.borrows_from_;
-  if (task.state_ != State::idle || !is_modest) return note_wake(task);
+  const bool may_borrow = group.ready_.empty() && group.running_ == 0 && begun >= group.borrows_from_;
+  if (task.state_ != State::idle || !may_borrow) return note_wake(task);
   set_alarm(task, std::nullopt);
   task.state_ = State::running;
   group.used_ = std::max(group.used_, lanes_[group.lane_].least);
@@ -82,7 +88,7 @@ void Executor::run_here(Task& task) {
   const Task::Next next = task.run_briefly();
   const std::int64_t ended = clock_.now();
   lock.lock();
-  if (ended - begun > brief_max) group.borrows_from_ = ended + barred_factor * (ended - begun);
+  group.borrows_from_ = ended + barred_after(ended - begun);
   end_run(task, next, begun, ended);
 }
 
@@ -158,7 +164,9 @@ void Executor::work(std::size_t lane) {
     const Task::Next next = task->run();
     const std::int64_t ended = clock_.now();
     lock.lock();
+    lanes_[lane].has_free_thread = true;
     end_run(*task, next, begun, ended);
+    lanes_[lane].has_free_thread = false;
   }
 }
 

@@ -74,8 +74,8 @@ class Executor {
 
   /// The task has something to do. Any thread.
   void wake(Task& task);
-  /// Likewise; if the task is idle it runs on this thread, which saves two threads a wake-up. A group that uses much
-  /// gets no thread that way, and one whose task has kept it for long gets none for a hundred times as long.
+  /// Likewise; if the task is idle it runs on this thread, which saves two threads a wake-up. A group whose task
+  /// keeps the thread for long gets none for a while.
   void run_here(Task& task);
   /// Afterwards the task is not run any more. Not from within the task.
   void remove(Task& task);
@@ -85,6 +85,7 @@ class Executor {
     std::condition_variable came;
     std::set<std::pair<std::int64_t, Group*>> ready;  // groups that have a task to run, and may
     std::int64_t least = 0;                           // what the last group had used that got a thread
+    bool has_free_thread = false;                     // one ends a run, and takes the next task without being woken
   };
 
   void work(std::size_t lane);

@@ -24,7 +24,8 @@ Result<Intake::Waiting> Intake::wait() {
   };
   std::chrono::nanoseconds pause = std::chrono::milliseconds(std::max(options_.input.idle_wait_ms, 0));
   if (const auto look = options_.receipts == nullptr ? std::nullopt : options_.receipts->looks_at()) pause = std::min(pause, std::chrono::nanoseconds(*look - clock_.now()));
-  if (!has_something() && !came_.wait_for(lock, pause, has_something)) return Waiting::nothing;
+  // A wait of no time at all still sleeps, for the slack of the system's timers: 50 µs.
+  if (!has_something() && (pause.count() <= 0 || !came_.wait_for(lock, pause, has_something))) return Waiting::nothing;
   if (!is_idle()) return Waiting::something;
   if (failure_) return *failure_;
   return Waiting::has_ended;
