@@ -48,7 +48,7 @@ void hash_column(const Column& column, std::size_t rows, std::uint64_t* to) {
 
 /// True: the key is the text of an inline view. Both hold a short text with zeros behind it: the view its size in the first 4 bytes, the
 /// value its size and kind in the last 2.
-bool is_short_text(const Value& key, const TextView& view) {
+[[gnu::always_inline]] inline bool is_short_text(const Value& key, const TextView& view) {
   if constexpr (std::endian::native != std::endian::little) return key.kind() == Kind::text && key.as_text() == view.view();
   std::uint64_t own[2];
   std::uint64_t other[2];
@@ -161,7 +161,7 @@ std::uint32_t KeyTable::find(std::span<const ColumnPtr> columns, std::size_t row
 template <typename Matches>
 void KeyTable::find_or_add_rows(std::span<const ColumnPtr> columns, const Buffer<std::uint64_t>& hash, Buffer<std::uint32_t>& ids,
                                 Matches matches) {
-  constexpr std::size_t slots_in_cache = 1U << 14U, slot_ahead = 24, key_ahead = 12;
+  constexpr std::size_t slots_in_cache = 1U << 14U, slot_ahead = 48, key_ahead = 24;
   const std::size_t rows = ids.size();
   if (slots_.empty()) grow();
   const std::uint64_t* slots = slots_.data();
@@ -172,8 +172,12 @@ void KeyTable::find_or_add_rows(std::span<const ColumnPtr> columns, const Buffer
     if (fetch) {
       if (row + slot_ahead < rows) __builtin_prefetch(&slots[home(hash[row + slot_ahead], mask)]);
       if (row + key_ahead < rows) {
-        const std::uint64_t slot = slots[home(hash[row + key_ahead], mask)];
-        if (slot != 0) __builtin_prefetch(&values[id_of(slot) * width_]);
+        // One key in four stands behind its home: the two slots after it are looked at as well, without a branch.
+        const std::uint64_t soon = hash[row + key_ahead];
+        const std::size_t at = home(soon, mask);
+        const std::size_t next = (at + static_cast<std::size_t>((slots[at] ^ soon) >> 32U != 0)) & mask;
+        const std::uint64_t slot = slots[(next + static_cast<std::size_t>((slots[next] ^ soon) >> 32U != 0)) & mask];
+        __builtin_prefetch(values + (std::max(static_cast<std::uint32_t>(slot), 1U) - 1) * width_);
       }
     }
     const std::uint64_t wanted = hash[row];
