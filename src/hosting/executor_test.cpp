@@ -189,9 +189,9 @@ bool ran_here(Executor& executor, Executor::Group& group, const std::function<vo
 }
 
 TEST(Executor, lends_no_thread_for_a_while_to_a_group_that_has_kept_one_for_long) {
-  CountingClock clock(ns_per_ms);
+  CountingClock clock(ns_per_ms / 10);
   const auto pass = [&clock](int ms) {
-    for (int i = 0; i < ms; ++i) static_cast<void>(clock.now());
+    for (int i = 0; i < 10 * ms; ++i) static_cast<void>(clock.now());
   };
   Executor::Group slow, other;
   Executor executor(clock, {.threads = 1});

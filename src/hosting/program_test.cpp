@@ -182,10 +182,10 @@ TEST(Program, borrows_a_thread_only_for_steps_that_wait_for_nothing) {
   const std::shared_ptr<Program> plain = host->start("one", "a", "plain", 1, plan_of(counts)).value(),
                                  writes = host->start("other", "b", "writes", 2, plan_of(writing)).value();
   // A program is not idle until the thread that started it has let go of it.
-  while (!answers_on_lent_thread(*plain)) std::this_thread::sleep_for(std::chrono::milliseconds(1));
-  for (int i = 0; i < 20; ++i) {
+  while (!answers_on_lent_thread(*plain)) std::this_thread::yield();
+  for (int i = 0; i < 200; ++i) {
     EXPECT_FALSE(answers_on_lent_thread(*writes));
-    std::this_thread::sleep_for(std::chrono::milliseconds(1));
+    std::this_thread::yield();
   }
 }
 

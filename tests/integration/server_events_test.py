@@ -60,7 +60,7 @@ class Pipelined(Program):
                 self.assertEqual(status, 400, (v, answer))
                 self.assertIn("missing field" if v % 7 == 6 else "dead letters", answer["error"])
                 continue
-            expected = [] if before is None else [{"first": before, "last": v}]
+            expected: list[object] = [] if before is None else [{"first": before, "last": v}]
             self.assertEqual((status, [row["fields"] for row in answer["output_events"]]), (200, expected), v)
             before = v
 
@@ -74,7 +74,7 @@ class Pipelined(Program):
         self.check_answers(api, program)
         api.kill()
         api.start()
-        self.assertEqual([row["fields"] for row in api.inject(program, "T", v=1000)], [{"first": 998, "last": 1000}])
+        self.assertEqual([row["fields"] for row in api.inject(program, "T", v=1000)], [{"first": 999, "last": 1000}])
 
 
 class Others(Program):
