@@ -119,8 +119,10 @@ class Rule {
 };
 
 void produce(rd_kafka_t* client, rd_kafka_topic_t* topic, std::string_view result) {
-  while (rd_kafka_produce(topic, RD_KAFKA_PARTITION_UA, RD_KAFKA_MSG_F_COPY, const_cast<char*>(result.data()),
-                          result.size(), stream.data(), stream.size(), nullptr) != 0) {
+  // NOLINTNEXTLINE(cppcoreguidelines-pro-type-const-cast): with F_COPY the library only reads it
+  char* const payload = const_cast<char*>(result.data());
+  while (rd_kafka_produce(topic, RD_KAFKA_PARTITION_UA, RD_KAFKA_MSG_F_COPY, payload, result.size(), stream.data(),
+                          stream.size(), nullptr) != 0) {
     if (rd_kafka_last_error() != RD_KAFKA_RESP_ERR__QUEUE_FULL) check(rd_kafka_last_error());
     rd_kafka_poll(client, wait_ms);
   }

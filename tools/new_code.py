@@ -68,7 +68,10 @@ class Tidy:
         command = [self.program, "--quiet", f"--config-file={self.configuration}", "--warnings-as-errors=*", "--header-filter=.*",
                    f"--line-filter={json.dumps(only)}", "--extra-arg=-Wno-error", str(self.unit_of(group))]
         compiler = self.sources.commands.get(group[0])
-        return [*command, "-p", str(self.build)] if compiler is None else [*command, "--", *compiler[1:]]
+        if compiler is not None:
+            return [*command, "--", *compiler[1:]]
+        # The build leaves it out, as it does benchmarks. clang-tidy takes the options of another file, which may lack these folders.
+        return [*command, *(f"--extra-arg=-I{self.sources.root / folder}" for folder in ("", "src", "apps")), "-p", str(self.build)]
 
     def read(self, group: list[str]) -> tuple[list[list[str]], list[str], str]:
         """The groups to be read in its place, the files that have failed, and the report."""

@@ -25,9 +25,10 @@ std::string refusal(rd_kafka_resp_err_t error, const varpulis_record& record) {
 rd_kafka_resp_err_t produce(Client& client, const varpulis_record& record, std::int32_t partition, void* mark) {
   rd_kafka_topic_t* const topic = client.topic(view(record.topic));
   if (topic == nullptr) return rd_kafka_last_error();
-  const int result =
-      rd_kafka_produce(topic, partition, RD_KAFKA_MSG_F_COPY, const_cast<char*>(record.payload.data),
-                       record.payload.size, record.key.size == 0 ? nullptr : record.key.data, record.key.size, mark);
+  // NOLINTNEXTLINE(cppcoreguidelines-pro-type-const-cast): with F_COPY the library only reads it
+  char* const payload = const_cast<char*>(record.payload.data);
+  const int result = rd_kafka_produce(topic, partition, RD_KAFKA_MSG_F_COPY, payload, record.payload.size,
+                                      record.key.size == 0 ? nullptr : record.key.data, record.key.size, mark);
   return result == 0 ? RD_KAFKA_RESP_ERR_NO_ERROR : rd_kafka_last_error();
 }
 

@@ -11,7 +11,7 @@ constexpr std::size_t part_bytes = std::size_t{512} << 10U;
 /// Fewer rows are written before another thread has begun.
 constexpr std::size_t shared_rows_min = 4 * rows_of_piece;
 /// What the other thread makes waits until all before it is given out; these bound it.
-constexpr std::size_t shared_rows_max = 128 * rows_of_piece, waiting_bytes_max = std::size_t{2} << 20U;
+constexpr std::size_t shared_rows_max = 128 * rows_of_piece, back_text_bytes_max = std::size_t{2} << 20U;
 
 }  // namespace
 
@@ -57,7 +57,7 @@ void JsonPieces::write_from_front(const Range& range) {
 
 void JsonPieces::write_from_back(const Range& range) {
   back_text_.clear();
-  while (back_text_.size() < waiting_bytes_max && pieces_taken_++ < range.pieces()) {
+  while (back_text_.size() < back_text_bytes_max && pieces_taken_++ < range.pieces()) {
     back_begins_.push_back(back_text_.size());
     range.write(range.pieces() - back_begins_.size(), *back_, back_text_);
   }

@@ -304,7 +304,8 @@ std::uint64_t Intake::take(std::span<const std::string_view> events) {
   do {
     piece.clear();
     for (std::size_t bytes = 0; !events.empty(); events = events.subspan(1)) {
-      if ((bytes += events.front().size()) > guest_bytes_max && !piece.empty()) break;
+      bytes += events.front().size();
+      if (bytes > guest_bytes_max && !piece.empty()) break;
       piece.push_back({.payload = events.front(), .topic = {}});
     }
     last = origins_.back()->port->add(piece, {}, events.size());

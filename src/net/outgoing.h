@@ -32,7 +32,8 @@ class Outgoing {
       const std::size_t size = std::min(first.size() - begin_, left);
       out.append(first, begin_, size);
       left -= size;
-      if ((begin_ += size) < first.size()) break;
+      begin_ += size;
+      if (begin_ < first.size()) break;
       begin_ = 0;
       // The memory of a short one serves the next answer.
       if (waiting_.size() == 1 && first.capacity() <= piece_bytes_max) first.clear();

@@ -119,7 +119,7 @@ class BatchReader {
   }
 
   JsonCursor& cursor_;
-  JsonCursor of_values_{nullptr};  // its errors say only that a layout does not fit
+  JsonCursor of_values_;  // its errors say only that a layout does not fit
   const char* end_;
   bool fast_paths_;
   ListWriter writer_;
@@ -131,7 +131,7 @@ class BatchReader {
 
 Result<EventList> event_of_body(std::string& body) {
   VARPULIS_TRY(const char* const end, prepare(body));
-  JsonCursor cursor(body.data());
+  JsonCursor cursor(body);
   EventParts parts;
   if (!take_apart(cursor, parts)) return wrong(cursor.error());
   if (!cursor.is_at(end)) return wrong("something follows the event");
@@ -143,7 +143,7 @@ Result<EventList> event_of_body(std::string& body) {
 
 Result<EventList> events_of_body(std::string& body, bool fast_paths) {
   VARPULIS_TRY(const char* const end, prepare(body));
-  JsonCursor cursor(body.data());
+  JsonCursor cursor(body);
   EventList list;
   bool has_list = false;
   const bool is_object = cursor.object([&](std::string_view name) {

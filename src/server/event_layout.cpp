@@ -20,7 +20,7 @@ const char* end_of_value(const char* begin, JsonCursor& cursor) {
 
 std::optional<EventLayout> EventLayout::of(std::string_view object) {
   EventLayout layout;
-  JsonCursor cursor(object.data());
+  JsonCursor cursor(object);
   const char* behind = object.data();  // the last value
   const auto add = [&](Role role) {
     layout.values_.push_back({.before = codec::ExpectedBytes({behind, cursor.at()}), .role = role});

@@ -11,7 +11,8 @@ namespace varpulis::server {
 /// found no JSON of that kind: see error().
 class JsonCursor {
  public:
-  explicit JsonCursor(const char* begin) : scanner_(limits_, counts_) { scanner_.at = begin; }
+  /// At the beginning of that part of the text.
+  explicit JsonCursor(std::string_view part = {}) : scanner_(limits_, counts_) { scanner_.at = part.data(); }
   JsonCursor(const JsonCursor&) = delete;
   JsonCursor& operator=(const JsonCursor&) = delete;
 

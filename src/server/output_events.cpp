@@ -36,14 +36,14 @@ void append_parsed(std::string& out, std::string line) {
   std::string_view fields = "{}\n", own_type;
   std::size_t type_begin = 0, type_size = 0;
   out += '{';
-  static_cast<void>(JsonCursor(line.data()).members([&](std::string_view name, std::string_view value) {
+  static_cast<void>(JsonCursor(line).members([&](std::string_view name, std::string_view value) {
     if (out.back() != '{') out += ", ";
     if (name == "data") fields = value;
     out += fmt::format(R"("{}": )", name == "data" ? "fields" : name);
     if (name == "event_type") type_begin = out.size(), type_size = value.size();
     out += value;
   }));
-  static_cast<void>(JsonCursor(fields.data()).members([&](std::string_view name, std::string_view value) {
+  static_cast<void>(JsonCursor(fields).members([&](std::string_view name, std::string_view value) {
     if (name == "event_type" && value.starts_with('"')) own_type = value;
     if (name == "event_type" || name == "fields" || name == "timestamp") return;
     out += ", ";

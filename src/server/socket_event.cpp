@@ -55,7 +55,7 @@ std::optional<SocketEvent> plain_socket_event(std::string_view message) {
   padded.reserve(message.size() + 1 + codec::Input::padding);
   pad_for_cursor(padded.append(message));
 
-  JsonCursor cursor(padded.data());
+  JsonCursor cursor(padded);
   std::string_view kind, type;
   std::array<Field, plain_fields_max> fields;
   std::size_t count = 0;

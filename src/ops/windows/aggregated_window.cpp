@@ -12,7 +12,7 @@ using namespace catalog;
 
 class AggregatedWindow final : public WindowedOperator {
  public:
-  AggregatedWindow(std::shared_ptr<const WindowPlan> plan, std::shared_ptr<const AggregatePlan> aggregate,
+  AggregatedWindow(const std::shared_ptr<const WindowPlan>& plan, std::shared_ptr<const AggregatePlan> aggregate,
                    RootNumbers roots)
       : WindowedOperator(plan, aggregate->tells_span),
         fold_(std::move(aggregate), roots, plan->policy->slides() || plan->policy->gives_early_results()),
