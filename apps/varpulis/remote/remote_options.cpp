@@ -7,7 +7,7 @@
 namespace varpulis::app {
 namespace {
 
-constexpr std::string_view key_variable = "VARPULIS_API_KEY";
+constexpr std::string_view remote_key_variable = "VARPULIS_API_KEY";
 
 void note(Session& session, std::string_view text) { session.error.write(fmt::format("note: {}\n", text)); }
 
@@ -32,7 +32,11 @@ std::vector<Option> with_remote_options(std::vector<Option> own) {
                  .value_name = "URL",
                  .environment = "VARPULIS_SERVER",
                  .summary = "The server, such as https://host:9000; else the one that the nearest .varpulis.toml names, see init"});
-  own.push_back({.name = "api-key", .kind = ValueKind::text, .value_name = "KEY", .environment = key_variable, .summary = "The key of a tenant of that server"});
+  own.push_back({.name = "api-key",
+                 .kind = ValueKind::text,
+                 .value_name = "KEY",
+                 .environment = remote_key_variable,
+                 .summary = "The key of a tenant of that server"});
   return own;
 }
 
@@ -63,7 +67,7 @@ Result<Remote> open_remote(const Invocation& invocation, Session& session) {
   RemotePlace place{.url = invocation.text("server")};
   if (invocation.has("api-key")) {
     place.key = invocation.text("api-key");
-    place.origin = session.environment(key_variable) == place.key ? key_variable : "--api-key";
+    place.origin = session.environment(remote_key_variable) == place.key ? remote_key_variable : "--api-key";
   } else if (place.url.empty() || place.url == file.url) {  // the key of the file is for the server of the file
     place.key = file.key;
     place.origin = file.path;
