@@ -32,10 +32,10 @@ struct StepPlaces {
 [[gnu::always_inline]] inline bool pass_plain_text(const char*& at) {
   for (;; at += detail::at_once) {
     const __m128i block = detail::block_at(at);
-    const __m128i marks =
+    const __m128i escaped =
         _mm_or_si128(_mm_cmpeq_epi8(block, _mm_set1_epi8('"')), _mm_cmpeq_epi8(block, _mm_set1_epi8('\\')));
     // Signed: what is no ASCII is less than a blank too.
-    const std::uint32_t special = detail::bits(_mm_or_si128(marks, _mm_cmplt_epi8(block, _mm_set1_epi8(' '))));
+    const std::uint32_t special = detail::bits(_mm_or_si128(escaped, _mm_cmplt_epi8(block, _mm_set1_epi8(' '))));
     if (special != 0) [[likely]] {
       at += static_cast<std::uint32_t>(std::countr_zero(special));
       return true;

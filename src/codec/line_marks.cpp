@@ -39,22 +39,22 @@ struct CsvMark {
 };
 
 template <class Mark>
-std::size_t find_by_bytes(std::string_view text, Mark is_marked, std::uint32_t* marks) {
-  std::uint32_t* to = marks;
+std::size_t find_by_bytes(std::string_view text, Mark is_marked, std::uint32_t* places) {
+  std::uint32_t* to = places;
   for (std::size_t i = 0; i < text.size(); ++i) {
     *to = static_cast<std::uint32_t>(i);
     to += is_marked(text.data() + i) ? 1 : 0;
   }
-  return static_cast<std::size_t>(to - marks);
+  return static_cast<std::size_t>(to - places);
 }
 
 #if VARPULIS_HAS_AVX2_VARIANT
 template <class Mark>
-[[gnu::target("avx2,bmi,popcnt")]] std::size_t find_by_avx2(std::string_view text, Mark mark, std::uint32_t* marks) {
+[[gnu::target("avx2,bmi,popcnt")]] std::size_t find_by_avx2(std::string_view text, Mark mark, std::uint32_t* places) {
   constexpr std::size_t line_of_cache = 64;
   // So many are written at once, whether they are there or not: to guess the number wrong would cost more.
   constexpr int at_once = 6;
-  std::uint32_t* to = marks;
+  std::uint32_t* to = places;
   for (std::size_t i = 0; i < text.size(); i += line_of_cache) {
     std::uint64_t bits = mark.of_32(text.data() + i) | std::uint64_t{mark.of_32(text.data() + i + 32)} << 32U;
     if (text.size() - i < line_of_cache) bits &= (std::uint64_t{1} << (text.size() - i)) - 1;
@@ -66,7 +66,7 @@ template <class Mark>
     }
     to = end;
   }
-  return static_cast<std::size_t>(to - marks);
+  return static_cast<std::size_t>(to - places);
 }
 
 [[gnu::target("avx2,bmi,popcnt")]] std::size_t find_ends_by_avx2(std::string_view text, std::size_t lines_max,
@@ -103,11 +103,11 @@ std::size_t find_ends_by_search(std::string_view text, std::size_t lines_max, st
 }
 
 template <class Mark>
-std::size_t find_marks(std::string_view text, Mark mark, std::uint32_t* marks) {
+std::size_t find_marks(std::string_view text, Mark mark, std::uint32_t* places) {
 #if VARPULIS_HAS_AVX2_VARIANT
-  if (has_avx2()) return find_by_avx2(text, mark, marks);
+  if (has_avx2()) return find_by_avx2(text, mark, places);
 #endif
-  return find_by_bytes(text, mark, marks);
+  return find_by_bytes(text, mark, places);
 }
 
 }  // namespace

@@ -180,9 +180,9 @@ class DeclaredEvents final : public Workload {
   DeclaredEvents(std::vector<EventSchema> schemas, const WorkloadOptions& options)
       : schemas_(std::move(schemas)), random_(options.seed), anomaly_rate_(options.anomaly_rate) {}
   GeneratedEvent next() override {
-    const EventSchema& schema = schemas_[count_++ % schemas_.size()];
-    GeneratedEvent event{.type = schema.name, .time = {}, .fields = {}, .is_anomaly = random_.chance(anomaly_rate_)};
-    for (const auto& [name, type] : schema.fields) event.fields.set(name, value_of(name, type, event.is_anomaly));
+    const EventSchema& of_type = schemas_[count_++ % schemas_.size()];
+    GeneratedEvent event{.type = of_type.name, .time = {}, .fields = {}, .is_anomaly = random_.chance(anomaly_rate_)};
+    for (const auto& [name, type] : of_type.fields) event.fields.set(name, value_of(name, type, event.is_anomaly));
     return event;
   }
 

@@ -69,7 +69,7 @@ Result<Copied> copy(journal::ProgramJournal& from, journal::ProgramJournal& to, 
         return copied;
       }
       has_begun = has_begun || batch.arrival > *options.from;
-      std::vector<std::string> payloads, members;
+      std::vector<std::string> payloads, masked_members;
       std::vector<catalog::SourceMessage> messages;
       for (catalog::SourceMessage message; batch.next(message);) {
         copied.messages += has_begun ? 1 : 0;
@@ -77,12 +77,13 @@ Result<Copied> copy(journal::ProgramJournal& from, journal::ProgramJournal& to, 
         payloads.push_back(names->masked(message.payload));
         std::string text;
         live::append_members(text, message.members);
-        members.push_back(text.empty() ? text : names->masked(fmt::format("{{{}}}", text)));
+        masked_members.push_back(text.empty() ? text : names->masked(fmt::format("{{{}}}", text)));
         messages.push_back(message);
       }
       for (std::size_t i = 0; i < messages.size(); ++i) {
         messages[i].payload = payloads[i];
-        if (!members[i].empty()) messages[i].members = std::string_view(members[i]).substr(1, members[i].size() - 2);
+        if (!masked_members[i].empty())
+          messages[i].members = std::string_view(masked_members[i]).substr(1, masked_members[i].size() - 2);
       }
       if (names != nullptr) {
         live::MessageBatch masked;
