@@ -151,7 +151,9 @@ TEST(JsonRun, takes_lines_up_to_the_first_of_another_sort) {
   LineValues values;
   ASSERT_TRUE(layout.learn({padded.data(), first.size()}, false, values));
   JsonRun run;
-  if (values.spans[0].shape == ValueSpan::Shape::other) GTEST_SKIP() << "without vectors there are no runs";
+#ifndef __SSE2__
+  GTEST_SKIP() << "without vectors there are no runs";
+#endif
   ASSERT_TRUE(run.expect(layout, values, padded.data() + first.size()));
   ASSERT_EQ(run.take_apart({padded.data() + first.size(), text.size() - first.size()}, 100), 2U);
   EXPECT_TRUE(run.has_ended());

@@ -1,8 +1,8 @@
 // Batches of messages become lines for the decoders.
 #include <algorithm>
 
-#include "codec/input.h"
 #include "codec/json_member.h"
+#include "codec/padding.h"
 #include "data/text.h"
 #include "live/intake.h"
 #include "live/message_lines.h"
@@ -13,8 +13,7 @@ namespace {
 
 /// The same, ended as decoders want it.
 std::shared_ptr<const std::string> padded(std::string lines) {
-  lines += '\n';
-  lines.append(codec::Input::padding, '\0');
+  codec::pad(lines);
   return std::make_shared<const std::string>(std::move(lines));
 }
 

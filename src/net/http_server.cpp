@@ -128,10 +128,6 @@ void HttpServer::upgrade(std::uint64_t number, std::string_view headers) {
   if (HttpSession* const session = work_->find(number)) session->upgrade(headers);
 }
 
-void HttpServer::send_message(std::uint64_t number, std::string_view text) {
-  if (HttpSession* const session = work_->find(number)) session->send_message(text);
-}
-
 void HttpServer::send_messages(std::uint64_t number, std::span<const std::string> texts) {
   if (HttpSession* const session = work_->find(number)) session->send_messages(texts);
 }

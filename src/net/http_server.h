@@ -111,9 +111,7 @@ class HttpServer {
   /// Makes a WebSocket of such a request; others are refused. It ends with close() or gone(). `headers` are further ones, each with its line end:
   /// `Sec-WebSocket-Protocol`, if the client named some and one of them was chosen. There are no extensions, and messages are text.
   void upgrade(std::uint64_t number, std::string_view headers = {});
-  /// `text` is UTF-8. For unsent() and drained() as send().
-  void send_message(std::uint64_t number, std::string_view text);
-  /// Several with one write.
+  /// They are UTF-8, and leave with one write. For unsent() and drained() as send().
   void send_messages(std::uint64_t number, std::span<const std::string> texts);
   /// `code` is one of RFC 6455, such as 1000 at the end and 1001 when the server stops. The reason may have 123 bytes; what is longer is cut.
   void close(std::uint64_t number, std::uint16_t code, std::string_view why);

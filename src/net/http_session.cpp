@@ -260,12 +260,6 @@ std::size_t HttpSession::talk(std::string_view bytes) {
   return bytes.size();
 }
 
-void HttpSession::send_message(std::string_view text) {
-  if (state_ != State::talking) return;
-  websocket_->send(text);
-  connection_.wake();
-}
-
 void HttpSession::send_messages(std::span<const std::string> texts) {
   if (state_ != State::talking) return;
   for (const std::string& text : texts) websocket_->send(text);

@@ -51,7 +51,6 @@ class HttpSession final : Connection::Events {
   void send(std::string_view bytes);
   void end();
   void upgrade(std::string_view headers);
-  void send_message(std::string_view text);
   void send_messages(std::span<const std::string> texts);
   void close(std::uint16_t code, std::string_view why);
   [[nodiscard]] std::size_t unsent() const { return outgoing_.size(); }

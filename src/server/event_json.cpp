@@ -4,6 +4,7 @@
 #include <cstring>
 
 #include "codec/known_layouts.h"
+#include "codec/padding.h"
 #include "codec/utf8.h"
 #include "server/event_layout.h"
 
@@ -18,7 +19,7 @@ Result<const char*> prepare(std::string& body) {
   // Between the tokens of JSON a blank is as good as a line end.
   for (std::size_t at = body.find('\n'); at != std::string::npos; at = body.find('\n', at + 1)) body[at] = ' ';
   const std::size_t size = body.size();
-  pad_for_cursor(body);
+  codec::pad(body);
   return body.data() + size;
 }
 

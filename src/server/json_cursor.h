@@ -7,7 +7,7 @@
 
 namespace varpulis::server {
 
-/// The text is on one line, ends with a line feed, and has codec::Input::padding bytes behind it. What gives false has
+/// The text is on one line, and was ended by codec::pad(). What gives false has
 /// found no JSON of that kind: see error().
 class JsonCursor {
  public:
@@ -92,8 +92,5 @@ class JsonCursor {
   codec::ReadCounts counts_;
   codec::JsonScanner scanner_;
 };
-
-/// Ends a text as JsonCursor needs it.
-void pad_for_cursor(std::string& text);
 
 }  // namespace varpulis::server

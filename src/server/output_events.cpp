@@ -1,5 +1,6 @@
 #include "server/output_events.h"
 
+#include "codec/padding.h"
 #include "data/text.h"
 #include "server/json_cursor.h"
 
@@ -32,7 +33,7 @@ bool append_copied(std::string& out, std::string_view line) {
 
 /// A field `event_type` that is a text becomes the type; other fields of such names stand in `fields` alone.
 void append_parsed(std::string& out, std::string line) {
-  pad_for_cursor(line);
+  codec::pad(line);
   std::string_view fields = "{}\n", own_type;
   std::size_t type_begin = 0, type_size = 0;
   out += '{';

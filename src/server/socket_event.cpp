@@ -4,7 +4,7 @@
 #include <array>
 #include <span>
 
-#include "codec/input.h"
+#include "codec/padding.h"
 #include "data/text.h"
 #include "server/json_cursor.h"
 
@@ -53,7 +53,7 @@ std::optional<SocketEvent> plain_socket_event(std::string_view message) {
   if (message.find('\\') != std::string_view::npos) return std::nullopt;
   std::string padded;
   padded.reserve(message.size() + 1 + codec::Input::padding);
-  pad_for_cursor(padded.append(message));
+  codec::pad(padded.append(message));
 
   JsonCursor cursor(padded);
   std::string_view kind, type;

@@ -16,15 +16,10 @@ from typing import Any
 from api import Api
 from options import tries
 from program import Program, main
+from slow_program import slow_program
 
 COUNTS = "stream Counts = T .window(3) .aggregate(n: count()) .emit(n: n)\n"
-# Each event keeps it busy for minutes.
-SLOW = """fn slow(n: int) -> int:
-    var i = 0
-    while i < n:
-        i := i + 1
-    return i
-""" + "".join(f"stream S{i} = T .emit(v: v, spent: {' + '.join(['slow(100000)'] * 50)})\n" for i in range(400))
+SLOW = slow_program("100000")
 THREAD_KILL = {"x86_64": 234, "aarch64": 131}  # numbers of the system call tgkill
 
 

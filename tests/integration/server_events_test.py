@@ -13,15 +13,9 @@ from typing import Any
 
 from api import Api
 from program import Program, main
+from slow_program import slow_program
 
 RUNNING = "stream Sums = T .window(2, sliding: 1) .aggregate(first: first(v), last: last(v)) .emit(first: first, last: last)"
-# An event with a large `v` keeps it busy for minutes.
-SPINS = """fn spin(n: int) -> int:
-    var i = 0
-    while i < n:
-        i := i + 1
-    return i
-""" + "".join(f"stream S{i} = T .where(v > 0) .emit(spent: {' + '.join(['spin(v)'] * 50)})\n" for i in range(100))
 
 
 def connect(api: Api) -> socket.socket:
@@ -80,7 +74,7 @@ class Pipelined(Program):
 class Others(Program):
     def test_a_program_that_turns_slow_holds_up_no_other_request(self) -> None:
         api = Api(self)
-        spins = api.deploy(SPINS, name="spins")
+        spins = api.deploy(slow_program("v", where="v > 0"), name="spins")
         for _ in range(20):
             api.inject(spins, "T", v=0)
         with connect(api) as client:

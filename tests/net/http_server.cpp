@@ -1,4 +1,5 @@
 // A server that a test drives: options as KEY=VALUE on the command line, commands on standard input, events on standard output.
+#include <array>
 #include <cstdio>
 #include <iostream>
 #include <set>
@@ -54,7 +55,7 @@ class Told final : public net::HttpHandler {
     if (echoes_.erase(number) == 0) say("gone {}", number);
   }
   void message(std::uint64_t number, std::string_view text) override {
-    if (echoes_.contains(number)) server->send_message(number, text);
+    if (echoes_.contains(number)) server->send_messages(number, std::array{std::string(text)});
     else say("message {} {}", number, text.size() > 100 ? std::to_string(text.size()) : std::string(text));
   }
 
@@ -73,8 +74,8 @@ void obey(net::HttpServer& server, std::string_view line) {
   if (command == "fill") server.send(request, std::string(number(line), 'x'));
   if (command == "end") server.end(request);
   if (command == "upgrade") server.upgrade(request);
-  if (command == "message") server.send_message(request, line);
-  if (command == "long_message") server.send_message(request, std::string(number(line), 'x'));
+  if (command == "message") server.send_messages(request, std::array{std::string(line)});
+  if (command == "long_message") server.send_messages(request, std::array{std::string(number(line), 'x')});
   if (command == "close") {
     const auto code = static_cast<std::uint16_t>(number(word(line)));
     server.close(request, code, line);
