@@ -63,5 +63,7 @@ class Disk {
 
 /// The file system of this machine.
 [[nodiscard]] std::unique_ptr<Disk> system_disk();
+/// A file of it that is only read.
+[[nodiscard]] Result<std::unique_ptr<File>> open_to_read(const std::string& path);
 
 }  // namespace varpulis::journal

@@ -367,6 +367,7 @@ Result<void> Journal::release(std::uint32_t program, std::uint64_t number) {
   {
     const MutexLock lock(mutex_);
     if (failure_) return *failure_;
+    if (held_.contains(program) && number < programs_.next(program)) return {};
     if (!programs_.release(program, number)) return {};
     const std::string text = programs_.text(program);
     // Without room for it, the next segment says it where it begins.
@@ -377,6 +378,17 @@ Result<void> Journal::release(std::uint32_t program, std::uint64_t number) {
   VARPULIS_CHECK(sync());
   const MutexLock names(names_);
   return give_back();
+}
+
+std::shared_ptr<const void> Journal::hold(std::uint32_t program) {
+  {
+    const MutexLock lock(mutex_);
+    held_.insert(program);
+  }
+  return {this, [this, program](const void* /*journal*/) {
+            const MutexLock lock(mutex_);
+            held_.erase(held_.find(program));
+          }};
 }
 
 Journal::Statistics Journal::statistics() const {

@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -106,6 +107,9 @@ class Journal {
   /// What the program has before `number` is not needed any more. With a `number` beyond next_number() the program's numbers go on from there.
   /// Segments that no program needs are used again or removed; then, once in a segment, it waits for the disk.
   [[nodiscard]] Result<void> release(std::uint32_t program, std::uint64_t number);
+  /// As long as the result lives, release() of that program does nothing, unless it is of all its entries: a copy of its
+  /// state reads them. The journal outlives the result.
+  [[nodiscard]] std::shared_ptr<const void> hold(std::uint32_t program);
   /// The journal can't get another segment: programs should take a checkpoint and release what is before it, first the one that holds_back.
   [[nodiscard]] bool room_needed() const { return room_needed_; }
   /// Any thread. Where room is needed, tries once more to get the next segment. False: there is still none.
@@ -183,6 +187,7 @@ class Journal {
   std::shared_ptr<Segment> ahead_ VARPULIS_GUARDED_BY(mutex_);                  // the next one, if it is made already
   std::vector<std::shared_ptr<Segment>> aside_ VARPULIS_GUARDED_BY(mutex_);     // what is left of older ones
   Programs programs_ VARPULIS_GUARDED_BY(mutex_);
+  std::multiset<std::uint32_t> held_ VARPULIS_GUARDED_BY(mutex_);  // programs
   std::vector<Chunk> pending_ VARPULIS_GUARDED_BY(mutex_);  // not written yet
   std::uint64_t pending_bytes_ VARPULIS_GUARDED_BY(mutex_) = 0;
   std::uint64_t entries_ VARPULIS_GUARDED_BY(mutex_) = 0;

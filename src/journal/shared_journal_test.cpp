@@ -35,6 +35,21 @@ TEST_F(Parts, count_their_own_entries_and_say_which_are_durable) {
   EXPECT_EQ(entries_from(*other, 1), "1:x ");
 }
 
+TEST_F(Parts, keep_what_is_covered_while_a_copy_holds_it) {
+  const std::unique_ptr<ProgramJournal> part = shared.take(1);
+  ASSERT_TRUE(part->append(1, "a") && part->append(1, "b"));
+  std::shared_ptr<const void> hold = journal->hold(1);
+  ASSERT_TRUE(part->cover_up_to(2));
+  EXPECT_EQ(journal->statistics().holds_back, 1U);
+  const std::string filler(std::size_t{1} << 20U, 'x');
+  for (int i = 0; i < 8; ++i) ASSERT_TRUE(part->append(1, filler));
+  ASSERT_TRUE(part->cover_up_to(10));
+  EXPECT_TRUE(part->read_from(1));
+  hold.reset();
+  ASSERT_TRUE(part->cover_up_to(10));
+  EXPECT_FALSE(part->read_from(1));
+}
+
 TEST_F(Parts, are_fenced_by_their_successor) {
   const std::unique_ptr<ProgramJournal> first = shared.take(1), other = shared.take(2);
   ASSERT_TRUE(first->append(1, "a"));

@@ -179,6 +179,12 @@ class SystemDisk final : public Disk {
 
 }  // namespace
 
+Result<std::unique_ptr<File>> open_to_read(const std::string& path) {
+  const int number = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
+  if (number < 0) return disk_error("open", path, errno);
+  return std::unique_ptr<File>(std::make_unique<SystemFile>(number, path));
+}
+
 Result<void> write_all(File& file, std::uint64_t offset, std::string_view bytes) {
   while (!bytes.empty()) {
     VARPULIS_TRY(const std::size_t written, file.write(offset, bytes));
