@@ -21,6 +21,19 @@ std::string_view path_of(const catalog::ConnectorSettings& subscription) {
 
 bool begins_at_end(const catalog::ConnectorSettings& subscription) { return text_of(subscription, "begin") == "end"; }
 
+/// The furthest place of the same file of a tenant, from when its folder was elsewhere. Null: there is none.
+const catalog::SourcePlace* place_before_restore(const std::vector<catalog::SourcePlace>& places,
+                                                 const std::string& path) {
+  const catalog::SourcePlace* found = nullptr;
+  for (const catalog::SourcePlace& each : places) {
+    const auto differs = std::mismatch(path.rbegin(), path.rend(), each.part.rbegin(), each.part.rend()).first;
+    const std::string_view shared_end(differs.base(), path.end());
+    if (shared_end.find(std::string(catalog::tenant_files_name) + "/") == std::string_view::npos) continue;
+    if (found == nullptr || FollowedFile::offset_of(each.text) > FollowedFile::offset_of(found->text)) found = &each;
+  }
+  return found;
+}
+
 /// Follows files on a thread of its own.
 class FileSource final : public catalog::Source {
  public:
@@ -28,9 +41,9 @@ class FileSource final : public catalog::Source {
     std::string path;
     bool begins_at_end = false;
   };
-  FileSource(const std::vector<Wanted>& wanted, bool follows_links) {
+  FileSource(const std::vector<Wanted>& wanted, bool is_of_tenant) : is_of_tenant_(is_of_tenant) {
     for (const Wanted& each : wanted) {
-      files_.push_back(std::make_unique<FollowedFile>(each.path, follows_links));
+      files_.push_back(std::make_unique<FollowedFile>(each.path, !is_of_tenant));
       begins_at_end_.push_back(each.begins_at_end);
     }
   }
@@ -51,7 +64,10 @@ class FileSource final : public catalog::Source {
         files_[i]->go_on_from(place->text);
         continue;
       }
-      files_[i]->begin(begins_at_end_[i]);
+      const catalog::SourcePlace* const before =
+          is_of_tenant_ ? place_before_restore(places, files_[i]->path()) : nullptr;
+      if (before != nullptr) files_[i]->go_on_from(before->text);
+      else files_[i]->begin(begins_at_end_[i]);
       // A run that is killed early is to begin here, too, whatever the file is called by then.
       static_cast<void>(port.take({}, {.part = files_[i]->path(), .text = files_[i]->place()}));
     }
@@ -105,6 +121,7 @@ class FileSource final : public catalog::Source {
     changed_.wait(lock, [this]() VARPULIS_REQUIRES(mutex_) { return has_room_ || is_stopped_; });
   }
 
+  const bool is_of_tenant_;
   std::vector<std::unique_ptr<FollowedFile>> files_;
   std::vector<bool> begins_at_end_;
   Mutex mutex_;
@@ -123,7 +140,7 @@ Result<std::unique_ptr<catalog::Source>> open_file_source(const std::vector<cata
     if (path.empty()) return Error(ErrorCode::invalid_argument, fmt::format("the connector {} needs the `path` of the file that is to be read", each.connector));
     if (std::ranges::find(wanted, path, &FileSource::Wanted::path) == wanted.end()) wanted.push_back({.path = std::string(path), .begins_at_end = begins_at_end(each)});
   }
-  return std::unique_ptr<catalog::Source>(std::make_unique<FileSource>(wanted, host.permissions == nullptr));
+  return std::unique_ptr<catalog::Source>(std::make_unique<FileSource>(wanted, host.permissions != nullptr));
 }
 
 bool is_file_of(const catalog::ConnectorSettings& subscription, std::string_view path) { return path_of(subscription) == path; }

@@ -88,6 +88,12 @@ void FollowedFile::go_on_from(std::string_view place) {
   note_ = fmt::format("{} is another file than before: it is read from its beginning", path_);
 }
 
+std::uint64_t FollowedFile::offset_of(std::string_view place) {
+  std::uint64_t offset = 0;
+  if (place.starts_with("1 ")) std::from_chars(place.data() + 2, place.data() + place.size(), offset);
+  return offset;
+}
+
 bool FollowedFile::is_in_long_line() const {
   if (offset_ < line_bytes_max) return false;
   std::string before(line_bytes_max, '\0');

@@ -25,6 +25,7 @@ struct HttpExchange::Work final : net::HttpClient::Events {
     answer.status = response.status;
     answer.reason = response.reason;
     answer.retry_after = response.headers["Retry-After"];
+    answer.tag = response.headers["ETag"];
     answer.body += response.body;
     finish({});
   }

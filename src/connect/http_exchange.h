@@ -14,6 +14,7 @@ class HttpExchange {
   struct Answer {
     int status = 0;
     std::string reason, retry_after, body;
+    std::string tag;  // the header ETag
     [[nodiscard]] bool is_fine() const { return status >= 200 && status < 300; }
     /// Whether the same request may work later.
     [[nodiscard]] bool is_temporary() const;

@@ -70,7 +70,10 @@ bool S3Store::list(std::string_view prefix, std::string_view after, std::size_t 
 }
 
 bool S3Store::read(const Object& object, std::uint64_t begin, std::uint64_t size, std::string& content, Failure& failure) {
-  AwsRequest request{.path = fmt::format("{}/{}", bucket_path_, object.key), .query = {}, .headers = {{"range", fmt::format("bytes={}-{}", begin, begin + size - 1)}}, .body = {}};
+  AwsRequest request{.path = path_of(object.key),
+                     .query = {},
+                     .headers = {{"range", fmt::format("bytes={}-{}", begin, begin + size - 1)}},
+                     .body = {}};
   if (!object.tag.empty()) request.headers.emplace_back("if-match", object.tag);
   HttpExchange::Answer answer;
   if (!ask(std::move(request), answer, failure)) return false;
@@ -83,7 +86,59 @@ bool S3Store::read(const Object& object, std::uint64_t begin, std::uint64_t size
 
 bool S3Store::write(const std::string& key, std::string content, std::string_view media_type, Failure& failure) {
   HttpExchange::Answer ignored;
-  return ask({.method = "PUT", .path = fmt::format("{}/{}", bucket_path_, key), .query = {}, .headers = {{"content-type", std::string(media_type)}}, .body = std::move(content)}, ignored, failure);
+  return ask({.method = "PUT",
+              .path = path_of(key),
+              .query = {},
+              .headers = {{"content-type", std::string(media_type)}},
+              .body = std::move(content)},
+             ignored, failure);
+}
+
+bool S3Store::remove(const std::string& key, Failure& failure) {
+  HttpExchange::Answer ignored;
+  return ask({.method = "DELETE", .path = path_of(key)}, ignored, failure);
+}
+
+bool S3Store::begin_upload(Upload& upload, Failure& failure) {
+  HttpExchange::Answer answer;
+  if (!ask({.method = "POST", .path = path_of(upload.key), .query = {{"uploads", ""}}}, answer, failure)) return false;
+  std::size_t at = 0;
+  upload.id = next_element(answer.body, "UploadId", at).value_or("");
+  if (upload.id.empty()) failure.cause = fmt::format("{} takes no objects in parts", place());
+  return !upload.id.empty();
+}
+
+bool S3Store::upload_part(Upload& upload, std::string content, Failure& failure) {
+  HttpExchange::Answer answer;
+  AwsRequest request{.method = "PUT",
+                     .path = path_of(upload.key),
+                     .query = {{"partNumber", std::to_string(upload.tags.size() + 1)}, {"uploadId", upload.id}},
+                     .body = std::move(content)};
+  if (!ask(std::move(request), answer, failure)) return false;
+  upload.tags.push_back(std::move(answer.tag));
+  return true;
+}
+
+bool S3Store::finish_upload(const Upload& upload, Failure& failure) {
+  std::string parts;
+  for (std::size_t i = 0; i < upload.tags.size(); ++i)
+    parts += fmt::format("<Part><PartNumber>{}</PartNumber><ETag>{}</ETag></Part>", i + 1, upload.tags[i]);
+  HttpExchange::Answer answer;
+  AwsRequest request{.method = "POST",
+                     .path = path_of(upload.key),
+                     .query = {{"uploadId", upload.id}},
+                     .headers = {{"content-type", "application/xml"}},
+                     .body = fmt::format("<CompleteMultipartUpload>{}</CompleteMultipartUpload>", parts)};
+  if (!ask(std::move(request), answer, failure)) return false;
+  // It answers 200 before it knows how that ends.
+  if (answer.body.find("<Error>") == std::string::npos) return true;
+  failure.cause = service_->complaint(answer);
+  return false;
+}
+
+bool S3Store::abort_upload(const Upload& upload, Failure& failure) {
+  HttpExchange::Answer ignored;
+  return ask({.method = "DELETE", .path = path_of(upload.key), .query = {{"uploadId", upload.id}}}, ignored, failure);
 }
 
 }  // namespace varpulis::connect

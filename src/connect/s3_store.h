@@ -1,5 +1,5 @@
 #pragma once
-// Objects of a store that speaks S3: list, read, write.
+// Objects of a store that speaks S3: list, read, write, remove.
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -31,10 +31,25 @@ class S3Store {
   /// `size` bytes from `begin` on, at least one, of the object as it was listed. A store that knows no ranges gives all from there.
   [[nodiscard]] bool read(const Object& object, std::uint64_t begin, std::uint64_t size, std::string& content, Failure& failure);
   [[nodiscard]] bool write(const std::string& key, std::string content, std::string_view media_type, Failure& failure);
+  [[nodiscard]] bool remove(const std::string& key, Failure& failure);
+
+  /// An object that is written in parts, and is there once it is finished.
+  struct Upload {
+    std::string key;
+    std::string id = {};                 // from begin_upload()
+    std::vector<std::string> tags = {};  // of its parts
+  };
+  [[nodiscard]] bool begin_upload(Upload& upload, Failure& failure);
+  /// All but the last one have 5 MiB at least.
+  [[nodiscard]] bool upload_part(Upload& upload, std::string content, Failure& failure);
+  [[nodiscard]] bool finish_upload(const Upload& upload, Failure& failure);
+  [[nodiscard]] bool abort_upload(const Upload& upload, Failure& failure);
+
   [[nodiscard]] const std::string& place() const { return service_->place(); }
 
  private:
   S3Store() = default;
+  [[nodiscard]] std::string path_of(const std::string& key) const { return bucket_path_ + "/" + key; }
   [[nodiscard]] bool ask(AwsRequest request, HttpExchange::Answer& answer, Failure& failure);
 
   std::unique_ptr<AwsService> service_;
