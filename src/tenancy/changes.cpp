@@ -4,6 +4,7 @@
 #include "base/code_point.h"
 #include "tenancy/contents.h"
 #include "tenancy/limits.h"
+#include "tenancy/move_changes.h"
 
 namespace varpulis::tenancy {
 namespace {
@@ -70,10 +71,7 @@ struct Decision {
 
   Result<Changes> operator()(const AddTenant& command) const {
     const Tenant& tenant = command.tenant;
-    VARPULIS_CHECK(check_new("tenant", tenant.id, now.tenants));
-    VARPULIS_CHECK(check_tenant(tenant));
-    if (family_of(tenant.id) != tenant.id) VARPULIS_CHECK(check_family(tenant.id));
-    if (tenant.name == own_tenant_name && std::ranges::any_of(now.tenants.of({}), [](const auto& each) { return each->name == own_tenant_name; })) return own_name_is_taken();
+    VARPULIS_CHECK(check_new_tenant(tenant));
     if (command.key.tenant != tenant.id) return Error(ErrorCode::invalid_argument, "the first key of a tenant belongs to another one");
     VARPULIS_CHECK(check_key(command.key, command.key_hash));
     return Changes{std::make_shared<const Tenant>(tenant), std::make_shared<const StoredKey>(command.key, command.key_hash)};
@@ -141,23 +139,7 @@ struct Decision {
   }
 
   Result<Changes> operator()(const AddProgram& command) const {
-    Program program = command.program;
-    const auto tenant = now.tenants.find(program.tenant);
-    if (!tenant) return no_such("tenant", program.tenant);
-    VARPULIS_CHECK(check_new("pipeline", program.id, now.programs));
-    VARPULIS_CHECK(check_program(program));
-    const std::size_t programs = programs_of_family(program.tenant);
-    if (tenant->quota.programs_max != 0 && !is_copy(program.id) && programs >= tenant->quota.programs_max) {
-      return Error(
-          ErrorCode::limit_exceeded,
-          fmt::format("the tenant has {} pipelines, and its quota allows {}: remove one, or ask for a higher quota",
-                      programs, tenant->quota.programs_max));
-    }
-    if (now.next_program > std::numeric_limits<std::uint32_t>::max()) {
-      return Error(ErrorCode::limit_exceeded,
-                   "there have been as many pipelines as the journal has numbers: begin a new state folder");
-    }
-    program.number = static_cast<std::uint32_t>(now.next_program);
+    VARPULIS_TRY(Program program, admitted(command.program));
     return Changes{std::make_shared<const Program>(std::move(program)), NextProgram{now.next_program + 1}};
   }
 
@@ -171,12 +153,60 @@ struct Decision {
     replace(program.is_stopped, command.is_stopped);
     replace(program.reason, command.reason);
     VARPULIS_CHECK(check_program(program));
-    return Changes{std::make_shared<const Program>(std::move(program))};
+    Changes changes = program.source == old->source ? Changes() : version_changes(*old, program);
+    changes.emplace_back(std::make_shared<const Program>(std::move(program)));
+    return changes;
   }
 
   Result<Changes> operator()(const RemoveProgram& command) const {
-    if (!now.programs.find(command.id)) return no_such("pipeline", command.id);
-    return Changes{Removed<Program>{command.id}};
+    const auto program = now.programs.find(command.id);
+    if (!program) return no_such("pipeline", command.id);
+    Changes changes{Removed<Program>{command.id}, ForgottenVersions{.program = command.id}};
+    for (const auto& move : now.moves.of(program->tenant)) {
+      if (move->program.id == command.id && move->is_arrival()) changes.emplace_back(Removed<Move>{move->id});
+    }
+    return changes;
+  }
+
+  Result<Changes> operator()(const AddDeparture& command) const {
+    VARPULIS_CHECK(check_new("move", command.move.id, now.moves));
+    VARPULIS_CHECK(check_line("the address of the other server", command.move.target));
+    return departure_changes(command.move, now);
+  }
+
+  Result<Changes> operator()(const AddArrival& command) const {
+    VARPULIS_CHECK(check_new("move", command.move.id, now.moves));
+    if (command.versions.size() > versions_kept) return Error(ErrorCode::invalid_argument, "it has too many versions");
+    for (const Version& version : command.versions) VARPULIS_CHECK(check_text("a version", version.source));
+    Move move = command.move;
+    VARPULIS_TRY(move.program, admitted(move.program));
+    return arrival_changes(std::move(move), command.versions, now);
+  }
+
+  Result<Changes> operator()(const ChangeMove& command) const { return move_changes(command, now); }
+  Result<Changes> operator()(const RemoveMove& command) const { return move_changes(command, now); }
+
+  Result<Changes> operator()(const AddAccount& command) const {
+    const Account& account = command.account;
+    const std::string id = account.tenant ? account.tenant->id : std::string();
+    Changes changes;
+    if (account.tenant && !now.tenants.find(id)) {
+      VARPULIS_CHECK(check_new_tenant(*account.tenant));
+      changes.emplace_back(std::make_shared<const Tenant>(*account.tenant));
+    }
+    for (const StoredKey& key : account.keys) {
+      if (account.tenant && key.tenant == id && check_key(key, key.hash))
+        changes.emplace_back(std::make_shared<const StoredKey>(key));
+    }
+    for (const User& user : account.users) {
+      if (user.tenant == id && check_new("user", user.id, now.users) && check_user(user))
+        changes.emplace_back(std::make_shared<const User>(user));
+    }
+    for (const Usage& usage : account.usage) {
+      if (account.tenant && usage.tenant == id && usage.events > now.events_of(id, usage.month))
+        changes.emplace_back(usage);
+    }
+    return changes;
   }
 
   Result<Changes> operator()(const AddUser& command) const {
@@ -232,11 +262,58 @@ struct Decision {
   }
 
  private:
+  [[nodiscard]] Result<void> check_new_tenant(const Tenant& tenant) const {
+    VARPULIS_CHECK(check_new("tenant", tenant.id, now.tenants));
+    VARPULIS_CHECK(check_tenant(tenant));
+    if (family_of(tenant.id) != tenant.id) VARPULIS_CHECK(check_family(tenant.id));
+    const auto is_own = [](const auto& each) { return each->name == own_tenant_name; };
+    if (tenant.name == own_tenant_name && std::ranges::any_of(now.tenants.of({}), is_own)) return own_name_is_taken();
+    return {};
+  }
+
+  /// A new program, with the next number.
+  [[nodiscard]] Result<Program> admitted(Program program) const {
+    const auto tenant = now.tenants.find(program.tenant);
+    if (!tenant) return no_such("tenant", program.tenant);
+    VARPULIS_CHECK(check_new("pipeline", program.id, now.programs));
+    VARPULIS_CHECK(check_program(program));
+    const std::size_t programs = programs_of_family(program.tenant);
+    if (tenant->quota.programs_max != 0 && !is_copy(program.id) && programs >= tenant->quota.programs_max) {
+      return Error(
+          ErrorCode::limit_exceeded,
+          fmt::format("the tenant has {} pipelines, and its quota allows {}: remove one, or ask for a higher quota",
+                      programs, tenant->quota.programs_max));
+    }
+    if (now.next_program > std::numeric_limits<std::uint32_t>::max()) {
+      return Error(ErrorCode::limit_exceeded,
+                   "there have been as many pipelines as the journal has numbers: begin a new state folder");
+    }
+    program.number = static_cast<std::uint32_t>(now.next_program);
+    return program;
+  }
+
+  /// One more is stored than is shown, so that a version that is taken back has cost no other.
+  [[nodiscard]] Changes version_changes(const Program& before, const Program& after) const {
+    const auto& earlier = now.versions_of(before.id);
+    const std::uint64_t number = earlier.empty() ? 1 : earlier.back()->number + 1;
+    if (!earlier.empty() && earlier.back()->source == after.source && earlier.back()->created_at == after.changed_at)
+      return {ForgottenVersions{.program = before.id, .first = number - 1}};
+    Changes changes{std::make_shared<const Version>(
+        Version{.program = before.id, .number = number, .source = before.source, .created_at = before.changed_at})};
+    if (number > versions_kept)
+      changes.emplace_back(ForgottenVersions{.program = before.id, .last = number - versions_kept});
+    return changes;
+  }
+
   [[nodiscard]] std::vector<std::shared_ptr<const Tenant>> sub_tenants_of(std::string_view id) const { return now.tenants.beginning_with(fmt::format("{}{}", id, sub_tenant_mark)); }
 
   void remove_all_of(const std::string& id, Changes& changes) const {
     for (const auto& key : now.keys.of(id)) changes.emplace_back(Removed<StoredKey>{key->id});
-    for (const auto& program : now.programs.of(id)) changes.emplace_back(Removed<Program>{program->id});
+    for (const auto& program : now.programs.of(id)) {
+      changes.emplace_back(Removed<Program>{program->id});
+      changes.emplace_back(ForgottenVersions{.program = program->id});
+    }
+    for (const auto& move : now.moves.of(id)) remove_move(*move, changes);
     for (const auto& user : now.users.of(id)) changes.emplace_back(Removed<User>{user->id});
     changes.emplace_back(ForgottenUsage{.tenant = id, .last_month = std::numeric_limits<std::int64_t>::max()});
     changes.emplace_back(Removed<Tenant>{id});
@@ -245,7 +322,13 @@ struct Decision {
   /// Those that count for the quota, which a tenant and its sub-tenants share.
   [[nodiscard]] std::size_t programs_of_family(std::string_view tenant) const {
     const std::string_view family = family_of(tenant);
-    const auto count = [this](std::string_view id) { return std::ranges::count_if(now.programs.of(id), [](const auto& program) { return !is_copy(program->id); }); };
+    const auto count = [this](std::string_view id) {
+      const auto comes = [](const auto& move) {
+        return move->state == Move::State::arriving && !is_copy(move->program.id);
+      };
+      return std::ranges::count_if(now.programs.of(id), [](const auto& program) { return !is_copy(program->id); }) +
+             std::ranges::count_if(now.moves.of(id), comes);
+    };
     auto programs = count(family);
     for (const auto& part : sub_tenants_of(family)) programs += count(part->id);
     return static_cast<std::size_t>(programs);

@@ -49,7 +49,7 @@ struct AddProgram {
   Program program;  // without number, which the directory gives it
   bool operator==(const AddProgram&) const = default;
 };
-/// What is not named stays.
+/// What is not named stays. Another source is a new version; the one before, with its time, takes the newest one back.
 struct ChangeProgram {
   std::string id;
   std::int64_t changed_at = 0;
@@ -89,9 +89,41 @@ struct AddUsage {
   bool operator==(const AddUsage&) const = default;
 };
 
+/// A program begins to leave.
+struct AddDeparture {
+  Move move;  // of its program only the id; the directory fills in the rest, and the generation
+  bool operator==(const AddDeparture&) const = default;
+};
+/// A program begins to come. It gets its number, and counts for the quota from now on.
+struct AddArrival {
+  Move move;
+  std::vector<Version> versions;
+  bool operator==(const AddArrival&) const = default;
+};
+/// Only if the move is in the state `from`, else `unavailable`. The Program goes and comes in the same change: it goes
+/// with `moved`; it comes with `arrived`, and with `called_off` after it had gone.
+struct ChangeMove {
+  std::string id;
+  Move::State from = Move::State::leaving, to = Move::State::leaving;
+  bool operator==(const ChangeMove&) const = default;
+};
+/// Likewise.
+struct RemoveMove {
+  std::string id;
+  Move::State from = Move::State::leaving;
+  bool operator==(const RemoveMove&) const = default;
+};
+
+/// Adds what the directory lacks of an account from elsewhere. What it has stays as it is, so a key stays revoked.
+struct AddAccount {
+  Account account;
+  bool operator==(const AddAccount&) const = default;
+};
+
 /// The order is part of the stored form: new kinds go to the end.
-using Command = std::variant<AddTenant, ChangeTenant, RemoveTenant, AddKey, RevokeKey, AddProgram, ChangeProgram, RemoveProgram, AddUser, ChangeUser,
-                             RemoveUser, AddUsage>;
+using Command = std::variant<AddTenant, ChangeTenant, RemoveTenant, AddKey, RevokeKey, AddProgram, ChangeProgram,
+                             RemoveProgram, AddUser, ChangeUser, RemoveUser, AddUsage, AddDeparture, AddArrival,
+                             ChangeMove, RemoveMove, AddAccount>;
 
 /// A command for a log. Later releases read it, too.
 [[nodiscard]] std::string to_bytes(const Command& command);

@@ -42,6 +42,19 @@ struct Taker {
     found->second.erase(found->second.begin(), found->second.upper_bound(forgotten.last_month));
     if (found->second.empty()) to.usage.erase(found);
   }
+  void operator()(const std::shared_ptr<const Version>& version) {
+    auto& versions = to.versions[version->program];
+    versions.insert(std::ranges::upper_bound(versions, version->number, {}, &Version::number), version);
+  }
+  void operator()(const ForgottenVersions& forgotten) {
+    const auto found = to.versions.find(forgotten.program);
+    if (found == to.versions.end()) return;
+    std::erase_if(found->second,
+                  [&](const auto& each) { return each->number >= forgotten.first && each->number <= forgotten.last; });
+    if (found->second.empty()) to.versions.erase(found);
+  }
+  void operator()(const std::shared_ptr<const Move>& move) { to.moves.put(move); }
+  void operator()(const Removed<Move>& removed) { to.moves.remove(removed.id); }
 
   void forget_program_name(const std::string& id) {
     if (const auto program = to.programs.find(id)) to.program_names.erase({program->tenant, program->name, id});
@@ -58,6 +71,12 @@ std::uint64_t Contents::events_of(std::string_view tenant, std::int64_t month) c
   if (months == usage.end()) return 0;
   const auto events = months->second.find(month);
   return events == months->second.end() ? 0 : events->second;
+}
+
+const std::vector<std::shared_ptr<const Version>>& Contents::versions_of(std::string_view program) const {
+  static const std::vector<std::shared_ptr<const Version>> none;
+  const auto found = versions.find(program);
+  return found == versions.end() ? none : found->second;
 }
 
 void Contents::take(const Change& change) { std::visit(Taker{*this}, change); }

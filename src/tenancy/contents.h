@@ -29,15 +29,26 @@ struct ForgottenUsage {
   std::int64_t last_month = 0;
 };
 
+/// The versions of a program with these numbers.
+struct ForgottenVersions {
+  std::string program;
+  std::uint64_t first = 0, last = INT64_MAX;
+};
+
 /// The smallest step: a record as it is now, or gone.
-using Change = std::variant<std::shared_ptr<const Tenant>, std::shared_ptr<const StoredKey>, std::shared_ptr<const Program>, std::shared_ptr<const User>,
-                            Removed<Tenant>, Removed<StoredKey>, Removed<Program>, Removed<User>, NextProgram, Usage, ForgottenUsage>;
+using Change =
+    std::variant<std::shared_ptr<const Tenant>, std::shared_ptr<const StoredKey>, std::shared_ptr<const Program>,
+                 std::shared_ptr<const User>, Removed<Tenant>, Removed<StoredKey>, Removed<Program>, Removed<User>,
+                 NextProgram, Usage, ForgottenUsage, std::shared_ptr<const Version>, ForgottenVersions,
+                 std::shared_ptr<const Move>, Removed<Move>>;
 
 struct Contents {
   Table<Tenant> tenants;
   Table<StoredKey> keys;
   Table<Program> programs;
   Table<User> users;
+  Table<Move> moves;
+  std::map<std::string, std::vector<std::shared_ptr<const Version>>, std::less<>> versions;  // by program, ascending
   std::unordered_map<std::string, std::shared_ptr<const StoredKey>> keys_by_hash;
   std::map<std::string, std::string, std::less<>> user_ids;  // by name
   std::set<std::tuple<std::string, std::string, std::string>> program_names;  // tenant, name, id
@@ -46,6 +57,7 @@ struct Contents {
   std::map<std::string, std::map<std::int64_t, std::uint64_t>, std::less<>> usage;  // events by tenant and month
 
   [[nodiscard]] std::uint64_t events_of(std::string_view tenant, std::int64_t month) const;
+  [[nodiscard]] const std::vector<std::shared_ptr<const Version>>& versions_of(std::string_view program) const;
   void take(const Change& change);
 };
 

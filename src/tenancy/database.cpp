@@ -125,4 +125,22 @@ Result<std::int64_t> Database::number(std::string_view text) {
   return value;
 }
 
+Result<void> copy_database(const std::string& from, const std::string& to) {
+  constexpr int patience_ms = 30'000;
+  const auto open = [](const std::string& path, int flags) {
+    sqlite3* opened = nullptr;
+    ::sqlite3_open_v2(path.c_str(), &opened, flags | SQLITE_OPEN_NOFOLLOW, nullptr);
+    return std::unique_ptr<sqlite3, int (*)(sqlite3*)>(opened, &::sqlite3_close_v2);
+  };
+  const auto source = open(from, SQLITE_OPEN_READWRITE), copy = open(to, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE);
+  ::sqlite3_busy_timeout(source.get(), patience_ms);
+  int code = SQLITE_CANTOPEN;
+  if (sqlite3_backup* const backup = ::sqlite3_backup_init(copy.get(), "main", source.get(), "main")) {
+    code = ::sqlite3_backup_step(backup, -1);
+    ::sqlite3_backup_finish(backup);
+  }
+  if (code == SQLITE_DONE) return {};
+  return Error(ErrorCode::io, fmt::format("cannot copy the database {}: {}", from, ::sqlite3_errstr(code)));
+}
+
 }  // namespace varpulis::tenancy

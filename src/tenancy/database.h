@@ -58,4 +58,7 @@ class Database {
   std::unique_ptr<sqlite3, Close> database_;
 };
 
+/// Writes any database, as it is at one moment, to a new file. Other processes may use it meanwhile.
+[[nodiscard]] Result<void> copy_database(const std::string& from, const std::string& to);
+
 }  // namespace varpulis::tenancy

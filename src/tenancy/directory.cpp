@@ -5,6 +5,7 @@
 #include <shared_mutex>
 
 #include "base/assert.h"
+#include "tenancy/limits.h"
 #include "tenancy/writer.h"
 
 namespace varpulis::tenancy {
@@ -91,6 +92,53 @@ std::vector<std::shared_ptr<const Program>> Directory::programs_named(const std:
   });
   std::ranges::stable_sort(named, {}, &Program::created_at);
   return named;
+}
+
+std::vector<Version> Directory::versions(std::string_view program) const {
+  return state_->read([program](const Contents& contents) {
+    std::vector<Version> all;
+    const std::shared_ptr<const Program> now = contents.programs.find(program);
+    if (!now) return all;
+    const auto& earlier = contents.versions_of(program);
+    for (std::size_t i = earlier.size() - std::min(earlier.size(), versions_kept - 1); i < earlier.size(); ++i)
+      all.push_back(*earlier[i]);
+    all.push_back({.program = now->id,
+                   .number = all.empty() ? 1 : all.back().number + 1,
+                   .source = now->source,
+                   .created_at = now->changed_at});
+    return all;
+  });
+}
+
+std::shared_ptr<const Move> Directory::move(std::string_view id) const {
+  return state_->read([id](const Contents& contents) { return contents.moves.find(id); });
+}
+std::vector<std::shared_ptr<const Move>> Directory::moves(std::string_view tenant) const {
+  return state_->read(
+      [tenant](const Contents& contents) { return tenant.empty() ? contents.moves.all() : contents.moves.of(tenant); });
+}
+std::shared_ptr<const Move> Directory::departure(std::string_view tenant, std::string_view program) const {
+  return state_->read([&](const Contents& contents) {
+    std::shared_ptr<const Move> newest;
+    for (const std::shared_ptr<const Move>& each : contents.moves.of(tenant)) {
+      if (each->has_left() && (each->program.id == program || each->program.name == program)) newest = each;
+    }
+    return newest;
+  });
+}
+
+Account Directory::account(std::string_view tenant) const {
+  return state_->read([tenant](const Contents& contents) {
+    Account found;
+    if (const auto record = contents.tenants.find(tenant)) found.tenant = *record;
+    for (const auto& each : contents.keys.of(tenant)) found.keys.push_back(*each);
+    for (const auto& each : contents.users.of(tenant)) found.users.push_back(*each);
+    if (const auto months = contents.usage.find(tenant); months != contents.usage.end()) {
+      for (const auto& [month, events] : months->second)
+        found.usage.push_back({.tenant = std::string(tenant), .month = month, .events = events});
+    }
+    return found;
+  });
 }
 
 std::shared_ptr<const User> Directory::user(std::string_view id) const {

@@ -45,6 +45,15 @@ class Directory {
   /// Cost: that of finding one by its id.
   [[nodiscard]] std::vector<std::shared_ptr<const Program>> programs_named(const std::string& tenant,
                                                                            const std::string& name) const;
+  /// The last ten of a program, the oldest first; the last one is the text that it has now.
+  [[nodiscard]] std::vector<Version> versions(std::string_view program) const;
+  [[nodiscard]] std::shared_ptr<const Move> move(std::string_view id) const;
+  /// An empty tenant: of all.
+  [[nodiscard]] std::vector<std::shared_ptr<const Move>> moves(std::string_view tenant) const;
+  /// The newest move by which a program of this id or name has left. Cost: the number of the tenant's moves.
+  [[nodiscard]] std::shared_ptr<const Move> departure(std::string_view tenant, std::string_view program) const;
+  /// An empty tenant: the users of the server as a whole.
+  [[nodiscard]] Account account(std::string_view tenant) const;
   [[nodiscard]] std::shared_ptr<const User> user(std::string_view id) const;
   [[nodiscard]] std::shared_ptr<const User> user_named(std::string_view name) const;
   /// An empty tenant: those of the server as a whole.

@@ -107,6 +107,8 @@ struct Model {
     }
     return true;
   }
+  /// Moves and accounts have tests of their own.
+  bool operator()(const auto& /*command*/) { return false; }
 };
 
 class Life {

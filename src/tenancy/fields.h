@@ -13,13 +13,6 @@
 
 namespace varpulis::tenancy {
 
-/// A key as it is stored.
-struct StoredKey : Key {
-  std::string hash;
-  StoredKey() = default;
-  StoredKey(const Key& key, std::string digits) : Key(key), hash(std::move(digits)) {}
-};
-
 template <typename Given, typename Record>
 concept A = std::same_as<std::remove_const_t<Given>, Record>;
 
@@ -39,6 +32,12 @@ auto fields(A<User> auto& of) {
   return std::tie(of.id, of.tenant, of.name, of.email, of.password_hash, of.role, of.created_at, of.is_disabled);
 }
 auto fields(A<Usage> auto& of) { return std::tie(of.tenant, of.month, of.events); }
+auto fields(A<Version> auto& of) { return std::tie(of.program, of.number, of.source, of.created_at); }
+auto fields(A<Move> auto& of) {
+  return std::tie(of.id, of.tenant, of.created_at, of.generation, of.state, of.target, of.ticket, of.is_trusted,
+                  of.program);
+}
+auto fields(A<Account> auto& of) { return std::tie(of.tenant, of.keys, of.users, of.usage); }
 
 auto fields(A<AddTenant> auto& of) { return std::tie(of.tenant, of.key, of.key_hash); }
 auto fields(A<ChangeTenant> auto& of) { return std::tie(of.id, of.name, of.tier, of.quota, of.state, of.trial_ends_at); }
@@ -52,6 +51,11 @@ auto fields(A<AddUser> auto& of) { return std::tie(of.user); }
 auto fields(A<ChangeUser> auto& of) { return std::tie(of.id, of.name, of.email, of.password_hash, of.role, of.is_disabled); }
 auto fields(A<RemoveUser> auto& of) { return std::tie(of.id); }
 auto fields(A<AddUsage> auto& of) { return std::tie(of.usage); }
+auto fields(A<AddDeparture> auto& of) { return std::tie(of.move); }
+auto fields(A<AddArrival> auto& of) { return std::tie(of.move, of.versions); }
+auto fields(A<ChangeMove> auto& of) { return std::tie(of.id, of.from, of.to); }
+auto fields(A<RemoveMove> auto& of) { return std::tie(of.id, of.from); }
+auto fields(A<AddAccount> auto& of) { return std::tie(of.account); }
 
 template <typename Record>
 concept HasFields = requires(Record& record) { fields(record); };
@@ -66,6 +70,7 @@ template <typename Field>
 constexpr std::uint64_t greatest() {
   if constexpr (std::same_as<Field, Tenant::State>) return static_cast<std::uint64_t>(Tenant::State::revoked);
   else if constexpr (std::same_as<Field, User::Role>) return static_cast<std::uint64_t>(User::Role::admin);
+  else if constexpr (std::same_as<Field, Move::State>) return static_cast<std::uint64_t>(Move::State::arrived);
   else return std::numeric_limits<Field>::max();
 }
 

@@ -7,7 +7,7 @@ namespace {
 constexpr std::int64_t application = 0x5650544e;
 
 // Columns stand in the order of fields.h.
-constexpr std::array<std::string_view, 2> steps{
+constexpr std::array<std::string_view, 3> steps{
     R"(
       CREATE TABLE tenants (
         id TEXT PRIMARY KEY, name TEXT NOT NULL, tier TEXT NOT NULL,
@@ -26,6 +26,17 @@ constexpr std::array<std::string_view, 2> steps{
     )",
     R"(
       CREATE TABLE usage (tenant TEXT NOT NULL, month INTEGER NOT NULL, events INTEGER NOT NULL, PRIMARY KEY (tenant, month)) STRICT, WITHOUT ROWID;
+    )",
+    R"(
+      CREATE TABLE versions (
+        program TEXT NOT NULL, number INTEGER NOT NULL, source TEXT NOT NULL, created_at INTEGER NOT NULL,
+        PRIMARY KEY (program, number)) STRICT;
+      CREATE TABLE moves (
+        id TEXT PRIMARY KEY, tenant TEXT NOT NULL, created_at INTEGER NOT NULL, generation INTEGER NOT NULL,
+        state INTEGER NOT NULL, target TEXT NOT NULL, ticket TEXT NOT NULL, is_trusted INTEGER NOT NULL,
+        program_id TEXT NOT NULL, program_tenant TEXT NOT NULL, name TEXT NOT NULL, source TEXT NOT NULL,
+        program_created_at INTEGER NOT NULL, changed_at INTEGER NOT NULL, number INTEGER NOT NULL,
+        is_stopped INTEGER NOT NULL, reason TEXT NOT NULL) STRICT;
     )"};
 
 }  // namespace

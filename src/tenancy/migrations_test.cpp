@@ -9,13 +9,17 @@ namespace varpulis::tenancy {
 namespace {
 
 // What a file of each schema holds, beginning with 1, as statements that fill one of its own.
-constexpr std::array<std::string_view, 2> rows_of_schema{
+constexpr std::array<std::string_view, 3> rows_of_schema{
     "INSERT INTO tenants VALUES ('plant', 'Plant', 'pro', 20, 50000, 100, 10000000, 1, 5, 9);"
-    "INSERT INTO keys VALUES ('key', 'plant', 'gate', 'vpl_01234567', 3, 6, 0, 0, '2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b');"
+    "INSERT INTO keys VALUES ('key', 'plant', 'gate', 'vpl_01234567', 3, 6, 0, 0, "
+    "'2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b');"
     "INSERT INTO programs VALUES ('heat', 'plant', 'Heat', 'stream A = B', 7, 8, 41, 1, 'why');"
     "INSERT INTO users VALUES ('ada', 'plant', 'ada', 'ada@example.org', 'x', 2, 9, 1);"
     "INSERT INTO numbers VALUES ('next program', 42);",
-    "INSERT INTO usage VALUES ('plant', 674, 17);"};
+    "INSERT INTO usage VALUES ('plant', 674, 17);",
+    "INSERT INTO versions VALUES ('heat', 4, 'stream A = C', 7);"
+    "INSERT INTO moves VALUES ('move', 'plant', 10, 3, 4, 'https://second:9000', 'ticket', 1, 'gone', 'plant', 'Gone', "
+    "'', 7, 8, 40, 0, '');"};
 
 TEST(Migrations, bring_every_older_schema_to_the_newest_with_all_that_it_holds) {
   ASSERT_EQ(rows_of_schema.size(), migrations().size());
@@ -42,6 +46,9 @@ TEST(Migrations, bring_every_older_schema_to_the_newest_with_all_that_it_holds) 
     EXPECT_EQ(*(*directory)->user("ada"), (User{.id = "ada", .tenant = "plant", .name = "ada", .email = "ada@example.org", .password_hash = "x",
                                                 .role = User::Role::admin, .created_at = 9, .is_disabled = true}));
     EXPECT_EQ((*directory)->events_of("plant", 674), schema >= 2 ? 17U : 0U);
+    EXPECT_EQ((*directory)->versions("heat").back().number, schema >= 3 ? 5U : 1U);
+    const std::shared_ptr<const Move> move = (*directory)->departure("plant", "Gone");
+    EXPECT_EQ(move ? move->target : "", schema >= 3 ? "https://second:9000" : "");
     ASSERT_TRUE((*directory)->apply_and_wait(AddProgram{{.id = "cold", .tenant = "plant", .name = "Cold"}}));
     EXPECT_EQ((*directory)->program("cold")->number, 42U);
   }

@@ -66,4 +66,10 @@ std::optional<User::Role> role_named(std::string_view text) {
   return found->second;
 }
 
+std::string_view name(Move::State state) {
+  static constexpr std::string_view names[] = {"leaving",  "called_off", "moved",  "confirmed",
+                                               "released", "arriving",   "arrived"};
+  return names[static_cast<std::size_t>(state)];
+}
+
 }  // namespace varpulis::tenancy

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/result.h"
 
@@ -81,6 +82,14 @@ struct Key {
   bool operator==(const Key&) const = default;
 };
 
+/// A key as it is stored.
+struct StoredKey : Key {
+  std::string hash;
+  StoredKey() = default;
+  StoredKey(const Key& key, std::string digits) : Key(key), hash(std::move(digits)) {}
+  bool operator==(const StoredKey&) const = default;
+};
+
 /// A deployed program.
 struct Program {
   std::string id;
@@ -94,6 +103,49 @@ struct Program {
   std::string reason;        // why it could not be started; empty: it could
 
   bool operator==(const Program&) const = default;
+};
+
+/// An earlier text of a program. The one that it has now has the next number, and is in the Program.
+struct Version {
+  std::string program;
+  std::uint64_t number = 0;  // from 1
+  std::string source;
+  std::int64_t created_at = 0;
+
+  bool operator==(const Version&) const = default;
+};
+
+/// A program on its way to another server or from one, as this server knows it. The one that has the program decides.
+struct Move {
+  enum class State : std::uint8_t {
+    leaving,     // the program is still this server's
+    called_off,  // and stays so; the other one has yet to hear of it
+    moved,       // it is the other one's, which has yet to hear of it
+    confirmed,   // which runs it; this one forwards events, and keeps its copy
+    released,    // the copy is gone
+    arriving,    // its state comes, from a server or a backup, and it must not run
+    arrived,     // it is this server's, or was; the other one may forward events
+  };
+
+  std::string id;  // hash_of() the ticket
+  std::string tenant;
+  std::int64_t created_at = 0;
+  std::uint64_t generation = 0;  // one more with each attempt to move the program
+  State state = State::leaving;
+  // Of a departure.
+  std::string target = {};  // the address of the other server
+  std::string ticket = {};  // by which that one knows this one; it opens this move there and nothing else
+  bool is_trusted = false;  // the operator has named the address, so it may be any
+  Program program = {};     // without its source once there is no state for it
+
+  [[nodiscard]] bool is_arrival() const { return state >= State::arriving; }
+  /// Events for the program belong to the target.
+  [[nodiscard]] bool has_left() const { return state >= State::moved && state <= State::released; }
+  /// The worker has a state under the id and number of `program`, which the directory has no Program for.
+  [[nodiscard]] bool has_state() const {
+    return state == State::moved || state == State::confirmed || state == State::arriving;
+  }
+  bool operator==(const Move&) const = default;
 };
 
 /// An account for sign-in.
@@ -121,6 +173,16 @@ struct Usage {
   bool operator==(const Usage&) const = default;
 };
 
+/// A tenant with all that is its own, but for programs. Without one: the users of the server as a whole.
+struct Account {
+  std::optional<Tenant> tenant;
+  std::vector<StoredKey> keys;
+  std::vector<User> users;
+  std::vector<Usage> usage;
+
+  bool operator==(const Account&) const = default;
+};
+
 /// A client with a valid key, or a signed-in user.
 struct Caller {
   std::string key_id;
@@ -137,7 +199,9 @@ struct Caller {
 /// As the interfaces write them: `active`, `trial`, `suspended`, `revoked`; `viewer`, `operator`, `admin`.
 [[nodiscard]] std::string_view name(Tenant::State state);
 [[nodiscard]] std::string_view name(User::Role role);
-/// The reverse; no result: there is none of this name. For roles also read, readonly; write, deploy; root, superadmin.
+/// As the enumerators.
+[[nodiscard]] std::string_view name(Move::State state);
+/// The reverse of the first two; no result: there is none of this name. For roles also read, readonly; write, deploy; root, superadmin.
 [[nodiscard]] std::optional<Tenant::State> state_named(std::string_view text);
 [[nodiscard]] std::optional<User::Role> role_named(std::string_view text);
 

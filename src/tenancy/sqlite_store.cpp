@@ -12,6 +12,8 @@ constexpr std::string_view table_of() {
   else if constexpr (std::same_as<Record, StoredKey>) return "keys";
   else if constexpr (std::same_as<Record, Program>) return "programs";
   else if constexpr (std::same_as<Record, User>) return "users";
+  else if constexpr (std::same_as<Record, Version>) return "versions";
+  else if constexpr (std::same_as<Record, Move>) return "moves";
   else return "usage";
 }
 
@@ -43,7 +45,7 @@ Result<void> read_table(Database& database, Contents& into) {
     if (!has_row) return {};
     auto record = std::make_shared<Record>();
     VARPULIS_CHECK(get_field(*record, rows));
-    if constexpr (!std::same_as<Record, Tenant>) {
+    if constexpr (requires { record->tenant; }) {
       if (!record->tenant.empty() && !into.tenants.find(record->tenant)) {
         return Error(
             ErrorCode::invalid_data,
@@ -86,6 +88,8 @@ Result<Contents> SqliteStore::read() {
   VARPULIS_CHECK(read_table<Program>(database_, contents));
   VARPULIS_CHECK(read_table<User>(database_, contents));
   VARPULIS_CHECK(read_table<Usage>(database_, contents));
+  VARPULIS_CHECK(read_table<Version>(database_, contents));
+  VARPULIS_CHECK(read_table<Move>(database_, contents));
   VARPULIS_TRY(const std::int64_t next, database_.number("SELECT value FROM numbers WHERE name = 'next program'"));
   if (next > 0) contents.next_program = static_cast<std::uint64_t>(next);
   return contents;
@@ -122,6 +126,11 @@ struct SqliteStore::Writer {
   Result<void> operator()(const ForgottenUsage& forgotten) const {
     VARPULIS_TRY(Statement * statement, store.statement("DELETE FROM usage WHERE tenant = ? AND month <= ?"));
     return run(*statement, forgotten.tenant, forgotten.last_month);
+  }
+  Result<void> operator()(const ForgottenVersions& forgotten) const {
+    VARPULIS_TRY(Statement * statement,
+                 store.statement("DELETE FROM versions WHERE program = ? AND number BETWEEN ? AND ?"));
+    return run(*statement, forgotten.program, forgotten.first, forgotten.last);
   }
 };
 

@@ -83,7 +83,7 @@ TEST_F(HeldDirectory, writes_commands_that_wait_in_one_transaction) {
   ask(RemoveProgram{"c"});
   std::future<Result<void>> last = ask(ChangeProgram{.id = "a", .name = "Cold"});
   store_->answer({});
-  EXPECT_EQ(store_->next(), 8U);  // a new program is two changes: itself, and the next number
+  EXPECT_EQ(store_->next(), 9U);  // two for a new program, with the next number; two for a removal, with its versions
   store_->answer({});
   EXPECT_TRUE(last.get());
   EXPECT_EQ(twice.get().error().code(), ErrorCode::already_exists);

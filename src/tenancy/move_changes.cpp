@@ -1,0 +1,105 @@
+#include "tenancy/move_changes.h"
+
+#include "tenancy/limits.h"
+
+namespace varpulis::tenancy {
+namespace {
+
+using MoveState = Move::State;
+
+Result<Move> move_in_state(const std::string& id, MoveState state, const Contents& now) {
+  const std::shared_ptr<const Move> move = now.moves.find(id);
+  if (!move) return Error(ErrorCode::not_found, fmt::format("there is no move '{}'", id));
+  if (move->state != state) return Error(ErrorCode::unavailable, "the move was decided otherwise meanwhile");
+  return *move;
+}
+
+/// What is left of the times that the program was here before.
+void forget_earlier_moves(const Move& arrival, const Contents& now, std::vector<Change>& changes) {
+  std::vector<const Move*> arrivals;
+  for (const std::shared_ptr<const Move>& each : now.moves.of(arrival.tenant)) {
+    if (each->program.id != arrival.program.id) continue;
+    if (each->state == MoveState::released) changes.emplace_back(Removed<Move>{each->id});
+    if (each->state == MoveState::arrived) arrivals.push_back(each.get());
+  }
+  for (std::size_t i = 0; i + arrivals_kept <= arrivals.size(); ++i)
+    changes.emplace_back(Removed<Move>{arrivals[i]->id});
+}
+
+}  // namespace
+
+Result<std::vector<Change>> departure_changes(Move move, const Contents& now) {
+  const std::shared_ptr<const Program> program = now.programs.find(move.program.id);
+  if (!program) return Error(ErrorCode::not_found, fmt::format("there is no pipeline '{}'", move.program.id));
+  move.tenant = program->tenant;
+  move.program = *program;
+  move.program.source.clear();
+  move.state = MoveState::leaving;
+  move.generation = 1;
+  for (const std::shared_ptr<const Move>& each : now.moves.of(move.tenant)) {
+    if (each->program.id != program->id) continue;
+    if (each->state == MoveState::leaving)
+      return Error(ErrorCode::already_exists, fmt::format("{} is on its way to {}", program->name, each->target));
+    move.generation = std::max(move.generation, each->generation + 1);
+  }
+  return std::vector<Change>{std::make_shared<const Move>(std::move(move))};
+}
+
+Result<std::vector<Change>> arrival_changes(Move move, const std::vector<Version>& versions, const Contents& now) {
+  const std::string id = move.program.id;
+  for (const std::shared_ptr<const Move>& each : now.moves.all()) {
+    if (each->program.id != id || !each->has_state()) continue;
+    return Error(ErrorCode::already_exists,
+                 fmt::format("this server has a state of the pipeline '{}' from another move", id));
+  }
+  move.tenant = move.program.tenant;
+  move.state = MoveState::arriving;
+  std::vector<Change> changes{std::make_shared<const Move>(std::move(move)), NextProgram{now.next_program + 1}};
+  std::uint64_t number = 0;
+  for (Version version : versions) {
+    if (version.number <= std::exchange(number, version.number) || number >= INT64_MAX / 2)
+      return Error(ErrorCode::invalid_argument, "the versions of the pipeline are out of order");
+    version.program = id;
+    changes.emplace_back(std::make_shared<const Version>(std::move(version)));
+  }
+  return changes;
+}
+
+Result<std::vector<Change>> move_changes(const ChangeMove& command, const Contents& now) {
+  VARPULIS_TRY(Move move, move_in_state(command.id, command.from, now));
+  const auto is = [&command](MoveState from, MoveState to) { return command.from == from && command.to == to; };
+  std::vector<Change> changes;
+  if (is(MoveState::leaving, MoveState::moved)) {
+    const std::shared_ptr<const Program> program = now.programs.find(move.program.id);
+    if (!program) return Error(ErrorCode::not_found, fmt::format("{} was removed meanwhile", move.program.name));
+    move.program = *program;
+    changes.emplace_back(Removed<Program>{program->id});
+  } else if (is(MoveState::confirmed, MoveState::released)) {
+    changes.emplace_back(ForgottenVersions{.program = move.program.id});
+  } else if (is(MoveState::arriving, MoveState::arrived)) {
+    changes.emplace_back(std::make_shared<const Program>(move.program));
+    forget_earlier_moves(move, now, changes);
+  } else if (is(MoveState::moved, MoveState::called_off) || is(MoveState::confirmed, MoveState::called_off)) {
+    changes.emplace_back(std::make_shared<const Program>(move.program));
+  } else if (!is(MoveState::leaving, MoveState::called_off) && !is(MoveState::moved, MoveState::confirmed)) {
+    return Error(ErrorCode::invalid_argument, "no move goes from the one state to the other");
+  }
+  move.state = command.to;
+  if (!move.has_state()) move.program.source.clear();
+  changes.emplace_back(std::make_shared<const Move>(std::move(move)));
+  return changes;
+}
+
+Result<std::vector<Change>> move_changes(const RemoveMove& command, const Contents& now) {
+  VARPULIS_TRY(const Move move, move_in_state(command.id, command.from, now));
+  std::vector<Change> changes;
+  remove_move(move, changes);
+  return changes;
+}
+
+void remove_move(const Move& move, std::vector<Change>& changes) {
+  if (move.has_state()) changes.emplace_back(ForgottenVersions{.program = move.program.id});
+  changes.emplace_back(Removed<Move>{move.id});
+}
+
+}  // namespace varpulis::tenancy
