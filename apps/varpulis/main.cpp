@@ -4,6 +4,7 @@
 
 #include <unistd.h>
 
+#include "apps/varpulis/backup/snapshot_process.h"
 #include "apps/varpulis/cli/session.h"
 #include "apps/varpulis/server/trial.h"
 #include "client/loadable_part.h"
@@ -79,5 +80,6 @@ int main(int argc, char** argv) {
   // Editors look for a language server by its name.
   if (std::string_view(argv[0]).ends_with("varpulis-lsp")) arguments.insert(arguments.begin(), "lsp");
   if (arguments.size() == 1 && arguments.front() == varpulis::app::trial_argument) return varpulis::app::run_trial(session);
+  if (const std::optional<int> code = varpulis::app::run_snapshot_process(arguments, session)) return *code;
   return varpulis::app::run_program(arguments, session);
 }

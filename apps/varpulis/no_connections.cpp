@@ -1,4 +1,5 @@
 // Stands for what needs a network or OpenSSL, in a program that is built without (VARPULIS_CONNECTIONS).
+#include "apps/varpulis/backup/snapshot_process.h"
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/connectors/sealed_value.h"
 #include "apps/varpulis/manual/routes_reference.h"
@@ -13,10 +14,19 @@ Error left_out(std::string_view what) {
   return {ErrorCode::unsupported, fmt::format("this program was built without {}: `./dev build --release` makes the whole one", what)};
 }
 
+Command not_in_this_build(std::string_view name, std::string_view summary) {
+  return {.name = name, .summary = summary, .run = [](const Invocation&, Session& session) {
+            return fail(session, left_out("a network"));
+          }};
+}
+
 }  // namespace
 
-Command server_command() {
-  return {.name = "server", .summary = "Run programs as a service; not in this build", .run = [](const Invocation&, Session& session) { return fail(session, left_out("a network")); }};
+Command server_command() { return not_in_this_build("server", "Run programs as a service; not in this build"); }
+Command backup_command() { return not_in_this_build("backup", "Save what a server keeps; not in this build"); }
+Command restore_command() { return not_in_this_build("restore", "Bring it back; not in this build"); }
+std::optional<int> run_snapshot_process(std::span<const std::string> /*arguments*/, Session& /*session*/) {
+  return std::nullopt;
 }
 
 struct RemoteServer::Work {};

@@ -54,8 +54,7 @@ Host::Owner& Host::owner_named(std::string_view name) {
 
 std::string Host::folder_of(std::string_view id) const { return options_.folder.empty() ? std::string() : fmt::format("{}/programs/{}", options_.folder, id); }
 
-/// Gives the identity of the program's state.
-Result<std::string> Host::take_folder(const std::string& id, std::uint32_t number) const {
+Result<std::string> Host::identity_of(const std::string& id, std::uint32_t number) const {
   // Ids of programs are drawn by chance, and so is this then.
   std::string own = data::fingerprint(id).substr(0, 16);
   const std::string folder = folder_of(id);
@@ -76,9 +75,10 @@ Result<std::string> Host::take_folder(const std::string& id, std::uint32_t numbe
   return known;
 }
 
-Result<std::shared_ptr<Program>> Host::start(const std::string& owner, std::string id, std::string name, std::uint32_t number,
-                                             std::shared_ptr<const plan::Plan> plan, bool opens_first) {
-  VARPULIS_TRY(std::string state_id, take_folder(id, number));
+Result<std::shared_ptr<Program>> Host::start(const std::string& owner, std::string id, std::string name,
+                                             std::uint32_t number, std::shared_ptr<const plan::Plan> plan,
+                                             Opening opening) {
+  VARPULIS_TRY(std::string state_id, identity_of(id, number));
   Owner& whose = owner_named(owner);
   const bool waits = live::asks_others(*plan);
   std::function<Allowance(std::uint64_t)> allow;
@@ -97,7 +97,7 @@ Result<std::shared_ptr<Program>> Host::start(const std::string& owner, std::stri
                                   .checkpoint_interval = options_.checkpoint_interval,
                                   .permissions = options_.permissions,
                                   .release = options_.release,
-                                  .opens_first = opens_first};
+                                  .opening = opening};
   VARPULIS_TRY(std::unique_ptr<Program> started,
                Program::start({.id = id,
                                .name = std::move(name),

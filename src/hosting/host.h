@@ -35,10 +35,10 @@ class Host {
   Host(const Host&) = delete;
   Host& operator=(const Host&) = delete;
 
-  /// The program goes on from what it has kept, if anything. `owner`: whose programs share their portion of the processor. `opens_first` as
-  /// in Surroundings.
-  [[nodiscard]] Result<std::shared_ptr<Program>> start(const std::string& owner, std::string id, std::string name, std::uint32_t number,
-                                                       std::shared_ptr<const plan::Plan> plan, bool opens_first = false);
+  /// The program goes on from what it has kept, if anything. `owner`: whose programs share their portion of the processor.
+  [[nodiscard]] Result<std::shared_ptr<Program>> start(const std::string& owner, std::string id, std::string name,
+                                                       std::uint32_t number, std::shared_ptr<const plan::Plan> plan,
+                                                       Opening opening = Opening::plain);
   /// Null: it does not run here.
   [[nodiscard]] std::shared_ptr<Program> find(std::string_view id) const;
   [[nodiscard]] std::vector<std::shared_ptr<Program>> programs() const;
@@ -54,6 +54,10 @@ class Host {
   [[nodiscard]] Result<void> blame(std::string_view id, const live::StopNote& note) const { return live::write_stop_note(folder_of(id), note); }
   /// Does `work`, such as compiling the program of that id, before start(). Errors as those of hosting::prepare().
   [[nodiscard]] Result<void> prepare(std::string_view id, const std::function<void()>& work) const;
+  /// Empty: nothing is kept.
+  [[nodiscard]] std::string folder_of(std::string_view id) const;
+  /// Of the state of a program. Makes its folder if need be.
+  [[nodiscard]] Result<std::string> identity_of(const std::string& id, std::uint32_t number) const;
   /// The file of the dead letters of a program, whether it runs or not; empty: nothing is kept.
   [[nodiscard]] std::string dead_letters_of(std::string_view id) const {
     return options_.folder.empty() ? std::string() : folder_of(id) + std::string(live::dead_letters_name);
@@ -74,8 +78,6 @@ class Host {
 
  private:
   Host(const catalog::Catalog& catalog, Clock& clock, Options options);
-  [[nodiscard]] Result<std::string> take_folder(const std::string& id, std::uint32_t number) const;
-  [[nodiscard]] std::string folder_of(std::string_view id) const;
 
   const catalog::Catalog& catalog_;
   Clock& clock_;

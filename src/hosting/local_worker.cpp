@@ -2,7 +2,7 @@
 
 #include <condition_variable>
 
-#include "hosting/host.h"
+#include "hosting/local_transfer.h"
 
 namespace varpulis::hosting {
 namespace {
@@ -209,15 +209,34 @@ Result<std::shared_ptr<Program>> LocalWorker::open(const Assignment& program, St
   Result<std::shared_ptr<const plan::Plan>> plan = program.plan;
   if (!program.plan) VARPULIS_CHECK(host_.prepare(program.id, [&] { plan = options_.compile(program); }));
   if (!plan) return plan.error();
-  Run run{.gate = std::make_shared<Gate>(), .streams = stream_names_of(**plan)};
-  VARPULIS_TRY(run.program,
-               host_.start(program.owner, program.id, program.name, program.number, *plan, how == Start::new_attempt));
+  VARPULIS_TRY(std::shared_ptr<Program> started,
+               host_.start(program.owner, program.id, program.name, program.number, *plan,
+                           how == Start::new_attempt ? Opening::sources_first : Opening::plain));
+  add_run(program.owner, **plan, started);
+  return started;
+}
+
+void LocalWorker::add_run(const std::string& owner, const plan::Plan& plan, std::shared_ptr<Program> program) {
+  Run run{.program = std::move(program), .gate = std::make_shared<Gate>(), .streams = stream_names_of(plan)};
   const MutexLock lock(mutex_);
   run.number = ++runs_;
-  Entry& entry = entries_[program.id];
-  entry.owner = program.owner;
-  entry.run = run;
-  return run.program;
+  Entry& entry = entries_[run.program->who().id];
+  entry.owner = owner;
+  entry.run = std::move(run);
+}
+
+Result<std::unique_ptr<StateExport>> LocalWorker::export_state(const Assignment& program,
+                                                               StateExport::Purpose purpose) {
+  return open_export({.host = host_, .clock = clock_, .ends_soon = ends_soon_}, program, purpose);
+}
+
+Result<std::unique_ptr<StateImport>> LocalWorker::import_state(Assignment program, StateImport::Purpose purpose) {
+  if (purpose == StateImport::Purpose::move) { VARPULIS_TRY(program.plan, plan_of(program)); }
+  auto adopt = [this, owner = program.owner, plan = program.plan](std::shared_ptr<Program> standby) {
+    add_run(owner, *plan, std::move(standby));
+  };
+  return open_import({.host = host_, .clock = clock_, .ends_soon = ends_soon_}, std::move(program), purpose,
+                     std::move(adopt));
 }
 
 void LocalWorker::check(Assignment program, Done<void> done) {
@@ -330,8 +349,8 @@ void LocalWorker::remove(const std::string& id, std::uint32_t number, Done<void>
   });
 }
 
-void LocalWorker::take(std::string_view id, const std::vector<std::string_view>& events, Done<Taken> done,
-                       const Lend& lend) {
+void LocalWorker::take(std::string_view id, const std::vector<std::string_view>& events, const live::RequestKeys& keys,
+                       Done<Taken> done, const Lend& lend) {
   Run run = run_of(id);
   if (!run.program) return done(not_here(id));
   if (!run.gate->enter()) return done(paused_error(*run.program));
@@ -339,7 +358,7 @@ void LocalWorker::take(std::string_view id, const std::vector<std::string_view>&
     done(std::move(answer));
     gate->leave();
   };
-  run.program->take(events, std::move(leave), lend);
+  run.program->take(events, std::move(leave), lend, keys);
 }
 
 void LocalWorker::snapshot(std::string_view id, Done<Snapshot> done) {

@@ -53,14 +53,19 @@ class LocalWorker final : public Worker {
   void end(const std::string& id, std::function<void()> done) override;
   void remove(const std::string& id, std::uint32_t number, Done<void> done) override;
 
-  void take(std::string_view id, const std::vector<std::string_view>& events, Done<Taken> done,
-            const Lend& lend) override;
+  void take(std::string_view id, const std::vector<std::string_view>& events, const live::RequestKeys& keys,
+            Done<Taken> done, const Lend& lend) override;
   void snapshot(std::string_view id, Done<Snapshot> done) override;
   void restore(std::string_view id, std::string snapshot, Done<std::uint64_t> done) override;
   void numbers(std::string_view id, Done<Numbers> done) override;
   void recent(std::string_view id, Done<Recent> done) override;
   [[nodiscard]] ResultFeed::Subscription follow(std::string_view owner, std::string id,
                                                 ResultFeed::Listener listener) override;
+
+  [[nodiscard]] Result<std::unique_ptr<StateExport>> export_state(const Assignment& program,
+                                                                  StateExport::Purpose purpose) override;
+  [[nodiscard]] Result<std::unique_ptr<StateImport>> import_state(Assignment program,
+                                                                  StateImport::Purpose purpose) override;
 
   // local_worker_letters.cpp
   void count_letters(std::vector<std::string> ids, std::function<void(std::vector<std::uint64_t>)> done) override;
@@ -89,6 +94,7 @@ class LocalWorker final : public Worker {
   [[nodiscard]] Run run_of(std::string_view id) const;
   /// Errors: it is not here, or is paused.
   [[nodiscard]] Result<Run> unpaused(std::string_view id) const;
+  void add_run(const std::string& owner, const plan::Plan& plan, std::shared_ptr<Program> program);
   [[nodiscard]] static Status status_of(const Run& run);
   /// The id itself for a program that was never started here.
   [[nodiscard]] std::string owner_of(std::string_view id) const;

@@ -112,7 +112,7 @@ Result<letters::Replayed> LocalWorker::replay_now(const std::string& id, const R
         // A bad record counts as accepted: it is among the dead letters once more, with what is wrong with it today.
         fates->set(i, {.is_accepted = taken.ok(), .cause = taken ? std::string() : taken.error().message()});
       };
-      take(id, {*event}, note, nullptr);
+      take(id, {*event}, {}, note, nullptr);
     }
     return fates->wait(std::max<std::int64_t>(until - clock_.now(), ns_per_s));
   };

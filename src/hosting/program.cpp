@@ -11,7 +11,6 @@
 namespace varpulis::hosting {
 namespace {
 
-constexpr std::string_view checkpoints_name = "state";
 constexpr std::int64_t time_slice = 5 * ns_per_ms, claim_interval = 20 * ns_per_ms;
 constexpr std::size_t positions_most = std::size_t{1} << 20U;
 constexpr std::size_t unsafe_bytes_max = std::size_t{1} << 20U;  // on their way through the journal, at which others wait, too
@@ -22,6 +21,8 @@ Program::Program(Identity who, std::shared_ptr<const plan::Plan> plan, const Sur
     : Task(*who.group), who_(std::move(who)), surroundings_(surroundings) {
   account_.emplace(surroundings_.memory, who_.tenant, [this] { wake(); });
   use(std::move(plan));
+  const MutexLock lock(mutex_);
+  is_replaced_ = surroundings_.opening == Opening::as_standby;
 }
 
 void Program::use(std::shared_ptr<const plan::Plan> plan) {
@@ -103,7 +104,9 @@ Result<void> Program::open() {
 }
 
 live::Instance::Options Program::instance_options() {
-  live::Instance::Options options{.opens_sinks = true, .must_go_on = [this] { return must_answer(); }};
+  live::Instance::Options options{.opens_sinks = true,
+                                  .is_standby = surroundings_.opening == Opening::as_standby,
+                                  .must_go_on = [this] { return must_answer(); }};
   options.engine.seed = live::seed_of(who_.state_id);
   options.engine.owns_saved_state = true;  // whatever version has written it
   options.engine.function_limits.fuel = surroundings_.limits.fuel;
@@ -221,19 +224,20 @@ Result<void> Program::resume() {
   if (!may_load()) return account_->verdict();
   VARPULIS_TRY(is_resumed_, instance_->resume());
   // Another version may keep less than the checkpoint has.
-  if (surroundings_.opens_first) scale_.weigh(instance_->engine(), sizes());
+  if (surroundings_.opening == Opening::sources_first) scale_.weigh(instance_->engine(), sizes());
   account_->release();
   estimate_state();
   for (const std::string& checkpoint : instance_->deployment().resumed().damaged)
     tell(fmt::format("the checkpoint {} is damaged and was passed over", checkpoint));
   is_held_up_ = !is_resumed_;
-  return is_resumed_ && surroundings_.opens_first ? instance_->intake()->start() : Result<void>();
+  return is_resumed_ && surroundings_.opening == Opening::sources_first ? instance_->intake()->start() : Result<void>();
 }
 
 Result<Program::Next> Program::step() {
   if (!is_resumed_) VARPULIS_CHECK(resume());
   VARPULIS_CHECK(account_->verdict());
   if (!is_resumed_) return Next(surroundings_.clock.now() + claim_interval);
+  if (instance_->is_standby()) return step_as_standby();
   live::Deployment& deployment = instance_->deployment();
   live::Intake& intake = *instance_->intake();
   if (const Next until = throttle()) {

@@ -30,6 +30,15 @@
 
 namespace varpulis::hosting {
 
+/// In the folder of a program: its checkpoints; how much memory their state needs, of which their size says little.
+inline constexpr std::string_view checkpoints_name = "state", state_size_name = "/state-bytes";
+
+enum class Opening : std::uint8_t {
+  plain,
+  sources_first,  // before it takes what the journal has: a version that cannot run then changes nothing
+  as_standby,     // as in live::Instance::Options
+};
+
 /// What one program may use, beside memory.
 struct Limits {
   std::uint64_t fuel = 1'000'000;  // instructions of one call of a user function
@@ -52,7 +61,7 @@ struct Surroundings {
   std::int64_t checkpoint_interval = 60 * ns_per_s;
   catalog::PermissionsPtr permissions = nullptr;
   std::string release = "none";  // of this program; after another one programs are tried again that had crashed
-  bool opens_first = false;      // its sources start before it takes what the journal has: a version that cannot run then changes nothing
+  Opening opening = Opening::plain;
 };
 
 /// The names and places of a program, which never change.
@@ -83,7 +92,7 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   /// program. Errors: it has stopped, or so much waits already.
   /// With `lend` that may be the caller's thread; it needs a program that is owned by shared pointers.
   void take(const std::vector<std::string_view>& events, std::function<void(Result<Taken>)> done,
-            const Lend& lend = nullptr);
+            const Lend& lend = nullptr, const live::RequestKeys& keys = {});
 
   /// Calls `done` once it has taken up its work, or cannot, on its thread.
   void when_started(std::function<void(const Result<void>&)> done);
@@ -105,6 +114,24 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   /// What it could not read, or get rid of, so far is in its file of dead letters.
   void write_dead_letters();
   [[nodiscard]] std::shared_ptr<const plan::Plan> plan() const { return plan_; }
+
+  // program_move.cpp. For `work` of between_steps(), up to take_over(); errors: also that it does not run.
+  /// The next one of its engine.
+  [[nodiscard]] Result<std::uint64_t> position();
+  /// Asks for a checkpoint, which is there when has_saved() says so of the result.
+  [[nodiscard]] Result<std::uint64_t> save_soon();
+  [[nodiscard]] Result<bool> has_saved(std::uint64_t position);
+  /// Another worker can go on from the newest checkpoint. Until end_move() version and state cannot be replaced.
+  [[nodiscard]] Result<void> begin_move();
+  void end_move() { is_moving_ = false; }
+  /// As in live::Instance. A standby refuses events.
+  [[nodiscard]] Result<live::Handover> hand_over();
+  [[nodiscard]] Result<void> take_over(const live::Handover& handover);
+  /// A standby takes what the journal has before this position.
+  void follow(std::uint64_t position);
+  [[nodiscard]] bool has_followed(std::uint64_t position) const { return followed_ > position; }
+  /// Whether a call of take() waits for its answer.
+  [[nodiscard]] bool has_requests() const;
 
   /// The process is about to end: requests do not wait for sinks any more.
   void prepare_close();
@@ -172,6 +199,10 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   [[nodiscard]] bool finish_reload();
   void abandon_reload();
   void end_change(bool is_committed);
+  void answer_unread();
+  // program_move.cpp
+  [[nodiscard]] Result<void> check_running() const;
+  [[nodiscard]] Result<Next> step_as_standby();
 
   // program_requests.cpp
   [[nodiscard]] std::optional<Error> refusal() const VARPULIS_REQUIRES(mutex_);
@@ -207,6 +238,7 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   std::atomic<bool> awaits_lent_thread_ = false;
   std::atomic<bool> is_held_up_ = false;  // by a sink or a source
   std::atomic<std::uint64_t> events_ = 0, outputs_ = 0, bad_records_ = 0;
+  std::atomic<std::uint64_t> to_follow_ = 0, followed_ = 0;  // positions; the latter plus 1, and 0 until it has loaded
 
   // Of the thread that runs it.
   std::unique_ptr<codec::DeadLetterFile> dead_letters_;
@@ -224,6 +256,7 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   bool has_claim_for_request_ = false;
   std::int64_t asks_to_save_at_ = INT64_MIN;      // not before
   bool is_resumed_ = false;
+  bool is_moving_ = false;
   bool has_connectors_ = false;                                       // or models: its steps may wait for others
   std::vector<std::function<void(const Result<void>&)>> to_be_told_;  // when it has started
   Recovery recovered_;

@@ -81,17 +81,31 @@ void Program::abandon_reload() {
 }
 
 void Program::end_change(bool is_committed) {
-  std::deque<Request> requests;
+  bool was_replaced = false;
   {
     const MutexLock lock(mutex_);
-    if (std::exchange(is_replaced_, false) && is_committed) requests = std::exchange(requests_, {});
+    was_replaced = is_replaced_;
   }
-  // Their events are read next, by an intake that does not know which request brought them.
-  for (Request& request : requests) request.done(std::move(request.answer));
+  if (was_replaced && is_committed) answer_unread();
+  {
+    const MutexLock lock(mutex_);
+    is_replaced_ = false;
+  }
   if (const Result<void> goes_on = instance_->check(); !goes_on) fail(goes_on.error());
 }
 
+/// Their events are safe, and are read next by an intake that does not know which request brought them.
+void Program::answer_unread() {
+  std::deque<Request> requests;
+  {
+    const MutexLock lock(mutex_);
+    requests = std::exchange(requests_, {});
+  }
+  for (Request& request : requests) request.done(std::move(request.answer));
+}
+
 Result<void> Program::check_changeable() {
+  if (is_moving_) return Error(ErrorCode::unavailable, fmt::format("{} moves to another server", who_.name));
   if (state_ != State::stopped && !is_resumed_) {
     if (const Result<void> resumed = resume(); !resumed) fail(resumed.error());
   }

@@ -15,7 +15,8 @@ bool Program::must_answer() const {
 }
 
 Result<void> Program::save_last() {
-  if (!is_resumed_) return {};
+  // The checkpoint of a standby would not say where the outputs are.
+  if (!is_resumed_ || instance_->is_standby()) return {};
   ends_soon_ = true;
   if (!wait_to_save_last()) {
     return Error(ErrorCode::limit_exceeded,

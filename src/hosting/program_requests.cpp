@@ -21,14 +21,14 @@ std::optional<Error> Program::refusal() const {
 }
 
 void Program::take(const std::vector<std::string_view>& events, std::function<void(Result<Taken>)> done,
-                   const Lend& lend) {
+                   const Lend& lend, const live::RequestKeys& keys) {
   {
     MutexLock lock(mutex_);
     if (const std::optional<Error> refused = refusal()) {
       lock.unlock();
       return done(*refused);
     }
-    requests_.push_back({.last = instance_->intake()->take(events), .answer = {}, .done = std::move(done)});
+    requests_.push_back({.last = instance_->intake()->take(events, keys), .answer = {}, .done = std::move(done)});
   }
   if (!lend) return wake();
   // All that comes until the thread is free shares one step.
@@ -86,7 +86,10 @@ void Program::give_results() {
         if (piece->call == first.last) first.answer.results += piece->results.text;
       }
       for (; part != guests.parts.end() && part->call <= first.last; ++part) {
-        if (part->call == first.last) first.answer.bad_records += part->bad_records;
+        if (part->call != first.last) continue;
+        first.answer.bad_records += part->bad_records;
+        first.answer.repeated += part->repeats.events;
+        first.answer.is_conflict = first.answer.is_conflict || part->repeats.is_conflict;
       }
       if (first.last > guests.read) break;
       answered.push_back(std::move(first));

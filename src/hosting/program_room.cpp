@@ -14,8 +14,6 @@ constexpr std::uint64_t saving_factor = 3, file_factor = 3, loading_factor = 2;
 // An answer is copied so often on its way out.
 constexpr std::uint64_t answer_factor = 4;
 
-/// The size of a checkpoint says little of the memory that its state needs: that stands in this file, for the next start.
-constexpr std::string_view size_name = "/state-bytes";
 constexpr std::uint64_t noted_bytes_min = 4 << 20;
 
 std::uint64_t number_in(std::string_view text) {
@@ -65,7 +63,7 @@ Result<void> Program::write_checkpoint(const std::function<Result<void>()>& writ
   const std::uint64_t file_bytes = newest_checkpoint_bytes(checkpoints_->path());
   scale_.set(file_bytes);
   // Without the file, or with an older one, the next start estimates less well.
-  const std::string path = who_.folder + std::string(size_name);
+  const std::string path = who_.folder + std::string(state_size_name);
   std::error_code ignored;
   if (state_bytes < noted_bytes_min) std::filesystem::remove(path, ignored);
   else static_cast<void>(write_file(path, fmt::format("{}\n", state_bytes)));
@@ -101,10 +99,12 @@ bool Program::may_load() {
   const std::uint64_t file_bytes = newest_checkpoint_bytes(checkpoints_->path());
   if (file_bytes == 0) return true;
   scale_.set(file_bytes);
-  const Result<std::string> noted = read_file(who_.folder + std::string(size_name));
+  const Result<std::string> noted = read_file(who_.folder + std::string(state_size_name));
   const std::uint64_t bytes = noted ? number_in(*noted) : file_bytes;
   // Another version is judged by what it keeps of the checkpoint.
-  account_->note(surroundings_.opens_first ? std::min(bytes, surroundings_.memory.limits().program) : bytes, {});
+  account_->note(
+      surroundings_.opening == Opening::sources_first ? std::min(bytes, surroundings_.memory.limits().program) : bytes,
+      {});
   return account_->claim(std::max(file_factor * file_bytes, loading_factor * bytes));
 }
 
@@ -140,6 +140,7 @@ void Program::estimate_state(bool is_at_rest) {
     if (most < bytes) largest.clear();
     bytes = most = scale_.bytes();
   }
+  add("the keys of requests", instance_->intake()->key_bytes());
   {
     const MutexLock lock(mutex_);
     if (!requests_.empty()) add("the answer to one request", answer_factor * requests_.front().answer.results.size());

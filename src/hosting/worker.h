@@ -8,13 +8,14 @@
 
 #include "hosting/lend.h"
 #include "hosting/results.h"
+#include "hosting/transfer.h"
 #include "hosting/worker_values.h"
 #include "letters/letters.h"
 #include "letters/replay.h"
 
 namespace varpulis::hosting {
 
-/// Programs are named by their ids. Any thread may call everything, and only drain() waits.
+/// Programs are named by their ids. Any thread may call everything, and only drain() and transfers wait.
 ///
 /// Each `done` is called once, on any thread, perhaps before the call returns; it must not wait. start(), pause(), end()
 /// and remove() of one program take place in the order of their calls. What needs a program that runs has the errors
@@ -64,8 +65,8 @@ class Worker {
 
   /// Events as JSON objects that name their type; the texts are needed only during the call. With the answer they are
   /// safe, and all that they set off at once is out. Further errors: so much waits already. `lend` may be null.
-  virtual void take(std::string_view id, const std::vector<std::string_view>& events, Done<Taken> done,
-                    const Lend& lend) = 0;
+  virtual void take(std::string_view id, const std::vector<std::string_view>& events, const live::RequestKeys& keys,
+                    Done<Taken> done, const Lend& lend) = 0;
   virtual void snapshot(std::string_view id, Done<Snapshot> done) = 0;
   /// The state becomes that one; streams that it does not know begin anew. Gives the events that it has seen.
   virtual void restore(std::string_view id, std::string snapshot, Done<std::uint64_t> done) = 0;
@@ -91,6 +92,15 @@ class Worker {
   /// Of a program that runs; needs keeps_state(). Further errors: `limit_exceeded` where too many replays wait, and
   /// `io` for the file.
   virtual void replay_letters(const std::string& id, Replay replay, Done<letters::Replayed> done) = 0;
+
+  // Transfers, which need keeps_state() and end before the worker. The caller sees to it that the program is neither
+  // started, changed nor paused meanwhile.
+
+  [[nodiscard]] virtual Result<std::unique_ptr<StateExport>> export_state(const Assignment& program,
+                                                                          StateExport::Purpose purpose) = 0;
+  /// Removes all that is kept under its id. The number is one that no program has had.
+  [[nodiscard]] virtual Result<std::unique_ptr<StateImport>> import_state(Assignment program,
+                                                                          StateImport::Purpose purpose) = 0;
 
   /// Waits for the work that the worker does beside its programs. Gives a count that grows with all such work.
   virtual std::uint64_t drain() = 0;

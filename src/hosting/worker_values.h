@@ -61,6 +61,8 @@ struct Reported {
 struct Taken {
   std::string results;  // `{"event_type", "timestamp", "data"}`, a line each
   std::uint64_t bad_records = 0;
+  std::uint64_t repeated = 0;  // events that were known by their keys, and did not count again
+  bool is_conflict = false;    // none counted, since a request with other events has had this key
 };
 
 /// The state of a program as bytes.

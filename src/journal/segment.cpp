@@ -16,7 +16,7 @@ constexpr std::size_t segment_digits = 16;
 constexpr std::string_view segment_magic = "VPJRNL\r\n";
 /// 2 has messages with times and members of their own, 3 receipts of sinks, 4 answers of lookups and models,
 /// 5 messages that say only what differs from the one before, and members that are packed.
-constexpr std::uint32_t segment_version = 5, oldest_version = 1;
+constexpr std::uint32_t segment_version = 6, oldest_version = 1;
 /// No journal gets there; so sums of places cannot overflow.
 constexpr std::uint64_t place_max = std::uint64_t{1} << 62U;
 

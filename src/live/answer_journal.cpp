@@ -30,9 +30,17 @@ bool asks_others(const plan::Plan& plan) {
 Result<void> AnswerJournal::go_on_from(std::uint64_t entry) {
   if (first_ > 0) return {};
   first_ = entry;
-  if (!options_.reads || entry >= journal_.next_number()) return {};
+  {
+    const MutexLock lock(mutex_);
+    next_entry_ = entry;
+  }
+  return read_on();
+}
+
+Result<void> AnswerJournal::read_on() {
   const MutexLock lock(mutex_);
-  VARPULIS_TRY(reader_, journal_.read_from(entry));
+  if (!options_.reads || next_entry_ >= journal_.next_number()) return {};
+  VARPULIS_TRY(reader_, journal_.read_from(next_entry_));
   has_earlier_ = true;
   return {};
 }
@@ -42,6 +50,7 @@ void AnswerJournal::read_up_to(std::uint64_t position) {
     const Result<std::optional<journal::Entry>> entry = reader_->next();
     const bool is_answer = entry && *entry && (*entry)->kind == answers_entry;
     const Result<void> read = is_answer ? read_entry((*entry)->bytes) : entry ? Result<void>() : entry.error();
+    if (entry && *entry) next_entry_ = (*entry)->number + 1;
     if (!read) failure_ = read.error();
     if (!read || !*entry) reader_.reset();
   }

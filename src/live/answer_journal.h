@@ -27,6 +27,8 @@ class AnswerJournal final : public catalog::AnswerLog {
 
   /// Before the first event: the answers from this entry on are given again. Later calls change nothing.
   [[nodiscard]] Result<void> go_on_from(std::uint64_t entry);
+  /// So are those that others have appended since.
+  [[nodiscard]] Result<void> read_on();
   /// For a checkpoint: the entry from which the run that goes on from it has to read.
   [[nodiscard]] std::uint64_t first_needed() const { return has_earlier_ ? first_ : journal_.next_number(); }
   /// Between two epochs: the events before this position are done.
@@ -61,6 +63,7 @@ class AnswerJournal final : public catalog::AnswerLog {
 
   mutable Mutex mutex_;
   std::unique_ptr<journal::ProgramJournal::Reader> reader_ VARPULIS_GUARDED_BY(mutex_);  // null: all was read
+  std::uint64_t next_entry_ VARPULIS_GUARDED_BY(mutex_) = 0;                             // behind those that were read
   std::uint64_t read_epoch_ VARPULIS_GUARDED_BY(mutex_) = 0;  // first position of that of the last entry read
   std::multimap<Question, std::shared_ptr<const std::string>> earlier_ VARPULIS_GUARDED_BY(mutex_);
   bool lacks_some_ VARPULIS_GUARDED_BY(mutex_) = false;  // the journal had no room for them

@@ -15,6 +15,18 @@ constexpr std::string_view name_prefix = "checkpoint-";
 /// What a checkpoint has beside the state of the engine.
 constexpr std::string_view inputs_part = "input places", outputs_part = "output places";
 
+Result<void> read_saved_places(const state::SavedState& saved, Checkpoint& checkpoint) {
+  const state::Blob* const inputs = saved.find({}, inputs_part);
+  const state::Blob* const outputs = saved.find({}, outputs_part);
+  if (inputs == nullptr || outputs == nullptr)
+    return Error(ErrorCode::invalid_data, "the checkpoint does not say how far it has read");
+  if (inputs->name.version > 1 || outputs->name.version > 1)
+    return Error(ErrorCode::version_mismatch, "the checkpoint is of a later release, which this one cannot read");
+  return read_places(inputs->bytes, outputs->bytes, checkpoint);
+}
+
+}  // namespace
+
 std::string inputs_bytes(const Checkpoint& checkpoint) {
   state::SnapshotWriter to;
   to.put(std::uint64_t{checkpoint.inputs.size()});
@@ -38,13 +50,9 @@ std::string outputs_bytes(const Checkpoint& checkpoint) {
   return to.take();
 }
 
-Result<void> read_places(const state::SavedState& saved, Checkpoint& checkpoint) {
-  const state::Blob* const inputs = saved.find({}, inputs_part);
-  const state::Blob* const outputs = saved.find({}, outputs_part);
-  if (inputs == nullptr || outputs == nullptr) return Error(ErrorCode::invalid_data, "the checkpoint does not say how far it has read");
-  if (inputs->name.version > 1 || outputs->name.version > 1) return Error(ErrorCode::version_mismatch, "the checkpoint is of a later release, which this one cannot read");
+Result<void> read_places(std::string_view inputs, std::string_view outputs, Checkpoint& checkpoint) {
   std::uint64_t count = 0;
-  state::SnapshotReader from(inputs->bytes);
+  state::SnapshotReader from(inputs);
   VARPULIS_CHECK(from.get(count));
   for (; count > 0; --count) {
     codec::InputPlace& place = checkpoint.inputs.emplace_back();
@@ -53,7 +61,7 @@ Result<void> read_places(const state::SavedState& saved, Checkpoint& checkpoint)
     VARPULIS_CHECK(from.get(place.bytes));
     VARPULIS_CHECK(from.get(place.verdict));
   }
-  from = state::SnapshotReader(outputs->bytes);
+  from = state::SnapshotReader(outputs);
   VARPULIS_CHECK(from.get(checkpoint.has_ended));
   VARPULIS_CHECK(from.get(count));
   for (; count > 0; --count) {
@@ -63,8 +71,6 @@ Result<void> read_places(const state::SavedState& saved, Checkpoint& checkpoint)
   }
   return {};
 }
-
-}  // namespace
 
 CheckpointFolder::CheckpointFolder(std::string folder, std::string_view prefix)
     : folder_(fmt::format("{}/{}", folder, prefix)) {}
@@ -125,7 +131,7 @@ Result<std::optional<Checkpoint>> CheckpointFolder::latest(std::vector<std::stri
                    fmt::format("the checkpoint {} is of a later release: go on with that one, or begin anew with another folder", path(existing[i])));
     }
     Checkpoint checkpoint;
-    if (!saved || !read_places(*saved, checkpoint)) {
+    if (!saved || !read_saved_places(*saved, checkpoint)) {
       damaged.push_back(path(existing[i]));
       continue;
     }
@@ -133,6 +139,17 @@ Result<std::optional<Checkpoint>> CheckpointFolder::latest(std::vector<std::stri
     return std::optional(std::move(checkpoint));
   }
   return std::optional<Checkpoint>();
+}
+
+Result<std::optional<CheckpointFolder::Stored>> CheckpointFolder::latest_stored() const {
+  VARPULIS_TRY(const std::vector<std::uint64_t> existing, numbers());
+  for (std::size_t i = existing.size(); i-- > 0;) {
+    VARPULIS_TRY(MappedFile file, MappedFile::open(path(existing[i])));
+    const Result<state::SavedState> saved = state::SavedState::open(file.bytes());
+    if (Checkpoint checkpoint; saved && read_saved_places(*saved, checkpoint))
+      return std::optional(Stored{.file = std::move(file), .inputs = std::move(checkpoint.inputs)});
+  }
+  return std::optional<Stored>();
 }
 
 }  // namespace varpulis::live

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/mapped_file.h"
 #include "base/result.h"
 #include "codec/reader.h"
 #include "live/outlets.h"
@@ -22,6 +23,11 @@ struct Checkpoint {
   std::vector<OutputPlace> outputs;  // where those ended that can be taken back
   bool has_ended = false;            // the input had, and what that closed stands before these places
 };
+
+/// The stored form of what a checkpoint has beside the state of the engine, and back.
+[[nodiscard]] std::string inputs_bytes(const Checkpoint& checkpoint);
+[[nodiscard]] std::string outputs_bytes(const Checkpoint& checkpoint);
+[[nodiscard]] Result<void> read_places(std::string_view inputs, std::string_view outputs, Checkpoint& checkpoint);
 
 /// Where the checkpoints of a program are kept.
 class CheckpointStore {
@@ -46,11 +52,17 @@ class CheckpointFolder final : public CheckpointStore {
   /// The newest checkpoint that is whole; none in a new folder. Damaged ones are passed over and named in `damaged`. One of another
   /// release is an error.
   [[nodiscard]] Result<std::optional<Checkpoint>> latest(std::vector<std::string>& damaged) override;
+  /// The same as it lies on the disk, for a copy. Any thread, while the program saves further ones.
+  struct Stored {
+    MappedFile file;
+    std::vector<codec::InputPlace> inputs;
+  };
+  [[nodiscard]] Result<std::optional<Stored>> latest_stored() const;
   [[nodiscard]] const std::string& path() const { return folder_; }
+  [[nodiscard]] std::string path(std::uint64_t number) const;
 
  private:
   [[nodiscard]] Result<std::vector<std::uint64_t>> numbers() const;  // ascending
-  [[nodiscard]] std::string path(std::uint64_t number) const;
   std::string folder_;
 };
 

@@ -338,7 +338,6 @@ Result<void> Deployment::add_outputs(Checkpoint& checkpoint, bool with_places) {
 Result<void> Deployment::begin_outputs(codec::EventReader& reader) {
   if (std::exchange(has_begun_, true) || !outputs_can_go_back_) return {};
   if (saving_) VARPULIS_CHECK(take_saved(reader, saving_->wait()));
-  // Before anything is written a checkpoint says where outputs end, so that a run that is killed before the next one can be taken back, too.
   Checkpoint checkpoint{.inputs = reader.described(begin_), .engine = engine().save()};
   VARPULIS_CHECK(add_outputs(checkpoint, true));
   is_open_ = true;

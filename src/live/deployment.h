@@ -13,6 +13,7 @@
 #include "engine/epoch_size.h"
 #include "live/checkpoints.h"
 #include "live/forked_work.h"
+#include "live/handover.h"
 #include "live/outlets.h"
 
 namespace varpulis::live {
@@ -83,6 +84,10 @@ class Deployment {
   void wait_for_room();
   /// Saves a checkpoint now, and waits until it is there. False: not yet, for the outlets are not secure; nothing was saved.
   [[nodiscard]] Result<bool> save(codec::EventReader& reader);
+  /// A checkpoint is due with the next step.
+  void save_soon() { next_checkpoint_ = surroundings_.clock->now(); }
+  /// The position of the newest checkpoint.
+  [[nodiscard]] std::uint64_t saved_at() const { return saved_at_; }
   /// Whether a step until then, as Clock::now(), may wait for the disk because of a checkpoint.
   [[nodiscard]] bool may_save_until(std::int64_t moment, const codec::EventReader& reader) const {
     return keeps_state() && (saving_ || moment >= next_checkpoint_ || reader.needs_checkpoint());
@@ -93,6 +98,18 @@ class Deployment {
   [[nodiscard]] Result<void> end(const codec::EventReader& reader, bool ends_input);
   /// Saves the last checkpoint, once its owner has written all that is to be out before it. False as for Outlets::secure(): nothing is saved.
   [[nodiscard]] Result<bool> close();
+
+  /// Before anything is written a checkpoint says where outputs end, so that what a killed run wrote can be taken back.
+  /// step() sees to it; so does a driver that copies the newest checkpoint.
+  [[nodiscard]] Result<void> begin_outputs(codec::EventReader& reader);
+
+  // deployment_move.cpp
+  /// In place of step(): feeds an epoch that ends at `position` at the latest. False: the reader has nothing.
+  [[nodiscard]] Result<bool> follow(codec::EventReader& reader, std::uint64_t position);
+  /// Between two steps.
+  [[nodiscard]] Result<Handover> hand_over(const codec::EventReader& reader);
+  /// With outlets that were just opened. The reader is the caller's business.
+  [[nodiscard]] Result<void> take_over(const Handover& handover);
 
   /// Since when, by the clock, the newest checkpoint has lacked something; none: it has all.
   [[nodiscard]] std::optional<std::int64_t> unsaved_since() const { return unsaved_since_; }
@@ -141,7 +158,6 @@ class Deployment {
   [[nodiscard]] bool wait_for(const data::Epoch& epoch);
   [[nodiscard]] std::vector<codec::InputPlace> taken_places(const codec::EventReader& reader) const;
   [[nodiscard]] Result<void> resume_outputs(const codec::EventReader& reader);
-  [[nodiscard]] Result<void> begin_outputs(codec::EventReader& reader);
   [[nodiscard]] Result<Step> hand_out(codec::EventReader& reader, bool at_once);
   [[nodiscard]] bool has_changed();
   [[nodiscard]] Result<bool> save_if_due(codec::EventReader& reader);

@@ -41,7 +41,8 @@ Result<std::unique_ptr<Instance>> Instance::open(std::shared_ptr<const plan::Pla
 Result<std::unique_ptr<Intake>> Instance::open_intake(const plan::Plan& plan) {
   Intake::Options options = *options_.intake;
   use_declarations(options.input, plan);
-  options.input.bad_records = surroundings_.dead_letters;
+  options.input.bad_records = is_standby() ? nullptr : surroundings_.dead_letters;
+  options.is_replay = options.is_replay || is_standby();
   options.journal = surroundings_.journal;
   options.host = {.identity = surroundings_.identity, .permissions = surroundings_.permissions};
   options.receipts = receipts_ ? &*receipts_ : nullptr;
@@ -51,7 +52,7 @@ Result<std::unique_ptr<Intake>> Instance::open_intake(const plan::Plan& plan) {
 }
 
 Result<std::optional<SinkPorts>> Instance::open_ports(const plan::Plan& plan) {
-  if (!options_.opens_sinks) return std::optional<SinkPorts>();
+  if (!options_.opens_sinks || is_standby()) return std::optional<SinkPorts>();
   const auto say = [this](std::string_view text) { tell(text); };
   const catalog::SinkHost host{.show = surroundings_.show ? surroundings_.show : say,
                                .tell = say,

@@ -47,6 +47,8 @@ class Instance {
     std::optional<Intake::Options> intake = {};
     std::unique_ptr<codec::EventReader> reader = nullptr;  // null: the driver feeds deployment() itself
     bool opens_sinks = false;
+    /// The program runs elsewhere: this one opens no connector and gives out nothing until take_over(). Needs a journal.
+    bool is_standby = false;
     /// What sinks get in place of rows [begin, begin + count); null: these.
     std::function<data::Rows(const data::Rows& rows, std::size_t begin, std::size_t count)> rows_for_sinks = nullptr;
     /// While it says so, epochs begin although a sink has no room; their rows are held for the next checkpoint.
@@ -97,6 +99,17 @@ class Instance {
   [[nodiscard]] Result<void> restore(std::string_view snapshot);
   /// Why a change or a checkpoint has left it unable to go on.
   [[nodiscard]] Result<void> check() const;
+
+  // instance_move.cpp: likewise.
+  /// For a standby, in place of step(): takes an epoch from the journal. True: it has come to that position of the engine,
+  /// up to which the journal has all events and answers.
+  [[nodiscard]] Result<bool> follow(std::uint64_t position);
+  /// Closes sources and sinks, and becomes a standby itself; the journal has all that came, and gets nothing more. It
+  /// waits `patience` ns for rows on their way. On error it goes on, unless check() fails.
+  [[nodiscard]] Result<Handover> hand_over(std::int64_t patience);
+  /// A standby at that position goes on as the program. On error it cannot, and a new start recovers.
+  [[nodiscard]] Result<void> take_over(const Handover& handover);
+  [[nodiscard]] bool is_standby() const { return options_.is_standby; }
 
   // instance_end.cpp: after Deployment::end(), or after an error.
   /// Behind the end of the input it waits for all rows, as long as the clock lets it. Otherwise it waits while rows
@@ -149,6 +162,7 @@ class Instance {
   [[nodiscard]] std::unique_ptr<engine::Engine> make_engine(std::shared_ptr<const plan::Plan> plan,
                                                             bool owns_saved_state);
   [[nodiscard]] Result<void> start_sources(Successor& next);
+  [[nodiscard]] Result<void> renew_intake(const std::vector<codec::InputPlace>& places);
   void tell(std::string_view text, Severity severity = Severity::note) const;
   void tell_news();
   void tell_late_events();
@@ -169,6 +183,8 @@ class Instance {
   std::unique_ptr<Exit> exit_;
   std::optional<Deployment> deployment_;
   std::optional<Successor> successor_;
+  std::uint64_t followed_to_ = 0;  // the last position that follow() was given
+  bool has_handed_over_ = false;
   std::optional<Error> failure_;
 };
 

@@ -31,7 +31,7 @@ Result<void> Instance::start_sources(Successor& next) {
   if (!is_kept)
     return Error(ErrorCode::unavailable,
                  "the journal has no room for what has come: make some on the disk, and try again");
-  VARPULIS_CHECK(next.intake->take_over_from(*intake_));
+  VARPULIS_CHECK(next.intake->take_over_from(*intake_, intake_->places()));
   return next.intake->start();
 }
 

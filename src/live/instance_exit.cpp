@@ -3,6 +3,7 @@
 namespace varpulis::live {
 
 engine::OutputSink& Instance::Exit::results() {
+  if (instance_.is_standby()) return discarded_;
   std::optional<AnswerJournal>& answers = instance_.answers_;
   if (answers && answers->has_unsafe() && !withholds_ && !answers->make_safe()) {
     // A recovery could give other rows under the same numbers.

@@ -123,18 +123,25 @@ class Lives : public ::testing::Test {
     journal = journal::Journal::open(disk, "journal", journal_options).value();
     shared.emplace(*journal);
     entries = shared->take(1);
+    instance = open(text, epoch_size, *entries, false);
+  }
+
+  std::unique_ptr<Instance> open(std::string_view text, std::size_t epoch_size, journal::ProgramJournal& own,
+                                 bool is_standby) {
     Instance::Options options{
         .steps = {.epoch_size = engine::EpochSize::fixed(epoch_size), .answers_at_once = true, .is_live = true},
         .intake = Intake::Options{.input = {.idle_wait_ms = 0}, .takes_guests = true},
-        .opens_sinks = true};
+        .opens_sinks = true,
+        .is_standby = is_standby};
     const Instance::Surroundings around{.results = outputs,
                                         .catalog = &with_other_sides(),
                                         .clock = &clock,
                                         .checkpoints = &checkpoints,
-                                        .journal = entries.get(),
+                                        .journal = &own,
                                         .tell = [this](Severity, std::string_view note) { notes.emplace_back(note); }};
-    instance = Instance::open(compiled(text), around, std::move(options)).value();
-    ASSERT_TRUE(instance->resume().value());
+    std::unique_ptr<Instance> opened = Instance::open(compiled(text), around, std::move(options)).value();
+    EXPECT_TRUE(opened->resume().value());
+    return opened;
   }
 
   /// Until nothing more is taken.
@@ -196,6 +203,49 @@ TEST_F(Lives, give_a_numbered_sink_each_row_once_although_answers_change) {
     if (random.below(4) == 0) { ASSERT_TRUE(instance->save()); }
   }
   start(by_answers);
+  settle();
+  expect_each_row_once();
+}
+
+TEST_F(Lives, go_on_in_a_standby_or_in_themselves_behind_a_handover_at_any_epoch) {
+  Random random(2);
+  const auto work = [&] {
+    give(1 + random.below(9));
+    // Often it is handed over within an entry, or with rows that the sink lacks.
+    for (std::uint64_t steps = random.below(4); steps > 0; --steps) ASSERT_TRUE(instance->step());
+  };
+  start(by_answers);
+  for (int move = 0; move < 300; ++move) {
+    settle();
+    if (random.below(3) == 0) { ASSERT_TRUE(instance->save()); }
+    ASSERT_TRUE(instance->deployment().begin_outputs(instance->input()));
+    // It reads the same files, where a move brings it a copy.
+    std::unique_ptr<journal::ProgramJournal> copy = journal::SharedJournal(*journal).take(1);
+    std::unique_ptr<Instance> standby = open(by_answers, 1 + random.below(7), *copy, true);
+    const auto follow = [&] {
+      const auto before = std::pair(sides.asked, sides.table.size());
+      while (!standby->follow(instance->engine().next_position()).value()) continue;
+      EXPECT_EQ(std::pair(sides.asked, sides.table.size()), before) << "a standby asks nothing, and sends nothing";
+    };
+    for (std::uint64_t rounds = random.below(3); rounds > 0; --rounds) {
+      work();
+      follow();
+    }
+    sides.is_down = random.below(4) == 0;
+    work();
+    const Handover handover = Handover::of(instance->hand_over(0).value().bytes()).value();
+    sides.is_down = false;
+    if (random.below(4) > 0) {
+      follow();
+      instance = std::move(standby);
+      entries = std::move(copy);
+    }
+    standby.reset();
+    copy.reset();
+    ASSERT_TRUE(instance->take_over(handover));
+    if (random.below(2) == 0) settle();
+    if (random.below(4) == 0) start(by_answers, 1 + random.below(7));
+  }
   settle();
   expect_each_row_once();
 }

@@ -297,7 +297,8 @@ Result<bool> Intake::replay(data::EpochBuilder& builder) {
   return true;
 }
 
-std::uint64_t Intake::take(std::span<const std::string_view> events) {
+std::uint64_t Intake::take(std::span<const std::string_view> events, const RequestKeys& keys) {
+  KeyWriter writer(keys, events);
   // In pieces, since all programs share the journal: a large one would hold up what others wait for.
   std::vector<catalog::SourceMessage> piece;
   std::uint64_t last = 0;
@@ -308,7 +309,7 @@ std::uint64_t Intake::take(std::span<const std::string_view> events) {
       if (bytes > guest_bytes_max && !piece.empty()) break;
       piece.push_back({.payload = events.front(), .topic = {}});
     }
-    last = origins_.back()->port->add(piece, {}, events.size());
+    last = origins_.back()->port->add(piece, {.part = {}, .text = writer.next(piece.size())}, events.size());
   } while (!events.empty());
   came_.notify_one();
   return last;
@@ -348,6 +349,8 @@ void Intake::note_guests(const Guests::Part& part) {
   if (last == nullptr || last->call != part.call || last->end != part.begin) return guests_.parts.push_back(part);
   last->end = part.end;
   last->bad_records += part.bad_records;
+  last->repeats.events += part.repeats.events;
+  last->repeats.is_conflict = last->repeats.is_conflict || part.repeats.is_conflict;
 }
 
 Result<void> Intake::decode(data::EpochBuilder& builder, std::size_t positions_max) {
@@ -366,7 +369,9 @@ Result<void> Intake::decode(data::EpochBuilder& builder, std::size_t positions_m
   std::size_t used = text.size();
   const std::uint64_t bad_before = type.faults.counts.bad_records;
   const std::size_t positions_before = builder.positions();
-  if (is_alone && is_left_out(record)) {
+  if (text.empty()) {
+    // All of its events were repeats.
+  } else if (is_alone && is_left_out(record)) {
     leave_out(type, text);
   } else {
     type.faults.times.arrival = lines.time;
@@ -386,8 +391,11 @@ Result<void> Intake::decode(data::EpochBuilder& builder, std::size_t positions_m
   const std::uint64_t bad_records = type.faults.counts.bad_records - bad_before;
   if (lines.origin != nullptr) lines.origin->statistics.bad_records += bad_records;
   if (lines.guest > 0)
-    note_guests(
-        {.call = lines.guest, .begin = positions_before, .end = builder.positions(), .bad_records = bad_records});
+    note_guests({.call = lines.guest,
+                 .begin = positions_before,
+                 .end = builder.positions(),
+                 .bad_records = bad_records,
+                 .repeats = std::exchange(lines.repeats, {})});
   if (is_by_line && used == text.size()) --next_record_.left;
   lines.text.remove_prefix(used);
   if (!lines.text.empty()) return {};

@@ -21,6 +21,7 @@
 #include "live/message_batch.h"
 #include "live/message_reading.h"
 #include "live/receipts.h"
+#include "live/taken_keys.h"
 #include "plan/plan.h"
 
 namespace varpulis::live {
@@ -89,9 +90,14 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
 
   /// Events that the driver hands over itself, with Options::takes_guests: JSON objects that name their type. Any
   /// thread. Options::wake is not called: the driver knows. Gives the number of the last one.
-  [[nodiscard]] std::uint64_t take(std::span<const std::string_view> events);
+  [[nodiscard]] std::uint64_t take(std::span<const std::string_view> events, const RequestKeys& keys = {});
   /// False: so many wait already that no more should come. Any thread.
   [[nodiscard]] bool has_room();
+  /// Those of them that do not count, by their keys.
+  struct Repeats {
+    std::uint64_t events = 0;
+    bool is_conflict = false;  // as in TakenKeys::Verdict
+  };
   /// What became of them.
   struct Guests {
     /// What the last read() has read of one call of take().
@@ -99,6 +105,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
       std::uint64_t call = 0;          // the number that it gave
       std::size_t begin = 0, end = 0;  // positions in the epoch
       std::uint64_t bad_records = 0;
+      Repeats repeats = {};
     };
     std::uint64_t read = 0;   // up to this number
     std::vector<Part> parts;  // in their order
@@ -120,12 +127,14 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   /// Closes the sources, so that their addresses are free, and keeps all that came in the journal or in places(), for the Intake that takes over.
   /// False: the journal has no room. This one can go on after start().
   [[nodiscard]] Result<bool> hand_over();
-  /// Goes on where `before` has handed over, with its counts.
-  [[nodiscard]] Result<void> take_over_from(const Intake& before);
+  /// Goes on at these places, with the counts of `before`.
+  [[nodiscard]] Result<void> take_over_from(const Intake& before, const std::vector<codec::InputPlace>& places);
   /// Starts the sources now, unless they run, behind all that was taken; what they give is read after that. On error none of them runs.
   [[nodiscard]] Result<void> start();
   /// Of all messages that were read, or are being.
   [[nodiscard]] std::uint64_t bytes_read() const { return bytes_read_; }
+  /// Of the memory for the keys of guests.
+  [[nodiscard]] std::uint64_t key_bytes() const { return keys_.bytes(); }
   /// What the sources have told since the last call.
   [[nodiscard]] std::vector<std::string> news();
 
@@ -205,6 +214,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
     std::uint64_t number = 0;  // in the journal; 0: it is not there
     std::uint64_t guest = 0;   // the last number of their take(); 0: they came another way, or in an earlier run
     std::uint64_t following = 0;  // guests of that take() that are not in here
+    Repeats repeats = {};         // of their batch; where all are, there is no text
   };
 
   Intake(Clock& clock, Options options);
@@ -244,7 +254,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   [[nodiscard]] Result<void> record_left_out(std::uint64_t entry);
   [[nodiscard]] Result<void> record_tick(EventTime clock);
   void add_lines(Type& type, std::string lines, EventTime time, EventTime arrival);
-  void open_batch(std::uint8_t kind, std::string bytes, std::uint64_t number);
+  Repeats open_batch(std::uint8_t kind, std::string bytes, std::uint64_t number);
   [[nodiscard]] std::unique_ptr<codec::BadRecords> with_origins(codec::BadRecords& to);
   [[nodiscard]] std::string origin_of(const Lines& lines, std::string_view record);
   [[nodiscard]] std::string members_of(const catalog::SourceMessage& message) const;
@@ -258,6 +268,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   void leave_out(Type& type, std::string_view line) const;
   [[nodiscard]] std::size_t read_lines(Type& type, const Lines& lines, std::string_view text, data::EpochBuilder& builder, std::size_t positions_max) const;
   [[nodiscard]] std::uint64_t records_left(std::uint64_t entry) const;
+  void mark_guests(const MessageBatch& batch, std::uint64_t number, std::size_t lines_before, const Repeats& repeats);
   void note_guests(const Guests::Part& part);
   void note_taking(const JournalRecord& record, bool is_alone);
 
@@ -304,6 +315,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   };
   std::vector<Decoded> decoded_;
   Guests guests_;
+  TakenKeys keys_;
   std::uint64_t bytes_read_ = 0;
   codec::ReadCounts counts_before_;  // of the intake whose place this one has taken
   Taking own_taking_;

@@ -115,17 +115,26 @@ Result<bool> Intake::open_kept(data::EpochBuilder* builder) {
     VARPULIS_CHECK(record(kept.batch.kind, kept.batch.bytes));
     const std::size_t lines_before = lines_.size();
     kept_bytes_ -= kept.batch.bytes.size();
-    open_batch(kept.batch.kind, std::move(kept.batch.bytes), kept.number);
-    if (origins_[kept.batch.origin]->support == nullptr) {
-      for (std::size_t i = lines_before; i < lines_.size(); ++i) {
-        lines_[i].guest = kept.batch.last + kept.batch.following;
-        lines_[i].following = kept.batch.following;
-      }
-    }
+    const Repeats repeats = open_batch(kept.batch.kind, std::move(kept.batch.bytes), kept.number);
+    if (origins_[kept.batch.origin]->support == nullptr) mark_guests(kept.batch, kept.number, lines_before, repeats);
     safe[kept.batch.origin] = origins_[kept.batch.origin]->opened = kept.batch.last;
   }
   for (std::size_t i = 0; i < origins_.size(); ++i) origins_[i]->confirm(safe[i]);
   return true;
+}
+
+/// The lines behind the first `lines_before` are of this batch of take(), whose caller waits for them.
+void Intake::mark_guests(const MessageBatch& batch, std::uint64_t number, std::size_t lines_before,
+                         const Repeats& repeats) {
+  if (repeats.events > 0) {
+    if (lines_.size() == lines_before)
+      lines_.push_back({.type = types_[origins_[batch.origin]->types.front()].get(), .number = number});
+    lines_[lines_before].repeats = repeats;
+  }
+  for (std::size_t i = lines_before; i < lines_.size(); ++i) {
+    lines_[i].guest = batch.last + batch.following;
+    lines_[i].following = batch.following;
+  }
 }
 
 Result<void> Intake::record(std::uint8_t kind, std::string_view bytes) {

@@ -44,13 +44,25 @@ std::string Intake::members_of(const catalog::SourceMessage& message) const {
   return members;
 }
 
-void Intake::open_batch(std::uint8_t kind, std::string bytes, std::uint64_t number) {
+Intake::Repeats Intake::open_batch(std::uint8_t kind, std::string bytes, std::uint64_t number) {
   const auto whole = std::make_shared<const MessageBatch>(MessageBatch{.kind = kind, .bytes = std::move(bytes)});
   MessageBatchView batch = MessageBatchView::of(kind, whole->bytes);
   if (number == 0 && !before_first_ && !batch.messages.empty()) before_first_ = places();
   last_arrival_ = std::max(last_arrival_, batch.arrival);
   bytes_read_ += whole->bytes.size();
-  source_places_[{std::string(batch.connector), std::string(batch.part)}] = batch.place;
+  // Guests have no connector, and their keys where others have a place.
+  TakenKeys::Verdict verdict;
+  if (batch.connector.empty()) {
+    if (lines_.empty()) keys_.forget_old();
+    verdict = keys_.take(batch.place, number);
+  } else {
+    source_places_[{std::string(batch.connector), std::string(batch.part)}] = batch.place;
+  }
+  Repeats repeats{.events = 0, .is_conflict = verdict.is_conflict};
+  const auto is_repeat = [&](std::uint64_t at) {
+    return verdict.is_repeated || verdict.is_conflict ||
+           (repeats.events < verdict.repeated.size() && verdict.repeated[repeats.events] == at);
+  };
   const auto origin =
       std::ranges::find(origins_, batch.connector,
                         [](const std::unique_ptr<Origin>& each) -> std::string_view { return each->connector; });
@@ -67,7 +79,11 @@ void Intake::open_batch(std::uint8_t kind, std::string bytes, std::uint64_t numb
   // Messages that follow each other mostly have one topic.
   std::string_view topic;
   std::span<const std::size_t> of_topic;
-  while (batch.next(message)) {
+  for (std::uint64_t at = 0; batch.next(message); ++at) {
+    if (is_repeat(at)) {
+      ++repeats.events;
+      continue;
+    }
     if (origin == origins_.end()) {
       ++strangers_;
       continue;
@@ -98,6 +114,7 @@ void Intake::open_batch(std::uint8_t kind, std::string bytes, std::uint64_t numb
                       .arrival = EventTime{batch.arrival},
                       .number = number});
   }
+  return repeats;
 }
 
 /// The types that a message stands for where it names none: one for each `.from` that means it and has another type.

@@ -10,6 +10,9 @@ namespace {
 /// came and were not read, where no journal has them; how often the journal had been repaired.
 constexpr std::string_view journal_place = "journal", unkept_place = "journal, not kept", source_place = "source ", lines_place = "lines ", repairs_place = "repairs";
 
+/// The keys of the requests that were handed over.
+constexpr std::string_view keys_place = "keys";
+
 /// Lines among the verdicts on types, in the place of the journal: when the last message came, and the first entry with
 /// answers of lookups that are still needed.
 constexpr std::string_view arrival_line = "\tarrival ", answers_line = "\tanswers ";
@@ -62,6 +65,8 @@ Result<bool> Intake::resume(const std::vector<codec::InputPlace>& places, codec:
       front.remove_prefix(lines_place.size());
       const auto time = static_cast<std::int64_t>(place.bytes);
       add_lines(*types_[type_of_key(std::string(front))], place.verdict, EventTime{time}, EventTime{std::max(time, static_cast<std::int64_t>(place.events))});
+    } else if (front == keys_place) {
+      VARPULIS_CHECK(keys_.load(place.verdict));
     } else if (front == repairs_place) {
       repairs = place.events;
     } else {
@@ -103,12 +108,14 @@ std::vector<codec::InputPlace> Intake::places() const {
     places.push_back({.front = fmt::format("{}{}\n{}", source_place, source.first, source.second), .verdict = place});
   }
   for (const Lines& lines : lines_) {
-    if (lines.number > 0) continue;
+    if (lines.number > 0 || lines.text.empty()) continue;
     places.push_back({.front = fmt::format("{}{}", lines_place, lines.type->key()),
                       .events = static_cast<std::uint64_t>(lines.arrival.ns),
                       .bytes = static_cast<std::uint64_t>(lines.time.ns),
                       .verdict = std::string(lines.text)});
   }
+  if (std::string keys = keys_.save(number); !keys.empty())
+    places.push_back({.front = std::string(keys_place), .verdict = std::move(keys)});
   if (options_.repairs > 0) places.push_back({.front = std::string(repairs_place), .events = options_.repairs, .verdict = {}});
   return places;
 }

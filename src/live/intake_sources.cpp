@@ -110,13 +110,13 @@ Result<bool> Intake::hand_over() {
   return keep_all();
 }
 
-Result<void> Intake::take_over_from(const Intake& before) {
+Result<void> Intake::take_over_from(const Intake& before, const std::vector<codec::InputPlace>& places) {
   counts_before_ = before.counts();
   bytes_read_ = before.bytes_read_;
   options_.recording = before.options_.recording;
   is_first_recorded_ = true;
   codec::Resumption resumption;
-  VARPULIS_CHECK(resume(before.places(), resumption));
+  VARPULIS_CHECK(resume(places, resumption));
   return {};
 }
 

@@ -105,4 +105,28 @@ bool MessageBatchView::next(catalog::SourceMessage& message) {
   return true;
 }
 
+bool is_well_formed(std::uint8_t kind, std::string_view bytes) {
+  if (kind == tick_entry) return bytes.size() == sizeof(std::int64_t);
+  if (!has_messages(kind)) return kind >= plain_messages_entry && kind <= messages_entry;
+  const auto skip = [&bytes](std::size_t size) {
+    if (bytes.size() < size) return false;
+    bytes.remove_prefix(size);
+    return true;
+  };
+  const auto skip_text = [&] { return bytes.size() >= sizeof(std::uint32_t) && skip(get<std::uint32_t>(bytes)); };
+  const auto skip_message = [&] {
+    if (kind != messages_entry)
+      return skip_text() && skip_text() &&
+             (kind == plain_messages_entry || (skip(sizeof(std::int64_t)) && skip_text()));
+    const unsigned news = get<std::uint8_t>(bytes);
+    return ((news & new_topic) == 0 || skip_text()) && ((news & new_time) == 0 || skip(sizeof(std::int64_t))) &&
+           ((news & new_members) == 0 || skip_text()) && skip_text();
+  };
+  if (!skip(sizeof(std::int64_t)) || !skip_text() || !skip_text() || !skip_text()) return false;
+  while (!bytes.empty()) {
+    if (!skip_message()) return false;
+  }
+  return true;
+}
+
 }  // namespace varpulis::live

@@ -56,4 +56,7 @@ struct MessageBatchView {
   [[nodiscard]] bool next(catalog::SourceMessage& message);
 };
 
+/// Whether an entry that comes from outside can be read. Those of the own journal can: it has checked their bytes.
+[[nodiscard]] bool is_well_formed(std::uint8_t kind, std::string_view bytes);
+
 }  // namespace varpulis::live

@@ -29,6 +29,19 @@ TEST(MessageBatch, gives_back_what_stays_changes_and_goes) {
   EXPECT_EQ(messages_in(batch.kind, batch.bytes), "1/// 2/a/5/m /a/5/m 4/b/5/n 5/// ");
 }
 
+TEST(MessageBatch, from_outside_is_well_formed_only_where_it_ends_behind_a_message) {
+  const std::vector<catalog::SourceMessage> messages = {{.payload = "12", .topic = "a", .time = 5, .members = "m"}};
+  MessageBatch none, one;
+  none.encode("Bus", 7, {.part = "part", .text = "place"}, {});
+  one.encode("Bus", 7, {.part = "part", .text = "place"}, messages);
+  for (std::size_t size = 0; size <= one.bytes.size(); ++size)
+    EXPECT_EQ(is_well_formed(one.kind, one.bytes.substr(0, size)),
+              size == none.bytes.size() || size == one.bytes.size())
+        << size;
+  EXPECT_FALSE(is_well_formed(tick_entry, "1234567"));
+  EXPECT_FALSE(is_well_formed(messages_entry + 1, {}));
+}
+
 TEST(MessageBatch, takes_five_bytes_beside_the_payload_where_nothing_changes) {
   const std::vector<catalog::SourceMessage> messages(2, {.payload = "123", .topic = "a/long/topic", .time = 5});
   MessageBatch one, two;

@@ -226,6 +226,12 @@ SinkStatistics SinkPort::statistics() {
           .is_failing = health.is_cut_off || (records_ + taken_ > durable_ && health.failures > failures_before_)};
 }
 
+void forget_row_numbers(std::vector<OutputPlace>& places) {
+  std::erase_if(places, [](const OutputPlace& place) {
+    return !place.sink.starts_with(unsent_mark) && !place.sink.starts_with("file ");
+  });
+}
+
 Result<SinkPorts> SinkPorts::open(const plan::Plan& plan, const catalog::Catalog& catalog,
                                   const catalog::SinkHost& host, Clock& clock, Receipts* receipts) {
   SinkPorts ports(clock, host.tell);
@@ -294,6 +300,20 @@ Result<void> SinkPorts::deliver_what_arrives(bool is_hurried) {
     if (std::exchange(waiting_before, waiting) != waiting && !is_hurried) since = clock_->now();
     if (!is_awaited || !clock_->wait_until(clock_->now() + delay_first)) return {};
   }
+}
+
+Result<void> SinkPorts::deliver_within(std::int64_t time) {
+  const std::int64_t end = clock_->now() + time;
+  const auto is_awaited = [](const Named& each) {
+    each.port->sink().hurry();
+    const SinkStatistics now = each.port->statistics();
+    return now.waiting > 0 && !now.is_failing;
+  };
+  do {
+    VARPULIS_CHECK(settle());
+  } while (std::ranges::any_of(ports_, is_awaited) && clock_->now() < end &&
+           clock_->wait_until(clock_->now() + delay_arriving));
+  return {};
 }
 
 Result<bool> SinkPorts::settle() {

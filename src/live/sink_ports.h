@@ -81,6 +81,10 @@ class SinkPort final : public Port {
   bool skips_ = false, withholds_ = false;
 };
 
+/// For a checkpoint that is taken up after its program has gone on from it, as that of a backup is. A sink that numbers
+/// its rows would take new ones for those that it has had since, so it begins with other numbers. Files go back.
+void forget_row_numbers(std::vector<OutputPlace>& places);
+
 /// The ports of all sinks of a program. Sinks with one target share a port.
 class SinkPorts {
  public:
@@ -106,6 +110,8 @@ class SinkPorts {
   /// The same, but it gives up once nothing has arrived for a while. `is_hurried`: it waits for no sink whose attempts fail, and for the others
   /// patience_with_failing in all, less the time for which they have held the program up.
   [[nodiscard]] Result<void> deliver_what_arrives(bool is_hurried);
+  /// Waits so many ns at most, and for no sink whose attempts fail.
+  [[nodiscard]] Result<void> deliver_within(std::int64_t time);
   /// As in Port, of all of them.
   [[nodiscard]] Result<bool> settle();
   [[nodiscard]] std::optional<std::int64_t> retries_at() const;

@@ -30,18 +30,18 @@ Refusal refusal_of(ErrorCode code) {
   return {.status = 500, .code = "engine_error"};
 }
 
-Result<std::size_t> number_in(const Call& call, std::string_view name, std::size_t otherwise) {
-  const auto given = call.query.find(name);
-  if (given == call.query.end()) return otherwise;
-  std::size_t number = 0;
+}  // namespace
+
+Result<std::size_t> Call::query_number(std::string_view name, std::size_t otherwise) const {
+  const auto given = query.find(name);
+  if (given == query.end()) return otherwise;
+  std::size_t value = 0;
   const char* const end = given->second.data() + given->second.size();
-  const auto [behind, failure] = std::from_chars(given->second.data(), end, number);
+  const auto [behind, failure] = std::from_chars(given->second.data(), end, value);
   if (failure == std::errc::result_out_of_range && behind == end) return std::numeric_limits<std::size_t>::max();
   if (failure != std::errc() || behind != end) return Error(ErrorCode::invalid_argument, fmt::format("`{}` is a number from 0 on", name));
-  return number;
+  return value;
 }
-
-}  // namespace
 
 tenancy::AuditEntry entry_of(const Call& call, std::string_view action, std::string_view target) {
   tenancy::AuditEntry entry{.action = std::string(action), .target = std::string(target), .tenant = call.caller.tenant, .ip = call.peer, .key_id = call.caller.key_id, .request_id = call.request_id};
@@ -67,6 +67,11 @@ void Call::answer(int status, std::string json, std::string_view further_headers
                  {.status = status, .body = std::move(json), .headers = std::string(headers).append(further_headers)});
 }
 
+void Call::answer_bytes(std::string bytes) const {
+  client->answer(
+      *this, {.status = 200, .body = std::move(bytes), .headers = headers, .content_type = "application/octet-stream"});
+}
+
 void Call::refuse(int status, std::string_view code, std::string_view message, std::string_view further_headers) const {
   client->answer(*this, {.status = status, .body = refusal_text(code, message, request_id), .headers = fmt::format("{}{}", headers, further_headers)});
 }
@@ -78,8 +83,8 @@ void Call::refuse(const Error& error) const {
 
 Result<Page> Page::of(const Call& call) {
   Page page;
-  VARPULIS_TRY(page.limit, number_in(call, "limit", limit_default));
-  VARPULIS_TRY(page.offset, number_in(call, "offset", 0));
+  VARPULIS_TRY(page.limit, call.query_number("limit", limit_default));
+  VARPULIS_TRY(page.offset, call.query_number("offset", 0));
   if (page.limit > limit_max) return Error(ErrorCode::invalid_argument, fmt::format("limit must not exceed {}", limit_max));
   return page;
 }

@@ -49,16 +49,22 @@ struct Call {
   std::map<std::string, std::string, std::less<>> query;
   mutable std::string body;  // the handler may work in it
   std::string peer, request_id;
+  std::string idempotency_key;
   std::string cookies, query_text;  // as they were sent
   std::string headers;     // of the answer, whatever it is
   bool is_upgrade = false;  // it asks for a WebSocket
   std::string protocol;    // of ours, that the client of a WebSocket offered
   tenancy::Caller caller;  // empty for routes that need no key
   bool is_administrator = false;
+  std::shared_ptr<const tenancy::Move> move;   // whose ticket the caller has shown
   std::unique_ptr<tenancy::AuditEntry> entry;  // for the audit log, if it is to know of this
   std::unique_ptr<RequestReports::Report> report;  // for the operator
 
   void answer(int status, std::string json, std::string_view further_headers = {}) const;
+  /// With 200, for what is no JSON.
+  void answer_bytes(std::string bytes) const;
+  /// Errors name the parameter.
+  [[nodiscard]] Result<std::size_t> query_number(std::string_view name, std::size_t otherwise) const;
   /// `{"error": ..., "code": ...}`
   void refuse(int status, std::string_view code, std::string_view message, std::string_view further_headers = {}) const;
   /// The same for what went wrong in here.

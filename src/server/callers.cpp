@@ -71,6 +71,13 @@ std::optional<net::HttpAnswer> check_administrator_key(std::string_view expected
   return std::nullopt;
 }
 
+std::optional<net::HttpAnswer> check_ticket(const Services& services, std::string_view ticket, Call& call) {
+  call.move = services.directory.move(tenancy::hash_of(ticket));
+  if (!call.move || !call.move->is_arrival()) return refusal(401, "unknown_move", "it knows no move with this ticket");
+  call.caller = {.key_id = call.move->id, .tenant = call.move->tenant, .name = "another server", .rights = {}};
+  return std::nullopt;
+}
+
 /// Admits a signed-in user.
 std::optional<net::HttpAnswer> admit(const Services& services, const SignIn::Known& known, bool is_by_cookie, const Route& route, const net::HttpRequest& request, Call& call) {
   const tenancy::User& user = *known.user;
@@ -95,9 +102,20 @@ tenancy::Rights rights_of(tenancy::User::Role role) {
   return {};
 }
 
+bool is_operator(const Services& services, const Call& call) {
+  const tenancy::Caller& caller = call.caller;
+  if (call.is_administrator || (!caller.key_id.empty() && caller.key_id == services.own_key)) return true;
+  return services.is_for_this_machine && caller.key_id.empty() && caller.user_id.empty();
+}
+
+void refuse_tenant_key(const Call& call) {
+  call.refuse(403, "forbidden", "this is for administrators of the server: show the key with which it was started");
+}
+
 std::optional<net::HttpAnswer> check_caller(const Services& services, std::string_view administrator_key, const Route& route, const net::HttpRequest& request, Call& call) {
   using Access = Route::Access;
   if (route.access == Access::open) return std::nullopt;
+  if (route.access == Access::ticket) return check_ticket(services, request.headers[ticket_header], call);
   const std::string_view shown_to_administration = request.headers["x-admin-key"];
   const bool is_for_administrators = route.access == Access::administrator || route.access == Access::either;
   if (is_for_administrators && !shown_to_administration.empty()) return check_administrator_key(administrator_key, shown_to_administration, call);

@@ -12,6 +12,12 @@ namespace varpulis::server {
 /// What a user of that role may do in the tenant.
 [[nodiscard]] tenancy::Rights rights_of(tenancy::User::Role role);
 
+/// Whether an admitted caller runs the server: with its key, as one of its administrators, or on the machine of a
+/// server without keys.
+[[nodiscard]] bool is_operator(const Services& services, const Call& call);
+/// For what only such a caller may do.
+void refuse_tenant_key(const Call& call);
+
 /// Fills in the caller as far as known, even if refused. No result: admitted. `administrator_key` is the server's own;
 /// empty: it has none. On the network thread.
 [[nodiscard]] std::optional<net::HttpAnswer> check_caller(const Services& services, std::string_view administrator_key, const Route& route, const net::HttpRequest& request, Call& call);

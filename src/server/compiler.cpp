@@ -7,13 +7,17 @@
 namespace varpulis::server {
 namespace {
 
-sema::Outside confined_to(const TenantFiles& files, const std::string& tenant, catalog::PermissionsPtr permissions) {
+sema::Outside confined_to(const TenantFiles& files, const std::string& tenant, catalog::PermissionsPtr permissions,
+                          std::vector<std::string>& named) {
   sema::Outside outside;
   outside.credential = [](std::string_view reference) -> Result<std::string> {
     return Error(ErrorCode::permission_denied,
                  fmt::format("`{}` belongs to the server: programs that are deployed name a `profile`", reference));
   };
-  outside.file = [&files, tenant](std::string_view path) { return files.place_of(tenant, path); };
+  outside.file = [&files, &named, tenant](std::string_view path) {
+    if (std::ranges::find(named, path) == named.end()) named.emplace_back(path);
+    return files.place_of(tenant, path);
+  };
   outside.permissions = std::move(permissions);
   return outside;
 }
@@ -23,19 +27,35 @@ sema::Outside confined_to(const TenantFiles& files, const std::string& tenant, c
 Compiler::Compiled Compiler::compile(const std::string& tenant, const std::string& name,
                                      const std::string& source) const {
   engine::CompileOptions options;
-  options.outside = confined_to(files_, tenant, permissions_);
+  std::vector<std::string> files;
+  options.outside = confined_to(files_, tenant, permissions_, files);
   const engine::Compilation compilation = engine::compile(name + ".vpl", source, catalog_, options);
-  if (compilation.plan) return {.plan = compilation.plan, .mistakes = {}};
+  if (compilation.plan) return {.plan = compilation.plan, .mistakes = {}, .files = files};
   return {.plan = nullptr,
           .mistakes = {.message = vpl::render_text(compilation.diagnostics, compilation.sources,
                                                    {.layout = vpl::TextLayout::check_short}),
-                       .diagnostics = vpl::render_json(compilation.diagnostics, compilation.sources)}};
+                       .diagnostics = vpl::render_json(compilation.diagnostics, compilation.sources)},
+          .files = files};
 }
 
 Result<std::shared_ptr<const plan::Plan>> Compiler::plan_of(const hosting::Assignment& program) const {
   Compiled compiled = compile(program.owner, program.name, program.source);
   if (!compiled.plan) return Error(ErrorCode::invalid_data, std::move(compiled.mistakes.message));
   return std::move(compiled.plan);
+}
+
+std::vector<std::string> Compiler::sources_without_backlog(const plan::Plan& plan) const {
+  std::vector<std::string> connectors;
+  for (const sema::BoundSource& source : plan.sources) {
+    const catalog::ConnectorDescriptor* const type = catalog_.connector(source.type);
+    if (type == nullptr || type->sources == nullptr) continue;
+    const catalog::ConnectorSettings settings{
+        .connector = source.connector, .type = source.type, .parameters = source.parameters};
+    const auto recurrence = type->sources->recurrence;
+    if (recurrence != nullptr && recurrence(settings) != catalog::Recurrence::never) continue;
+    if (std::ranges::find(connectors, source.connector) == connectors.end()) connectors.push_back(source.connector);
+  }
+  return connectors;
 }
 
 }  // namespace varpulis::server

@@ -26,10 +26,13 @@ class Compiler {
   struct Compiled {
     std::shared_ptr<const plan::Plan> plan;  // null: it has mistakes
     Mistakes mistakes;
+    std::vector<std::string> files = {};  // that it names, as it does
   };
   [[nodiscard]] Compiled compile(const std::string& tenant, const std::string& name, const std::string& source) const;
   /// The same for a worker. Errors: the mistakes.
   [[nodiscard]] Result<std::shared_ptr<const plan::Plan>> plan_of(const hosting::Assignment& program) const;
+  /// The connectors whose other side keeps no message for a program that is away.
+  [[nodiscard]] std::vector<std::string> sources_without_backlog(const plan::Plan& plan) const;
 
  private:
   const catalog::Catalog& catalog_;

@@ -30,6 +30,7 @@ bool take_apart(JsonCursor& cursor, EventParts& parts) {
     if (name == "event_type") parts.type = value;
     else if (name == "fields" && value.starts_with('{')) parts.fields = value;
     else if (name == "timestamp") parts.time = value;
+    else if (name == "id") parts.id = value;
   });
   parts.whole = {begin, cursor.at()};
   return is_object;
@@ -48,6 +49,7 @@ class ListWriter {
 
   void add(const EventParts& parts) {
     if (parts.fields.empty()) return list.events.push_back(parts.whole);
+    if (!parts.id.empty() && parts.id != "null") list.ids.push_back({.event = list.events.size(), .id = parts.id});
     if (!list.rewritten) {
       // An event grows by three bytes at most, and had more than 24.
       list.rewritten = std::make_unique_for_overwrite<char[]>(body_bytes_ + body_bytes_ / 8);

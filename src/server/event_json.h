@@ -6,13 +6,15 @@
 #include <vector>
 
 #include "base/result.h"
+#include "live/request_keys.h"
 
 namespace varpulis::server {
 
 /// Events as programs take them.
 struct EventList {
-  std::vector<std::string_view> events;  // in the body, or in `rewritten`
-  std::vector<std::string> errors;       // of those that are none: `event 3: ...`
+  std::vector<std::string_view> events;         // in the body, or in `rewritten`
+  std::vector<std::string> errors;              // of those that are none: `event 3: ...`
+  std::vector<live::RequestKeys::EventId> ids;  // of those that have `id` beside `fields`; in the body
   std::unique_ptr<char[]> rewritten;
 };
 

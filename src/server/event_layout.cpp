@@ -33,6 +33,7 @@ std::optional<EventLayout> EventLayout::of(std::string_view object) {
     return Place{.value = layout.values_.size(), .offset = static_cast<std::size_t>(cursor.at() - behind)};
   };
   const bool is_learnt = cursor.object([&](std::string_view name) {
+    if (name == "id") return add(Role::id);
     if (name != "fields") return add(name == "event_type" ? Role::type : name == "timestamp" ? Role::time : Role::none);
     layout.fields_begin_ = here();
     if (!cursor.object([&](std::string_view /*field*/) { return add(Role::none); })) return false;
@@ -60,6 +61,7 @@ bool EventLayout::take_apart(const char* begin, const char* end, JsonCursor& cur
     if (behind == nullptr) return false;
     if (values_[i].role == Role::type) parts.type = {at, behind};
     if (values_[i].role == Role::time) parts.time = {at, behind};
+    if (values_[i].role == Role::id) parts.id = {at, behind};
     at = behind;
   }
   if (!pass(behind_, values_.size())) return false;

@@ -13,6 +13,7 @@ namespace varpulis::server {
 struct EventParts {
   std::string_view whole;
   std::string_view type, time, fields;  // the values of `event_type`, `timestamp` and `fields`, if that is an object
+  std::string_view id;
 };
 
 class EventLayout {
@@ -25,7 +26,7 @@ class EventLayout {
   [[nodiscard]] bool take_apart(const char* begin, const char* end, JsonCursor& cursor, EventParts& parts) const;
 
  private:
-  enum class Role : std::uint8_t { none, type, time };
+  enum class Role : std::uint8_t { none, type, time, id };
   struct Value {
     codec::ExpectedBytes before;
     Role role = Role::none;

@@ -9,11 +9,20 @@ namespace {
 
 constexpr std::size_t id_characters = 36, tenant_digits = 16;
 
-std::string copy_id(std::string_view original, std::string_view tenant) {
+}  // namespace
+
+std::string GlobalPrograms::copy_id(std::string_view original, std::string_view tenant) {
   return fmt::format("{}{}-{}", tenancy::copy_mark, original, data::fingerprint(tenant).substr(0, tenant_digits));
 }
 
-}  // namespace
+std::shared_ptr<const void> GlobalPrograms::hold() {
+  const MutexLock lock(mutex_);
+  ++holds_;
+  return {this, [this](const void* /*programs*/) {
+            const MutexLock ended(mutex_);
+            --holds_;
+          }};
+}
 
 std::string_view GlobalPrograms::original_of(std::string_view copy) { return copy.substr(tenancy::copy_mark.size(), id_characters); }
 
@@ -92,7 +101,7 @@ Result<void> GlobalPrograms::remove(const std::string& id) {
 void GlobalPrograms::spread() {
   const MutexLock lock(mutex_);
   const std::vector<ProgramPtr> originals = all();
-  if (originals.empty() && !has_copies_) return;
+  if (holds_ > 0 || (originals.empty() && !has_copies_)) return;
   std::set<std::string> wanted;
   const std::int64_t now = clock_.date();
   for (const std::shared_ptr<const tenancy::Tenant>& tenant : directory_.tenants()) {

@@ -33,6 +33,10 @@ class GlobalPrograms {
   /// Why the version that is stored does not run for a tenant; empty: it runs for all.
   [[nodiscard]] std::string trouble_of(const tenancy::Program& original) const;
 
+  /// As long as the result lives spread() does nothing: a restore brings copies, with their state, before their originals.
+  [[nodiscard]] std::shared_ptr<const void> hold();
+
+  [[nodiscard]] static std::string copy_id(std::string_view original, std::string_view tenant);
   /// Of which program a copy is one.
   [[nodiscard]] static std::string_view original_of(std::string_view copy);
 
@@ -50,6 +54,7 @@ class GlobalPrograms {
 
   Mutex mutex_;                                         // held while copies are made, changed or removed
   bool has_copies_ VARPULIS_GUARDED_BY(mutex_) = true;  // perhaps, from an earlier start
+  std::size_t holds_ VARPULIS_GUARDED_BY(mutex_) = 0;
   mutable Mutex given_up_mutex_;
   std::map<std::pair<std::string, std::int64_t>, std::string> given_up_
       VARPULIS_GUARDED_BY(given_up_mutex_);  // why copies did not run, of the original of that time

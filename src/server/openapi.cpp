@@ -4,6 +4,7 @@
 
 #include "base/assert.h"
 #include "server/json_text.h"
+#include "server/moves/messages.h"
 #include "server/route.h"
 #include "server/shape.h"
 
@@ -81,6 +82,7 @@ std::string needed(const Route& route) {
     case Route::Access::tenant: return right_of(route);
     case Route::Access::administrator: return "the server's key";
     case Route::Access::either: return fmt::format("{}, or the server's key", right_of(route));
+    case Route::Access::ticket: return "the ticket of a move";
   }
   return {};
 }
@@ -94,6 +96,7 @@ std::string security_of(const Route& route) {
     case Route::Access::tenant: return fmt::format("[{}]", either);
     case Route::Access::administrator: return R"([{"administrator": []}, {"token": ["server"]}])";
     case Route::Access::either: return fmt::format(R"([{}, {{"administrator": []}}])", either);
+    case Route::Access::ticket: return R"([{"ticket": []}])";
   }
   return {};
 }
@@ -102,6 +105,10 @@ std::string operation_text(const Route& route) {
   JsonObject text;
   text.set("operationId", id_of(route)).set("summary", route.summary).set_json("parameters", parameters_of(route).text());
   if (!route.takes.empty()) text.set("requestBody", JsonObject().set("required", true).set("content", content("application/json", shape_of(route.takes).schema())));
+  if (route.takes_bytes) {
+    const JsonObject bytes = content("application/octet-stream", R"({"type": "string", "format": "binary"})");
+    text.set("requestBody", JsonObject().set("required", true).set("content", bytes));
+  }
   JsonObject answers;
   answers.set(std::to_string(route.status), answer_of(route));
   answers.set("default", JsonObject().set("description", "It was refused, or failed.").set("content", content("application/json", R"({"$ref": "#/components/schemas/Error"})")));
@@ -132,6 +139,7 @@ std::string openapi(std::string_view version) {
                            .set("scheme", "bearer")
                            .set("description", "Of somebody who has signed in at `/auth/login`. `server` stands for administrators who belong to no tenant."));
   schemes.set("administrator", JsonObject().set("type", "apiKey").set("in", "header").set("name", "x-admin-key"));
+  schemes.set("ticket", JsonObject().set("type", "apiKey").set("in", "header").set("name", ticket_header));
   return JsonObject()
       .set("openapi", "3.1.0")
       .set("info", JsonObject().set("title", "Varpulis").set("version", version).set("description", "Programs as a service. Later versions only add to what is here: clients ignore members that they do not know."))
@@ -150,6 +158,7 @@ std::string routes_page() {
     page += fmt::format("\n## {} {}\n\n{}\n\n| | |\n|---|---|\n| needs | {} |\n", route.method, route.path, route.summary, needed(route));
     if (!route.query.empty()) page += fmt::format("| query | `{}` |\n", route.query);
     if (!route.takes.empty()) page += fmt::format("| takes | `{}` |\n", route.takes);
+    if (route.takes_bytes) page += "| takes | application/octet-stream |\n";
     const std::string given = route.gives.empty() ? std::string(route.gives_type) : fmt::format("`{}`", route.gives);
     page += fmt::format("| gives | {} {} |\n", route.status, route.status == 101 ? "a WebSocket" : given);
   }

@@ -112,10 +112,14 @@ void Programs::start(hosting::Assignment program, Start how, hosting::Worker::Do
 }
 
 void Programs::start_again(const std::string& id) {
-  const Turn turn = turns_.try_take(id);
+  if (const Turn turn = turns_.try_take(id)) start_stored(id, turn);
+}
+
+void Programs::start_stored(const std::string& id, const Turn& /*turn*/) {
   const ProgramPtr program = directory_.program(id);
+  const std::shared_ptr<const tenancy::Tenant> owner = program ? directory_.tenant(program->tenant) : nullptr;
   std::optional<hosting::Status> status = worker_.status(id);
-  if (!turn || !program || program->is_stopped || (status && status->is_active())) return;
+  if (!owner || !owner->is_open(clock_.date()) || program->is_stopped || (status && status->is_active())) return;
   const auto started = [to = log_, program](const Result<hosting::Recovery>& recovery) {
     if (recovery) log_recovery(to, *program, *recovery);
   };
@@ -130,8 +134,7 @@ void Programs::start_again(const std::string& id) {
 void Programs::take_up(const std::string& tenant) {
   const MutexLock lives(lives_);
   for (const ProgramPtr& program : directory_.programs(tenant)) {
-    const std::shared_ptr<const tenancy::Tenant> owner = directory_.tenant(program->tenant);
-    if (owner && owner->is_open(clock_.date()) && !worker_.status(program->id)) start_again(program->id);
+    if (!worker_.status(program->id)) start_again(program->id);
   }
 }
 
@@ -162,6 +165,9 @@ void Programs::end_closed() {
       log(log_, *program, "was stopped: its tenant is suspended, or its trial is over");
       continue;
     }
+    // The state of one that has just moved stays.
+    const auto has_it = [&here](const auto& move) { return move->program.id == here.id && move->has_state(); };
+    if (std::ranges::any_of(directory_.moves({}), has_it) || directory_.program(here.id)) continue;
     // It was started while it was removed, or its tenant was. Or its removal waits for a long step, which this need not.
     worker_.remove(here.id, here.number, [this](const Result<void>& removed) {
       if (!removed) tell(removed.error().message());
@@ -317,6 +323,9 @@ Result<void> Programs::remove_tenant(const std::string& id) {
   std::vector<ProgramPtr> programs;
   for (const std::string& each : family) {
     for (ProgramPtr& program : directory_.programs(each)) programs.push_back(std::move(program));
+    for (const std::shared_ptr<const tenancy::Move>& move : directory_.moves(each)) {
+      if (move->has_state()) programs.emplace_back(move, &move->program);
+    }
   }
   VARPULIS_CHECK(directory_.apply_and_wait(tenancy::RemoveTenant{.id = id}));
   Result<void> result;

@@ -77,6 +77,19 @@ class Programs {
   /// Answers calls of resume() whose pipeline is slow to start: it has a backlog, or waits for a sink. Now and then.
   void answer_slow_resumes();
 
+  // For moves and restores.
+  /// Null: a change of the pipeline is under way.
+  [[nodiscard]] Turns::Turn try_turn(const std::string& id) { return turns_.try_take(id); }
+  /// Starts it as it is stored, unless it runs or is paused, or its tenant is closed.
+  void start_stored(const std::string& id, const Turns::Turn& turn);
+  [[nodiscard]] Result<void> check_quota(const std::string& tenant, const plan::Plan& plan) const;
+  [[nodiscard]] static hosting::Assignment assignment_of(const tenancy::Program& program);
+  /// A line in the log, behind the name of the pipeline.
+  void note(const tenancy::Program& program, std::string_view what,
+            telemetry::LogLevel level = telemetry::LogLevel::info) const {
+    log(log_, program, what, level);
+  }
+
   /// `status`: what the worker says of it.
   [[nodiscard]] static bool is_paused(const tenancy::Program& program, const std::optional<hosting::Status>& status);
   /// Why the stored version of a pipeline does not run; empty: it does, or nothing is wrong with it.
@@ -92,16 +105,14 @@ class Programs {
   using Turn = Turns::Turn;
   using Plan = std::shared_ptr<const plan::Plan>;
 
-  [[nodiscard]] static hosting::Assignment assignment_of(const tenancy::Program& program);
   [[nodiscard]] static Error gone(const std::string& id);
   static void log(telemetry::Log* to, const tenancy::Program& program, std::string_view what,
                   telemetry::LogLevel level = telemetry::LogLevel::info);
   static void log_recovery(telemetry::Log* to, const tenancy::Program& program, const hosting::Recovery& recovery);
 
-  [[nodiscard]] Result<void> check_quota(const std::string& tenant, const plan::Plan& plan) const;
   /// `done` is called once: when the pipeline takes events, or cannot.
   void start(hosting::Assignment program, hosting::Worker::Start how, hosting::Worker::Done<hosting::Recovery> done);
-  /// Starts it as it is stored, unless it runs, is paused, or is being changed.
+  /// As start_stored(), unless it is being changed.
   void start_again(const std::string& id) VARPULIS_REQUIRES(lives_);
   /// Writes a new pipeline, starts it, and removes it again if that fails.
   void add(tenancy::Program program, const Plan& plan, bool waits_for_start, Answer done);

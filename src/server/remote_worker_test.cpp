@@ -98,8 +98,8 @@ class FarWorker final : public hosting::Worker {
   void remove(const std::string& /*id*/, std::uint32_t /*number*/, Done<void> done) override {
     become("removed", std::nullopt, [done] { done({}); });
   }
-  void take(std::string_view /*id*/, const std::vector<std::string_view>& events, Done<hosting::Taken> done,
-            const hosting::Lend& /*lend*/) override {
+  void take(std::string_view /*id*/, const std::vector<std::string_view>& events, const live::RequestKeys& /*keys*/,
+            Done<hosting::Taken> done, const hosting::Lend& /*lend*/) override {
     line_.add([this, count = events.size(), done] {
       const std::string result = fmt::format(
           R"({{"event_type": "Count", "timestamp": "2026-03-02T09:00:00Z", "data": {{"n": {}}}}})", events_ += count);
@@ -132,6 +132,14 @@ class FarWorker final : public hosting::Worker {
   }
   void replay_letters(const std::string& /*id*/, hosting::Replay /*replay*/, Done<letters::Replayed> done) override {
     later(done, letters::Replayed{.accepted = 7});
+  }
+  Result<std::unique_ptr<hosting::StateExport>> export_state(const hosting::Assignment& /*program*/,
+                                                             hosting::StateExport::Purpose /*purpose*/) override {
+    return Error(ErrorCode::unsupported, "it keeps its state");
+  }
+  Result<std::unique_ptr<hosting::StateImport>> import_state(hosting::Assignment /*program*/,
+                                                             hosting::StateImport::Purpose /*purpose*/) override {
+    return Error(ErrorCode::unsupported, "it keeps its state");
   }
   std::uint64_t drain() override { return line_.drain(); }
 

@@ -15,6 +15,7 @@ struct Route {
     tenant,         // a key with `right`
     administrator,  // the server's own key
     either,         // one of the two
+    ticket,         // another server, with the ticket of a move to this one
   };
   /// `quick` handlers must not wait for anything: they are called on the network thread, unless there is a large body to be read.
   /// `pipelined` ones are quick, and also called while earlier requests of the connection wait for their answers.
@@ -31,6 +32,7 @@ struct Route {
   std::string_view summary;
   std::string_view query = {};  // as a Shape; `{limit?: int}`
   std::string_view takes = {};  // the body, likewise; empty: there is none. Slow handlers are called with bodies that look like that
+  bool takes_bytes = false;     // a body that is no JSON
   int status = 200;             // when all went well
   std::string_view gives = {};  // then, likewise; empty: another kind of text
   std::string_view gives_type = "application/json";

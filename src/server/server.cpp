@@ -229,6 +229,7 @@ void Server::handle(std::uint64_t number, net::HttpRequest&& request) {
   }
   call->query = query_of(request.query);
   call->query_text = request.query;
+  call->idempotency_key = request.headers["Idempotency-Key"];
   call->cookies = request.headers["Cookie"];
   call->body = std::move(request.body);
   for (const std::string_view word : words_of(request.headers["Sec-WebSocket-Protocol"])) {

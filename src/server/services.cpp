@@ -43,14 +43,31 @@ void Services::change(const CallPtr& call, tenancy::Command command, std::functi
 
 void Services::drain() {
   // Each of them gives work to the others.
-  const auto all_work = [this] { return work.drain() + probing.drain() + directory.drain() + worker.drain(); };
+  const auto all_work = [this] {
+    return work.drain() + probing.drain() + arrivals.work.drain() + departures.drain() + restores.drain() +
+           directory.drain() + worker.drain();
+  };
   for (std::uint64_t before = 0, now = all_work(); now != before; now = all_work()) before = now;
+}
+
+void Services::end_transfers() {
+  peers.ends_soon = true;
+  departures.drain();
+  restores.drain();
+  arrivals.close();
+  backups.close();
+  detours.look_after();
 }
 
 std::vector<std::string> Services::look_after() {
   constexpr std::int64_t look_interval = ns_per_s, save_interval = 10 * ns_per_s, telling_interval = 10 * ns_per_s;
   std::vector<std::string> news;
   programs.answer_slow_resumes();
+  detours.look_after();
+  departures.look_after();
+  arrivals.look_after();
+  backups.look_after();
+  restores.look_after();
   const std::int64_t now = clock.now();
   if (now - looked_at_ < look_interval) return news;
   looked_at_ = now;

@@ -5,11 +5,14 @@
 #include "hosting/work_queue.h"
 #include "hosting/worker.h"
 #include "server/audit.h"
+#include "server/backups/backups.h"
+#include "server/backups/restores.h"
 #include "server/component_health.h"
 #include "server/connection_shares.h"
 #include "server/global_programs.h"
 #include "server/known_numbers.h"
 #include "server/measurements.h"
+#include "server/moves/arrivals.h"
 #include "server/programs.h"
 #include "server/quota.h"
 #include "server/request_reports.h"
@@ -35,6 +38,21 @@ class Services {
         programs(given_directory, given_worker, compiler, tenant_files, given_clock, work, given_chance),
         global_programs(given_directory, given_worker, given_clock, programs, given_chance),
         reports(given_clock, random_word(given_chance)),
+        move_parts{.directory = directory,
+                   .worker = worker,
+                   .compiler = compiler,
+                   .programs = programs,
+                   .detours = detours,
+                   .network = peers,
+                   .clock = clock,
+                   .chance = chance,
+                   .release = version,
+                   .own_tenant = own_tenant},
+        backup_parts{.moves = move_parts,
+                     .files = tenant_files,
+                     .global_programs = global_programs,
+                     .state = state,
+                     .executable = executable},
         started_at(clock.now()) {}
 
   /// Deploys the file of that name in `files`, in place of what ran by its name. `done` gets the number of its streams.
@@ -47,6 +65,9 @@ class Services {
   /// Waits until nothing is being done for a request any more, but by programs.
   void drain();
 
+  /// The server is about to end: moves are called off or left to the next start, and so are backups and restores.
+  void end_transfers();
+
   /// Does what is due by the clock. Now and then, on one thread. Gives sentences for the operator.
   [[nodiscard]] std::vector<std::string> look_after();
 
@@ -55,6 +76,10 @@ class Services {
   Clock& clock;
   Quotas& quotas;
   const tenancy::Chance chance;
+  std::string version;
+  std::string state;       // the folder of what the server keeps, as an absolute path; empty: there is none
+  std::string own_tenant;  // the one that every start makes sure of
+  std::string executable;  // the path by which this program starts itself
   hosting::WorkQueue work{2};
   hosting::WorkQueue probing{1};  // so that health probes do not wait behind other work
   Audit audit{work, clock};
@@ -63,21 +88,26 @@ class Services {
   KnownNumbers numbers{worker, clock};
   ComponentHealth health;
   RequestReports reports;
+  PeerNetwork peers{clock};
+  Detours detours{worker, peers, random_word(chance) + random_word(chance)};
+  const MoveParts move_parts;
+  const BackupParts backup_parts;
+  Departures departures{move_parts};
+  Arrivals arrivals{move_parts, departures};
+  Backups backups{backup_parts};
+  Restores restores{backup_parts};
   TenantRates tenant_rates;
   ConnectionCounts connections;
   std::atomic<std::size_t> sockets = 0;  // clients with a WebSocket
   std::function<std::vector<telemetry::ExportNumbers>()> exports = nullptr;  // what a collector of OpenTelemetry got; null: there is none
   std::int64_t started_at;
-  std::string version;
   std::string files;                    // the folder from which clients may have programs loaded; empty: none
   bool files_are_shared = false;        // by all tenants; else the server's own one has them
-  std::string state;                    // the folder of what the server keeps, as an absolute path; empty: there is none
   SignIn* sign_in = nullptr;            // set before the first request, like the next ones
   SignInProviders* providers = nullptr;
   Playground* playground = nullptr;     // null: there is none
   std::string public_url;               // how browsers reach the server, where that is known
   std::string anonymous_tenant;         // of callers without a key; empty: they are refused
-  std::string own_tenant;               // the one that every start makes sure of
   std::string own_key;                  // its key that the server was started with; empty: there is none
   bool is_for_this_machine = false;     // serves local clients only, without a key
   std::atomic<bool> has_started = false;  // recovery has ended

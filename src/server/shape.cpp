@@ -156,8 +156,17 @@ const std::vector<NamedShape>& named_shapes() {
        "What is wrong with a program, and where."},
       {"PlaygroundExample", "{id: text, name: text, description: text, category: text, vpl?: text, events?: text}",
        "A program to begin with."},
-      {"Event", "{event_type: text, fields?: any, timestamp?: any}",
-       "An event; its fields stand in `fields`, or beside its type."},
+      {"Event", "{event_type: text, fields?: any, timestamp?: any, id?: any}",
+       "An event; its fields stand in `fields`, or beside its type. With `fields` and an `id` it counts once, however "
+       "often it is sent."},
+      {"Move",
+       R"({id: text, pipeline_id: text, name: text, tenant_id: text, state: "leaving" | "called_off" | "moved" | "confirmed" | "released" | "arriving" | "arrived", under_way: bool, generation: int, created_at: time, to?: text, bytes?: int, pause_ms?: int, error?: text, notes: [text]})",
+       "A pipeline on its way to another server, or from one. From `moved` on it is the other one's, from `confirmed` "
+       "on "
+       "that runs it, and with `released` this one has dropped its copy. `pause_ms`: how long events waited."},
+      {"Restore",
+       R"({id: text, state: "receiving" | "planned" | "restoring" | "restored" | "failed", created_at?: time, release?: text, tenants: [{id: text, name: text}], pipelines: [{id: text, name: text, tenant_id: text, replaces: bool, status?: text}], notes: [text], error?: text})",
+       "What a restore does; `created_at` and `release` are those of the backup."},
       {"OutputEvent", "{event_type: text, timestamp: time, fields: any}",
        "A result. Its fields stand in `fields`, and once more beside its type."},
       {"Checkpoint", "{version?: int, state: text}", "What a pipeline knows, for another one or for later."},

@@ -2,6 +2,7 @@
 
 #include <filesystem>
 
+#include "catalog/permissions.h"
 #include "tenancy/confined.h"
 
 namespace varpulis::server {
@@ -20,11 +21,15 @@ std::string TenantFiles::folder_of(std::string_view tenant) const {
   return fmt::format("{}/tenants/{}", folder_, tenant);
 }
 
+std::string TenantFiles::files_of(std::string_view tenant) const {
+  return folder_of(tenant) + std::string(catalog::tenant_files_name);
+}
+
 Result<std::string> TenantFiles::place_of(std::string_view tenant, std::string_view path) const {
   if (folder_.empty())
     return Error(ErrorCode::permission_denied,
                  "this server keeps no files: who runs it can give it a folder by --state-dir");
-  const std::string folder = folder_of(tenant) + "/files";
+  const std::string folder = files_of(tenant);
   VARPULIS_CHECK(make_folder(folder));
   VARPULIS_TRY(std::string place, tenancy::confined_path(folder, path));
   VARPULIS_CHECK(make_folder(std::filesystem::path(place).parent_path()));

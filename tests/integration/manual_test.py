@@ -23,6 +23,8 @@ NOT_RUN = {
     "varpulis server": "goes on until it is stopped",
     "varpulis logs": "goes on until it is stopped",
     "mcp --http": "goes on until it is stopped",
+    "--tenant acme": "needs a tenant",
+    "backup s3:": "needs a bucket",
     "state repair": "needs a journal that is damaged",
 }
 
@@ -97,6 +99,7 @@ class Commands(Program):
 
     def test_examples_run(self) -> None:
         server = Api(self, "--state-dir", "server")
+        second = Api(self, "--state-dir", "second")
         environment = os.environ | {"HOME": self.folder.name, "PATH": f"{pathlib.Path(self.program).parent}:{os.environ['PATH']}",
                                     "VARPULIS_SERVER": server.url}
         self.prepare()
@@ -112,7 +115,11 @@ class Commands(Program):
                     server.deploy(RULES)
                 if "generate-master-key -o" in command:
                     os.unlink(self.path("master.key"))
-                done = subprocess.run(["bash", "-o", "pipefail", "-c", command], cwd=self.folder.name, env=environment, stdin=subprocess.DEVNULL,
+                if "rollback" in command:
+                    server.call("POST", "/api/v1/pipelines/rules/reload", {"source": f"{RULES}# {ran}\n"})
+                second.call("DELETE", "/api/v1/pipelines/rules")
+                line = command.replace("https://second:9000", second.url) + (f" --server {second.url}" if "varpulis restore" in command else "")
+                done = subprocess.run(["bash", "-o", "pipefail", "-c", line], cwd=self.folder.name, env=environment, stdin=subprocess.DEVNULL,
                                       capture_output=True, encoding="utf-8", timeout=60, check=False)
                 self.assertEqual(done.returncode, 0, done.stdout[-500:] + done.stderr[-900:])
         self.assertGreater(ran, 40)

@@ -45,25 +45,26 @@ class Runbook(Crowded):
         return done.stdout
 
     def test_backup_and_a_way_back(self) -> None:
-        of_stopped, of_running, of_program, check = self.blocks("backup", 4)
-        earlier_version, earlier_state, everything = self.blocks("way-back", 3)
+        of_running, check, of_stopped = self.blocks("backup", 3)
+        earlier_version, lost_server, one_tenant, earlier_release = self.blocks("way-back", 4)
         self.shell(of_running)
-        self.assertIn("Sum", self.shell(check))
-        self.shell(of_program)
+        self.assertIn("Would restore", self.shell(check))
 
-        self.assertEqual(self.tenant.call("POST", "/reload", {"source": "stream Other = T .where(v > 99) .emit()"}).status, 200)
+        self.assertEqual(self.tenant.call("POST", "/reload", {"source": SUM.replace("sum: sum)", "sum: -sum)")}).status, 200)
         self.shell(earlier_version)
-        self.shell(earlier_state)
         self.assertEqual(self.sums(10, 20, 5), [31])
+        self.shell(one_tenant)
+        self.assertEqual(self.sums(100, 200), [301])
 
         self.api.stop()
-        self.shell(everything)
+        self.shell('rm -r "$STATE"')
         self.api.start()
+        self.shell(lost_server)
         self.assertEqual(self.sums(2, 4, 7), [7])
 
         self.api.stop()
         self.shell(of_stopped)
-        self.shell('rm -r "$STATE.before"\n' + everything)
+        self.shell(earlier_release)
         self.api.start()
         self.assertEqual(self.sums(1, 1), [9])
 

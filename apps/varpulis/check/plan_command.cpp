@@ -2,6 +2,7 @@
 #include "apps/varpulis/input/program_file.h"
 #include "apps/varpulis/state/stored_states.h"
 #include "apps/varpulis/text/program_changes.h"
+#include "plan/changes_json.h"
 
 namespace varpulis::app {
 namespace {
@@ -38,7 +39,8 @@ int run(const Invocation& invocation, Session& session) {
   const Result<std::vector<state::BlobName>> stored = has_state ? parts_of_state(invocation.text("state")) : plan::state_parts(*plans.front());
   if (!stored) return fail(session, stored.error());
   const std::vector<plan::StreamChange> changes = plan::match_state(*stored, *plans.back()).changes;
-  session.out.write(invocation.text("format") == "json" ? changes_json(changes) + "\n" : changes_text(changes, true));
+  session.out.write(invocation.text("format") == "json" ? plan::changes_json(changes) + "\n"
+                                                        : changes_text(changes, true));
   return exit_fine;
 }
 

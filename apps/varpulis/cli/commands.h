@@ -41,6 +41,12 @@ namespace varpulis::app {
 [[nodiscard]] Command test_command();
 [[nodiscard]] Command pause_command();
 [[nodiscard]] Command resume_command();
+[[nodiscard]] Command versions_command();
+[[nodiscard]] Command rollback_command();
+[[nodiscard]] Command move_command();
+[[nodiscard]] Command moves_command();
+[[nodiscard]] Command backup_command();
+[[nodiscard]] Command restore_command();
 [[nodiscard]] Command undeploy_command();
 [[nodiscard]] Command version_command();
 

@@ -1,4 +1,5 @@
 #include "apps/varpulis/cli/commands.h"
+#include "apps/varpulis/remote/answer_members.h"
 #include "apps/varpulis/remote/remote_options.h"
 #include "apps/varpulis/remote/remote_programs.h"
 #include "apps/varpulis/text/text_table.h"
@@ -26,13 +27,10 @@ std::string table(const std::vector<RemoteProgram>& programs) {
 }
 
 std::string json_lines(const std::vector<RemoteProgram>& programs) {
-  std::string out;
-  data::JsonLosses losses;
-  for (const RemoteProgram& each : programs) {
-    data::append_json(out, data::Value::map(each.all), losses);
-    out += '\n';
-  }
-  return out;
+  std::vector<data::Map> described;
+  described.reserve(programs.size());
+  for (const RemoteProgram& each : programs) described.push_back(each.all);
+  return json_lines_of(described);
 }
 
 Result<std::vector<RemoteProgram>> programs_of(const Invocation& invocation, Session& session) {

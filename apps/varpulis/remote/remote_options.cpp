@@ -75,8 +75,8 @@ Result<Remote> open_remote(const Invocation& invocation, Session& session) {
   if (place.url.empty()) place.url = file.url;
   if (session.secrets != nullptr) session.secrets->add(place.key);
   if (place.url.empty()) return open_local(file.program, !place.key.empty(), session);
-  VARPULIS_TRY(std::unique_ptr<RemoteServer> server, RemoteServer::open(std::move(place), session.interrupted));
-  return Remote{.server = std::move(server), .program = file.program};
+  VARPULIS_TRY(std::unique_ptr<RemoteServer> server, RemoteServer::open(place, session.interrupted));
+  return Remote{.server = std::move(server), .program = file.program, .key = place.key};
 }
 
 }  // namespace varpulis::app

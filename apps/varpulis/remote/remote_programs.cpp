@@ -1,5 +1,6 @@
 #include "apps/varpulis/remote/remote_programs.h"
 
+#include "apps/varpulis/remote/answer_members.h"
 #include "data/text.h"
 
 namespace varpulis::app {
@@ -8,14 +9,12 @@ namespace {
 constexpr std::string_view programs_path = "/api/v1/pipelines";
 constexpr std::size_t page_size = 100;  // each comes with its text
 
-std::string text_of(const data::Map& map, std::string_view name) {
-  const data::Value* const value = map.find(name);
-  return value != nullptr && value->kind() == data::Kind::text ? std::string(value->as_text()) : std::string();
-}
-
 RemoteProgram program_of(const data::Map& map) {
-  const data::Value* const uptime = map.find("uptime_secs");
-  return {.id = text_of(map, "id"), .name = text_of(map, "name"), .status = text_of(map, "status"), .uptime = uptime != nullptr && uptime->kind() == data::Kind::integer ? uptime->as_integer() : 0, .all = map};
+  return {.id = text_member(map, "id"),
+          .name = text_member(map, "name"),
+          .status = text_member(map, "status"),
+          .uptime = number_member(map, "uptime_secs"),
+          .all = map};
 }
 
 /// All that was found, if the server found something.

@@ -5,6 +5,7 @@
 #include <future>
 
 #include "apps/varpulis/cli/version.h"
+#include "apps/varpulis/remote/answer_members.h"
 #include "base/display_width.h"
 #include "base/mutex.h"
 #include "connect/json_answer.h"
@@ -58,11 +59,12 @@ struct RemoteServer::Work final : net::HttpClient::Events {
     });
     gone.get_future().wait();
   }
-  void send(std::string_view method, std::string_view path, std::string_view body, bool goes_on) {
+  void send(std::string_view method, std::string_view path, std::string_view body, bool goes_on,
+            std::string_view media_type = "application/json") {
     std::string request = fmt::format("{} {}{} HTTP/1.1\r\nHost: {}\r\nUser-Agent: {}/{}\r\n", method, url.target, path, url.host, program_name, version());
     request += fmt::format("Accept: {}\r\n", goes_on ? "text/event-stream, application/json" : "application/json");
     if (!place.key.empty()) request += fmt::format("x-api-key: {}\r\n", place.key);
-    if (!body.empty()) request += "Content-Type: application/json\r\n";
+    if (!body.empty()) request += fmt::format("Content-Type: {}\r\n", media_type);
     if (!body.empty() || method != "GET") request += fmt::format("Content-Length: {}\r\n", body.size());
     request += "\r\n";
     request += body;
@@ -168,8 +170,7 @@ Error RemoteServer::Answer::refusal() const {
   return {code, fmt::format("API error ({}): {}", status, one_line(body.find("error")->as_text()))};
 }
 
-Result<RemoteServer::Answer> RemoteServer::call(std::string_view method, std::string_view path, std::string_view body) {
-  work_->send(method, path, body, false);
+Result<void> RemoteServer::wait_for_reply() {
   MutexLock lock(work_->mutex);
   while (!work_->reply) {
     if (work_->wait(lock, answer_limit)) continue;
@@ -177,7 +178,38 @@ Result<RemoteServer::Answer> RemoteServer::call(std::string_view method, std::st
     work_->hang_up();
     return ended();
   }
+  return {};
+}
+
+Result<RemoteServer::Answer> RemoteServer::call(std::string_view method, std::string_view path, std::string_view body) {
+  work_->send(method, path, body, false);
+  VARPULIS_CHECK(wait_for_reply());
+  const MutexLock lock(work_->mutex);
   return work_->understood();
+}
+
+Result<std::string> RemoteServer::exchange_bytes(std::string_view method, std::string_view path,
+                                                 std::string_view bytes) {
+  do {
+    work_->send(method, path, bytes, false, "application/octet-stream");
+    VARPULIS_CHECK(wait_for_reply());
+    const MutexLock lock(work_->mutex);
+    if (work_->reply->status == fine) {
+      work_->backoff.succeeded();
+      return std::move(work_->reply->body);
+    }
+    VARPULIS_TRY(const Answer answer, work_->understood());
+    if (!answer.is_refusal()) return stranger();
+    if (text_member(answer.body, "code") != "rate_limited") return answer.refusal();
+  } while (wait_for_retry());
+  return ended();
+}
+
+Result<std::string> RemoteServer::fetch(std::string_view path) { return exchange_bytes("GET", path, {}); }
+
+Result<void> RemoteServer::upload(std::string_view path, std::string_view bytes) {
+  VARPULIS_CHECK(exchange_bytes("POST", path, bytes));
+  return {};
 }
 
 Result<data::Map> RemoteServer::ask(std::string_view method, std::string_view path, std::string_view body) {

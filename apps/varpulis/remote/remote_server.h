@@ -40,6 +40,9 @@ class RemoteServer {
   [[nodiscard]] Result<Answer> call(std::string_view method, std::string_view path, std::string_view body = {});
   /// The same, and a refusal is an error too.
   [[nodiscard]] Result<data::Map> ask(std::string_view method, std::string_view path, std::string_view body = {});
+  /// GET of what is no JSON, and POST of it. They wait while the server says that it is asked too often.
+  [[nodiscard]] Result<std::string> fetch(std::string_view path);
+  [[nodiscard]] Result<void> upload(std::string_view path, std::string_view bytes);
 
   /// An answer that goes on: `take` gets what comes, and an empty text after each `pause` without anything; it returns false to end it. The result is an
   /// answer of status 200 when the stream has ended, or a refusal.
@@ -56,6 +59,10 @@ class RemoteServer {
  private:
   struct Work;
   explicit RemoteServer(std::unique_ptr<Work> work);
+  [[nodiscard]] Result<void> wait_for_reply();
+  [[nodiscard]] Result<std::string> exchange_bytes(std::string_view method, std::string_view path,
+                                                   std::string_view bytes);
+
   std::unique_ptr<Work> work_;
 };
 

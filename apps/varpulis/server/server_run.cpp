@@ -144,6 +144,7 @@ Result<void> ServerRun::open() {
   const std::string folder = invocation_.has("state-dir") ? invocation_.text("state-dir") : std::string();
   tenant_files_.emplace(folder);
   compiler_.emplace(session_.catalog, *tenant_files_, permissions);
+  const std::shared_ptr<const net::Egress> egress = permissions->egress;
   const hosting::MemoryLimits memory = memory_limits_of(invocation_);
   if (constexpr std::uint64_t plenty = std::uint64_t{4} << 30U; memory.server >= plenty) keep_large_freed_blocks();
   VARPULIS_TRY(
@@ -171,15 +172,19 @@ Result<void> ServerRun::open() {
                                                  *quotas_, &fill_by_chance);
   if (!folder.empty()) VARPULIS_CHECK(services_->audit.keep_in(folder + "/audit"));
   services_->version = version();
+  services_->executable = "/proc/self/exe";
+  services_->peers.egress = egress;
   telemetry_->watch(*services_);
   if (invocation_.has("playground")) {
-    playground_ = std::make_unique<server::Playground>("/proc/self/exe", std::string(trial_argument), program_clock_);
+    playground_ =
+        std::make_unique<server::Playground>(services_->executable, std::string(trial_argument), program_clock_);
     services_->playground = playground_.get();
   }
   services_->files = invocation_.has("workdir") ? invocation_.text("workdir") : ".";
   services_->files_are_shared = invocation_.has("workdir");
   if (!folder.empty()) services_->state = std::filesystem::canonical(folder);
   VARPULIS_CHECK(find_default_tenant());
+  if (!folder.empty()) services_->restores.clean_up();
   VARPULIS_CHECK(let_people_sign_in());
   services_->is_for_this_machine = is_local && !services_->anonymous_tenant.empty();
   server::Server::Options options{.http = {}, .administrator_key = administrator_key_, .settings = std::move(settings), .is_for_this_machine = services_->is_for_this_machine};
@@ -302,6 +307,7 @@ int ServerRun::close() {
        telemetry::LogLevel::info);
   const std::int64_t limit = invocation_.duration_ns("drain-timeout"), end = program_clock_.now() + limit;
   worker_->prepare_close();
+  services_->end_transfers();
   const bool are_answered = server_->finish(std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::nanoseconds(limit / answering_share)));
   const hosting::LocalWorker::Closed closed = worker_->close(std::max<std::int64_t>(end - program_clock_.now(), 0));
   for (const std::string& error : closed.errors) tell(error);

@@ -1,7 +1,6 @@
 #include "apps/varpulis/text/program_changes.h"
 
 #include "apps/varpulis/text/text_table.h"
-#include "data/text.h"
 
 namespace varpulis::app {
 namespace {
@@ -19,17 +18,6 @@ std::string_view in_words(Fate fate) {
   return "";
 }
 
-std::string_view for_machines(Fate fate) {
-  switch (fate) {
-    case Fate::unchanged: return "unchanged";
-    case Fate::goes_on: return "goes_on";
-    case Fate::begins_anew: return "begins_anew";
-    case Fate::is_new: return "new";
-    case Fate::is_gone: return "gone";
-  }
-  return "";
-}
-
 }  // namespace
 
 std::string changes_text(std::span<const plan::StreamChange> changes, bool tells_all) {
@@ -42,21 +30,6 @@ std::string changes_text(std::span<const plan::StreamChange> changes, bool tells
   }
   if (streams.cells.empty()) return {};
   return text_table({std::move(streams), std::move(states)});
-}
-
-std::string changes_json(std::span<const plan::StreamChange> changes) {
-  std::string out = "[";
-  for (const plan::StreamChange& change : changes) {
-    out += out.size() == 1 ? "{\"stream\": " : ", {\"stream\": ";
-    data::append_json_text(out, change.stream);
-    out += fmt::format(", \"state\": \"{}\", \"reasons\": [", for_machines(change.fate));
-    for (std::size_t i = 0; i < change.reasons.size(); ++i) {
-      if (i > 0) out += ", ";
-      data::append_json_text(out, change.reasons[i]);
-    }
-    out += "]}";
-  }
-  return out + "]";
 }
 
 }  // namespace varpulis::app

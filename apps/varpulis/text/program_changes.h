@@ -9,7 +9,5 @@ namespace varpulis::app {
 
 /// What becomes of each stream, a line each: `Totals   begins anew: ...`; without those that go on as they are, unless `tells_all`.
 [[nodiscard]] std::string changes_text(std::span<const plan::StreamChange> changes, bool tells_all);
-/// All of them as a JSON array of objects with `stream`, `state` and `reasons`, on one line.
-[[nodiscard]] std::string changes_json(std::span<const plan::StreamChange> changes);
 
 }  // namespace varpulis::app

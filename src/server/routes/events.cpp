@@ -1,4 +1,5 @@
 // Events that clients send, and what comes of them.
+#include "net/credentials.h"
 #include "server/event_json.h"
 #include "server/json_text.h"
 #include "server/output_events.h"
@@ -25,6 +26,43 @@ std::string open_answer(std::string_view before, std::string_view results) {
   return text;
 }
 
+/// As running_program(), and also one that moves or has moved: its events take a detour.
+std::shared_ptr<const tenancy::Program> program_for_events(Services& services, const Call& call) {
+  if (services.detours.is_empty()) return running_program(services, call);
+  const std::string& tenant = call.caller.tenant;
+  const std::string name = net::without_escapes(call.parameters.front());
+  std::shared_ptr<const tenancy::Program> program = services.directory.program(name);
+  if (!program || program->tenant != tenant) {
+    const auto named = services.directory.programs_named(tenant, name);
+    const auto move = named.empty() ? services.directory.departure(tenant, name) : nullptr;
+    if (move) return {move, &move->program};
+    program = named.size() == 1 ? named.front() : nullptr;
+  }
+  return program && services.detours.has(program->id) ? program : running_program(services, call);
+}
+
+/// They point into the call and the list.
+Result<live::RequestKeys> keys_of(const Call& call, EventList& list) {
+  constexpr std::size_t key_bytes_max = 255;
+  std::string_view key = call.idempotency_key;
+  if (key.size() >= 2 && key.starts_with('"') && key.ends_with('"')) key = key.substr(1, key.size() - 2);
+  if (key.size() > key_bytes_max)
+    return Error(ErrorCode::invalid_argument, fmt::format("an Idempotency-Key may have {} bytes", key_bytes_max));
+  if (list.ids.size() > live::RequestKeys::remembered) {
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("a pipeline remembers the ids of {} events, and this request has {}: send smaller ones",
+                             live::RequestKeys::remembered, list.ids.size()));
+  }
+  return live::RequestKeys{.request = key, .events = std::move(list.ids)};
+}
+
+/// False: the call was refused.
+bool check_taken(const Call& call, const tenancy::Program& program, const Result<hosting::Taken>& answer) {
+  if (!answer) refuse_for(call, program, answer.error());
+  else if (answer->is_conflict) call.refuse(422, "idempotency_conflict", "another request had this Idempotency-Key");
+  return answer && !answer->is_conflict;
+}
+
 }  // namespace
 
 std::shared_ptr<const tenancy::Program> running_program(Services& services, const Call& call) {
@@ -38,47 +76,54 @@ std::shared_ptr<const tenancy::Program> running_program(Services& services, cons
 }
 
 void take_event(Services& services, const CallPtr& call) {
-  const auto running = running_program(services, *call);
+  const auto running = program_for_events(services, *call);
   if (!running) return;
   std::string body = std::move(call->body);
-  const Result<EventList> list = event_of_body(body);
+  Result<EventList> list = event_of_body(body);
   if (!list) return call->refuse(list.error());
+  const Result<live::RequestKeys> keys = keys_of(*call, *list);
+  if (!keys) return call->refuse(keys.error());
   std::optional<std::string> headers = services.quotas.take(*call, 1);
   if (!headers) return;
   auto finish = [call, running, headers = std::move(*headers)](const Result<hosting::Taken>& answer) {
-    if (!answer) return refuse_for(*call, *running, answer.error());
+    if (!check_taken(*call, *running, answer)) return;
     if (answer->bad_records > 0)
       return call->refuse(400, "invalid_request",
                           "the event could not be read: it is among the dead letters of the pipeline");
-    call->answer(200, open_answer(R"({"accepted": true)", answer->results) + '}', headers);
+    const std::string_view head =
+        answer->repeated > 0 ? R"({"accepted": true, "repeated": true)" : R"({"accepted": true)";
+    call->answer(200, open_answer(head, answer->results) + '}', headers);
   };
-  services.worker.take(running->id, list->events, std::move(finish), call->client->lend());
+  services.detours.take(running->id, list->events, *keys, std::move(finish), call->client->lend());
 }
 
 void take_events(Services& services, const CallPtr& call) {
-  const auto running = running_program(services, *call);
+  const auto running = program_for_events(services, *call);
   if (!running) return;
   std::string body = std::move(call->body);
   const std::int64_t begun = services.clock.now();
   Result<EventList> list = events_of_body(body);
   if (!list) return call->refuse(list.error());
+  const Result<live::RequestKeys> keys = keys_of(*call, *list);
+  if (!keys) return call->refuse(keys.error());
   std::optional<std::string> headers = services.quotas.take(*call, list->events.size());
   if (!headers) return;
   auto finish = [call, running, &clock = services.clock, begun, taken = list->events.size(),
                  errors = std::move(list->errors),
                  headers = std::move(*headers)](const Result<hosting::Taken>& answer) {
-    if (!answer) return refuse_for(*call, *running, answer.error());
+    if (!check_taken(*call, *running, answer)) return;
     JsonList causes;
     for (const std::string& error : errors) causes.add(error);
     std::string text =
         open_answer(fmt::format(R"({{"accepted": {}, "rejected": {}, "errors": {})", taken - answer->bad_records,
                                 errors.size() + answer->bad_records, causes.text()),
                     answer->results);
+    if (answer->repeated > 0) text += fmt::format(R"(, "repeated": {})", answer->repeated);
     text += fmt::format(R"(, "processing_time_us": {}}})", (clock.now() - begun) / 1000);
     call->answer(200, std::move(text), headers);
   };
   if (list->events.empty()) return finish(hosting::Taken());
-  services.worker.take(running->id, list->events, std::move(finish), call->client->lend());
+  services.detours.take(running->id, list->events, *keys, std::move(finish), call->client->lend());
 }
 
 /// Server-Sent Events: what the pipeline gives out from now on; a paused one once it is resumed.

@@ -4,12 +4,12 @@
 
 #include "server/call.h"
 #include "server/json_text.h"
+#include "server/programs.h"
 
 namespace varpulis::server {
 
 class Body;
 class Services;
-struct Mistakes;
 
 // programs.cpp
 void deploy_program(Services& services, const CallPtr& call);
@@ -22,6 +22,12 @@ void reload_program(Services& services, const CallPtr& call);
 [[nodiscard]] std::shared_ptr<const tenancy::Program> program_of(Services& services, const Call& call);
 /// The same, if the tenant may change it.
 [[nodiscard]] std::shared_ptr<const tenancy::Program> own_program_of(Services& services, const Call& call);
+/// The same among the pipelines of that tenant.
+[[nodiscard]] std::shared_ptr<const tenancy::Program> own_program_of(Services& services, const Call& call,
+                                                                     const std::string& tenant);
+[[nodiscard]] std::string program_status(const Services& services, const tenancy::Program& program);
+/// With `status` and `text` if it was.
+void answer_deployed(const CallPtr& call, const Programs::Deployed& deployed, int status, std::string text);
 void refuse_mistakes(const Call& call, const Mistakes& mistakes);
 
 // pause.cpp
@@ -31,6 +37,34 @@ void resume_program(Services& services, const CallPtr& call);
 void refuse_paused(const Call& call, const tenancy::Program& program);
 /// For an error of the worker, which may have paused the pipeline meanwhile.
 void refuse_for(const Call& call, const tenancy::Program& program, const Error& error);
+
+// versions.cpp
+void list_versions(Services& services, const CallPtr& call);
+void roll_program_back(Services& services, const CallPtr& call);
+
+// moves.cpp
+void move_program(Services& services, const CallPtr& call);
+void list_moves(Services& services, const CallPtr& call);
+void show_move(Services& services, const CallPtr& call);
+void take_move_back(Services& services, const CallPtr& call);
+void remove_move(Services& services, const CallPtr& call);
+/// False: the server has no folder for it, and the call was refused.
+[[nodiscard]] bool check_state_is_kept(const Services& services, const Call& call);
+
+// arrivals.cpp
+void take_offer(Services& services, const CallPtr& call);
+void take_arriving_state(Services& services, const CallPtr& call);
+void take_decision(Services& services, const CallPtr& call);
+void take_forwarded(Services& services, const CallPtr& call);
+
+// backups.cpp
+void begin_backup(Services& services, const CallPtr& call);
+void read_backup(Services& services, const CallPtr& call);
+void end_backup(Services& services, const CallPtr& call);
+void begin_restore(Services& services, const CallPtr& call);
+void take_restored_bytes(Services& services, const CallPtr& call);
+void apply_restore(Services& services, const CallPtr& call);
+void show_restore(Services& services, const CallPtr& call);
 
 // global_programs.cpp
 void list_global_programs(Services& services, const CallPtr& call);

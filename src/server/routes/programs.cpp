@@ -8,22 +8,45 @@
 namespace varpulis::server {
 namespace {
 
-std::string status_of(const Services& services, const tenancy::Program& program) {
-  const std::optional<hosting::Status> status = services.worker.status(program.id);
-  if (Programs::is_paused(program, status)) return "paused";
-  if (status && status->is_active()) return "running";
-  const std::string why = Programs::failure_of(program, status);
-  return why.empty() ? "stopped" : fmt::format("error: {}", why);
-}
-
 JsonObject description(const Services& services, const tenancy::Program& program) {
   JsonObject text;
-  text.set("id", program.id).set("name", program.name).set("status", status_of(services, program)).set("source", program.source);
+  text.set("id", program.id)
+      .set("name", program.name)
+      .set("status", program_status(services, program))
+      .set("source", program.source);
   text.set("uptime_secs", (services.clock.date() - program.created_at) / ns_per_s);
   const bool is_copy = tenancy::is_copy(program.id);
   text.set("scope_level", is_copy ? "global" : "own").set("read_only", is_copy);
   if (is_copy) text.set("global_template_id", GlobalPrograms::original_of(program.id));
   return text;
+}
+
+/// As program_of().
+std::shared_ptr<const tenancy::Program> program_in(Services& services, const Call& call, const std::string& tenant) {
+  std::shared_ptr<const tenancy::Program> program = services.directory.program(call.parameters.front());
+  if (program && program->tenant == tenant) return program;
+  // People know their programs by name.
+  const std::string name = net::without_escapes(call.parameters.front());
+  const auto named = services.directory.programs_named(tenant, name);
+  if (named.size() == 1) return named.front();
+  if (named.size() > 1) {
+    call.refuse(409, "ambiguous", fmt::format("{} pipelines are called {}: say which by its id", named.size(), name));
+  } else if (const auto move = services.directory.departure(tenant, name)) {
+    call.refuse(404, "pipeline_moved", fmt::format("{} has moved to {}", move->program.name, move->target));
+  } else {
+    call.refuse(404, "pipeline_not_found", fmt::format("pipeline not found: {}", call.parameters.front()));
+  }
+  return nullptr;
+}
+
+}  // namespace
+
+std::string program_status(const Services& services, const tenancy::Program& program) {
+  const std::optional<hosting::Status> status = services.worker.status(program.id);
+  if (Programs::is_paused(program, status)) return "paused";
+  if (status && status->is_active()) return "running";
+  const std::string why = Programs::failure_of(program, status);
+  return why.empty() ? "stopped" : fmt::format("error: {}", why);
 }
 
 void answer_deployed(const CallPtr& call, const Programs::Deployed& deployed, int status, std::string text) {
@@ -32,8 +55,6 @@ void answer_deployed(const CallPtr& call, const Programs::Deployed& deployed, in
   refuse_mistakes(*call, *deployed.mistakes);
 }
 
-}  // namespace
-
 void refuse_mistakes(const Call& call, const Mistakes& mistakes) {
   JsonObject refusal;
   refusal.set("error", fmt::format("parse error: {}", mistakes.message)).set("code", "parse_error").set_json("diagnostics", mistakes.diagnostics);
@@ -41,7 +62,12 @@ void refuse_mistakes(const Call& call, const Mistakes& mistakes) {
 }
 
 std::shared_ptr<const tenancy::Program> own_program_of(Services& services, const Call& call) {
-  std::shared_ptr<const tenancy::Program> program = program_of(services, call);
+  return own_program_of(services, call, call.caller.tenant);
+}
+
+std::shared_ptr<const tenancy::Program> own_program_of(Services& services, const Call& call,
+                                                       const std::string& tenant) {
+  std::shared_ptr<const tenancy::Program> program = program_in(services, call, tenant);
   if (!program || !tenancy::is_copy(program->id)) return program;
   call.refuse(403, "global_pipeline_protected",
               fmt::format("{} is a pipeline of the administration, which runs it for all tenants: it alone changes it",
@@ -50,18 +76,7 @@ std::shared_ptr<const tenancy::Program> own_program_of(Services& services, const
 }
 
 std::shared_ptr<const tenancy::Program> program_of(Services& services, const Call& call) {
-  std::shared_ptr<const tenancy::Program> program = services.directory.program(call.parameters.front());
-  if (program && program->tenant == call.caller.tenant) return program;
-  // People know their programs by name.
-  const std::string name = net::without_escapes(call.parameters.front());
-  const auto named = services.directory.programs_named(call.caller.tenant, name);
-  if (named.size() == 1) return named.front();
-  if (named.size() > 1)
-    return call.refuse(409, "ambiguous",
-                       fmt::format("{} pipelines are called {}: say which by its id", named.size(), name)),
-           nullptr;
-  call.refuse(404, "pipeline_not_found", fmt::format("pipeline not found: {}", call.parameters.front()));
-  return nullptr;
+  return program_in(services, call, call.caller.tenant);
 }
 
 void deploy_program(Services& services, const CallPtr& call) {

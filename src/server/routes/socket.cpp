@@ -157,7 +157,7 @@ class Conversation final : public std::enable_shared_from_this<Conversation> {
       injection->conversation->note(*injection, answer);
     };
     for (const Running& each : running)
-      services_.worker.take(each.program->id, {event->text}, done, call_->client->lend());
+      services_.detours.take(each.program->id, {event->text}, {}, done, call_->client->lend());
   }
 
   void note(Injection& injection, const Result<hosting::Taken>& answer) {

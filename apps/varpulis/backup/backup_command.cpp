@@ -1,0 +1,137 @@
+// `varpulis backup`: fetches one from a server that runs, once or again and again.
+#include "apps/varpulis/backup/backup_name.h"
+#include "apps/varpulis/backup/backup_store.h"
+#include "apps/varpulis/cli/commands.h"
+#include "apps/varpulis/remote/answer_members.h"
+#include "apps/varpulis/remote/remote_options.h"
+#include "base/digits.h"
+#include "library/run_clock.h"
+#include "server/backups/archive.h"
+
+namespace varpulis::app {
+namespace {
+
+/// The bytes of one backup, checked as they come.
+class BackupDownload {
+ public:
+  BackupDownload(RemoteServer& server, std::string path) : server_(server), path_(std::move(path)) {}
+
+  [[nodiscard]] Result<std::string> next() {
+    std::string bytes;
+    while (bytes.empty() && !archive_.has_ended()) {
+      VARPULIS_TRY(bytes, server_.fetch(fmt::format("{}/content?offset={}", path_, size)));
+    }
+    size += bytes.size();
+    archive_.add(bytes);
+    for (;;) {
+      VARPULIS_TRY(const std::optional<journal::Frame> frame, archive_.next());
+      if (!frame) return bytes;
+      if (frame->kind == static_cast<std::uint8_t>(server::ArchiveKind::program)) ++pipelines;
+    }
+  }
+
+  std::uint64_t size = 0, pipelines = 0;
+
+ private:
+  RemoteServer& server_;
+  const std::string path_;
+  server::ArchiveReader archive_;
+};
+
+/// Only behind a backup that has succeeded, and by its time: a server that is down costs no old one.
+Result<void> remove_old_backups(BackupStore& store, const BackupName& newest, const Invocation& invocation,
+                                Session& session) {
+  VARPULIS_TRY(const std::vector<std::string> names, store.names());
+  for (const std::string& text : names) {
+    const bool is_unfinished = text.ends_with(unfinished_suffix);
+    const std::optional<BackupName> name = BackupName::parse(
+        std::string_view(text).substr(0, text.size() - (is_unfinished ? unfinished_suffix.size() : 0)));
+    if (!name || name->tenant != newest.tenant || (!is_unfinished && !invocation.has("keep"))) continue;
+    if (newest.time.ns - name->time.ns <= (is_unfinished ? ns_per_day : invocation.duration_ns("keep"))) continue;
+    VARPULIS_CHECK(store.remove(text));
+    session.out.write(fmt::format("Removed {}.\n", store.place_of(text)));
+  }
+  return {};
+}
+
+Result<void> back_up(RemoteServer& server, BackupStore& store, const Invocation& invocation, Session& session) {
+  const std::string tenant = invocation.text("tenant");
+  const std::string body = invocation.has("tenant") ? fmt::format(R"({{"tenant": {}}})", json_quoted(tenant)) : "{}";
+  VARPULIS_TRY(const data::Map begun, server.ask("POST", "/api/v1/backups", body));
+  const std::optional<EventTime> time = parse_time(text_member(begun, "created_at"));
+  if (!time) return server.stranger();
+  const BackupName name{.tenant = BackupName::label_of(tenant), .time = {time->ns - time->ns % ns_per_ms}};
+  const std::string path = "/api/v1/backups/" + path_part(text_member(begun, "id"));
+  BackupDownload download(server, path);
+  const Result<void> written = store.write(name.text(), [&download] { return download.next(); });
+  static_cast<void>(server.ask("DELETE", path));  // else it ends after a minute
+  VARPULIS_CHECK(written);
+  session.out.write(fmt::format("Backup {} written: {} {}, {} bytes.\n", store.place_of(name.text()),
+                                download.pipelines, download.pipelines == 1 ? "pipeline" : "pipelines",
+                                grouped(download.size)));
+  return remove_old_backups(store, name, invocation, session);
+}
+
+int run_backup(const Invocation& invocation, Session& session) {
+  if (invocation.has("every") && invocation.duration_ns("every") < ns_per_s) {
+    session.error.write("Error: --every is a second at least\n");
+    return exit_usage;
+  }
+  const Result<Remote> remote = open_remote(invocation, session);
+  if (!remote) return fail(session, remote.error());
+  const Result<std::unique_ptr<BackupStore>> store = open_backup_store(invocation.positionals[0], invocation);
+  if (!store) return fail(session, store.error());
+  RunClock clock(session.interrupted);
+  for (bool is_first = true;; is_first = false) {
+    const std::int64_t begun = clock.now();
+    const Result<void> done = back_up(*remote->server, **store, invocation, session);
+    session.out.flush();
+    if (!invocation.has("every")) return done ? exit_fine : fail(session, done.error());
+    if (session.interrupted) return exit_fine;
+    // A wrong key or folder is to be noticed now, and a server that is away is not.
+    if (!done && is_first && done.error().code() != ErrorCode::unavailable) return fail(session, done.error());
+    const std::int64_t every = invocation.duration_ns("every"), pause = done ? every : std::min(every, ns_per_minute);
+    if (!done) {
+      session.error.write(
+          fmt::format("warning: no backup: {}; next attempt in {} s\n", done.error().message(), pause / ns_per_s));
+      session.error.flush();
+    }
+    if (!clock.wait_until((done ? begun : clock.now()) + pause)) return exit_fine;
+  }
+}
+
+}  // namespace
+
+Command backup_command() {
+  return {.name = "backup",
+          .summary = "Save what a server keeps, while it runs, to a folder or S3",
+          .description =
+              "One file has its tenants with their keys, users and files, and its pipelines with their versions, "
+              "state and dead letters. It has all that was acknowledged before the command began. It takes the "
+              "key with which the server was started. For S3 the variables AWS_ACCESS_KEY_ID, "
+              "AWS_SECRET_ACCESS_KEY and AWS_REGION count.",
+          .examples = {{"once", "varpulis backup backups/"},
+                       {"as a service", "varpulis backup s3://vault/varpulis --every 6h --keep 30d"}},
+          .positionals = {{.name = "PLACE",
+                           .kind = ValueKind::directory,
+                           .summary = "A folder, or s3://BUCKET/PREFIX",
+                           .required = true}},
+          .options = with_remote_options(
+              {{.name = "tenant",
+                .kind = ValueKind::text,
+                .value_name = "TENANT",
+                .summary = "Only this one, by name or id, with its sub-tenants"},
+               {.name = "every",
+                .kind = ValueKind::duration,
+                .value_name = "TIME",
+                .summary = "Go on, and make one so often; one that fails is told, and tried again within a minute"},
+               {.name = "keep",
+                .kind = ValueKind::duration,
+                .value_name = "TIME",
+                .summary = "Then remove those there, of the same tenant or the whole server, that are older than this"},
+               s3_option()}),
+          .failure = "no backup was written",
+          .run = &run_backup};
+}
+
+}  // namespace varpulis::app

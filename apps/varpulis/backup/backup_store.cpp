@@ -1,0 +1,40 @@
+#include "apps/varpulis/backup/backup_store.h"
+
+#include "connect/s3_store.h"
+
+namespace varpulis::app {
+
+Option s3_option() {
+  return {.name = "s3-url",
+          .kind = ValueKind::text,
+          .value_name = "URL",
+          .environment = "AWS_ENDPOINT_URL",
+          .summary = "A store that speaks S3, in place of Amazon's"};
+}
+
+Result<std::unique_ptr<BackupStore>> open_backup_store(const std::string& place, const Invocation& invocation) {
+  constexpr std::string_view scheme = "s3://";
+  constexpr std::int64_t request_ms = 300'000;  // for a part, on a slow line
+  if (!place.starts_with(scheme)) {
+    if (place.empty() || place.find("://") != std::string::npos)
+      return Error(ErrorCode::invalid_argument, fmt::format("`{}` is neither a folder nor s3://BUCKET/PREFIX", place));
+    return folder_store(place);
+  }
+  const std::size_t slash = std::min(place.find('/', scheme.size()), place.size());
+  std::string bucket = place.substr(scheme.size(), slash - scheme.size()),
+              prefix = place.substr(std::min(slash + 1, place.size()));
+  if (!prefix.empty() && !prefix.ends_with('/')) prefix += '/';
+  const catalog::ConnectorSettings settings{.connector = "backups",
+                                            .type = "s3",
+                                            .parameters = {{"bucket", data::Value::text(bucket)},
+                                                           {"url", data::Value::text(invocation.text("s3-url"))},
+                                                           {"timeout", data::Value::integer(request_ms)}}};
+  Result<std::unique_ptr<connect::S3Store>> store = connect::S3Store::open(settings, nullptr);
+  if (!store && store.error().message().starts_with("there are no credentials"))
+    return Error(ErrorCode::invalid_argument,
+                 "there are no credentials for S3: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
+  if (!store) return store.error();
+  return bucket_store(std::move(*store), std::move(bucket), std::move(prefix));
+}
+
+}  // namespace varpulis::app

@@ -1,0 +1,105 @@
+// Backups as objects of S3.
+#include "apps/varpulis/backup/backup_store.h"
+#include "connect/s3_store.h"
+
+namespace varpulis::app {
+namespace {
+
+using connect::S3Store;
+
+constexpr std::size_t bucket_part_bytes = std::size_t{8} << 20U;  // S3 wants 5 MiB at least
+
+class BucketStore final : public BackupStore {
+ public:
+  BucketStore(std::unique_ptr<S3Store> bucket, std::string name, std::string prefix)
+      : bucket_(std::move(bucket)), name_(std::move(name)), prefix_(std::move(prefix)) {}
+
+  Result<void> write(const std::string& name, const Source& source) override {
+    S3Store::Upload upload{.key = prefix_ + name};
+    Result<void> written = write_parts(upload, source);
+    if (S3Store::Failure ignored; !written && !upload.id.empty())
+      static_cast<void>(bucket_->abort_upload(upload, ignored));
+    return written;
+  }
+
+  Result<void> read(const std::string& name, const Sink& sink) override {
+    VARPULIS_TRY(const std::vector<S3Store::Object> objects, list(prefix_ + name));
+    const auto found = std::ranges::find(objects, prefix_ + name, &S3Store::Object::key);
+    if (found == objects.end()) return Error(ErrorCode::not_found, fmt::format("there is no {}", place_of(name)));
+    std::string bytes;
+    for (std::uint64_t at = 0; at < found->size; at += bytes.size()) {
+      VARPULIS_CHECK(
+          ask([&](S3Store::Failure& failure) { return bucket_->read(*found, at, bucket_part_bytes, bytes, failure); }));
+      VARPULIS_CHECK(sink(bytes));
+    }
+    return {};
+  }
+
+  Result<std::vector<std::string>> names() override {
+    VARPULIS_TRY(const std::vector<S3Store::Object> objects, list(prefix_ + "varpulis-"));
+    std::vector<std::string> all;
+    for (const S3Store::Object& object : objects) {
+      if (object.key.find('/', prefix_.size()) == std::string::npos) all.push_back(object.key.substr(prefix_.size()));
+    }
+    return all;
+  }
+
+  Result<void> remove(const std::string& name) override {
+    return ask([&](S3Store::Failure& failure) { return bucket_->remove(prefix_ + name, failure); });
+  }
+  [[nodiscard]] std::string place_of(const std::string& name) const override {
+    return fmt::format("s3://{}/{}{}", name_, prefix_, name);
+  }
+
+ private:
+  /// Stores fail now and then, and mean "once more" by that.
+  template <typename Request>
+  [[nodiscard]] Result<void> ask(const Request& request) {
+    constexpr int attempts = 3;
+    S3Store::Failure failure;
+    for (int attempt = 0; attempt < attempts; ++attempt) {
+      if (request(failure)) return {};
+    }
+    return Error(ErrorCode::unavailable, fmt::format("{}: {}", place_of({}), failure.cause));
+  }
+
+  [[nodiscard]] Result<std::vector<S3Store::Object>> list(const std::string& prefix) {
+    std::vector<S3Store::Object> objects;
+    VARPULIS_CHECK(
+        ask([&](S3Store::Failure& failure) { return bucket_->list(prefix, {}, SIZE_MAX, objects, failure); }));
+    return objects;
+  }
+
+  [[nodiscard]] Result<void> write_parts(S3Store::Upload& upload, const Source& source) {
+    for (bool has_ended = false; !has_ended;) {
+      // They grow, since an object has 10,000 parts at most.
+      const std::size_t wanted = bucket_part_bytes * (1 + upload.tags.size() / 500);
+      std::string part;
+      while (!has_ended && part.size() < wanted) {
+        VARPULIS_TRY(const std::string bytes, source());
+        part += bytes;
+        has_ended = bytes.empty();
+      }
+      if (has_ended && upload.id.empty())
+        return ask([&](S3Store::Failure& failure) {
+          return bucket_->write(upload.key, part, "application/octet-stream", failure);
+        });
+      if (upload.id.empty())
+        VARPULIS_CHECK(ask([&](S3Store::Failure& failure) { return bucket_->begin_upload(upload, failure); }));
+      if (!part.empty())
+        VARPULIS_CHECK(ask([&](S3Store::Failure& failure) { return bucket_->upload_part(upload, part, failure); }));
+    }
+    return ask([&](S3Store::Failure& failure) { return bucket_->finish_upload(upload, failure); });
+  }
+
+  const std::unique_ptr<S3Store> bucket_;
+  const std::string name_, prefix_;
+};
+
+}  // namespace
+
+std::unique_ptr<BackupStore> bucket_store(std::unique_ptr<S3Store> bucket, std::string name, std::string prefix) {
+  return std::make_unique<BucketStore>(std::move(bucket), std::move(name), std::move(prefix));
+}
+
+}  // namespace varpulis::app

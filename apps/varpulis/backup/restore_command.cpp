@@ -1,0 +1,166 @@
+// `varpulis restore`: sends a backup to a server that runs, which checks all of it before it changes anything.
+#include <filesystem>
+
+#include "apps/varpulis/backup/backup_name.h"
+#include "apps/varpulis/backup/backup_store.h"
+#include "apps/varpulis/cli/commands.h"
+#include "apps/varpulis/remote/answer_members.h"
+#include "apps/varpulis/remote/remote_options.h"
+#include "apps/varpulis/text/text_table.h"
+#include "library/run_clock.h"
+#include "server/route.h"
+
+namespace varpulis::app {
+namespace {
+
+struct ChosenBackup {
+  std::unique_ptr<BackupStore> store;
+  std::string name;
+};
+
+Result<ChosenBackup> choose_backup(const Invocation& invocation) {
+  const std::string& place = invocation.positionals[0];
+  std::error_code error;
+  const bool is_object = place.starts_with("s3://");
+  if (!is_object && place.find("://") == std::string::npos && !std::filesystem::exists(place, error))
+    return Error(ErrorCode::not_found, fmt::format("there is no file or folder {}", place));
+  ChosenBackup chosen;
+  if (is_object ? place.ends_with(BackupName::suffix) : std::filesystem::is_regular_file(place, error)) {
+    const std::size_t slash = place.rfind('/');
+    VARPULIS_TRY(chosen.store,
+                 open_backup_store(slash == std::string::npos ? "." : place.substr(0, slash + 1), invocation));
+    chosen.name = place.substr(slash + 1);
+    return chosen;
+  }
+  VARPULIS_TRY(chosen.store, open_backup_store(place, invocation));
+  VARPULIS_TRY(const std::vector<std::string> names, chosen.store->names());
+  std::optional<BackupName> newest;
+  std::string other;
+  for (const std::string& text : names) {
+    const std::optional<BackupName> name = BackupName::parse(text);
+    if (!name) continue;
+    if (!name->tenant.empty() && name->tenant != BackupName::label_of(invocation.text("tenant"))) other = text;
+    else if (!newest || name->time > newest->time) newest = name;
+  }
+  if (!newest) {
+    return Error(ErrorCode::not_found,
+                 other.empty()
+                     ? fmt::format("{} has no backup", place)
+                     : fmt::format("{} has only backups of single tenants, such as {}: name one of them, or its "
+                                   "tenant with --tenant",
+                                   place, other));
+  }
+  chosen.name = newest->text();
+  return chosen;
+}
+
+Result<void> send_backup(RemoteServer& server, const std::string& path, const ChosenBackup& backup) {
+  std::uint64_t sent = 0;
+  return backup.store->read(backup.name, [&](std::string_view bytes) -> Result<void> {
+    while (!bytes.empty()) {
+      const std::string_view part = bytes.substr(0, server::Route::small_body);
+      VARPULIS_CHECK(server.upload(fmt::format("{}/content?offset={}", path, sent), part));
+      sent += part.size();
+      bytes.remove_prefix(part.size());
+    }
+    return {};
+  });
+}
+
+/// Gives what the server says when it has begun.
+Result<data::Map> begin_restore(RemoteServer& server, const ChosenBackup& backup, const Invocation& invocation) {
+  VARPULIS_TRY(const data::Map begun, server.ask("POST", "/api/v1/restores"));
+  const std::string path = "/api/v1/restores/" + path_part(text_member(begun, "id"));
+  const Result<void> sent = send_backup(server, path, backup);
+  const std::string body = fmt::format(R"({{"tenant": {}, "pipeline": {}, "replace": {}, "dry_run": {}}})",
+                                       json_quoted(invocation.text("tenant")), json_quoted(invocation.text("pipeline")),
+                                       invocation.has("replace"), invocation.has("dry-run"));
+  const Result<RemoteServer::Answer> answer = sent ? server.call("POST", path + "/apply", body) : sent.error();
+  if (sent && !answer) return answer.error();
+  if (answer && !answer->is_refusal()) return answer->body;
+  const Error error = answer ? answer->refusal() : answer.error();
+  return Error(error.code(),
+               fmt::format("{}: {}. Nothing has changed", backup.store->place_of(backup.name), error.message()));
+}
+
+std::string restored_table(const data::Map& report) {
+  std::map<std::string, std::string> tenants;
+  for (const data::Map& each : objects_member(report, "tenants"))
+    tenants[text_member(each, "id")] = text_member(each, "name");
+  std::vector<TableColumn> columns{{.heading = "tenant", .cells = {}},
+                                   {.heading = "pipeline", .cells = {}},
+                                   {.heading = "status", .cells = {}, .is_optional = true},
+                                   {.heading = "", .cells = {}, .is_optional = true}};
+  for (const data::Map& each : objects_member(report, "pipelines")) {
+    columns[0].cells.push_back(one_line(tenants[text_member(each, "tenant_id")]));
+    columns[1].cells.push_back(one_line(text_member(each, "name")));
+    columns[2].cells.push_back(one_line(text_member(each, "status")));
+    columns[3].cells.emplace_back(truth_member(each, "replaces") ? "in place of the one that was here" : "");
+  }
+  const std::size_t pipelines = columns[0].cells.size();
+  return fmt::format("{} {} and {} {}.\n{}", tenants.size(), tenants.size() == 1 ? "tenant" : "tenants", pipelines,
+                     pipelines == 1 ? "pipeline" : "pipelines",
+                     pipelines == 0 ? std::string() : text_table(columns, 2));
+}
+
+Result<void> restore_backup(const Invocation& invocation, Session& session) {
+  VARPULIS_TRY(const ChosenBackup backup, choose_backup(invocation));
+  VARPULIS_TRY(const Remote remote, open_remote(invocation, session));
+  VARPULIS_TRY(data::Map report, begin_restore(*remote.server, backup, invocation));
+  RunClock clock(session.interrupted);
+  for (const std::string path = "/api/v1/restores/" + path_part(text_member(report, "id"));
+       text_member(report, "state") == "restoring";) {
+    if (!clock.wait_until(clock.now() + 100 * ns_per_ms)) return Error(ErrorCode::cancelled, "the restore goes on");
+    Result<data::Map> now = remote.server->ask("GET", path);
+    if (!now) {
+      return Error(now.error().code(),
+                   now.error().message() + "; if the server has ended meanwhile, restore again with --replace");
+    }
+    report = std::move(*now);
+  }
+  if (text_member(report, "state") == "failed")
+    return Error(ErrorCode::unavailable, one_line(text_member(report, "error")));
+  session.out.write(fmt::format("{} from {}: {}", invocation.has("dry-run") ? "Would restore" : "Restored",
+                                backup.store->place_of(backup.name), restored_table(report)));
+  for (const std::string& note : texts_member(report, "notes"))
+    session.error.write(fmt::format("note: {}\n", one_line(note)));
+  return {};
+}
+
+}  // namespace
+
+Command restore_command() {
+  return {.name = "restore",
+          .summary = "Bring tenants and pipelines back from a backup, into a server that runs",
+          .description =
+              "The server checks the whole backup first: one that is damaged, or of a newer release, changes "
+              "nothing. It adds what it lacks and removes nothing else; a key that was revoked since stays "
+              "revoked. Pipelines go on from their state of then, so the server of which the backup was made "
+              "must not run them any more. It takes the key with which the server was started.",
+          .examples = {{"the newest one, on an empty server", "varpulis restore backups/"},
+                       {"one tenant as it was", "varpulis restore s3://vault/varpulis --tenant acme --replace"}},
+          .positionals = {{.name = "BACKUP",
+                           .kind = ValueKind::file,
+                           .summary =
+                               "A file or an object of S3; or a folder or s3://BUCKET/PREFIX, for the newest one there",
+                           .required = true}},
+          .options = with_remote_options(
+              {{.name = "tenant",
+                .kind = ValueKind::text,
+                .value_name = "TENANT",
+                .summary = "Only this one, by name or id, with its sub-tenants"},
+               {.name = "pipeline",
+                .kind = ValueKind::text,
+                .value_name = "PIPELINE",
+                .summary = "Only this one, by name or id"},
+               {.name = "replace", .summary = "Pipelines and files that the server has go back to those of the backup"},
+               {.name = "dry-run", .summary = "Only check the backup, and tell what would be restored"},
+               s3_option()}),
+          .failure = "the backup is refused, or the restore is not complete; the message says which",
+          .run = [](const Invocation& invocation, Session& session) {
+            const Result<void> done = restore_backup(invocation, session);
+            return done ? exit_fine : fail(session, done.error());
+          }};
+}
+
+}  // namespace varpulis::app

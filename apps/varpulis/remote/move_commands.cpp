@@ -1,0 +1,221 @@
+// `varpulis move` and `varpulis moves`.
+#include "apps/varpulis/cli/commands.h"
+#include "apps/varpulis/cli/known_secrets.h"
+#include "apps/varpulis/remote/answer_members.h"
+#include "apps/varpulis/remote/remote_options.h"
+#include "apps/varpulis/text/text_table.h"
+#include "base/digits.h"
+#include "library/run_clock.h"
+
+namespace varpulis::app {
+namespace {
+
+constexpr std::string_view moves_path = "/api/v1/moves";
+/// With a server that does not answer, and with a target that has yet to confirm.
+constexpr std::int64_t move_patience = 30 * ns_per_s;
+
+/// Gives the move when nothing more is to be expected of it.
+Result<data::Map> wait_for_move(RemoteServer& server, data::Map move, Session& session) {
+  RunClock clock(session.interrupted);
+  const std::string path = fmt::format("{}/{}", moves_path, text_member(move, "id"));
+  const auto is_open = [&move] {
+    const std::string state = text_member(move, "state");
+    return truth_member(move, "under_way") || state == "leaving" || state == "moved";
+  };
+  std::int64_t end = clock.now() + move_patience;
+  for (std::int64_t pause = 5 * ns_per_ms; is_open(); pause = std::min(pause + pause / 4, 500 * ns_per_ms)) {
+    if (!clock.wait_until(clock.now() + pause))
+      return Error(ErrorCode::cancelled, "the move goes on: `varpulis moves` shows it, and can cancel it");
+    Result<data::Map> now = server.ask("GET", path);
+    // A server that was started anew has called it off, and forgotten it since.
+    if (!now && now.error().code() == ErrorCode::not_found) return data::Map();
+    if (now) move = std::move(*now);
+    if (now && truth_member(move, "under_way")) end = clock.now() + move_patience;
+    if (clock.now() < end) continue;
+    if (now) return move;
+    return Error(
+        ErrorCode::unavailable,
+        fmt::format("{}. The move ends one way or the other when the server is back: `varpulis moves` says which",
+                    now.error().message()));
+  }
+  return move;
+}
+
+Result<void> move_pipeline(const Invocation& invocation, const std::string& wanted, Session& session) {
+  VARPULIS_TRY(const Remote remote, open_remote(invocation, session));
+  const std::string key = invocation.has("to-key") ? invocation.text("to-key") : remote.key;
+  if (session.secrets != nullptr) session.secrets->add(key);
+  const std::string body =
+      fmt::format(R"({{"to": {}, "api_key": {}, "tenant": {}}})", json_quoted(invocation.text("to")), json_quoted(key),
+                  json_quoted(invocation.text("tenant")));
+  VARPULIS_TRY(data::Map move,
+               remote.server->ask("POST", fmt::format("/api/v1/pipelines/{}/move", path_part(wanted)), body));
+  VARPULIS_TRY(move, wait_for_move(*remote.server, std::move(move), session));
+  const std::string state = text_member(move, "state"), target = one_line(text_member(move, "to"));
+  std::string why = one_line(text_member(move, "error"));
+  if (state == "moved") {
+    return Error(
+        ErrorCode::unavailable,
+        fmt::format("{0} belongs to {1} now, which has not confirmed it: {2}. It runs there as soon as that server "
+                    "answers; if it is lost, `varpulis moves --take-back {0}` lets it go on here",
+                    wanted, target, why));
+  }
+  if (state != "confirmed" && state != "released") {
+    if (why.empty()) why = "the server ended before the move did";
+    return Error(ErrorCode::unavailable, fmt::format("{} has not moved, and stays where it is: {}", wanted, why));
+  }
+  std::string line =
+      fmt::format("Pipeline {} moved to {} (generation {}", wanted, target, number_member(move, "generation"));
+  if (move.find("pause_ms") != nullptr) {
+    line +=
+        fmt::format(", {} bytes, events waited for {} ms",
+                    grouped(static_cast<std::uint64_t>(number_member(move, "bytes"))), number_member(move, "pause_ms"));
+  }
+  session.out.write(line + ").\n");
+  for (const std::string& note : texts_member(move, "notes"))
+    session.error.write(fmt::format("note: {}\n", one_line(note)));
+  return {};
+}
+
+int run_move(const Invocation& invocation, Session& session) {
+  const std::optional<std::string> wanted = named_pipeline("move", invocation, session);
+  if (!wanted) return exit_usage;
+  const Result<void> done = move_pipeline(invocation, *wanted, session);
+  return done ? exit_fine : fail(session, done.error());
+}
+
+Result<std::vector<data::Map>> all_moves(RemoteServer& server) {
+  constexpr std::size_t moves_of_page = 1000;
+  std::vector<data::Map> moves;
+  for (;;) {
+    VARPULIS_TRY(const data::Map page,
+                 server.ask("GET", fmt::format("{}?limit={}&offset={}", moves_path, moves_of_page, moves.size())));
+    const std::vector<data::Map> more = objects_member(page, "moves");
+    moves.insert(moves.end(), more.begin(), more.end());
+    if (more.size() < moves_of_page) return moves;
+  }
+}
+
+std::string move_in_words(const data::Map& move) {
+  static constexpr std::pair<std::string_view, std::string_view> words[] = {
+      {"leaving", "is on its way"},
+      {"called_off", "stays here; the other server has yet to hear of it"},
+      {"moved", "has moved; the other server has yet to hear of it"},
+      {"confirmed", "runs there; events are forwarded, a copy is kept"},
+      {"released", "runs there; events are forwarded"},
+      {"arriving", "is on its way here, and waits for the word of its source"}};
+  const std::string state = text_member(move, "state"), why = text_member(move, "error");
+  const auto* const known = std::ranges::find(words, state, [](const auto& each) { return each.first; });
+  return one_line(
+      fmt::format("{}{}{}", known == std::end(words) ? state : known->second, why.empty() ? "" : ": ", why));
+}
+
+std::string moves_table(const std::vector<data::Map>& moves) {
+  if (moves.empty()) return "no pipeline is on its way, or has left\n";
+  std::vector<TableColumn> columns{{.heading = "name", .cells = {}},
+                                   {.heading = "to", .cells = {}},
+                                   {.heading = "generation", .cells = {}, .is_number = true},
+                                   {.heading = "state", .cells = {}}};
+  for (const data::Map& move : moves) {
+    columns[0].cells.push_back(one_line(text_member(move, "name")));
+    columns[1].cells.push_back(one_line(text_member(move, "to")));
+    columns[2].cells.push_back(std::to_string(number_member(move, "generation")));
+    columns[3].cells.push_back(move_in_words(move));
+  }
+  return text_table(columns);
+}
+
+/// The path of the newest one of a pipeline.
+Result<std::string> path_of_move(const std::vector<data::Map>& moves, const std::string& wanted) {
+  const data::Map* found = nullptr;
+  for (const data::Map& move : moves) {
+    if (text_member(move, "pipeline_id") != wanted && text_member(move, "name") != wanted) continue;
+    if (found != nullptr && text_member(*found, "pipeline_id") != text_member(move, "pipeline_id")) {
+      return Error(ErrorCode::invalid_argument,
+                   fmt::format("several pipelines are called {}: name one by the id that --json shows", wanted));
+    }
+    found = &move;
+  }
+  if (found == nullptr)
+    return Error(ErrorCode::not_found, fmt::format("{} is in no move; `varpulis moves` lists them", wanted));
+  return fmt::format("{}/{}", moves_path, text_member(*found, "id"));
+}
+
+Result<std::string> see_to_moves(const Invocation& invocation, Session& session) {
+  VARPULIS_TRY(const Remote remote, open_remote(invocation, session));
+  VARPULIS_TRY(const std::vector<data::Map> moves, all_moves(*remote.server));
+  const bool takes_back = invocation.has("take-back");
+  if (!takes_back && !invocation.has("forget"))
+    return invocation.has("json") ? json_lines_of(moves) : moves_table(moves);
+  const std::string wanted = invocation.text(takes_back ? "take-back" : "forget");
+  VARPULIS_TRY(const std::string path, path_of_move(moves, wanted));
+  VARPULIS_CHECK(takes_back ? remote.server->ask("POST", path + "/take-back") : remote.server->ask("DELETE", path));
+  return takes_back ? fmt::format("Pipeline {} taken back.\n", wanted) : fmt::format("Move of {} ended.\n", wanted);
+}
+
+int run_moves(const Invocation& invocation, Session& session) {
+  if (std::ranges::count_if(std::array{"take-back", "forget", "json"},
+                            [&](const char* name) { return invocation.has(name); }) > 1) {
+    session.error.write("Error: --take-back, --forget and --json exclude each other\n");
+    return exit_usage;
+  }
+  const Result<std::string> text = see_to_moves(invocation, session);
+  if (!text) return fail(session, text.error());
+  session.out.write(*text);
+  return exit_fine;
+}
+
+}  // namespace
+
+Command move_command() {
+  return {.name = "move",
+          .summary = "Move a pipeline to another server while it runs",
+          .description =
+              "It keeps its id, its state, its versions and its dead letters, and nothing that was accepted is "
+              "lost, whichever server is killed meanwhile. Events that still come to the first server wait for "
+              "a moment, and are forwarded from then on. Both servers need a --state-dir, and the first one has "
+              "to reach the second. A pipeline with local files cannot move.",
+          .examples = {{"to another machine", "varpulis move rules --to https://second:9000"},
+                       {"that of a tenant, with the keys of both servers",
+                        "varpulis move rules --tenant acme --to https://second:9000 --to-key \"$KEY\""}},
+          .positionals = {{.name = "PIPELINE", .kind = ValueKind::text, .summary = "Its name or id"}},
+          .options = with_pipeline_options(
+              {{.name = "to",
+                .kind = ValueKind::text,
+                .value_name = "URL",
+                .summary = "The other server, as the one that has the pipeline reaches it",
+                .required = true},
+               {.name = "to-key",
+                .kind = ValueKind::text,
+                .value_name = "KEY",
+                .environment = "VARPULIS_TO_KEY",
+                .summary = "A key of the tenant that gets it there; else the same as for --server"},
+               {.name = "tenant",
+                .kind = ValueKind::text,
+                .value_name = "TENANT",
+                .summary = "Whose pipeline it is, by name or id; the tenant goes along, with its keys and users"}}),
+          .failure = "the pipeline stays where it is, or the other server has not confirmed the move yet",
+          .run = &run_move};
+}
+
+Command moves_command() {
+  return {
+      .name = "moves",
+      .summary = "List the pipelines that are on their way or have left a server, and end their moves",
+      .examples = {{"where they are", "varpulis moves"},
+                   {"when all clients use the other server", "varpulis moves --forget rules"}},
+      .options = with_remote_options(
+          {{.name = "forget",
+            .kind = ValueKind::text,
+            .value_name = "PIPELINE",
+            .summary = "Cancel its move, or end the forwarding of its events, or drop an arrival whose source is lost"},
+           {.name = "take-back",
+            .kind = ValueKind::text,
+            .value_name = "PIPELINE",
+            .summary = "Let it go on here, from the copy of its move; only when the other server is off for good"},
+           {.name = "json", .summary = "A JSON object a line"}}),
+      .failure = "the server cannot be asked, or the move is not in a state for that",
+      .run = &run_moves};
+}
+
+}  // namespace varpulis::app

@@ -1,0 +1,176 @@
+// `varpulis versions` and `varpulis rollback`.
+#include <set>
+
+#include <unistd.h>
+
+#include "apps/varpulis/cli/commands.h"
+#include "apps/varpulis/remote/answer_members.h"
+#include "apps/varpulis/remote/remote_options.h"
+#include "apps/varpulis/remote/remote_programs.h"
+#include "apps/varpulis/text/program_changes.h"
+#include "apps/varpulis/text/text_table.h"
+#include "plan/changes_json.h"
+
+namespace varpulis::app {
+namespace {
+
+std::multiset<std::string_view> lines_of_version(std::string_view text) {
+  std::multiset<std::string_view> lines;
+  while (!text.empty()) {
+    const std::string_view line = text.substr(0, text.find('\n'));
+    lines.insert(line);
+    text.remove_prefix(std::min(text.size(), line.size() + 1));
+  }
+  return lines;
+}
+
+/// `+3 -1`
+std::string changed_lines(std::string_view before, std::string_view after) {
+  const std::multiset<std::string_view> old = lines_of_version(before), now = lines_of_version(after);
+  std::vector<std::string_view> same;
+  std::ranges::set_intersection(old, now, std::back_inserter(same));
+  return fmt::format("+{} -{}", now.size() - same.size(), old.size() - same.size());
+}
+
+std::string versions_table(const std::vector<data::Map>& versions) {
+  std::vector<TableColumn> columns{{.heading = "version", .cells = {}, .is_number = true},
+                                   {.heading = "deployed", .cells = {}},
+                                   {.heading = "lines", .cells = {}, .is_optional = true},
+                                   {.heading = "", .cells = {}}};
+  for (auto at = versions.begin(); at != versions.end(); ++at) {
+    const std::string source = text_member(*at, "source");
+    const std::int64_t time = parse_time(text_member(*at, "created_at")).value_or(EventTime()).ns;
+    const auto same = std::find_if(versions.begin(), at,
+                                   [&](const data::Map& each) { return text_member(each, "source") == source; });
+    std::vector<std::string> remarks;
+    if (truth_member(*at, "current")) remarks.emplace_back("current");
+    if (same != at) remarks.push_back(fmt::format("the same as {}", number_member(*same, "version")));
+    columns[0].cells.push_back(std::to_string(number_member(*at, "version")));
+    columns[1].cells.push_back(format_time(EventTime{time - time % ns_per_s}));
+    columns[2].cells.push_back(at == versions.begin() ? "" : changed_lines(text_member(at[-1], "source"), source));
+    columns[3].cells.push_back(fmt::format("{}", fmt::join(remarks, ", ")));
+  }
+  return text_table(columns);
+}
+
+Result<std::string> versions_text(const Invocation& invocation, const std::string& wanted, Session& session) {
+  VARPULIS_TRY(const Remote remote, open_remote(invocation, session));
+  VARPULIS_TRY(const RemoteProgram program, find_program(*remote.server, wanted));
+  VARPULIS_TRY(const data::Map answer, remote.server->ask("GET", program.path("/versions")));
+  const std::vector<data::Map> versions = objects_member(answer, "versions");
+  if (!invocation.has("show")) return invocation.has("json") ? json_lines_of(versions) : versions_table(versions);
+  for (const data::Map& each : versions) {
+    if (number_member(each, "version") == invocation.integer("show")) return text_member(each, "source");
+  }
+  return Error(ErrorCode::not_found,
+               fmt::format("{0} has no version {1}; `varpulis versions {0}` lists those that are kept", wanted,
+                           invocation.integer("show")));
+}
+
+int run_versions(const Invocation& invocation, Session& session) {
+  const std::optional<std::string> wanted = named_pipeline("versions", invocation, session);
+  if (!wanted) return exit_usage;
+  if (invocation.has("show") && invocation.has("json")) {
+    session.error.write("Error: --show and --json exclude each other\n");
+    return exit_usage;
+  }
+  const Result<std::string> text = versions_text(invocation, *wanted, session);
+  if (!text) return fail(session, text.error());
+  session.out.write(*text);
+  return exit_fine;
+}
+
+std::vector<plan::StreamChange> changes_in(const data::Map& answer) {
+  using enum plan::StreamChange::Fate;
+  std::vector<plan::StreamChange> changes;
+  for (const data::Map& each : objects_member(answer, "changes")) {
+    plan::StreamChange& change = changes.emplace_back();
+    change.stream = one_line(text_member(each, "stream"));
+    for (const std::string& reason : texts_member(each, "reasons")) change.reasons.push_back(one_line(reason));
+    for (const plan::StreamChange::Fate fate : {goes_on, begins_anew, is_new, is_gone}) {
+      if (plan::name(fate) == text_member(each, "state")) change.fate = fate;
+    }
+  }
+  return changes;
+}
+
+/// Scripts are not asked.
+bool agrees_to_loss(const Invocation& invocation, Session& session) {
+  if (invocation.has("yes") || !session.error.is_terminal() || ::isatty(session.input_descriptor) != 1) return true;
+  session.error.write("That state is lost. Go on? [y/N] ");
+  session.error.flush();
+  std::array<char, 64> line{};
+  return ::read(session.input_descriptor, line.data(), line.size()) > 0 && (line[0] == 'y' || line[0] == 'Y');
+}
+
+Result<void> roll_back(const Invocation& invocation, const std::string& wanted, Session& session) {
+  VARPULIS_TRY(const Remote remote, open_remote(invocation, session));
+  VARPULIS_TRY(const RemoteProgram program, find_program(*remote.server, wanted));
+  const std::string path = program.path("/rollback");
+  const std::string to = invocation.has("to") ? std::to_string(invocation.integer("to")) : "null";
+  VARPULIS_TRY(const data::Map planned,
+               remote.server->ask("POST", path, fmt::format(R"({{"version": {}, "dry_run": true}})", to)));
+  const std::int64_t version = number_member(planned, "version"), from = number_member(planned, "from_version");
+  const std::vector<plan::StreamChange> changes = changes_in(planned);
+  session.out.write(
+      fmt::format("From version {} of {} back to {}:\n{}", from, wanted, version, changes_text(changes, true)));
+  session.out.flush();
+  if (invocation.has("dry-run")) return {};
+  const auto loses_state = [](const plan::StreamChange& change) {
+    return change.fate == plan::StreamChange::Fate::begins_anew || change.fate == plan::StreamChange::Fate::is_gone;
+  };
+  if (std::ranges::any_of(changes, loses_state) && !agrees_to_loss(invocation, session))
+    return Error(ErrorCode::cancelled, "nothing has changed");
+  VARPULIS_CHECK(
+      remote.server->ask("POST", path, fmt::format(R"({{"version": {}, "from_version": {}}})", version, from)));
+  session.out.write(fmt::format("Pipeline {} rolled back to version {}.\n", wanted, version));
+  return {};
+}
+
+int run_rollback(const Invocation& invocation, Session& session) {
+  const std::optional<std::string> wanted = named_pipeline("rollback", invocation, session);
+  if (!wanted) return exit_usage;
+  const Result<void> done = roll_back(invocation, *wanted, session);
+  return done ? exit_fine : fail(session, done.error());
+}
+
+}  // namespace
+
+Command versions_command() {
+  return {.name = "versions",
+          .summary = "List the last ten versions of a pipeline on a server",
+          .examples = {{"what was deployed when", "varpulis versions rules"},
+                       {"what has changed since", "varpulis versions rules --show 1 | diff - rules.vpl"}},
+          .positionals = {{.name = "PIPELINE", .kind = ValueKind::text, .summary = "Its name or id"}},
+          .options = with_pipeline_options({{.name = "show",
+                                             .kind = ValueKind::integer,
+                                             .value_name = "N",
+                                             .summary = "Print the text of this version",
+                                             .minimum = 1},
+                                            {.name = "json", .summary = "A JSON object a line, with the text"}}),
+          .failure = "the server has no such pipeline or version",
+          .run = &run_versions};
+}
+
+Command rollback_command() {
+  return {.name = "rollback",
+          .summary = "Let a pipeline on a server go back to an earlier version",
+          .description =
+              "First it tells what becomes of the state of each stream, as `plan` does, and at a terminal it asks "
+              "before any is lost. The earlier text takes over as a new version, with the state of now: events "
+              "are not taken again, and what was sent stays sent.",
+          .examples = {{"undo the last deployment", "varpulis rollback rules"},
+                       {"what it would mean", "varpulis rollback rules --to 1 --dry-run"}},
+          .positionals = {{.name = "PIPELINE", .kind = ValueKind::text, .summary = "Its name or id"}},
+          .options = with_pipeline_options({{.name = "to",
+                                             .kind = ValueKind::integer,
+                                             .value_name = "N",
+                                             .summary = "The version, as `versions` lists it; else the one before",
+                                             .minimum = 1},
+                                            {.name = "dry-run", .summary = "Only tell what would become of the state"},
+                                            {.name = "yes", .letter = 'y', .summary = "Do not ask"}}),
+          .failure = "the server has no such pipeline or version, or that cannot run any more",
+          .run = &run_rollback};
+}
+
+}  // namespace varpulis::app

@@ -1,0 +1,223 @@
+// Pieces become the folder of a program and its entries in the journal, as a crash would have left them.
+#include <charconv>
+
+#include "base/text_file.h"
+#include "hosting/local_transfer.h"
+#include "live/identity.h"
+
+namespace varpulis::hosting {
+namespace {
+
+Error wrong_piece(std::string_view what) {
+  return {ErrorCode::invalid_data, fmt::format("the state that came is damaged: {}", what)};
+}
+
+Result<std::uint64_t> number_of_piece(std::string_view text) {
+  constexpr std::uint64_t most = std::uint64_t{1} << 62U;
+  std::uint64_t number = 0;
+  const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (failure != std::errc() || end != text.data() + text.size() || number > most)
+    return wrong_piece("a number is none");
+  return number;
+}
+
+/// A file that is written from its beginning to its end.
+struct GrowingFile {
+  std::unique_ptr<journal::File> file;  // null: nothing was written
+  std::uint64_t size = 0, synced = 0;
+
+  [[nodiscard]] Result<void> append(journal::Disk& disk, const std::string& path, std::string_view bytes) {
+    // Often enough that no sync keeps the other side waiting for long.
+    constexpr std::uint64_t unsynced_bytes_max = std::uint64_t{64} << 20U;
+    if (!file) { VARPULIS_TRY(file, disk.create(path)); }
+    VARPULIS_CHECK(journal::write_all(*file, size, bytes));
+    size += bytes.size();
+    return size - synced < unsynced_bytes_max ? Result<void>() : sync();
+  }
+  [[nodiscard]] Result<void> sync() { return std::exchange(synced, size) == size ? Result<void>() : file->sync(); }
+};
+
+class LocalImport final : public StateImport {
+ public:
+  LocalImport(const TransferPlace& place, Assignment program, Purpose purpose,
+              std::function<void(std::shared_ptr<Program>)> adopt)
+      : place_(place),
+        program_(std::move(program)),
+        purpose_(purpose),
+        adopt_(std::move(adopt)),
+        journal_(*place.host.journal()),
+        folder_(place.host.folder_of(program_.id)),
+        checkpoints_(folder_, checkpoints_name) {}
+  ~LocalImport() override {
+    if (standby_) place_.host.end(program_.id);
+  }
+
+  [[nodiscard]] Result<void> begin() {
+    VARPULIS_CHECK(place_.host.remove(program_.id, program_.number));
+    return disk_->make_folder(checkpoints_.path());
+  }
+
+  Result<void> add(PieceKind kind, std::string_view bytes) override {
+    const bool is_early = kind <= PieceKind::journal;
+    const bool is_in_order = last_ && *last_ != PieceKind::end && is_early == (*last_ < PieceKind::journal);
+    if (kind == PieceKind::identity ? last_.has_value() : !is_in_order)
+      return wrong_piece("its pieces are out of order");
+    last_ = kind;
+    if (place_.host.disk_room()->is_full()) return DiskRoom::refusal();
+    switch (kind) {
+      case PieceKind::identity: return add_identity(bytes);
+      case PieceKind::memory: return write_file(folder_ + std::string(state_size_name), bytes.substr(0, 32));
+      case PieceKind::checkpoint: return add_to_checkpoint(bytes);
+      case PieceKind::journal: return begin_journal(bytes);
+      case PieceKind::entry: return add_entry(bytes);
+      case PieceKind::letters_anew: return forget_letters();
+      case PieceKind::letters: return add_letters(bytes);
+      case PieceKind::position: return add_position(bytes);
+      case PieceKind::handover: return add_handover(bytes);
+      case PieceKind::end: return end();
+    }
+    return wrong_piece("a piece is of no known kind");
+  }
+
+  Result<Progress> wait(std::int64_t time) override {
+    const std::int64_t limit = place_.clock.now() + time;
+    while (standby_ && !standby_->has_followed(position_)) {
+      if (standby_->state() == Program::State::stopped) return Error(ErrorCode::invalid_data, standby_->failure());
+      if (place_.clock.now() >= limit) return Progress::behind;
+      if (!place_.pause()) return TransferPlace::ending();
+    }
+    return is_durable_ ? Progress::complete : Progress::caught_up;
+  }
+
+  void take_over() override {
+    if (!standby_) return;
+    const auto take = [handover = handover_](Program& program) { return program.take_over(*handover); };
+    if (handover_ && place_.ask<void>(*standby_, take)) adopt_(standby_);
+    else place_.host.end(program_.id);
+    standby_.reset();
+  }
+
+ private:
+  [[nodiscard]] std::string letters_path() const { return folder_ + std::string(live::dead_letters_name); }
+
+  [[nodiscard]] Result<void> add_identity(std::string_view identity) {
+    constexpr std::size_t digits_max = 16;
+    if (identity.empty() || identity.size() > digits_max ||
+        identity.find_first_not_of("0123456789abcdef") != std::string_view::npos)
+      return wrong_piece("its identity is none");
+    VARPULIS_CHECK(live::identity_in(folder_, [identity] { return std::string(identity); }));
+    return {};
+  }
+
+  [[nodiscard]] Result<void> add_to_checkpoint(std::string_view bytes) {
+    if (const std::uint64_t most = place_.host.memory().limits().server; checkpoint_.size > most) {
+      return Error(
+          ErrorCode::limit_exceeded,
+          fmt::format("its checkpoint is larger than the {} MB of memory of this server (--max-memory)", most >> 20U));
+    }
+    return checkpoint_.append(*disk_, checkpoints_.path(1), bytes);
+  }
+
+  [[nodiscard]] Result<void> begin_journal(std::string_view first) {
+    VARPULIS_TRY(next_entry_, number_of_piece(first));
+    VARPULIS_CHECK(checkpoint_.sync());
+    if (checkpoint_.file && purpose_ == Purpose::restore) VARPULIS_CHECK(renew_row_numbers());
+    // Now, so that the end has less to wait for.
+    for (const std::string& folder : {checkpoints_.path(), folder_, folder_ + "/..", folder_ + "/../.."})
+      VARPULIS_CHECK(disk_->sync_folder(folder));
+    return journal_.release(program_.number, next_entry_);
+  }
+
+  [[nodiscard]] Result<void> renew_row_numbers() {
+    std::vector<std::string> damaged;
+    VARPULIS_TRY(std::optional<live::Checkpoint> checkpoint, checkpoints_.latest(damaged));
+    if (!checkpoint) return wrong_piece("its checkpoint cannot be read");
+    const std::size_t places = checkpoint->outputs.size();
+    live::forget_row_numbers(checkpoint->outputs);
+    if (checkpoint->outputs.size() == places) return {};
+    VARPULIS_CHECK(checkpoints_.save(*checkpoint));
+    return disk_->remove(checkpoints_.path(1));
+  }
+
+  [[nodiscard]] Result<void> add_entry(std::string_view bytes) {
+    if (bytes.empty()) return wrong_piece("an entry of its journal is empty");
+    const auto kind = static_cast<std::uint8_t>(bytes.front());
+    bytes.remove_prefix(1);
+    if (!live::is_well_formed(kind, bytes)) return wrong_piece("an entry of its journal cannot be read");
+    VARPULIS_TRY(const auto appended, journal_.append(program_.number, kind, std::span(&bytes, 1)));
+    if (!appended) return DiskRoom::refusal();
+    // The standby has asked a lookup itself, whose answer the program had no room to keep.
+    if (appended->number != next_entry_++) return Error(ErrorCode::unavailable, "the journal lacks answers: try again");
+    return {};
+  }
+
+  [[nodiscard]] Result<void> forget_letters() {
+    return std::exchange(letters_, {}).file ? disk_->remove(letters_path()) : Result<void>();
+  }
+
+  [[nodiscard]] Result<void> add_letters(std::string_view bytes) {
+    if (letters_.size > 2 * codec::DeadLetterFile::state_bytes_max) return wrong_piece("it has too many dead letters");
+    const bool is_new = !letters_.file;
+    VARPULIS_CHECK(letters_.append(*disk_, letters_path(), bytes));
+    return is_new ? disk_->sync_folder(folder_) : Result<void>();
+  }
+
+  [[nodiscard]] Result<void> add_position(std::string_view text) {
+    VARPULIS_TRY(const std::uint64_t position, number_of_piece(text));
+    VARPULIS_CHECK(follow(position));
+    return sync();
+  }
+
+  [[nodiscard]] Result<void> add_handover(std::string_view bytes) {
+    VARPULIS_TRY(handover_, live::Handover::of(bytes));
+    return follow(handover_->position);
+  }
+
+  [[nodiscard]] Result<void> follow(std::uint64_t position) {
+    if (purpose_ != Purpose::move) return wrong_piece("it is of a move");
+    if (!standby_) {
+      VARPULIS_TRY(standby_, place_.host.start(program_.owner, program_.id, program_.name, program_.number,
+                                               program_.plan, Opening::as_standby));
+    }
+    standby_->follow(position_ = position);
+    return {};
+  }
+
+  [[nodiscard]] Result<void> sync() {
+    VARPULIS_CHECK(letters_.sync());
+    return journal_.sync();
+  }
+
+  [[nodiscard]] Result<void> end() {
+    VARPULIS_CHECK(sync());
+    is_durable_ = true;
+    return {};
+  }
+
+  const TransferPlace place_;
+  const Assignment program_;
+  const Purpose purpose_;
+  const std::function<void(std::shared_ptr<Program>)> adopt_;
+  journal::Journal& journal_;
+  const std::string folder_;
+  live::CheckpointFolder checkpoints_;
+  const std::unique_ptr<journal::Disk> disk_ = journal::system_disk();
+  GrowingFile checkpoint_, letters_;
+  std::optional<PieceKind> last_;
+  std::uint64_t next_entry_ = 0, position_ = 0;
+  std::shared_ptr<Program> standby_;
+  std::optional<live::Handover> handover_;
+  bool is_durable_ = false;
+};
+
+}  // namespace
+
+Result<std::unique_ptr<StateImport>> open_import(const TransferPlace& place, Assignment program,
+                                                 StateImport::Purpose purpose,
+                                                 std::function<void(std::shared_ptr<Program>)> adopt) {
+  auto made = std::make_unique<LocalImport>(place, std::move(program), purpose, std::move(adopt));
+  VARPULIS_CHECK(made->begin());
+  return std::unique_ptr<StateImport>(std::move(made));
+}
+
+}  // namespace varpulis::hosting

@@ -1,0 +1,77 @@
+#pragma once
+// All that a program has kept, on its way out of a worker or into one: for a move, a backup, a restore.
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "base/result.h"
+
+namespace varpulis::hosting {
+
+/// They come in this order; those from `entry` to `position` again and again. Backups store the numbers.
+enum class PieceKind : std::uint8_t {
+  identity = 1,      // live/identity.h
+  memory = 2,        // that the state needs, as a hint; may be missing
+  checkpoint = 3,    // the next bytes of its file; there may be none
+  journal = 4,       // the number of the first entry, in decimal digits
+  entry = 5,         // its kind (1 byte) and its bytes
+  letters_anew = 6,  // the file of dead letters is empty
+  letters = 7,       // its next bytes
+  position = 8,      // of the engine, to which a standby may follow; decimal
+  handover = 9,      // live/handover.h; only of a program that ran
+  end = 10,
+};
+
+struct Piece {
+  PieceKind kind = PieceKind::end;
+  std::string bytes = {};
+};
+
+/// Reads the state of a program while that goes on. For one thread, which may wait. As long as it lives the journal keeps
+/// what it needs.
+class StateExport {
+ public:
+  enum class Purpose : std::uint8_t {
+    backup,  // next() gives all, from a checkpoint that is saved for it
+    move,    // next() gives the newest checkpoint; then what catch_up() and hand_over() add
+  };
+
+  /// A program that was handed over, and neither ended nor called back, stands still.
+  virtual ~StateExport() = default;
+
+  /// None: that is all for now.
+  [[nodiscard]] virtual Result<std::optional<Piece>> next() = 0;
+  /// Adds what the program has taken meanwhile.
+  [[nodiscard]] virtual Result<void> catch_up() = 0;
+  /// The program answers what it was asked, stops at the end of an epoch and closes its connectors. Adds the rest.
+  [[nodiscard]] virtual Result<void> hand_over() = 0;
+  /// It goes on here, whatever was done before. Errors: it cannot, and has stopped.
+  [[nodiscard]] virtual Result<void> call_back() = 0;
+};
+
+/// Stores the state of a program that does not run here. For one thread at a time, which may wait.
+class StateImport {
+ public:
+  enum class Purpose : std::uint8_t {
+    restore,  // the program has gone on since, and its sinks know of that
+    move,     // a standby loads the checkpoint and follows the journal, so that it can take over at once
+  };
+  enum class Progress : std::uint8_t {
+    behind,
+    caught_up,
+    complete,  // all has come and is on the disk: Worker::start() would go on from it
+  };
+
+  /// Ends the standby. The files stay, for Worker::start() or Worker::remove().
+  virtual ~StateImport() = default;
+
+  /// Errors: also that a piece is none, or out of order.
+  [[nodiscard]] virtual Result<void> add(PieceKind kind, std::string_view bytes) = 0;
+  /// Waits so many ns at most until the standby has taken all that was added. Errors: it has stopped.
+  [[nodiscard]] virtual Result<Progress> wait(std::int64_t time) = 0;
+  /// Once it is complete. The standby, if there is one and all is well, becomes the program; Worker::start() follows.
+  virtual void take_over() = 0;
+};
+
+}  // namespace varpulis::hosting

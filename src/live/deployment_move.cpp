@@ -1,0 +1,47 @@
+// A deployment whose state goes on elsewhere, and one that takes its place.
+#include "live/deployment.h"
+
+namespace varpulis::live {
+
+Result<bool> Deployment::follow(codec::EventReader& reader, std::uint64_t position) {
+  const std::uint64_t left = position - engine().next_position();
+  has_begun_ = true;
+  VARPULIS_CHECK(reader.read(*builder_, std::min<std::uint64_t>({options_.epoch_size.next(), positions_max_, left})));
+  if (builder_->positions() == 0) return false;
+  feed();
+  drain();
+  if (!unsaved_since_) unsaved_since_ = surroundings_.clock->now();
+  return true;
+}
+
+Result<Handover> Deployment::hand_over(const codec::EventReader& reader) {
+  const std::int64_t silence = builder_->next_position() == 0 ? 0 : surroundings_.clock->now() - paused_since_;
+  Handover handover{.position = engine().next_position(),
+                    .clock = EventTime{clock_before_pause_.ns + silence},
+                    .places = {.inputs = taken_places(reader), .engine = {}, .outputs = {}}};
+  VARPULIS_CHECK(surroundings_.outlets->secure(handover.position));
+  // No checkpoint has these rows.
+  const std::string saved_unsent = saved_unsent_;
+  VARPULIS_CHECK(add_outputs(handover.places, true));
+  saved_unsent_ = saved_unsent;
+  return handover;
+}
+
+Result<void> Deployment::take_over(const Handover& handover) {
+  if (engine().next_position() != handover.position) {
+    return Error(ErrorCode::invalid_data, fmt::format("the state has seen {} positions, and was handed over at {}",
+                                                      engine().next_position(), handover.position));
+  }
+  Outlets& outlets = *surroundings_.outlets;
+  VARPULIS_CHECK(outlets.go_back(handover.places.outputs));
+  VARPULIS_TRY(const std::vector<OutputPlace> places, outlets.places());
+  outlets.take_up(handover.places.outputs);
+  has_begun_ = true;
+  is_open_ = outputs_can_go_back_ = !places.empty();
+  paused_since_ = surroundings_.clock->now();
+  clock_before_pause_ = handover.clock;
+  next_checkpoint_ = paused_since_ + options_.checkpoint_interval;
+  return {};
+}
+
+}  // namespace varpulis::live

@@ -1,0 +1,25 @@
+#pragma once
+// What a client gives with its events, so that they count once when it has to send them again.
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+namespace varpulis::live {
+
+/// The texts are the caller's.
+struct RequestKeys {
+  /// A program remembers so many keys of requests, and as many ids of events.
+  static constexpr std::size_t remembered = 100'000;
+
+  struct EventId {
+    std::size_t event = 0;  // its place in the request
+    std::string_view id;
+  };
+
+  std::string_view request = {};     // of the request as a whole; empty: it has none
+  std::vector<EventId> events = {};  // ascending
+
+  [[nodiscard]] bool empty() const { return request.empty() && events.empty(); }
+};
+
+}  // namespace varpulis::live

@@ -1,0 +1,64 @@
+#include "live/taken_keys.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "journal/testing/memory_disk.h"
+
+namespace varpulis::live {
+namespace {
+
+using ::testing::ElementsAre;
+
+/// Each event is its own id.
+std::string entry_with_ids(const std::vector<std::string>& ids) {
+  const std::vector<std::string_view> events(ids.begin(), ids.end());
+  RequestKeys keys;
+  for (const std::string_view id : events) keys.events.push_back({.event = keys.events.size(), .id = id});
+  return KeyWriter(keys, events).next(events.size());
+}
+
+TEST(TakenKeys, take_the_rest_of_a_request_of_which_a_crash_has_left_the_beginning) {
+  const std::vector<std::string_view> events{"a", "b", "c"}, others{"a", "b", "c", "d"};
+  const RequestKeys keys{.request = "key"};
+  TakenKeys taken;
+  EXPECT_FALSE(taken.take(KeyWriter(keys, events).next(2), 1).is_repeated);
+  KeyWriter again(keys, events);
+  EXPECT_TRUE(taken.take(again.next(2), 2).is_repeated);
+  EXPECT_FALSE(taken.take(again.next(1), 3).is_repeated);
+  KeyWriter longer(keys, others);
+  for (const std::size_t count : {2U, 1U, 1U}) EXPECT_TRUE(taken.take(longer.next(count), 4).is_conflict);
+}
+
+TEST(TakenKeys, remember_the_newest_ones) {
+  TakenKeys taken(3);
+  EXPECT_THAT(taken.take(entry_with_ids({"a", "b", "a", "c", "d"}), 1).repeated, ElementsAre(2));
+  EXPECT_THAT(taken.take(entry_with_ids({"b", "a", "b"}), 2).repeated, ElementsAre(0));
+  const std::uint64_t before = taken.bytes();
+  taken.forget_old();
+  EXPECT_EQ(taken.bytes(), before / 2);
+}
+
+TEST(TakenKeys, judge_alike_from_a_checkpoint_among_the_entries_that_were_opened_together) {
+  journal::testing::Random random(1);
+  constexpr std::size_t remembered = 6;
+  TakenKeys running(remembered);
+  for (std::uint64_t first = 1; first < 3000; first += 3) {
+    running.forget_old();
+    std::vector<std::string> entries;
+    std::vector<std::vector<std::uint64_t>> verdicts;
+    for (std::uint64_t i = 0; i < 3; ++i) {
+      std::vector<std::string> ids(random.below(6));
+      for (std::string& id : ids) id = std::to_string(random.below(12));
+      verdicts.push_back(running.take(entries.emplace_back(entry_with_ids(ids)), first + i).repeated);
+    }
+    const std::uint64_t from = random.below(3);
+    TakenKeys recovered(remembered);
+    if (const std::string saved = running.save(first + from); !saved.empty()) { ASSERT_TRUE(recovered.load(saved)); }
+    for (std::uint64_t i = from; i < 3; ++i)
+      ASSERT_EQ(recovered.take(entries[i], first + i).repeated, verdicts[i]) << first;
+  }
+}
+
+}  // namespace
+}  // namespace varpulis::live

@@ -1,0 +1,36 @@
+#include "server/accounts.h"
+
+namespace varpulis::server {
+
+std::string TenantIds::here(std::string_view tenant) const {
+  if (tenant.empty() || tenancy::family_of(tenant) != own_there) return std::string(tenant);
+  return own_here + std::string(tenant.substr(own_there.size()));
+}
+
+tenancy::Account TenantIds::here(tenancy::Account account) const {
+  if (!account.tenant) return account;
+  if (account.tenant->id == own_there)
+    std::erase_if(account.keys, [](const tenancy::Key& key) { return key.prefix.empty(); });
+  account.tenant->id = here(account.tenant->id);
+  for (tenancy::Key& key : account.keys) key.tenant = here(key.tenant);
+  for (tenancy::User& user : account.users) user.tenant = here(user.tenant);
+  for (tenancy::Usage& usage : account.usage) usage.tenant = here(usage.tenant);
+  return account;
+}
+
+Result<tenancy::Tenant> choose_tenant(const std::vector<tenancy::Tenant>& all, std::string_view wanted) {
+  if (const auto found = std::ranges::find(all, wanted, &tenancy::Tenant::id); found != all.end()) return *found;
+  const auto named = std::ranges::count(all, wanted, &tenancy::Tenant::name);
+  if (named == 1) return *std::ranges::find(all, wanted, &tenancy::Tenant::name);
+  if (named == 0) return Error(ErrorCode::not_found, fmt::format("there is no tenant with the name or id {}", wanted));
+  return Error(ErrorCode::invalid_argument,
+               fmt::format("{} tenants are called {}: say which by its id", named, wanted));
+}
+
+Result<tenancy::Tenant> choose_tenant(const tenancy::Directory& directory, std::string_view wanted) {
+  std::vector<tenancy::Tenant> all;
+  for (const std::shared_ptr<const tenancy::Tenant>& each : directory.tenants()) all.push_back(*each);
+  return choose_tenant(all, wanted);
+}
+
+}  // namespace varpulis::server

@@ -1,0 +1,69 @@
+#include "server/backups/archive.h"
+
+#include <charconv>
+
+#include "server/record_bytes.h"
+#include "server/release.h"
+
+namespace varpulis::server {
+namespace {
+
+constexpr std::string_view archive_words = "varpulis backup ";
+
+Error unusable_archive(std::string_view why) {
+  return {ErrorCode::invalid_data, fmt::format("the backup cannot be used: {}; take another one", why)};
+}
+
+}  // namespace
+
+std::string ArchiveHead::bytes() const { return record_bytes(release, created_at, own_tenant); }
+
+std::string archive_line() { return fmt::format("{}{}\n", archive_words, transfer_form); }
+
+void ArchiveReader::add(std::string_view bytes) {
+  if (has_line_) frames_.add(bytes);
+  else line_ += bytes;
+}
+
+/// False: it is not whole yet.
+Result<bool> ArchiveReader::read_line() {
+  constexpr std::size_t line_bytes_max = 40;
+  const Error none(ErrorCode::invalid_data, "this is no backup of Varpulis, or its beginning is damaged");
+  const std::size_t end = line_.find('\n');
+  if (end > line_bytes_max) return line_.size() > line_bytes_max ? Result<bool>(none) : false;
+  std::uint64_t form = 0;
+  const char* const last = line_.data() + end;
+  if (!line_.starts_with(archive_words) ||
+      std::from_chars(line_.data() + archive_words.size(), last, form).ptr != last || form == 0)
+    return none;
+  if (form > transfer_form) {
+    return Error(ErrorCode::invalid_data,
+                 fmt::format("the backup is of a newer release (form {}; this one reads {}): update it first", form,
+                             transfer_form));
+  }
+  frames_.add(std::string_view(std::exchange(line_, {})).substr(end + 1));
+  return true;
+}
+
+Result<std::optional<journal::Frame>> ArchiveReader::next() {
+  if (!has_line_) { VARPULIS_TRY(has_line_, read_line()); }
+  if (has_ended_ && !frames_.is_at_end()) return unusable_archive("something follows its end");
+  Result<std::optional<journal::Frame>> frame = frames_.next();
+  if (!frame) return unusable_archive(frame.error().message());
+  if (!*frame) return frame;
+  const auto kind = static_cast<ArchiveKind>((*frame)->kind);
+  if (!head_) {
+    ArchiveHead& head = head_.emplace();
+    if (kind != ArchiveKind::head || !read_records((*frame)->bytes, head.release, head.created_at, head.own_tenant))
+      return unusable_archive("it does not say what it is of");
+  }
+  has_ended_ = kind == ArchiveKind::end;
+  return frame;
+}
+
+Result<void> ArchiveReader::check_end() const {
+  if (has_ended_) return {};
+  return unusable_archive("it is cut off, or damaged");
+}
+
+}  // namespace varpulis::server

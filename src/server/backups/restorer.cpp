@@ -1,0 +1,149 @@
+#include "server/backups/restorer.h"
+
+#include <filesystem>
+
+#include "server/backups/file_snapshot.h"
+#include "server/record_bytes.h"
+
+namespace varpulis::server {
+
+Result<std::vector<std::string>> Restorer::restore(const std::string& path) {
+  const std::shared_ptr<const void> held = parts_.global_programs.hold();
+  VARPULIS_CHECK(take_turns());
+  for (const tenancy::Account& account : plan_.accounts)
+    VARPULIS_CHECK(parts_.moves.directory.apply_and_wait(tenancy::AddAccount{account}));
+  const Result<void> done = read(path);
+  for (const std::unique_ptr<Arrival>& left : arrivals_) {
+    if (left) static_cast<void>(left->discard());  // else the next start of the server does
+  }
+  if (done) return std::move(notes_);
+  return Error(done.error().code(),
+               fmt::format("{}; the restore is not complete: mend that, and restore again with --replace",
+                           done.error().message()));
+}
+
+/// All of them first, so that a pipeline that is busy refuses the restore before anything has changed.
+Result<void> Restorer::take_turns() {
+  const auto take_turn = [this](const tenancy::Program& program) -> Result<void> {
+    if (Turns::Turn& turn = turns_[program.id]; !turn) { VARPULIS_TRY(turn, parts_.moves.turn_of(program)); }
+    return {};
+  };
+  for (const auto& [id, program] : plan_.programs) {
+    VARPULIS_CHECK(take_turn(program.record));
+    for (const Programs::ProgramPtr& replaced : program.replaced) VARPULIS_CHECK(take_turn(*replaced));
+  }
+  return {};
+}
+
+Result<void> Restorer::read(const std::string& path) {
+  VARPULIS_TRY(const std::unique_ptr<journal::File> file, journal::open_to_read(path));
+  ArchiveReader archive;
+  std::string bytes(std::size_t{1} << 20U, '\0');
+  for (std::uint64_t at = 0; !archive.has_ended();) {
+    if (parts_.moves.network.ends_soon) return Error(ErrorCode::unavailable, "the server stops");
+    VARPULIS_TRY(const std::optional<journal::Frame> frame, archive.next());
+    if (frame) {
+      VARPULIS_CHECK(take(*frame));
+      continue;
+    }
+    VARPULIS_TRY(const std::size_t size, file->read(at, bytes));
+    if (size == 0) return archive.check_end();
+    at += size;
+    archive.add(std::string_view(bytes).substr(0, size));
+  }
+  return {};
+}
+
+Result<void> Restorer::take(const journal::Frame& frame) {
+  const auto kind = static_cast<ArchiveKind>(frame.kind);
+  if (kind < ArchiveKind::head)
+    return takes_pieces_ ? arrivals_.back()->state().add(static_cast<hosting::PieceKind>(frame.kind), frame.bytes)
+                         : Result<void>();
+  takes_pieces_ = false;
+  if (kind == ArchiveKind::file_bytes) {
+    const std::uint64_t at = std::exchange(file_size_, file_size_ + frame.bytes.size());
+    return file_ ? journal::write_all(*file_, at, frame.bytes) : Result<void>();
+  }
+  VARPULIS_CHECK(end_file());
+  std::string tenant, path;
+  if (tenancy::Program record; kind == ArchiveKind::program) {
+    VARPULIS_CHECK(read_records(frame.bytes, record));
+    const auto planned = plan_.programs.find(record.id);
+    return planned == plan_.programs.end() ? Result<void>() : begin_program(planned->second);
+  }
+  if (kind == ArchiveKind::file) VARPULIS_CHECK(read_records(frame.bytes, tenant, path));
+  else if (kind == ArchiveKind::audit_file) VARPULIS_CHECK(read_records(frame.bytes, path));
+  else return end_tenant();
+  return plan_.file_tenants.contains(tenant) ? begin_file(tenant, path) : Result<void>();
+}
+
+Result<void> Restorer::begin_program(const RestorePlan::Program& program) {
+  const MoveParts& server = parts_.moves;
+  for (const Programs::ProgramPtr& replaced : program.replaced) {
+    if (const Programs::ProgramPtr now = server.directory.program(replaced->id))
+      VARPULIS_CHECK(server.programs.remove(now));
+  }
+  const tenancy::Program& record = program.record;
+  if (record.tenant == tenancy::administration) return server.directory.apply_and_wait(tenancy::AddProgram{record});
+  // Generation 0 tells it from a move, whose source may still have its say.
+  tenancy::AddArrival command{.move = {.id = server.random_secret(),
+                                       .tenant = record.tenant,
+                                       .created_at = server.clock.date(),
+                                       .program = record},
+                              .versions = program.versions};
+  auto arrival = Arrival::begin(server, turns_[record.id], std::move(command), hosting::StateImport::Purpose::restore);
+  if (!arrival) return std::move(arrival).error().during("restoring " + record.name);
+  arrivals_.push_back(std::move(*arrival));
+  takes_pieces_ = true;
+  return {};
+}
+
+Result<void> Restorer::begin_file(const std::string& tenant, const std::string& path) {
+  if (tenant.empty()) {
+    // The log of this server goes on by itself.
+    const std::string folder = parts_.state + "/audit-restored";
+    if (!std::exchange(has_audit_, true)) notes_.push_back("the audit log of the backup is in " + folder);
+    file_path_ = fmt::format("{}/{}", folder, path);
+  } else {
+    VARPULIS_TRY(file_path_, parts_.files.place_of(plan_.ids.here(tenant), path));
+    if (std::error_code error; !plan_.replaces_files && std::filesystem::exists(file_path_, error)) {
+      notes_.push_back(fmt::format("the file {} is here already, and stays as it is", path));
+      return {};
+    }
+  }
+  VARPULIS_CHECK(disk_->make_folder(std::filesystem::path(file_path_).parent_path()));
+  VARPULIS_TRY(file_, disk_->create(file_path_ + ".restored"));
+  file_size_ = 0;
+  return {};
+}
+
+Result<void> Restorer::end_file() {
+  if (!file_) return {};
+  VARPULIS_CHECK(std::exchange(file_, nullptr)->sync());
+  // They would be taken for changes of the database that comes.
+  for (const std::string_view suffix : database_suffixes)
+    static_cast<void>(disk_->remove(file_path_ + std::string(suffix)));
+  VARPULIS_CHECK(disk_->rename(file_path_ + ".restored", file_path_));
+  return disk_->sync_folder(std::filesystem::path(file_path_).parent_path());
+}
+
+Result<void> Restorer::end_tenant() {
+  const MoveParts& server = parts_.moves;
+  for (std::unique_ptr<Arrival>& arrival : arrivals_) {
+    const tenancy::Move move = arrival->move();
+    VARPULIS_TRY(const hosting::StateImport::Progress progress, arrival->state().wait(0));
+    if (progress != hosting::StateImport::Progress::complete)
+      return Error(ErrorCode::invalid_data,
+                   fmt::format("the backup lacks the end of the state of {}", move.program.name));
+    VARPULIS_CHECK(arrival->accept());
+    arrival.reset();
+    turns_.erase(move.program.id);
+    server.programs.note(move.program, "was restored from a backup");
+    VARPULIS_CHECK(
+        server.directory.apply_and_wait(tenancy::RemoveMove{.id = move.id, .from = tenancy::Move::State::arrived}));
+  }
+  arrivals_.clear();
+  return {};
+}
+
+}  // namespace varpulis::server

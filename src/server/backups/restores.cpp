@@ -1,0 +1,124 @@
+#include "server/backups/restores.h"
+
+#include <filesystem>
+
+#include <sys/stat.h>
+
+#include "server/backups/restorer.h"
+
+namespace varpulis::server {
+
+void Restores::clean_up() {
+  std::error_code ignored;  // it only takes room
+  std::filesystem::remove_all(parts_.scratch_folder(), ignored);
+  const MoveParts& server = parts_.moves;
+  for (const MoveParts::MovePtr& move : server.directory.moves({})) {
+    if (move->generation != 0 || !move->has_state()) continue;
+    const Result<void> removed = Arrival(server, nullptr, move).discard();
+    server.programs.tell(fmt::format("the server ended while it restored {}, which is missing: restore it again{}",
+                                     move->program.name, removed ? "" : "; " + removed.error().message()));
+  }
+}
+
+Result<std::string> Restores::begin() {
+  constexpr std::size_t id_digits = 32;
+  const MutexLock lock(mutex_);
+  if (session_ && session_->report.state == Report::State::restoring)
+    return Error(ErrorCode::unavailable, "another restore is being carried out: try again later");
+  const std::unique_ptr<journal::Disk> disk = journal::system_disk();
+  VARPULIS_CHECK(disk->make_folder(parts_.scratch_folder()));
+  // A backup has the texts of programs, and the hashes of keys.
+  ::chmod(parts_.scratch_folder().c_str(), S_IRWXU);
+  VARPULIS_TRY(std::unique_ptr<journal::File> file, disk->create(path()));
+  session_ = Session{.id = parts_.moves.random_secret().substr(0, id_digits),
+                     .file = std::move(file),
+                     .heard_at = parts_.moves.clock.now()};
+  return session_->id;
+}
+
+Result<void> Restores::check(const std::string& id) const {
+  if (session_ && session_->id == id) return {};
+  return Error(ErrorCode::not_found, "no restore of this id is under way: begin another one");
+}
+
+Result<void> Restores::receive(const std::string& id, std::uint64_t offset, std::string_view bytes) {
+  const MutexLock lock(mutex_);
+  VARPULIS_CHECK(check(id));
+  if (!session_->file) return Error(ErrorCode::invalid_argument, "this restore takes no more");
+  session_->heard_at = parts_.moves.clock.now();
+  if (offset != session_->received) {
+    if (offset + bytes.size() == session_->received) return {};  // the last request once more
+    return Error(ErrorCode::invalid_argument, fmt::format("the backup goes on at byte {}", session_->received));
+  }
+  Result<void> taken = take(bytes);
+  if (taken) return taken;
+  remove_file();
+  session_.reset();
+  return taken;
+}
+
+Result<void> Restores::take(std::string_view bytes) {
+  Session& session = *session_;
+  if (const std::optional<Error> full = parts_.moves.worker.shortage().disk) return *full;
+  VARPULIS_CHECK(journal::write_all(*session.file, session.received, bytes));
+  session.received += bytes.size();
+  session.archive.add(bytes);
+  for (;;) {
+    VARPULIS_TRY(const std::optional<journal::Frame> frame, session.archive.next());
+    if (!frame) return {};
+    VARPULIS_CHECK(session.contents.add(*frame, session.archive.head(), parts_.moves.release));
+  }
+}
+
+void Restores::remove_file() {
+  session_->file.reset();
+  std::error_code ignored;
+  std::filesystem::remove(path(), ignored);
+}
+
+Result<Restores::Report> Restores::apply(const std::string& id, const RestoreRequest& request, bool only_plans) {
+  const MutexLock lock(mutex_);
+  VARPULIS_CHECK(check(id));
+  if (!session_->file) return session_->report;
+  Result<RestorePlan> planned = session_->archive.has_ended() ? RestorePlan::of(session_->contents, request, parts_)
+                                                              : session_->archive.check_end().error();
+  if (!planned) {
+    remove_file();
+    session_.reset();
+    return planned.error();
+  }
+  const auto plan = std::make_shared<const RestorePlan>(std::move(*planned));
+  session_->contents = {};
+  session_->file.reset();
+  session_->report = {.state = only_plans ? Report::State::planned : Report::State::restoring,
+                      .head = session_->archive.head(),
+                      .plan = plan};
+  if (only_plans) {
+    remove_file();
+    return session_->report;
+  }
+  work_.add([this, plan] {
+    Result<std::vector<std::string>> notes = Restorer(parts_, *plan).restore(path());
+    const MutexLock ended(mutex_);
+    remove_file();
+    session_->report.state = notes ? Report::State::restored : Report::State::failed;
+    if (notes) session_->report.notes = std::move(*notes);
+    else session_->report.failure = notes.error().message();
+  });
+  return session_->report;
+}
+
+Result<Restores::Report> Restores::report(const std::string& id) const {
+  const MutexLock lock(mutex_);
+  VARPULIS_CHECK(check(id));
+  return session_->report;
+}
+
+void Restores::look_after() {
+  const MutexLock lock(mutex_);
+  if (!session_ || !session_->file || parts_.moves.clock.now() - session_->heard_at < client_patience) return;
+  remove_file();
+  session_.reset();
+}
+
+}  // namespace varpulis::server

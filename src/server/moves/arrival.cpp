@@ -1,0 +1,42 @@
+#include "server/moves/arrival.h"
+
+namespace varpulis::server {
+
+Result<std::unique_ptr<Arrival>> Arrival::begin(const MoveParts& parts, Turns::Turn turn, tenancy::AddArrival command,
+                                                hosting::StateImport::Purpose purpose) {
+  const std::string id = command.move.id;
+  VARPULIS_CHECK(parts.directory.apply_and_wait(std::move(command)));
+  const MoveParts::MovePtr move = parts.directory.move(id);
+  if (!move) return Error(ErrorCode::not_found, "the tenant was removed meanwhile");
+  auto arrival = std::make_unique<Arrival>(parts, std::move(turn), move);
+  auto state = parts.worker.import_state(Programs::assignment_of(move->program), purpose);
+  if (!state) {
+    static_cast<void>(arrival->discard());
+    return state.error();
+  }
+  arrival->state_ = std::move(*state);
+  return arrival;
+}
+
+Result<void> Arrival::accept() {
+  const std::string& id = move_->program.id;
+  // Clients find the pipeline a moment before it runs. Where events are forwarded, they wait at the other server.
+  const bool holds = !parts_.detours.has(id);
+  if (holds) parts_.detours.hold(id);
+  const Result<MoveParts::MovePtr> written = parts_.change(*move_, tenancy::Move::State::arrived);
+  if (written) {
+    if (state_) state_->take_over();
+    state_.reset();
+    parts_.programs.start_stored(id, turn_);
+  }
+  if (written || holds) parts_.detours.end(id);
+  return written ? Result<void>() : written.error();
+}
+
+Result<void> Arrival::discard() {
+  state_.reset();
+  VARPULIS_CHECK(parts_.remove_state(*move_));
+  return parts_.directory.apply_and_wait(tenancy::RemoveMove{.id = move_->id, .from = move_->state});
+}
+
+}  // namespace varpulis::server

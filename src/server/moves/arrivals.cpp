@@ -1,0 +1,187 @@
+#include "server/moves/arrivals.h"
+
+#include "server/accounts.h"
+#include "server/awaited.h"
+
+namespace varpulis::server {
+namespace {
+
+constexpr std::int64_t source_patience = ns_per_minute;
+
+Error unknown_arrival() {
+  return {ErrorCode::unavailable,
+          "it has dropped what had come of the state, or was started anew meanwhile: try again"};
+}
+
+}  // namespace
+
+Result<void> Arrivals::check(const tenancy::Program& program) const {
+  if (tenancy::is_copy(program.id)) return Error(ErrorCode::invalid_argument, "pipelines of the administration stay");
+  if (parts_.directory.program(program.id) || !parts_.directory.programs_named(program.tenant, program.name).empty())
+    return Error(ErrorCode::already_exists,
+                 fmt::format("it has a pipeline {} already: remove that first", program.name));
+  const Compiler::Compiled compiled = parts_.compiler.compile(program.tenant, program.name, program.source);
+  if (!compiled.plan) return Error(ErrorCode::invalid_data, compiled.mistakes.message);
+  if (!compiled.files.empty())
+    return Error(ErrorCode::invalid_argument, "pipelines with local files stay where those are");
+  VARPULIS_CHECK(parts_.programs.check_quota(program.tenant, *compiled.plan));
+  return parts_.programs.check_connectors(program.tenant, program.name, program.source);
+}
+
+Result<void> Arrivals::take_offer(Offer offer, const std::string& tenant) {
+  const TenantIds ids{.own_there = offer.own_tenant, .own_here = parts_.own_tenant};
+  offer.program.tenant = offer.accounts.empty() ? tenant : ids.here(offer.program.tenant);
+  for (tenancy::Account& account : offer.accounts)
+    VARPULIS_CHECK(parts_.directory.apply_and_wait(tenancy::AddAccount{ids.here(std::move(account))}));
+  VARPULIS_CHECK(check(offer.program));
+  // An earlier attempt that the source has not called off yet has the turn.
+  for (const MoveParts::MovePtr& earlier : parts_.directory.moves(offer.program.tenant)) {
+    if (earlier->program.id == offer.program.id && earlier->state == tenancy::Move::State::arriving &&
+        earlier->generation < offer.generation)
+      VARPULIS_CHECK(decide(earlier->id, false, earlier->generation));
+  }
+  VARPULIS_TRY(Turns::Turn turn, parts_.turn_of(offer.program));
+  VARPULIS_CHECK(make_room(offer, turn));
+  tenancy::AddArrival command{.move = {.id = offer.move,
+                                       .tenant = offer.program.tenant,
+                                       .created_at = parts_.clock.date(),
+                                       .generation = offer.generation,
+                                       .program = std::move(offer.program)},
+                              .versions = std::move(offer.versions)};
+  const auto session = std::make_shared<Session>();
+  {
+    const MutexLock lock(session->mutex);
+    VARPULIS_TRY(session->arrival,
+                 Arrival::begin(parts_, std::move(turn), std::move(command), hosting::StateImport::Purpose::move));
+  }
+  session->heard_at = parts_.clock.now();
+  const MutexLock lock(mutex_);
+  sessions_[offer.move] = session;
+  return {};
+}
+
+/// The pipeline comes back before this server has dropped its copy.
+Result<void> Arrivals::make_room(const Offer& offer, const Turns::Turn& /*turn*/) {
+  for (const MoveParts::MovePtr& each : parts_.directory.moves({})) {
+    if (each->program.id != offer.program.id || !each->has_left()) continue;
+    if (each->tenant != offer.program.tenant)
+      return Error(ErrorCode::already_exists,
+                   "a pipeline of this id has left another tenant here, which forwards to it");
+    if (each->has_state() && each->generation < offer.generation) VARPULIS_CHECK(departures_.release(each));
+  }
+  return {};
+}
+
+Result<hosting::StateImport::Progress> Arrivals::receive(const std::string& id, std::uint64_t offset,
+                                                         std::string_view bytes, bool waits) {
+  using Progress = hosting::StateImport::Progress;
+  std::shared_ptr<Session> session;
+  {
+    const MutexLock lock(mutex_);
+    if (const auto found = sessions_.find(id); found != sessions_.end()) session = found->second;
+  }
+  if (!session) return unknown_arrival();
+  const MutexLock lock(session->mutex);
+  if (!session->arrival) return unknown_arrival();
+  session->heard_at = parts_.clock.now();
+  hosting::StateImport& state = session->arrival->state();
+  if (offset == session->received) {
+    session->received += bytes.size();
+    session->frames.add(bytes);
+  } else if (offset + bytes.size() != session->received) {  // else it is the last request once more
+    return Error(ErrorCode::invalid_argument, fmt::format("the state goes on at byte {}", session->received));
+  }
+  for (;;) {
+    VARPULIS_TRY(const std::optional<journal::Frame> frame, session->frames.next());
+    if (!frame) break;
+    VARPULIS_CHECK(state.add(static_cast<hosting::PieceKind>(frame->kind), frame->bytes));
+  }
+  if (!waits) return Progress::behind;
+  VARPULIS_TRY(const Progress progress, state.wait(ns_per_s));
+  session->may_have_moved = progress == Progress::complete;
+  return progress;
+}
+
+std::shared_ptr<Arrivals::Session> Arrivals::take_session(const std::string& id) {
+  const MutexLock lock(mutex_);
+  auto found = sessions_.extract(id);
+  return found ? std::move(found.mapped()) : nullptr;
+}
+
+Result<std::unique_ptr<Arrival>> Arrivals::take_arrival(const MoveParts::MovePtr& move) {
+  if (const std::shared_ptr<Session> session = take_session(move->id)) {
+    const MutexLock lock(session->mutex);
+    if (session->arrival) return std::move(session->arrival);
+  }
+  VARPULIS_TRY(Turns::Turn turn, parts_.turn_of(move->program));
+  if (parts_.directory.move(move->id) != move) return Error(ErrorCode::unavailable, "the move was decided meanwhile");
+  return std::make_unique<Arrival>(parts_, std::move(turn), move);
+}
+
+Result<bool> Arrivals::decide(const std::string& id, bool has_moved, std::uint64_t generation) {
+  const MoveParts::MovePtr move = parts_.directory.move(id);
+  if (!move) return has_moved ? Result<bool>(unknown_arrival()) : true;
+  if (generation != move->generation)
+    return Error(ErrorCode::invalid_argument, fmt::format("this move is of generation {}", move->generation));
+  if (move->state == tenancy::Move::State::arrived) {
+    if (has_moved) return has_own_checkpoint(*move);
+    pause_taken_back(*move);
+    VARPULIS_CHECK(forget(id));
+    return true;
+  }
+  VARPULIS_TRY(const std::unique_ptr<Arrival> arrival, take_arrival(move));
+  VARPULIS_CHECK(has_moved ? arrival->accept() : arrival->discard());
+  if (has_moved) parts_.programs.note(move->program, fmt::format("has moved here, generation {}", move->generation));
+  return !has_moved;
+}
+
+bool Arrivals::has_own_checkpoint(const tenancy::Move& move) const {
+  const Programs::ProgramPtr program = parts_.directory.program(move.program.id);
+  if (!program || program->is_stopped) return true;
+  const std::optional<hosting::Status> status = parts_.worker.status(program->id);
+  if (!status || status->state != hosting::Status::State::running) return false;
+  const auto numbers =
+      awaited<Result<hosting::Numbers>>([&](const auto& done) { parts_.worker.numbers(program->id, done); });
+  return numbers && (numbers->checkpoint_age == 0 || numbers->measured.checkpoints.count() > 0);
+}
+
+/// Its source took this server for lost, and runs the pipeline itself.
+void Arrivals::pause_taken_back(const tenancy::Move& move) {
+  const Programs::ProgramPtr program = parts_.directory.program(move.program.id);
+  if (!program || program->number != move.program.number) return;
+  const auto paused = awaited<Result<void>>([&](const auto& done) { parts_.programs.pause(program->id, done); });
+  parts_.programs.tell(
+      fmt::format("the server from which {} came has taken it back, and runs it; here it {}", program->name,
+                  paused ? "is paused" : fmt::format("cannot be paused: {}", paused.error().message())));
+}
+
+Result<void> Arrivals::forget(const std::string& id) {
+  const MoveParts::MovePtr move = parts_.directory.move(id);
+  if (!move) return {};
+  if (!move->has_state()) return parts_.directory.apply_and_wait(tenancy::RemoveMove{.id = id, .from = move->state});
+  VARPULIS_TRY(const std::unique_ptr<Arrival> arrival, take_arrival(move));
+  return arrival->discard();
+}
+
+void Arrivals::look_after() {
+  const std::int64_t now = parts_.clock.now();
+  const MutexLock lock(mutex_);
+  std::erase_if(sessions_, [&](const auto& each) {
+    if (now - each.second->heard_at < source_patience) return false;
+    work.add([session = each.second] {
+      const MutexLock own(session->mutex);
+      // Where the source may have written `moved`, the state waits on the disk for its word. A failure leaves it, too.
+      if (session->arrival && !session->may_have_moved) static_cast<void>(session->arrival->discard());
+      session->arrival.reset();
+    });
+    return true;
+  });
+}
+
+void Arrivals::close() {
+  work.drain();
+  const MutexLock lock(mutex_);
+  sessions_.clear();
+}
+
+}  // namespace varpulis::server

@@ -1,0 +1,62 @@
+#pragma once
+// The pipelines that other servers move to this one. Their sources decide; departure.h has the procedure.
+#include <map>
+#include <memory>
+#include <string>
+
+#include "base/mutex.h"
+#include "hosting/work_queue.h"
+#include "journal/frames.h"
+#include "server/moves/arrival.h"
+#include "server/moves/departures.h"
+
+namespace varpulis::server {
+
+/// Any thread. The functions wait, and are for `work`.
+class Arrivals {
+ public:
+  /// Both outlive it.
+  Arrivals(const MoveParts& parts, Departures& departures) : parts_(parts), departures_(departures) {}
+
+  /// For `tenant`, or with its accounts for their last one. Errors: why it could not run here.
+  [[nodiscard]] Result<void> take_offer(Offer offer, const std::string& tenant);
+  /// The bytes of its state from `offset` on. With `waits` the standby gets a second to take them.
+  [[nodiscard]] Result<hosting::StateImport::Progress> receive(const std::string& id, std::uint64_t offset,
+                                                               std::string_view bytes, bool waits);
+  /// What the directory of the source says, as often as that tells it. Gives whether this server needs its copy no more.
+  [[nodiscard]] Result<bool> decide(const std::string& id, bool has_moved, std::uint64_t generation);
+  /// For people who know that the source is gone for good.
+  [[nodiscard]] Result<void> forget(const std::string& id);
+
+  /// Frees the standbys of sources that are silent. Several times a second; it does not wait.
+  void look_after();
+  /// The server ends.
+  void close();
+
+  hosting::WorkQueue work{3};
+
+ private:
+  struct Session {
+    Mutex mutex;
+    std::unique_ptr<Arrival> arrival VARPULIS_GUARDED_BY(mutex);  // null: it has ended
+    journal::FrameReader frames VARPULIS_GUARDED_BY(mutex);
+    std::uint64_t received VARPULIS_GUARDED_BY(mutex) = 0;
+    bool may_have_moved VARPULIS_GUARDED_BY(mutex) = false;  // the source was told that all is here
+    std::atomic<std::int64_t> heard_at = 0;
+  };
+
+  [[nodiscard]] Result<void> check(const tenancy::Program& program) const;
+  [[nodiscard]] Result<void> make_room(const Offer& offer, const Turns::Turn& turn);
+  [[nodiscard]] std::shared_ptr<Session> take_session(const std::string& id);
+  /// With its standby, if that is still there.
+  [[nodiscard]] Result<std::unique_ptr<Arrival>> take_arrival(const MoveParts::MovePtr& move);
+  [[nodiscard]] bool has_own_checkpoint(const tenancy::Move& move) const;
+  void pause_taken_back(const tenancy::Move& move);
+
+  const MoveParts& parts_;
+  Departures& departures_;
+  Mutex mutex_;
+  std::map<std::string, std::shared_ptr<Session>> sessions_ VARPULIS_GUARDED_BY(mutex_);  // by id of the move
+};
+
+}  // namespace varpulis::server

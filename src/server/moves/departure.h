@@ -1,0 +1,57 @@
+#pragma once
+// One move, as the server that has the pipeline carries it out:
+//
+//   1. It writes `leaving`, and offers the pipeline.
+//   2. It sends the newest checkpoint and the journal, until a standby over there keeps up.
+//   3. It holds events, has the pipeline hand over, and sends the rest. The target syncs it.
+//   4. It writes `moved`: this is the moment of change. Up to here every failure ends with `called_off`.
+//   5. It tells the target, which starts the pipeline on that word alone, and forwards events.
+#include <atomic>
+#include <optional>
+#include <string>
+
+#include "journal/frames.h"
+#include "server/moves/move_parts.h"
+
+namespace varpulis::server {
+
+class Departure {
+ public:
+  struct Progress {
+    std::atomic<std::uint64_t> bytes = 0;
+    std::atomic<std::int64_t> pause = -1;  // ns for which events were held; negative: it has not come to that
+    std::atomic<bool> is_cancelled = false;
+  };
+  /// The move is `leaving`, and the caller has the turn of its pipeline. `progress` outlives the departure.
+  Departure(const MoveParts& parts, MoveParts::MovePtr move, Progress& progress)
+      : parts_(parts), move_(std::move(move)), progress_(progress) {}
+
+  /// Waits until it is over. `key` is one of the target. `with_account`: the pipeline stays with its tenant, which goes
+  /// along. Errors: it was called off, or the target has not confirmed it yet; the directory says which.
+  [[nodiscard]] Result<void> carry_out(const std::string& key, bool with_account);
+
+  /// Tells the target what the directory says of a move. Gives whether the source's copy is needed no more.
+  [[nodiscard]] static Result<bool> tell(Peer& peer, const tenancy::Move& move);
+
+ private:
+  [[nodiscard]] Result<void> offer(const std::string& key, bool with_account);
+  [[nodiscard]] Result<void> bring_up();
+  [[nodiscard]] Result<void> hand_over();
+  /// All that the export has. Gives when the target has taken it: whether the state is complete there.
+  [[nodiscard]] Result<bool> send_pieces();
+  [[nodiscard]] Result<std::string> send(std::string_view bytes, bool waits);
+  [[nodiscard]] Result<void> confirm();
+  void call_off();
+  void end_here();
+
+  const MoveParts& parts_;
+  MoveParts::MovePtr move_;
+  Progress& progress_;
+  hosting::Assignment program_;
+  std::unique_ptr<Peer> peer_;
+  std::unique_ptr<hosting::StateExport> state_;
+  journal::FrameWriter frames_;
+  std::optional<std::int64_t> held_since_;
+};
+
+}  // namespace varpulis::server

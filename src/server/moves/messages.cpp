@@ -1,0 +1,102 @@
+#include "server/moves/messages.h"
+
+#include "codec/utf8.h"
+#include "server/record_bytes.h"
+#include "server/release.h"
+
+namespace varpulis::server {
+
+std::string Offer::bytes() const {
+  return record_bytes(transfer_form, release, move, generation, program, versions, accounts, own_tenant);
+}
+
+Result<Offer> Offer::of(std::string_view bytes, std::string_view release) {
+  const Error none(ErrorCode::invalid_data, "this is no offer of a pipeline: `varpulis move` has servers send them");
+  Offer offer;
+  std::uint64_t form = 0;
+  state::SnapshotReader from(bytes);
+  if (!read_records(from, form, offer.release) || !codec::is_utf8(offer.release)) return none;
+  if (form > transfer_form || is_later_release(offer.release, release)) {
+    return Error(
+        ErrorCode::invalid_argument,
+        fmt::format("it is of an older release ({}) than the server that has the pipeline ({}): update it first",
+                    release, offer.release));
+  }
+  if (!read_records(from, offer.move, offer.generation, offer.program, offer.versions, offer.accounts,
+                    offer.own_tenant))
+    return none;
+  const auto is_text = [](const auto& each) { return codec::is_utf8(each.source); };
+  if (!is_text(offer.program) || !codec::is_utf8(offer.program.reason) || !std::ranges::all_of(offer.versions, is_text))
+    return none;
+  return offer;
+}
+
+ForwardedRequest ForwardedRequest::of(const std::vector<std::string_view>& events, const live::RequestKeys& keys) {
+  ForwardedRequest request{.key = std::string(keys.request), .events = {events.begin(), events.end()}, .ids = {}};
+  if (!keys.events.empty()) request.ids.resize(events.size());
+  for (const auto& [event, id] : keys.events) request.ids[event] = id;
+  return request;
+}
+
+live::RequestKeys ForwardedRequest::keys() const {
+  live::RequestKeys found{.request = key};
+  for (std::size_t i = 0; i < std::min(ids.size(), events.size()); ++i) {
+    if (!ids[i].empty()) found.events.push_back({.event = i, .id = ids[i]});
+  }
+  return found;
+}
+
+std::size_t ForwardedRequest::size() const {
+  std::size_t bytes = sizeof(*this) + key.size();
+  for (const auto* const texts : {&events, &ids}) {
+    for (const std::string& text : *texts) bytes += sizeof(std::string) + text.size();
+  }
+  return bytes;
+}
+
+void ForwardedRequest::append_to(std::string& message) const { message += record_bytes(key, events, ids); }
+
+Result<std::vector<ForwardedRequest>> ForwardedRequest::all_of(std::string_view message) {
+  std::vector<ForwardedRequest> all;
+  for (state::SnapshotReader from(message); !from.at_end();) {
+    ForwardedRequest& request = all.emplace_back();
+    VARPULIS_CHECK(read_records(from, request.key, request.events, request.ids));
+    // As the routes for events give them to a pipeline.
+    const auto is_event = [](const std::string& text) { return text.starts_with('{') && codec::is_utf8(text); };
+    if (request.events.empty() || !std::ranges::all_of(request.events, is_event))
+      return Error(ErrorCode::invalid_data, "what was forwarded are no events");
+  }
+  return all;
+}
+
+std::string answers_bytes(const std::vector<Result<hosting::Taken>>& answers) {
+  std::string bytes;
+  for (const Result<hosting::Taken>& each : answers) {
+    bytes += each ? record_bytes(true, each->results, each->bad_records, each->repeated, each->is_conflict)
+                  : record_bytes(false, std::string(name(each.error().code())), each.error().message());
+  }
+  return bytes;
+}
+
+Result<std::vector<Result<hosting::Taken>>> answers_of(std::string_view bytes) {
+  std::vector<Result<hosting::Taken>> answers;
+  for (state::SnapshotReader from(bytes); !from.at_end();) {
+    bool is_taken = false;
+    VARPULIS_CHECK(from.get(is_taken));
+    if (hosting::Taken taken; is_taken) {
+      VARPULIS_CHECK(read_records(from, taken.results, taken.bad_records, taken.repeated, taken.is_conflict));
+      answers.emplace_back(std::move(taken));
+      continue;
+    }
+    std::string word, message;
+    VARPULIS_CHECK(read_records(from, word, message));
+    ErrorCode code = ErrorCode::unavailable;
+    for (const ErrorCode known : {ErrorCode::limit_exceeded, ErrorCode::not_found, ErrorCode::cancelled}) {
+      if (word == name(known)) code = known;
+    }
+    answers.emplace_back(Error(code, std::move(message)));
+  }
+  return answers;
+}
+
+}  // namespace varpulis::server

@@ -1,0 +1,50 @@
+#pragma once
+// What the server that has a pipeline sends to the one that gets it, beside the pieces of its state.
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "hosting/worker_values.h"
+#include "tenancy/records.h"
+
+namespace varpulis::server {
+
+inline constexpr std::string_view ticket_header = "x-move-ticket", arrivals_path = "/api/v1/arrivals";
+
+/// The first message of a move.
+struct Offer {
+  std::string release;  // of the source
+  std::string move;     // its id
+  std::uint64_t generation = 0;
+  tenancy::Program program;
+  std::vector<tenancy::Version> versions;  // the earlier ones
+  // Where the operator moves the pipeline of a tenant; else it comes to the tenant of the key that is shown.
+  std::vector<tenancy::Account> accounts = {};  // that one's last
+  std::string own_tenant = {};                  // of the source
+
+  [[nodiscard]] std::string bytes() const;
+  /// Errors: also that the source is of a later release than `release`.
+  [[nodiscard]] static Result<Offer> of(std::string_view bytes, std::string_view release);
+};
+
+/// The events of a client's request, on their way to where the pipeline is now.
+struct ForwardedRequest {
+  std::string key;
+  std::vector<std::string> events;
+  std::vector<std::string> ids;  // one for each event, or none at all; empty: it has none
+
+  [[nodiscard]] static ForwardedRequest of(const std::vector<std::string_view>& events, const live::RequestKeys& keys);
+  /// These point into the request.
+  [[nodiscard]] std::vector<std::string_view> event_views() const { return {events.begin(), events.end()}; }
+  [[nodiscard]] live::RequestKeys keys() const;
+  [[nodiscard]] std::size_t size() const;
+
+  void append_to(std::string& message) const;
+  [[nodiscard]] static Result<std::vector<ForwardedRequest>> all_of(std::string_view message);
+};
+
+/// The answers to them, in their order.
+[[nodiscard]] std::string answers_bytes(const std::vector<Result<hosting::Taken>>& answers);
+[[nodiscard]] Result<std::vector<Result<hosting::Taken>>> answers_of(std::string_view bytes);
+
+}  // namespace varpulis::server

@@ -1,0 +1,31 @@
+#pragma once
+// Records of the directory, and plain values, as the bytes of a message or a frame.
+#include <string>
+#include <string_view>
+
+#include "state/snapshot.h"
+#include "tenancy/fields.h"
+
+namespace varpulis::server {
+
+template <typename... Values>
+[[nodiscard]] std::string record_bytes(const Values&... values) {
+  state::SnapshotWriter to;
+  (tenancy::put_field(values, to), ...);
+  return to.take();
+}
+
+/// The reverse, of the first ones that are there.
+template <typename... Values>
+[[nodiscard]] Result<void> read_records(state::SnapshotReader& from, Values&... values) {
+  Result<void> done;
+  static_cast<void>(((done = tenancy::get_field(values, from), done.ok()) && ...));
+  return done;
+}
+template <typename... Values>
+[[nodiscard]] Result<void> read_records(std::string_view bytes, Values&... values) {
+  state::SnapshotReader from(bytes);
+  return read_records(from, values...);
+}
+
+}  // namespace varpulis::server

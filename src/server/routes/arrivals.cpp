@@ -1,0 +1,108 @@
+// `/api/v1/arrivals`: what another server says while it moves a pipeline here, and afterwards.
+#include "server/body.h"
+#include "server/callers.h"
+#include "server/routes/handlers.h"
+#include "server/services.h"
+
+namespace varpulis::server {
+namespace {
+
+/// Not on the threads of slow handlers: these wait for disks and standbys, and would hold up the tenant's other requests.
+void work_for_arrival(Services& services, const CallPtr& call, const std::string& id,
+                      std::function<Result<std::string>()> work) {
+  const bool is_taken = services.arrivals.work.try_add(id, [call, work = std::move(work)] {
+    if (const Result<std::string> answer = work()) call->answer(200, *answer);
+    else call->refuse(answer.error());
+  });
+  if (!is_taken) call->refuse(Error(ErrorCode::unavailable, "so much waits that this has to: try again"));
+}
+
+/// The answers to the requests of one message, which leave together.
+class ForwardedAnswers {
+ public:
+  ForwardedAnswers(CallPtr call, std::size_t count)
+      : call_(std::move(call)), answers_(count, hosting::Taken()), left_(count) {}
+
+  void set(std::size_t which, Result<hosting::Taken> answer) {
+    answers_[which] = std::move(answer);
+    if (--left_ == 0) call_->answer_bytes(answers_bytes(answers_));
+  }
+
+ private:
+  const CallPtr call_;
+  std::vector<Result<hosting::Taken>> answers_;
+  std::atomic<std::size_t> left_;
+};
+
+}  // namespace
+
+void take_offer(Services& services, const CallPtr& call) {
+  Result<Offer> offer = Offer::of(call->body, services.version);
+  if (!offer) return call->refuse(offer.error());
+  if (!offer->accounts.empty() && !is_operator(services, *call)) return refuse_tenant_key(*call);
+  if (!check_state_is_kept(services, *call)) return;
+  if (call->entry) call->entry->target = offer->program.id;
+  work_for_arrival(services, call, call->caller.tenant, [&services, call, message = *offer]() -> Result<std::string> {
+    VARPULIS_CHECK(services.arrivals.take_offer(message, call->caller.tenant));
+    return std::string(R"({"accepted": true})");
+  });
+}
+
+void take_arriving_state(Services& services, const CallPtr& call) {
+  const Result<std::size_t> offset = call->query_number("offset", 0);
+  if (!offset) return call->refuse(offset.error());
+  const auto waits = call->query.find("wait");
+  work_for_arrival(services, call, call->move->id,
+                   [&services, call, offset = *offset,
+                    waits = waits != call->query.end() && waits->second == "true"]() -> Result<std::string> {
+                     using Progress = hosting::StateImport::Progress;
+                     VARPULIS_TRY(const Progress progress,
+                                  services.arrivals.receive(call->move->id, offset, call->body, waits));
+                     return JsonObject()
+                         .set("caught_up", progress != Progress::behind)
+                         .set("complete", progress == Progress::complete)
+                         .text();
+                   });
+}
+
+void take_decision(Services& services, const CallPtr& call) {
+  work_for_arrival(services, call, call->move->id, [&services, call]() -> Result<std::string> {
+    VARPULIS_TRY(const Body body, Body::parse(call->body));
+    VARPULIS_TRY(const std::optional<bool> has_moved, body.truth_if_given("moved"));
+    VARPULIS_TRY(const std::optional<std::int64_t> generation, body.number_if_given("generation"));
+    if (!has_moved || !generation) return Error(ErrorCode::invalid_argument, "a decision has `moved` and `generation`");
+    VARPULIS_TRY(const bool is_settled,
+                 services.arrivals.decide(call->move->id, *has_moved, static_cast<std::uint64_t>(*generation)));
+    return JsonObject().set("settled", is_settled).text();
+  });
+}
+
+void take_forwarded(Services& services, const CallPtr& call) {
+  const tenancy::Move& move = *call->move;
+  const std::shared_ptr<const tenancy::Tenant> tenant = services.directory.tenant(move.tenant);
+  if (!tenant || !tenant->is_open(services.clock.date()))
+    return call->refuse(403, "forbidden", "the tenant is suspended there");
+  const auto program = services.directory.program(move.program.id);
+  if (program ? program->tenant != move.tenant : !services.directory.departure(move.tenant, move.program.id)) {
+    // It may have come back between the two looks.
+    const auto again = services.directory.program(move.program.id);
+    if (!again || again->tenant != move.tenant)
+      return call->refuse(404, "pipeline_not_found", "the pipeline is not there");
+  }
+  Result<std::vector<ForwardedRequest>> requests = ForwardedRequest::all_of(call->body);
+  if (!requests) return call->refuse(requests.error());
+  if (requests->empty()) return call->answer_bytes({});
+  const auto answers = std::make_shared<ForwardedAnswers>(call, requests->size());
+  for (std::size_t i = 0; i < requests->size(); ++i) {
+    ForwardedRequest& request = (*requests)[i];
+    const Quotas::Answer quota = services.quotas.take(move.tenant, request.events.size());
+    if (quota.refusal) answers->set(i, Error(ErrorCode::limit_exceeded, quota.refusal->sentence));
+    else if (program && program->is_stopped) answers->set(i, Error(ErrorCode::cancelled, "it is paused"));
+    else
+      services.detours.take_forwarded(move.program.id, std::move(request), [answers, i](Result<hosting::Taken> answer) {
+        answers->set(i, std::move(answer));
+      });
+  }
+}
+
+}  // namespace varpulis::server

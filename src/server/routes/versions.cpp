@@ -1,0 +1,83 @@
+// `/api/v1/pipelines/{id}/versions` and `/rollback`: the last texts of a pipeline, and the way back to one of them.
+#include "base/time.h"
+#include "plan/changes_json.h"
+#include "server/body.h"
+#include "server/routes/handlers.h"
+#include "server/services.h"
+
+namespace varpulis::server {
+namespace {
+
+struct Rollback {
+  tenancy::Version to;
+  std::uint64_t from = 0;
+  bool only_plans = false;
+};
+
+Result<Rollback> rollback_of(const Call& call, const tenancy::Program& program,
+                             std::vector<tenancy::Version> versions) {
+  VARPULIS_TRY(const Body body, Body::parse(call.body));
+  VARPULIS_TRY(const std::optional<std::int64_t> wanted, body.number_if_given("version"));
+  VARPULIS_TRY(const std::optional<std::int64_t> expected, body.number_if_given("from_version"));
+  VARPULIS_TRY(const std::optional<bool> only_plans, body.truth_if_given("dry_run"));
+  if (versions.size() < 2)
+    return Error(ErrorCode::invalid_argument, fmt::format("{} has no earlier version", program.name));
+  const std::uint64_t now = versions.back().number;
+  if (expected && static_cast<std::uint64_t>(*expected) != now) {
+    return Error(ErrorCode::already_exists,
+                 fmt::format("{} was changed meanwhile, and has version {}: look again", program.name, now));
+  }
+  versions.pop_back();
+  const auto found =
+      std::ranges::find(versions, wanted ? static_cast<std::uint64_t>(*wanted) : now - 1, &tenancy::Version::number);
+  if (found == versions.end()) {
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("{} has version {}, and can go back to {} to {}", program.name, now,
+                             versions.front().number, versions.back().number));
+  }
+  return Rollback{.to = std::move(*found), .from = now, .only_plans = only_plans.value_or(false)};
+}
+
+}  // namespace
+
+void list_versions(Services& services, const CallPtr& call) {
+  const auto program = program_of(services, *call);
+  if (!program) return;
+  const std::vector<tenancy::Version> versions = services.directory.versions(program->id);
+  JsonList list;
+  for (const tenancy::Version& each : versions) {
+    list.add(JsonObject()
+                 .set("version", each.number)
+                 .set("created_at", format_time(EventTime{each.created_at}))
+                 .set("current", &each == &versions.back())
+                 .set("source", each.source));
+  }
+  call->answer(200, JsonObject().set("pipeline_id", program->id).set_json("versions", list.text()).text());
+}
+
+void roll_program_back(Services& services, const CallPtr& call) {
+  const auto program = own_program_of(services, *call);
+  if (!program) return;
+  const Result<Rollback> rollback = rollback_of(*call, *program, services.directory.versions(program->id));
+  if (!rollback) return call->refuse(rollback.error());
+  const Compiler& compiler = services.move_parts.compiler;
+  const Compiler::Compiled earlier = compiler.compile(program->tenant, program->name, rollback->to.source);
+  if (!earlier.plan) return refuse_mistakes(*call, earlier.mistakes);
+  const auto now = compiler.compile(program->tenant, program->name, program->source).plan;
+  const std::vector<state::BlobName> parts = now ? plan::state_parts(*now) : std::vector<state::BlobName>();
+  JsonObject text;
+  text.set("rolled_back", !rollback->only_plans)
+      .set("version", rollback->to.number)
+      .set("from_version", rollback->from);
+  text.set_json("changes", plan::changes_json(plan::match_state(parts, *earlier.plan).changes));
+  if (call->entry)
+    call->entry->detail =
+        fmt::format("{} version {}", rollback->only_plans ? "planned for" : "to", rollback->to.number);
+  if (rollback->only_plans) return call->answer(200, text.text());
+  services.programs.reload(*program, rollback->to.source,
+                           [call, answer = text.text()](const Programs::Deployed& deployed) {
+                             answer_deployed(call, deployed, 200, answer);
+                           });
+}
+
+}  // namespace varpulis::server
