@@ -121,7 +121,8 @@ class LocalImport final : public StateImport {
   [[nodiscard]] Result<void> begin_journal(std::string_view first) {
     VARPULIS_TRY(next_entry_, number_of_piece(first));
     VARPULIS_CHECK(checkpoint_.sync());
-    if (checkpoint_.file && purpose_ == Purpose::restore) VARPULIS_CHECK(renew_row_numbers());
+    // A restore has thousands of these at a time, so none keeps a file open.
+    if (std::exchange(checkpoint_, {}).file && purpose_ == Purpose::restore) VARPULIS_CHECK(renew_row_numbers());
     // Now, so that the end has less to wait for.
     for (const std::string& folder : {checkpoints_.path(), folder_, folder_ + "/..", folder_ + "/../.."})
       VARPULIS_CHECK(disk_->sync_folder(folder));
@@ -190,6 +191,7 @@ class LocalImport final : public StateImport {
 
   [[nodiscard]] Result<void> end() {
     VARPULIS_CHECK(sync());
+    letters_ = {};
     is_durable_ = true;
     return {};
   }

@@ -62,6 +62,8 @@ Result<bool> Intake::resume(const std::vector<codec::InputPlace>& places, codec:
     } else if (front.starts_with(source_place)) {
       source_places_[source_of(front)] = place.verdict;
     } else if (front.starts_with(lines_place)) {
+      if (!place.verdict.ends_with('\n'))
+        return Error(ErrorCode::invalid_data, "messages in the checkpoint are damaged");
       front.remove_prefix(lines_place.size());
       const auto time = static_cast<std::int64_t>(place.bytes);
       add_lines(*types_[type_of_key(std::string(front))], place.verdict, EventTime{time}, EventTime{std::max(time, static_cast<std::int64_t>(place.events))});

@@ -51,7 +51,12 @@ Shown shown_by(const net::HttpRequest& request) {
 /// Whether a request can do more than show something to the page that made it.
 bool can_change(const net::HttpRequest& request) { return (request.method != "GET" && request.method != "HEAD") || net::HttpServer::is_upgrade(request); }
 
-std::optional<net::HttpAnswer> check_right(const Route& route, const Call& call) {
+constexpr std::string_view for_own_key =
+    "this is for administrators of the server: show the key with which it was started";
+
+std::optional<net::HttpAnswer> check_right(const Services& services, const Route& route, const Call& call) {
+  if (route.access == Route::Access::own_key)
+    return administers_server(services, call) ? std::nullopt : std::optional(refusal(403, "forbidden", for_own_key));
   if (route.access == Route::Access::administrator) {
     if (call.is_administrator) return std::nullopt;
     return refusal(403, "forbidden", "this is for administrators of the server");
@@ -86,7 +91,7 @@ std::optional<net::HttpAnswer> admit(const Services& services, const SignIn::Kno
     return refusal(403, "forbidden_origin", "only pages of this server may change something for those who have signed in there; others show a key or a token");
   }
   call.is_administrator = user.tenant.empty() && user.role == tenancy::User::Role::admin;
-  return check_right(route, call);
+  return check_right(services, route, call);
 }
 
 }  // namespace
@@ -102,22 +107,21 @@ tenancy::Rights rights_of(tenancy::User::Role role) {
   return {};
 }
 
-bool is_operator(const Services& services, const Call& call) {
+bool administers_server(const Services& services, const Call& call) {
   const tenancy::Caller& caller = call.caller;
   if (call.is_administrator || (!caller.key_id.empty() && caller.key_id == services.own_key)) return true;
   return services.is_for_this_machine && caller.key_id.empty() && caller.user_id.empty();
 }
 
-void refuse_tenant_key(const Call& call) {
-  call.refuse(403, "forbidden", "this is for administrators of the server: show the key with which it was started");
-}
+void refuse_tenant_key(const Call& call) { call.refuse(403, "forbidden", for_own_key); }
 
 std::optional<net::HttpAnswer> check_caller(const Services& services, std::string_view administrator_key, const Route& route, const net::HttpRequest& request, Call& call) {
   using Access = Route::Access;
   if (route.access == Access::open) return std::nullopt;
   if (route.access == Access::ticket) return check_ticket(services, request.headers[ticket_header], call);
   const std::string_view shown_to_administration = request.headers["x-admin-key"];
-  const bool is_for_administrators = route.access == Access::administrator || route.access == Access::either;
+  const bool is_for_administrators =
+      route.access == Access::administrator || route.access == Access::either || route.access == Access::own_key;
   if (is_for_administrators && !shown_to_administration.empty()) return check_administrator_key(administrator_key, shown_to_administration, call);
   Shown shown = shown_by(request);
   if (shown.is_token()) {
@@ -131,12 +135,12 @@ std::optional<net::HttpAnswer> check_caller(const Services& services, std::strin
   if (shown.text.empty() && services.anonymous_tenant.empty()) return refusal(401, "invalid_api_key", "Missing X-API-Key header");
   if (shown.text.empty()) {
     call.caller = {.key_id = {}, .tenant = services.anonymous_tenant, .name = {}, .rights = tenancy::Rights::all()};
-    return check_right(route, call);
+    return check_right(services, route, call);
   }
   std::optional<tenancy::Caller> caller = services.directory.caller_of(shown.text, services.clock.date());
   if (!caller) return refusal(401, "invalid_api_key", "Invalid API key");
   call.caller = std::move(*caller);
-  return check_right(route, call);
+  return check_right(services, route, call);
 }
 
 }  // namespace varpulis::server

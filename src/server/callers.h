@@ -14,7 +14,7 @@ namespace varpulis::server {
 
 /// Whether an admitted caller runs the server: with its key, as one of its administrators, or on the machine of a
 /// server without keys.
-[[nodiscard]] bool is_operator(const Services& services, const Call& call);
+[[nodiscard]] bool administers_server(const Services& services, const Call& call);
 /// For what only such a caller may do.
 void refuse_tenant_key(const Call& call);
 

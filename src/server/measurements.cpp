@@ -53,6 +53,17 @@ std::vector<telemetry::ProgramNumbers> measure_programs(Services& services, cons
     add_numbers(numbers, *own.numbers);
     numbers.taken = moment_of(own.told_at);
   }
+  // It runs nowhere, which only this server knows.
+  for (const std::shared_ptr<const tenancy::Move>& move : services.directory.moves(tenant)) {
+    const bool is_listed =
+        std::ranges::any_of(programs, [&](const auto& each) { return each->id == move->program.id; });
+    if (move->state != tenancy::Move::State::moved || is_listed) continue;
+    telemetry::ProgramNumbers& numbers = all.emplace_back();
+    numbers.program = numbers.pipeline = label_of(move->program, taken);
+    numbers.tenant_id = move->tenant;
+    numbers.taken = moment_of(now);
+    numbers.is_up = false;
+  }
   return all;
 }
 

@@ -82,6 +82,7 @@ std::string needed(const Route& route) {
     case Route::Access::tenant: return right_of(route);
     case Route::Access::administrator: return "the server's key";
     case Route::Access::either: return fmt::format("{}, or the server's key", right_of(route));
+    case Route::Access::own_key: return "the server's key, in either header";
     case Route::Access::ticket: return "the ticket of a move";
   }
   return {};
@@ -96,6 +97,7 @@ std::string security_of(const Route& route) {
     case Route::Access::tenant: return fmt::format("[{}]", either);
     case Route::Access::administrator: return R"([{"administrator": []}, {"token": ["server"]}])";
     case Route::Access::either: return fmt::format(R"([{}, {{"administrator": []}}])", either);
+    case Route::Access::own_key: return R"([{"administrator": []}, {"key": ["server"]}, {"token": ["server"]}])";
     case Route::Access::ticket: return R"([{"ticket": []}])";
   }
   return {};

@@ -15,6 +15,7 @@ struct Route {
     tenant,         // a key with `right`
     administrator,  // the server's own key
     either,         // one of the two
+    own_key,        // as `administrator`, in either header; or, where the server has no key, a client on its machine
     ticket,         // another server, with the ticket of a move to this one
   };
   /// `quick` handlers must not wait for anything: they are called on the network thread, unless there is a large body to be read.

@@ -32,9 +32,12 @@ TEST(Routes, are_found_by_method_and_path) {
 }
 
 TEST(Routes, that_change_something_are_known_to_the_audit_log) {
-  // Events and checkpoints are what programs live on.
-  const std::set<std::string_view> others = {"/api/v1/pipelines/{id}/events", "/api/v1/pipelines/{id}/events-batch", "/api/v1/pipelines/{id}/checkpoint",
-                                             "/api/v1/playground/session", "/api/v1/playground/run", "/api/v1/playground/validate"};
+  // Events and checkpoints are what programs live on. A move and a restore are noted once, not with each request.
+  const std::set<std::string_view> others = {
+      "/api/v1/pipelines/{id}/events", "/api/v1/pipelines/{id}/events-batch", "/api/v1/pipelines/{id}/checkpoint",
+      "/api/v1/arrivals/state",        "/api/v1/arrivals/decision",           "/api/v1/arrivals/events",
+      "/api/v1/restores/{id}/content", "/api/v1/playground/session",          "/api/v1/playground/run",
+      "/api/v1/playground/validate"};
   for (const Route& route : all_routes()) EXPECT_EQ(route.action.empty(), route.method == "GET" || others.contains(route.path)) << route.method << route.path;
 }
 

@@ -44,7 +44,7 @@ void Services::change(const CallPtr& call, tenancy::Command command, std::functi
 void Services::drain() {
   // Each of them gives work to the others.
   const auto all_work = [this] {
-    return work.drain() + probing.drain() + arrivals.work.drain() + departures.drain() + restores.drain() +
+    return work.drain() + probing.drain() + arrivals.work().drain() + departures.drain() + restores.drain() +
            directory.drain() + worker.drain();
   };
   for (std::uint64_t before = 0, now = all_work(); now != before; now = all_work()) before = now;

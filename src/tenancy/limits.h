@@ -10,7 +10,8 @@ inline constexpr std::size_t keys_max = 1'000;             // of one tenant; the
 inline constexpr std::size_t sub_tenants_max = 100;        // of one tenant
 inline constexpr std::size_t users_max = 10'000;           // of one tenant
 inline constexpr std::size_t versions_kept = 10;           // of one program, with the one that it has now
-inline constexpr std::size_t arrivals_kept = 16;           // of one program: so many servers may forward its events
+inline constexpr std::size_t moves_kept =
+    16;  // of one program: those that have brought it, and those that were called off
 inline constexpr std::size_t months_kept = 36;             // of which the events of a tenant are known
 
 }  // namespace varpulis::tenancy

@@ -22,8 +22,7 @@ void forget_earlier_moves(const Move& arrival, const Contents& now, std::vector<
     if (each->state == MoveState::released) changes.emplace_back(Removed<Move>{each->id});
     if (each->state == MoveState::arrived) arrivals.push_back(each.get());
   }
-  for (std::size_t i = 0; i + arrivals_kept <= arrivals.size(); ++i)
-    changes.emplace_back(Removed<Move>{arrivals[i]->id});
+  for (std::size_t i = 0; i + moves_kept <= arrivals.size(); ++i) changes.emplace_back(Removed<Move>{arrivals[i]->id});
 }
 
 }  // namespace
@@ -36,18 +35,23 @@ Result<std::vector<Change>> departure_changes(Move move, const Contents& now) {
   move.program.source.clear();
   move.state = MoveState::leaving;
   move.generation = 1;
+  std::vector<Change> changes;
   for (const std::shared_ptr<const Move>& each : now.moves.of(move.tenant)) {
     if (each->program.id != program->id) continue;
     if (each->state == MoveState::leaving)
       return Error(ErrorCode::already_exists, fmt::format("{} is on its way to {}", program->name, each->target));
     move.generation = std::max(move.generation, each->generation + 1);
+    if (each->state == MoveState::called_off) changes.emplace_back(Removed<Move>{each->id});
   }
-  return std::vector<Change>{std::make_shared<const Move>(std::move(move))};
+  // Of the attempts whose targets have yet to hear that they were called off, the oldest are given up.
+  changes.resize(changes.size() - std::min(changes.size(), moves_kept - 1));
+  changes.emplace_back(std::make_shared<const Move>(std::move(move)));
+  return changes;
 }
 
 Result<std::vector<Change>> arrival_changes(Move move, const std::vector<Version>& versions, const Contents& now) {
   const std::string id = move.program.id;
-  for (const std::shared_ptr<const Move>& each : now.moves.all()) {
+  for (const std::shared_ptr<const Move>& each : now.moves.beginning_with({})) {
     if (each->program.id != id || !each->has_state()) continue;
     return Error(ErrorCode::already_exists,
                  fmt::format("this server has a state of the pipeline '{}' from another move", id));

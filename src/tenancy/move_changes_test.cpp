@@ -60,6 +60,13 @@ TEST_F(Moves, are_decided_once) {
   EXPECT_EQ(directory->departure(tenant, "Heat")->generation, 2U);
 }
 
+TEST_F(Moves, that_were_called_off_are_not_kept_without_end) {
+  for (int attempt = 10; attempt < 50; ++attempt)
+    ASSERT_TRUE(leaves(std::to_string(attempt)) && changes(std::to_string(attempt), leaving, called_off));
+  EXPECT_EQ(directory->moves({}).size(), moves_kept);
+  EXPECT_EQ(directory->move("49")->generation, 40U);
+}
+
 TEST_F(Moves, give_a_program_back_as_it_was) {
   const Program before = *directory->program("heat");
   ASSERT_TRUE(leaves("a") && changes("a", leaving, moved) && changes("a", moved, confirmed));
@@ -99,7 +106,7 @@ TEST_F(Moves, leave_few_records_and_none_behind_their_program_or_tenant) {
     const std::string id = std::to_string(generation);
     ASSERT_TRUE(goes_for_good("out" + id) && comes(id, generation) && changes(id, arriving, arrived));
   }
-  EXPECT_EQ(directory->moves({}).size(), arrivals_kept);
+  EXPECT_EQ(directory->moves({}).size(), moves_kept);
   EXPECT_NE(directory->move("98"), nullptr);
   ASSERT_TRUE(does(RemoveProgram{"heat"}));
   EXPECT_TRUE(directory->moves({}).empty());

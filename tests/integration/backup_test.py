@@ -14,30 +14,17 @@ import unittest
 import amazon
 from connectors import wait_until
 from database_servers import PostgreSql
+from frames import Checksums
 from machines import BAD_EVENT, SUMS, Machine
 from program import Program, main
 from sources import installed
 from tenants_test import Tenant, administer
 
 
-def crc32c(data: bytes, so_far: int) -> int:
-    crc = so_far ^ 0xFFFFFFFF
-    for byte in data:
-        crc ^= byte
-        for _ in range(8):
-            crc = (crc >> 1) ^ (0x82F63B78 if crc & 1 else 0)
-    return crc ^ 0xFFFFFFFF
-
-
-def with_new_checksums(backup: bytes) -> bytes:
-    """As another release would have written it."""
-    at, checksum, made = backup.index(b"\n") + 1, 0, bytearray(backup)
-    while at < len(made):
-        end = at + 9 + int.from_bytes(made[at + 1:at + 5], "little")
-        checksum = crc32c(bytes(made[at:at + 5] + made[at + 9:end]), checksum)
-        made[at + 5:at + 9] = checksum.to_bytes(4, "little")
-        at = end
-    return bytes(made)
+def as_of_another_release(backup: bytes) -> bytes:
+    """With checksums that fit."""
+    line, _, frames = backup.partition(b"\n")
+    return line + b"\n" + Checksums().renewed(frames)
 
 
 class Base(Program):
@@ -105,7 +92,7 @@ class Restore(Base):
             self.assertEqual(new.sums(1, 2, 4, x_api_key=key), [7])
             new.command("pause", "rules", key=key)
             lines = self.files(new, x_api_key=key).joinpath("out/all.jsonl").read_text().splitlines()
-            self.assertEqual([json.loads(line)["data"]["v"] for line in lines], [*range(1, last + 1), 1, 2, 4])
+            self.assertEqual([json.loads(line)["v"] for line in lines], [*range(1, last + 1), 1, 2, 4])
 
     def test_one_tenant_goes_back_and_the_others_run_on(self) -> None:
         acme, other = Tenant(self.old, "acme"), Tenant(self.old, "other")
@@ -171,13 +158,13 @@ class Restore(Base):
         cases = [(whole[:at] + bytes([whole[at] ^ 0x10]) + whole[at + 1:], "damaged") for at in (0, 20, *chance.sample(range(21, len(whole)), 20), len(whole) - 1)]
         cases += [(whole[:size], "cut off") for size in (0, 10, len(whole) // 2, len(whole) - 9, len(whole) - 1)]
         cases += [(whole + b"more", "something follows its end"), (whole.replace(b"backup 1", b"backup 2", 1), "newer release"),
-                  (with_new_checksums(whole.replace(release, b"9" + release[1:], 1)), "newer release")]
+                  (as_of_another_release(whole.replace(release, b"9" + release[1:], 1)), "newer release")]
         for content, reason in cases:
             said = new.command("restore", self.path("bad", content), "--replace", code=1).stderr
             self.assertRegex(said, f"{reason}.*Nothing has changed")
         self.assertEqual(administer(new, "GET", "/api/v1/tenants").json["total"], 1)
         self.assertEqual((new.sums(4), os.listdir(self.path("new/transfers"))), ([7], []))
-        new.command("restore", self.path("good", with_new_checksums(whole)), "--replace")
+        new.command("restore", self.path("good", as_of_another_release(whole)), "--replace")
 
     def test_a_table_gets_new_rows_although_it_has_later_ones(self) -> None:
         if not (PostgreSql.folder() and installed("postgresql")):

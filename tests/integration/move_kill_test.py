@@ -26,7 +26,7 @@ from receiver import Receiver
 from sources import installed
 
 RULES = """
-connector Broker = mqtt(host: "127.0.0.1", port: {broker}, qos: 2)
+connector Broker = mqtt(host: "127.0.0.1", port: {broker})
 connector Dice = http(url: "http://127.0.0.1:{dice}/")
 connector Hook = http(url: "http://127.0.0.1:{hook}/")
 connector Db = database(url: "postgres://ann@127.0.0.1:{database}/postgres")
@@ -35,7 +35,7 @@ stream Sums = Order .partition_by(k) .window(4) .aggregate(n: first(n), total: s
     .emit(kind: "sum", n: n, value: total) .to(Db, table: "results") .to(Hook)
 stream Thrown = Order .where(n % 5 == 0) .enrich(Dice, key: n, fields: [copies], timeout: 30s)
     .emit(kind: "thrown", n: n, value: copies) .to(Db, table: "results") .to(Hook)
-stream Readings = Reading.from(Broker, topic: "readings")
+stream Readings = Reading.from(Broker, topic: "readings") {distinct}
 stream Steps = Readings where n % 4 == 0 as a -> Readings where n == a.n + 3 as b .within(1h)
     .emit(kind: "step", n: a.n, value: b.n) .to(Db, table: "results") .to(Hook)
 """
@@ -60,9 +60,7 @@ class Storm(Program):
             self.addCleanup(web.shutdown)
         # Checkpoints fall into moves at the one, and the other has long journals.
         self.machines = [Machine(self, "one", "--checkpoint-interval", "200ms"), Machine(self, "two", "--checkpoint-interval", "1h")]
-        self.machines[0].deploy(RULES.format(broker=self.broker.port, dice=dice.server_address[1], hook=self.hook.server_address[1],
-                                             database=self.database.port))
-        wait_until(lambda: "SUBACK" in pathlib.Path(self.broker.home.name, "log").read_text(), "the subscription")
+        self.ports = {"broker": self.broker.port, "dice": dice.server_address[1], "hook": self.hook.server_address[1], "database": self.database.port}
         self.ends = threading.Event()
 
     def send_orders(self) -> int:
@@ -88,10 +86,10 @@ class Storm(Program):
 
     def send_readings(self) -> int:
         sent = 0
-        with subprocess.Popen(["mosquitto_pub", "-p", str(self.broker.port), "-t", "readings", "-q", "2", "-l"],
+        with subprocess.Popen(["mosquitto_pub", "-p", str(self.broker.port), "-t", "readings", "-q", "1", "-l"],
                               stdin=subprocess.PIPE, text=True) as publisher:
             assert publisher.stdin is not None
-            while not self.ends.wait(0.01):
+            while not self.ends.wait(0.002):
                 print(json.dumps({"n": sent}), file=publisher.stdin, flush=True)
                 sent += 1
         return sent
@@ -105,7 +103,7 @@ class Storm(Program):
         (owner,) = owners()
         return owner
 
-    def move_about(self) -> collections.Counter[str]:
+    def move_about(self, kills: bool) -> collections.Counter[str]:
         chance, fates = random.Random(self.seed), collections.Counter[str]()
         took = 0.1
         source = self.owner()
@@ -114,7 +112,7 @@ class Storm(Program):
             begun = time.monotonic()
             answer = source.post("move", {"to": target.url})
             self.assertEqual(answer.status, 202, answer)
-            if is_killed := chance.random() < 0.5:
+            if is_killed := kills and chance.random() < 0.5:
                 time.sleep(chance.uniform(0, 1.5 * took))
                 victim = chance.choice([source, target])
                 fates["sources killed" if victim is source else "targets killed"] += 1
@@ -128,10 +126,19 @@ class Storm(Program):
         return fates
 
     def test_nothing_is_missing_the_table_has_each_row_once_and_repeats_have_their_id(self) -> None:
+        self.repeats_after_storm(kills=True)
+
+    def test_without_kills_nothing_comes_twice_from_the_broker_or_to_the_web_server(self) -> None:
+        self.assertEqual(self.repeats_after_storm(kills=False), 0)
+
+    def repeats_after_storm(self, kills: bool) -> int:
+        # A broker sends again what a server had journalled, and was killed before it could say so.
+        self.machines[0].deploy(RULES.format(distinct=".distinct(n, within: 1h)" if kills else "", **self.ports))
+        wait_until(lambda: "SUBACK" in pathlib.Path(self.broker.home.name, "log").read_text(), "the subscription")
         with concurrent.futures.ThreadPoolExecutor() as pool:
             loads = pool.submit(self.send_orders), pool.submit(self.send_readings)
             try:
-                fates = self.move_about()
+                fates = self.move_about(kills)
             finally:
                 self.ends.set()
             orders, readings = (load.result() for load in loads)
@@ -159,6 +166,7 @@ class Storm(Program):
         self.assertEqual(sorted(row for _, row in set(posted)), table)
         print(f"{dict(fates)}; {orders} orders, {readings} readings; {len(table)} rows, {len(posted) - len(table)} repeats at the web server",
               file=sys.stderr)
+        return len(posted) - len(table)
 
 
 if __name__ == "__main__":

@@ -2,11 +2,14 @@
 import concurrent.futures
 import json
 import os
+import random
 import socket
 import threading
 import urllib.parse
+import urllib.request
 
 from connectors import wait_until
+from frames import HEAD, Checksums, places
 from machines import BAD_EVENT, SUMS, Between, Machine
 from program import Program, main
 from receiver import Receiver
@@ -236,6 +239,8 @@ class Failure(Base):
         for machine in (self.one, self.two):
             machine.restart()
         self.assertEqual((self.one.pipelines(), self.one.moves(), self.two.pipelines()), ({}, ["moved"], {}))
+        with urllib.request.urlopen(f"{self.one.url}/metrics", timeout=60) as metrics:
+            self.assertRegex(metrics.read().decode(), r'\nvarpulis_pipeline_up\{[^}]*"rules"[^}]*\} 0\n')
         self.assertIn("would run nowhere", self.one.command("moves", "--forget", "rules", code=1).stderr)
         self.between.before = lambda path: True
         self.assertEqual(self.one.sums(4), [7])
@@ -265,6 +270,38 @@ class Failure(Base):
         self.between.change = lambda path, body: body[:-1] + bytes([body[-1] ^ 1]) if "state" in path and body else body
         self.assertIn("damaged", self.one.command("move", "rules", "--to", self.between.url, code=1).stderr)
         self.assertEqual(self.one.sums(4), [7])
+
+    def test_no_state_that_is_made_up_takes_the_target_down(self) -> None:
+        """Bytes change, and the checksums fit: a tenant can send what it likes."""
+        chance, checksums = random.Random(1), Checksums()
+        away = f'connector Hook = http(url: "http://127.0.0.1:{free_port()}/")\nstream All = T .emit(v: v) .to(Hook)\n'
+        changed: list[int] = []
+
+        def change(path: str, body: bytes) -> bytes:
+            if "state?" not in path:
+                return body
+            checksums.last = 0 if "offset=0&" in path else checksums.last
+            made = bytearray(body)
+            for at, end in places(body):
+                # A checkpoint has a checksum of its own.
+                if made[at] != 3 and end > at + HEAD and chance.random() < (0.6 if made[at] == 9 else 0.1):
+                    made[chance.randrange(at + HEAD, end)] = chance.choice([0, 10, 34, 255, chance.randrange(256)])
+                    changed.append(made[at])
+            return checksums.renewed(bytes(made))
+
+        self.between.change = change
+        self.one.command("undeploy", "rules")
+        self.two.deploy(SUMS, "bystander")
+        for attempt in range(60):
+            self.one.deploy(away + SUMS)
+            for v in range(4):
+                self.one.post("events", {"event_type": "T", "id": v, "fields": {"v": v}}, Idempotency_Key=str(v))
+            self.wait_for_end(self.begin(self.between.url))
+            self.one.post("events", {"event_type": "T", "v": 4})
+            for machine in (self.one, self.two):
+                machine.call("DELETE", "/api/v1/pipelines/rules")
+            self.assertEqual(self.two.sums(1, 2, 4, pipeline="bystander"), [7], attempt)
+        self.assertLessEqual({5, 9}, set(changed))
 
     def test_nothing_replaces_the_state_meanwhile_and_a_move_can_be_cancelled(self) -> None:
         checkpoint = self.one.post("checkpoint").json["checkpoint"]

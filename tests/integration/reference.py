@@ -30,7 +30,7 @@ def ask(url: str, method: str, path: str, body: Any = None, headers: Mapping[str
         answer = connection.getresponse()
         is_stream = answer.headers.get_content_type() == "text/event-stream"
         text = "" if answer.status == 101 else answer.readline() if is_stream else answer.read()
-        return Reply(answer.status, text if isinstance(text, str) else text.decode(), str(answer.headers))
+        return Reply(answer.status, text if isinstance(text, str) else text.decode(errors="replace"), str(answer.headers))
     finally:
         connection.close()
 

@@ -20,6 +20,8 @@ ROLES = {"viewer": RIGHTS[:1], "operator": RIGHTS[:3], "admin": RIGHTS}
 UPGRADE = {"Connection": "Upgrade", "Upgrade": "websocket", "Sec-WebSocket-Version": "13", "Sec-WebSocket-Key": "AAAAAAAAAAAAAAAAAAAAAA=="}
 # No provider is set up here: auth_test.py signs in with some.
 WITHOUT_PROVIDER = {f"GET /auth/{provider}{path}": 503 for provider in ("oidc", "github") for path in ("", "/callback")}
+# Their bytes come from a server: move_test.py and backup_test.py send them.
+WITHOUT_CONTENT = {"POST /api/v1/arrivals": 400, "POST /api/v1/restores/{id}/apply": 400}
 NOBODY_HAS_IT = "00000000-0000-4000-8000-000000000000"
 MARK = "kestrel"  # stands in all that the first tenant has
 
@@ -39,7 +41,26 @@ class DefaultTenant(Tenant):
 
 
 def new_program(tenant: Tenant) -> str:
-    return tenant.deploy(SOURCE)
+    """With a version to go back to."""
+    program = tenant.deploy(SOURCE)
+    tenant.call("POST", f"/pipelines/{program}/reload", {"source": f"{SOURCE}\n"})
+    return program
+
+
+def new_move(tenant: Tenant) -> str:
+    """Of which the source has its copy: the target saves no checkpoint."""
+    program = tenant.api.deploy(SOURCE, new_name(), x_api_key=tenant.key)
+    tenant.inject(program, v=1)
+    move = str(tenant.call("POST", f"/pipelines/{program}/move", {"to": Routes.target.url}).json["id"])
+    wait_until(lambda: not tenant.call("GET", f"/moves/{move}").json["under_way"])
+    return move
+
+
+def new_backup(tenant: Tenant) -> str:
+    """In place of the one before: only a few may be under way."""
+    administer(tenant.api, "DELETE", f"/api/v1/backups/{Routes.backup}")
+    Routes.backup = str(administer(tenant.api, "POST", "/api/v1/backups", {}).json["id"])
+    return Routes.backup
 
 
 def new_member(tenant: Tenant) -> str:
@@ -62,6 +83,9 @@ def new_global_program(tenant: Tenant) -> str:
 NAMED: dict[str, Callable[[Tenant], str]] = {
     "/api/v1/pipelines/{id}": new_program,
     "/api/v1/overview/{id}": new_program,
+    "/api/v1/moves/{id}": new_move,
+    "/api/v1/backups/{id}": new_backup,
+    "/api/v1/restores/{id}": lambda tenant: str(administer(tenant.api, "POST", "/api/v1/restores").json["id"]),
     "/api/v1/orgs/{id}": lambda tenant: tenant.id,
     "/api/v1/orgs/{id}/sub-tenants/{sub_id}": new_sub_tenant,
     "/api/v1/orgs/{id}/api-keys/{key_id}": lambda tenant: str(tenant.add_key(name="spare")["id"]),
@@ -104,12 +128,18 @@ class Caller(NamedTuple):
 
 
 class Routes(Program):
+    target: Api  # of moves
+    backup = NOBODY_HAS_IT
+
     def setUp(self) -> None:
         super().setUp()
-        self.api = Api(self, "--state-dir", "state", "--playground", "--allow-registration", "--admin-password", PASSWORD, key="secret")
+        self.api = Api(self, "--state-dir", "state", "--playground", "--allow-registration", "--admin-password", PASSWORD,
+                       "--allow-network", "127.0.0.1", "--log-level", "error", key="secret")
+        Routes.target = Api(self, "--state-dir", "target", "--checkpoint-interval", "1h", "--log-level", "error")
         self.reference = Reference(self.api.url)
         document = self.api.call("POST", f"/api/v1/pipelines/{self.api.deploy(SOURCE)}/checkpoint").json["checkpoint"]
-        self.bodies = {"POST /auth/login": {"username": "admin", "password": PASSWORD}, "POST /api/v1/pipelines/{id}/restore": {"checkpoint": document}}
+        self.bodies = {"POST /auth/login": {"username": "admin", "password": PASSWORD}, "POST /api/v1/pipelines/{id}/restore": {"checkpoint": document},
+                       "POST /api/v1/pipelines/{id}/move": {"to": Routes.target.url}}
 
     def request(self, route: Route, tenant: Tenant, **more: str) -> tuple[str, Any]:
         """One that goes well for who may call: path and body."""
@@ -169,7 +199,7 @@ class Routes(Program):
                     status = caller.refusal(route)
                     reply = caller.call(route, *(refused if status else self.request(route, caller.tenant)))
                     hint = f"{reply}\nIf the request is wrong: values() and NAMED of routes_test.py say how to make one"
-                    self.assertEqual(reply.status, status or WITHOUT_PROVIDER.get(route.name, route.status), hint)
+                    self.assertEqual(reply.status, status or (WITHOUT_PROVIDER | WITHOUT_CONTENT).get(route.name, route.status), hint)
                     shape = route.answer if reply.status == route.status else {"$ref": "#/components/schemas/Error"}
                     if shape:
                         self.assertEqual(list(self.reference.complaints(json.loads(reply.text), shape)), [], reply.text)

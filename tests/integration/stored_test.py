@@ -150,6 +150,20 @@ class StoredServers(Program):
             api = Api(self, "--state-dir", f"{example.parent.name}/state", key="secret")
             self.assertEqual([row["fields"] for row in api.inject("idle", "T", v=4)], [{"n": 3, "sum": 7}])
 
+    def test_keys_and_versions_are_known_from_a_folder_and_from_a_backup(self) -> None:
+        """`rules` has two versions, and has taken 1 and 2: one key is in a checkpoint, the other in the journal alone."""
+        (example,) = STORED.glob("*/keys.tar.gz")
+        unpack(example, self.folder.name)
+        stored, restored = (Api(self, "--state-dir", folder) for folder in ("state", "empty"))
+        self.run_program("restore", str(example.with_name("server.backup")), "--server", restored.url)
+        for api in (stored, restored):
+            for v, key in ((1, "one"), (2, "two")):
+                event = {"event_type": "T", "id": key, "fields": {"v": v}}
+                for headers in ({"Idempotency_Key": key}, {}):
+                    self.assertTrue(api.call("POST", "/api/v1/pipelines/rules/events", event, **headers).json["repeated"])
+            self.assertEqual([row["sum"] for row in api.inject("rules", "T", v=4)], [7])
+            self.assertEqual(len(api.call("GET", "/api/v1/pipelines/rules/versions").json["versions"]), 2)
+
 
 if __name__ == "__main__":
     Program.program = PROGRAM = str(pathlib.Path(sys.argv.pop(1)).resolve())

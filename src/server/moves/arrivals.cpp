@@ -168,7 +168,7 @@ void Arrivals::look_after() {
   const MutexLock lock(mutex_);
   std::erase_if(sessions_, [&](const auto& each) {
     if (now - each.second->heard_at < source_patience) return false;
-    work.add([session = each.second] {
+    work_.add([session = each.second] {
       const MutexLock own(session->mutex);
       // Where the source may have written `moved`, the state waits on the disk for its word. A failure leaves it, too.
       if (session->arrival && !session->may_have_moved) static_cast<void>(session->arrival->discard());
@@ -179,7 +179,7 @@ void Arrivals::look_after() {
 }
 
 void Arrivals::close() {
-  work.drain();
+  work_.drain();
   const MutexLock lock(mutex_);
   sessions_.clear();
 }

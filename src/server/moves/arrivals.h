@@ -12,7 +12,7 @@
 
 namespace varpulis::server {
 
-/// Any thread. The functions wait, and are for `work`.
+/// Any thread. The functions wait, and are for work().
 class Arrivals {
  public:
   /// Both outlive it.
@@ -33,7 +33,7 @@ class Arrivals {
   /// The server ends.
   void close();
 
-  hosting::WorkQueue work{3};
+  [[nodiscard]] hosting::WorkQueue& work() { return work_; }
 
  private:
   struct Session {
@@ -57,6 +57,7 @@ class Arrivals {
   Departures& departures_;
   Mutex mutex_;
   std::map<std::string, std::shared_ptr<Session>> sessions_ VARPULIS_GUARDED_BY(mutex_);  // by id of the move
+  hosting::WorkQueue work_{3};
 };
 
 }  // namespace varpulis::server

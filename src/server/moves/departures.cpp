@@ -19,8 +19,15 @@ Error not_with_files(const tenancy::Program& program, const std::vector<std::str
 Departures::Departures(const MoveParts& parts) : parts_(parts) {
   for (const MovePtr& move : parts.directory.moves({})) {
     if (!move->has_left() || parts.directory.program(move->program.id)) continue;
-    if (move->state == MoveState::moved) parts.detours.hold(move->program.id);
-    else parts.detours.forward(move);
+    if (move->state != MoveState::moved) {
+      parts.detours.forward(move);
+      continue;
+    }
+    parts.detours.hold(move->program.id);
+    parts.programs.tell(
+        fmt::format("the pipeline {} has moved to {}, and runs nowhere until that server has heard of it: "
+                    "see `varpulis moves`",
+                    move->program.name, move->target));
   }
 }
 
@@ -112,7 +119,8 @@ void Departures::look_after() {
     if (run->is_under_way || run->is_settling || now < run->settles_at) continue;
     run->move = move;
     run->is_settling = true;
-    settling_.add(move->target, [this, own = run, move] { note_settled(*own, *move, settle(move)); });
+    hosting::WorkQueue& queue = move->state == MoveState::moved ? settling_ : tidying_;
+    queue.add(move->tenant, [this, own = run, move] { note_settled(*own, *move, settle(move)); });
   }
 }
 

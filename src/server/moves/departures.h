@@ -48,7 +48,7 @@ class Departures {
 
   /// Asks targets that have yet to hear or to answer. Several times a second; it does not wait.
   void look_after();
-  std::uint64_t drain() { return moving_.drain() + settling_.drain(); }
+  std::uint64_t drain() { return moving_.drain() + settling_.drain() + tidying_.drain(); }
 
  private:
   /// Of a move that this process has begun, or sees to.
@@ -70,7 +70,9 @@ class Departures {
   const MoveParts& parts_;
   mutable Mutex mutex_;
   std::map<std::string, std::shared_ptr<Run>, std::less<>> runs_ VARPULIS_GUARDED_BY(mutex_);  // by id of the move
-  hosting::WorkQueue moving_{2}, settling_{2};
+  hosting::WorkQueue moving_{2};
+  // A pipeline that runs nowhere does not wait behind targets that only have to tidy up, and may be dead.
+  hosting::WorkQueue settling_{2}, tidying_{1};
 };
 
 }  // namespace varpulis::server

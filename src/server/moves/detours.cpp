@@ -1,11 +1,25 @@
 #include "server/moves/detours.h"
 
+#include <thread>
+
 #include "server/awaited.h"
 
 namespace varpulis::server {
 namespace {
 
 constexpr std::size_t forwarded_bytes_max = std::size_t{512} << 10U;  // of one message, unless one request is larger
+
+/// Counts itself. No lock: the answer to one request may hand over the next on the same thread.
+class Passage {
+ public:
+  explicit Passage(std::atomic<std::size_t>& count) : count_(count) { ++count_; }
+  ~Passage() { --count_; }
+  Passage(const Passage&) = delete;
+  Passage& operator=(const Passage&) = delete;
+
+ private:
+  std::atomic<std::size_t>& count_;
+};
 
 /// For a request that has gone to the other server and has no answer from its pipeline.
 Error not_forwarded(const tenancy::Move& move, const Error& cause) {
@@ -38,13 +52,13 @@ Detours::~Detours() {
 
 void Detours::take(const std::string& id, const std::vector<std::string_view>& events, const live::RequestKeys& keys,
                    Done done, const hosting::Lend& lend) {
-  const std::shared_lock passing(passage_);
+  const Passage passage(passing_);
   if (count_ > 0 && enqueue(id, [&] { return ForwardedRequest::of(events, keys); }, done, false)) return;
   worker_.take(id, events, keys, std::move(done), lend);
 }
 
 void Detours::take_forwarded(const std::string& id, ForwardedRequest request, Done done) {
-  const std::shared_lock passing(passage_);
+  const Passage passage(passing_);
   if (count_ > 0 && enqueue(id, [&] { return std::move(request); }, done, true)) return;
   worker_.take(id, request.event_views(), request.keys(), std::move(done), nullptr);
 }
@@ -80,7 +94,7 @@ void Detours::hold(const std::string& id) {
     detours_[id].way = Way::held;
     count_ = detours_.size();
   }
-  const std::unique_lock emptied(passage_);
+  while (passing_ > 0) std::this_thread::yield();
 }
 
 void Detours::forward(const MovePtr& move) {
@@ -105,7 +119,7 @@ void Detours::end(const std::string& id) {
 }
 
 void Detours::pass_on(const std::string& id) {
-  const std::shared_lock passing(passage_);
+  const Passage passage(passing_);
   for (MutexLock lock(mutex_);;) {
     const auto found = detours_.find(id);
     if (found == detours_.end() || found->second.is_busy || found->second.way == Way::held) return;

@@ -4,7 +4,6 @@
 #include <deque>
 #include <map>
 #include <memory>
-#include <shared_mutex>
 #include <string>
 
 #include "base/mutex.h"
@@ -14,7 +13,7 @@
 
 namespace varpulis::server {
 
-/// Requests keep their order on every way. Any thread; nothing here waits.
+/// Requests keep their order on every way. Any thread; only hold() waits, for a moment.
 class Detours {
  public:
   using Done = hosting::Worker::Done<hosting::Taken>;
@@ -76,8 +75,8 @@ class Detours {
   hosting::Worker& worker_;
   PeerNetwork& network_;
   const std::string run_;
-  std::shared_mutex passage_;  // shared while events go to the worker; hold() waits for those
-  std::atomic<std::size_t> count_ = 0;
+  std::atomic<std::size_t> count_ = 0;    // of detours
+  std::atomic<std::size_t> passing_ = 0;  // calls that may have found none, and go to the worker; hold() waits for them
 
   mutable Mutex mutex_;
   std::map<std::string, Detour, std::less<>> detours_ VARPULIS_GUARDED_BY(mutex_);

@@ -10,7 +10,7 @@ namespace {
 /// Not on the threads of slow handlers: these wait for disks and standbys, and would hold up the tenant's other requests.
 void work_for_arrival(Services& services, const CallPtr& call, const std::string& id,
                       std::function<Result<std::string>()> work) {
-  const bool is_taken = services.arrivals.work.try_add(id, [call, work = std::move(work)] {
+  const bool is_taken = services.arrivals.work().try_add(id, [call, work = std::move(work)] {
     if (const Result<std::string> answer = work()) call->answer(200, *answer);
     else call->refuse(answer.error());
   });
@@ -39,7 +39,7 @@ class ForwardedAnswers {
 void take_offer(Services& services, const CallPtr& call) {
   Result<Offer> offer = Offer::of(call->body, services.version);
   if (!offer) return call->refuse(offer.error());
-  if (!offer->accounts.empty() && !is_operator(services, *call)) return refuse_tenant_key(*call);
+  if (!offer->accounts.empty() && !administers_server(services, *call)) return refuse_tenant_key(*call);
   if (!check_state_is_kept(services, *call)) return;
   if (call->entry) call->entry->target = offer->program.id;
   work_for_arrival(services, call, call->caller.tenant, [&services, call, message = *offer]() -> Result<std::string> {

@@ -1,19 +1,12 @@
-// `/api/v1/backups` and `/api/v1/restores`, for the operator.
+// `/api/v1/backups` and `/api/v1/restores`, for the administrators of the server.
 #include "base/time.h"
 #include "server/accounts.h"
 #include "server/body.h"
-#include "server/callers.h"
 #include "server/routes/handlers.h"
 #include "server/services.h"
 
 namespace varpulis::server {
 namespace {
-
-/// False: the call was refused.
-bool may_back_up(const Services& services, const Call& call) {
-  if (!is_operator(services, call)) return refuse_tenant_key(call), false;
-  return check_state_is_kept(services, call);
-}
 
 JsonObject restored_program(const Services& services, const RestorePlan::Program& planned, bool is_there) {
   const tenancy::Program& record = planned.record;
@@ -53,7 +46,7 @@ std::string restore_description(const Services& services, const std::string& id,
 }  // namespace
 
 void begin_backup(Services& services, const CallPtr& call) {
-  if (!may_back_up(services, *call)) return;
+  if (!check_state_is_kept(services, *call)) return;
   const auto begin = [&]() -> Result<std::string> {
     VARPULIS_TRY(const Body body, Body::parse(call->body));
     VARPULIS_TRY(const std::optional<std::string> wanted, body.text_if_given("tenant"));
@@ -70,7 +63,7 @@ void begin_backup(Services& services, const CallPtr& call) {
 }
 
 void read_backup(Services& services, const CallPtr& call) {
-  if (!may_back_up(services, *call)) return;
+  if (!check_state_is_kept(services, *call)) return;
   const Result<std::size_t> offset = call->query_number("offset", 0);
   Result<std::string> bytes = offset ? services.backups.read(call->parameters.front(), *offset) : offset.error();
   if (!bytes) return call->refuse(bytes.error());
@@ -78,21 +71,21 @@ void read_backup(Services& services, const CallPtr& call) {
 }
 
 void end_backup(Services& services, const CallPtr& call) {
-  if (!may_back_up(services, *call)) return;
+  if (!check_state_is_kept(services, *call)) return;
   if (!services.backups.end(call->parameters.front()))
     return call->refuse(404, "not_found", "no backup of this id is under way");
   call->answer(200, R"({"deleted": true})");
 }
 
 void begin_restore(Services& services, const CallPtr& call) {
-  if (!may_back_up(services, *call)) return;
+  if (!check_state_is_kept(services, *call)) return;
   const Result<std::string> id = services.restores.begin();
   if (!id) return call->refuse(id.error());
   call->answer(201, restore_description(services, *id, {}));
 }
 
 void take_restored_bytes(Services& services, const CallPtr& call) {
-  if (!may_back_up(services, *call)) return;
+  if (!check_state_is_kept(services, *call)) return;
   const Result<std::size_t> offset = call->query_number("offset", 0);
   const Result<void> taken =
       offset ? services.restores.receive(call->parameters.front(), *offset, call->body) : offset.error();
@@ -101,7 +94,7 @@ void take_restored_bytes(Services& services, const CallPtr& call) {
 }
 
 void apply_restore(Services& services, const CallPtr& call) {
-  if (!may_back_up(services, *call)) return;
+  if (!check_state_is_kept(services, *call)) return;
   const auto apply = [&]() -> Result<Restores::Report> {
     VARPULIS_TRY(const Body body, Body::parse(call->body));
     VARPULIS_TRY(const std::optional<std::string> tenant, body.text_if_given("tenant"));
@@ -119,7 +112,7 @@ void apply_restore(Services& services, const CallPtr& call) {
 }
 
 void show_restore(Services& services, const CallPtr& call) {
-  if (!may_back_up(services, *call)) return;
+  if (!check_state_is_kept(services, *call)) return;
   const Result<Restores::Report> report = services.restores.report(call->parameters.front());
   if (!report) return call->refuse(report.error());
   call->answer(200, restore_description(services, call->parameters.front(), *report));

@@ -31,15 +31,15 @@ JsonObject move_description(const Departures::Report& report) {
 /// None: it is none of the caller's, and the call was refused.
 std::optional<Departures::Report> move_of(Services& services, const Call& call) {
   std::optional<Departures::Report> report = services.departures.report(call.parameters.front());
-  if (report && (report->move->tenant == call.caller.tenant || is_operator(services, call))) return report;
-  call.refuse(404, "not_found", fmt::format("there is no move '{}'", call.parameters.front()));
+  if (report && (report->move->tenant == call.caller.tenant || administers_server(services, call))) return report;
+  call.refuse(404, "not_found", "there is no move of this id");
   return std::nullopt;
 }
 
 /// Of the tenant that the operator names. Null as for program_of().
 std::shared_ptr<const tenancy::Program> program_of_tenant(Services& services, const Call& call,
                                                           std::string_view tenant) {
-  if (!is_operator(services, call)) return refuse_tenant_key(call), nullptr;
+  if (!administers_server(services, call)) return refuse_tenant_key(call), nullptr;
   const Result<tenancy::Tenant> chosen = choose_tenant(services.directory, tenant);
   if (!chosen) return call.refuse(chosen.error()), nullptr;
   return own_program_of(services, call, chosen->id);
@@ -65,7 +65,7 @@ void move_program(Services& services, const CallPtr& call) {
   if (!program || !check_state_is_kept(services, *call)) return;
   const Result<std::string> id = services.departures.begin(*program, {.target = text("to"),
                                                                       .key = text("api_key"),
-                                                                      .is_trusted = is_operator(services, *call),
+                                                                      .is_trusted = administers_server(services, *call),
                                                                       .with_account = !tenant.empty()});
   if (!id) return call->refuse(id.error());
   const std::optional<Departures::Report> report = services.departures.report(*id);
@@ -74,7 +74,7 @@ void move_program(Services& services, const CallPtr& call) {
 }
 
 void list_moves(Services& services, const CallPtr& call) {
-  auto moves = services.directory.moves(is_operator(services, *call) ? std::string_view() : call->caller.tenant);
+  auto moves = services.directory.moves(administers_server(services, *call) ? std::string_view() : call->caller.tenant);
   // Of those only their ticket is left, which opens the way for forwarded events.
   std::erase_if(moves, [](const auto& move) { return move->state == tenancy::Move::State::arrived; });
   answer_list(*call, "moves", moves, [&](const tenancy::Move& move) {
