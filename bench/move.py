@@ -19,7 +19,7 @@ from live_server import KEY, Connection, request
 
 RULES = ("stream Open = Order .partition_by(key) .window(1000) .aggregate(note: last(note), total: sum(amount))"
          " .emit(note: note, total: total)\n")
-NOTE_BYTES, KEY_BYTES = 400, 470  # the latter: about what one key takes in a checkpoint
+NOTE_BYTES, KEY_BYTES = 400, 528  # the latter: about what one key takes in a checkpoint
 EVENTS = "/api/v1/pipelines/rules/events-batch"
 PACE = 0.001  # s between two requests of ten events
 

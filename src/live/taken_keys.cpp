@@ -1,7 +1,6 @@
 #include "live/taken_keys.h"
 
 #include <algorithm>
-#include <cstring>
 
 #define XXH_INLINE_ALL
 #include <xxhash.h>
@@ -35,8 +34,7 @@ void append_plain(std::string& to, const Plain& value) {
 template <typename Plain>
 bool take_plain(std::string_view& from, Plain& value) {
   if (from.size() < sizeof value) return false;
-  std::memcpy(&value, from.data(), sizeof value);
-  from.remove_prefix(sizeof value);
+  from.remove_prefix(from.copy(reinterpret_cast<char*>(&value), sizeof value));
   return true;
 }
 

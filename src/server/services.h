@@ -90,8 +90,8 @@ class Services {
   RequestReports reports;
   PeerNetwork peers{clock};
   Detours detours{worker, peers, random_word(chance) + random_word(chance)};
-  const MoveParts move_parts;
-  const BackupParts backup_parts;
+  MoveParts move_parts;
+  BackupParts backup_parts;
   Departures departures{move_parts};
   Arrivals arrivals{move_parts, departures};
   Backups backups{backup_parts};

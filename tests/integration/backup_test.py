@@ -166,6 +166,26 @@ class Restore(Base):
         self.assertEqual((new.sums(4), os.listdir(self.path("new/transfers"))), ([7], []))
         new.command("restore", self.path("good", as_of_another_release(whole)), "--replace")
 
+    def test_a_kill_in_the_middle_leaves_each_pipeline_whole_or_missing(self) -> None:
+        names = [f"p{n}" for n in range(100)]
+        for name in names:
+            self.old.deploy(SUMS, name)
+            self.old.sums(1, 2, pipeline=name)
+        self.old.command("backup", "backups")
+        new = self.empty_machine()
+        command = [self.program, "restore", "backups", "--replace", "--server", new.url, "--api-key", new.key]
+        for sign in ("moves", "pipelines"):  # while states come, and while pipelines start
+            with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, cwd=self.folder.name) as restore:
+                while restore.poll() is None and new.call("GET", f"/api/v1/{sign}").json["total"] == 0:
+                    pass
+                new.kill()
+            new.start()
+            there = [each["name"] for each in new.call("GET", "/api/v1/pipelines?limit=1000").json["pipelines"]]
+            self.assertEqual(([new.sums(4, pipeline=name) for name in there], new.moves()), ([[7]] * len(there), []))
+        new.command("restore", "backups", "--replace")
+        self.assertEqual([new.sums(4, pipeline=name) for name in names], [[7]] * len(names))
+        self.assertEqual(len(os.listdir(self.path("new/programs"))), len(names))
+
     def test_a_table_gets_new_rows_although_it_has_later_ones(self) -> None:
         if not (PostgreSql.folder() and installed("postgresql")):
             self.skipTest("PostgreSQL is missing")

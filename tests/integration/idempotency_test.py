@@ -24,8 +24,10 @@ class Idempotency(Program):
 
     def test_a_request_with_a_known_key_counts_once_however_the_server_ended(self) -> None:
         self.assertEqual(self.api.post("events", event(1), Idempotency_Key="a").json, {"accepted": True, "output_events": []})
-        for end in (lambda: None, self.api.restart, lambda: (self.api.stop(), self.api.start())):
-            end()
+        for end in (None, self.api.kill, self.api.stop):
+            if end:
+                end()
+                self.api.start()
             again = self.api.post("events", event(1), Idempotency_Key='"a"')
             self.assertEqual((again.status, again.json), (200, {"accepted": True, "repeated": True, "output_events": []}))
         self.assertEqual(self.api.sums(2, 4), [7])

@@ -4,8 +4,6 @@ import pathlib
 import re
 import shutil
 import subprocess
-import sys
-import unittest
 
 from api import Api
 from program import Program, main

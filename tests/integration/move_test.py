@@ -1,15 +1,18 @@
 """`varpulis move`: what goes along, what is refused, and a failure at each step.   usage: move_test.py PROGRAM"""
 import concurrent.futures
+import itertools
 import json
 import os
 import random
 import socket
 import threading
+import unittest
 import urllib.parse
 import urllib.request
 
 from connectors import wait_until
 from frames import HEAD, Checksums, places
+from kafka_broker import IS_HERE, MISSING, KafkaBroker, KafkaClient, KafkaReader, rows_of
 from machines import BAD_EVENT, SUMS, Between, Machine
 from program import Program, main
 from receiver import Receiver
@@ -89,7 +92,7 @@ class Move(Base):
             sent = pool.submit(send)
             try:
                 way = [self.one, self.two, three, self.two, self.one] * 3
-                for source, target in zip(way, way[1:]):
+                for source, target in itertools.pairwise(way):
                     if source is not target:
                         source.command("move", "rules", "--to", target.url)
             finally:
@@ -167,6 +170,27 @@ class Move(Base):
         self.assertIn("it is of an older release", self.one.command("move", "rules", "--to", between.url, code=1).stderr)
 
 
+@unittest.skipUnless(IS_HERE, MISSING)
+class Kafka(Base):
+    def test_it_reads_on_where_it_stopped_and_writes_each_row_once(self) -> None:
+        broker = KafkaBroker()
+        self.addCleanup(broker.close)
+        client = KafkaClient(broker.port)
+        for topic in ("in", "out"):
+            client.make_topic(topic)
+        self.one.deploy(f'connector Bus = kafka(brokers: "127.0.0.1:{broker.port}", auto_offset_reset: "earliest")\n'
+                        'stream All = T.from(Bus, topic: "in") .emit(v: v) .to(Bus, topic: "out", exactly_once: true)\n')
+        reader = KafkaReader(broker.port, "out")
+        self.addCleanup(reader.close)
+        machines = [self.one, self.two]
+        for first in range(0, 3000, 500):
+            reader.wait_for(first)
+            client.publish("in", [json.dumps({"v": v}) for v in range(first, first + 500)])
+            machines[0].command("move", "rules", "--to", machines[1].url)
+            machines.reverse()
+        self.assertEqual([row["v"] for row in rows_of(reader.wait_for(3000))], list(range(3000)))
+
+
 class Tenants(Program):
     def setUp(self) -> None:
         super().setUp()
@@ -223,9 +247,16 @@ class Failure(Base):
         self.assertEqual((self.two.pipelines(), self.folders(self.two)), ({}, []))
 
     def test_a_target_with_all_of_the_state_starts_nothing_by_itself(self) -> None:
-        self.between.after = lambda path, answer: b'"complete": true' not in answer or bool(self.one.kill())
+        def kill_source(path: str, answer: bytes) -> bool:
+            if b'"complete": true' in answer:
+                self.one.process.kill()
+                self.one.process.wait(60)
+            return True
+
+        self.between.after = kill_source
         self.begin(self.between.url)
         self.one.process.wait(60)
+        self.one.kill()
         self.two.restart()
         self.assertEqual((self.two.pipelines(), self.two.moves()), ({}, ["arriving"]))
         self.one.start()
@@ -306,7 +337,14 @@ class Failure(Base):
     def test_nothing_replaces_the_state_meanwhile_and_a_move_can_be_cancelled(self) -> None:
         checkpoint = self.one.post("checkpoint").json["checkpoint"]
         has_begun, may_go_on = threading.Event(), threading.Event()
-        self.between.before = lambda path: "state" not in path or bool(has_begun.set()) or may_go_on.wait(60)
+
+        def hold_state(path: str) -> bool:
+            if "state" in path:
+                has_begun.set()
+                may_go_on.wait(60)
+            return True
+
+        self.between.before = hold_state
         move = self.begin(self.between.url)
         has_begun.wait(60)
         self.assertIn("moves to another server", self.one.post("restore", {"checkpoint": checkpoint}).json["error"])

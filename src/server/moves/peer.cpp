@@ -27,6 +27,7 @@ struct Peer::Work final : net::HttpClient::Events {
         address(std::move(given_address)),
         url(std::move(given_url)),
         credential(std::move(given_credential)) {}
+  virtual ~Work() = default;
 
   void progressed(const net::HttpResponse& /*response*/, std::string& body) override {
     if (body.size() > peer_answer_bytes_max) client->give_up(fmt::format("the answer of {} is too long", address));
@@ -56,9 +57,9 @@ struct Peer::Work final : net::HttpClient::Events {
   void finish(Result<std::string> result) { std::exchange(done, nullptr)(std::move(result)); }
 
   PeerNetwork& network;
-  const std::string address;
-  const net::HttpUrl url;
-  const std::string credential;  // a header, with its line end
+  std::string address;
+  net::HttpUrl url;
+  std::string credential;  // a header, with its line end
   // Of the network thread.
   std::unique_ptr<net::HttpClient> client;
   std::function<void(Result<std::string>)> done;
