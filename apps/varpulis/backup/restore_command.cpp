@@ -91,7 +91,11 @@ std::string restored_table(const data::Map& report) {
                                    {.heading = "pipeline", .cells = {}},
                                    {.heading = "status", .cells = {}, .is_optional = true},
                                    {.heading = "", .cells = {}, .is_optional = true}};
-  for (const data::Map& each : objects_member(report, "pipelines")) {
+  std::vector<data::Map> restored = objects_member(report, "pipelines");
+  std::ranges::sort(restored, {}, [&tenants](const data::Map& each) {
+    return std::pair(tenants[text_member(each, "tenant_id")], text_member(each, "name"));
+  });
+  for (const data::Map& each : restored) {
     columns[0].cells.push_back(one_line(tenants[text_member(each, "tenant_id")]));
     columns[1].cells.push_back(one_line(text_member(each, "name")));
     columns[2].cells.push_back(one_line(text_member(each, "status")));
