@@ -12,7 +12,14 @@ import urllib.request
 
 from connectors import wait_until
 from frames import HEAD, Checksums, places
-from kafka_broker import IS_HERE, MISSING, KafkaBroker, KafkaClient, KafkaReader, rows_of
+from kafka_broker import (
+    IS_HERE,
+    MISSING,
+    KafkaBroker,
+    KafkaClient,
+    KafkaReader,
+    rows_of,
+)
 from machines import BAD_EVENT, SUMS, Between, Machine
 from program import Program, main
 from receiver import Receiver
