@@ -118,6 +118,14 @@ void GlobalPrograms::spread() {
   has_copies_ = !originals.empty();
 }
 
+void GlobalPrograms::give_to(const std::string& tenant) {
+  const std::shared_ptr<const tenancy::Tenant> record = directory_.tenant(tenant);
+  if (all().empty() || !record || !record->is_open(clock_.date())) return;
+  const MutexLock lock(mutex_);
+  if (holds_ > 0) return;
+  for (const ProgramPtr& original : all()) bring_up_to_date(*original, tenant, copy_id(original->id, tenant));
+}
+
 void GlobalPrograms::bring_up_to_date(const tenancy::Program& original, const std::string& tenant, const std::string& id) {
   {
     const MutexLock lock(given_up_mutex_);

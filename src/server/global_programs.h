@@ -29,6 +29,8 @@ class GlobalPrograms {
   [[nodiscard]] Result<void> remove(const std::string& id);
   /// Gives every open tenant what it lacks, and takes away what has no original any more. Now and then: there are new tenants.
   void spread();
+  /// The same for one new tenant, before its client hears of it. Waits until its copies take events.
+  void give_to(const std::string& tenant);
 
   /// Why the version that is stored does not run for a tenant; empty: it runs for all.
   [[nodiscard]] std::string trouble_of(const tenancy::Program& original) const;

@@ -6,7 +6,7 @@ from typing import Any
 
 from api import Api
 from program import Program, main
-from tenants_test import ALL, COUNTS, Tenant, administer, wait_until
+from tenants_test import ALL, COUNTS, Tenant, administer
 
 GLOBAL = "/api/v1/admin/global-pipelines"
 
@@ -62,9 +62,10 @@ class Organisations(Program):
         made = administer(api, "POST", GLOBAL, {"name": "counts", "vpl_source": COUNTS})
         self.assertEqual(made.status, 201, made)
         two = Tenant(api, "Two")
-        wait_until(lambda: len(self.programs(two)) == 1)
         (own,), (others,) = self.programs(one), self.programs(two)
         self.assertEqual((own["name"], own["scope_level"], own["read_only"], own["global_template_id"]), ("counts", "global", True, made.json["id"]))
+        part = two.call("POST", f"/orgs/{two.id}/sub-tenants", {"name": "Hall"}).json
+        self.assertEqual([each["status"] for each in two.call("GET", "/pipelines", key=part["api_key"]).json["pipelines"]], ["running"])
 
         # Each has a state of its own, and none may change the program.
         for v in (1, 2):

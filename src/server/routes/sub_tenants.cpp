@@ -30,6 +30,12 @@ Result<tenancy::Made> add_with_administrator(Services& services, const Call& cal
   return added.error();
 }
 
+void answer_new_tenant(Services& services, const Call& call, const tenancy::Made& made) {
+  services.global_programs.give_to(made.id);
+  const tenancy::Tenant& tenant = std::get<tenancy::AddTenant>(made.command).tenant;
+  call.answer(201, organisation_object(tenant).set("api_key", made.secret).text());
+}
+
 }  // namespace
 
 void list_sub_tenants(Services& services, const CallPtr& call) {
@@ -44,9 +50,9 @@ void add_sub_tenant(Services& services, const CallPtr& call) {
   const Result<std::string> name = body ? body->text("name") : Result<std::string>(body.error());
   if (!name) return call->refuse(name.error());
   const tenancy::Made made = tenancy::make_sub_tenant(*tenant, *name, services.clock.date(), services.chance);
-  services.change(call, made.command, [&services, call, made] {
-    call->answer(201, organisation_object(*services.directory.tenant(made.id)).set("api_key", made.secret).text());
-  });
+  if (const Result<void> added = services.directory.apply_and_wait(made.command); !added)
+    return call->refuse(added.error());
+  answer_new_tenant(services, *call, made);
 }
 
 void remove_sub_tenant(Services& services, const CallPtr& call) {
@@ -63,7 +69,7 @@ void remove_sub_tenant(Services& services, const CallPtr& call) {
 void add_organisation(Services& services, const CallPtr& call) {
   const Result<tenancy::Made> made = add_with_administrator(services, *call);
   if (!made) return call->refuse(made.error());
-  call->answer(201, organisation_object(*services.directory.tenant(made->id)).set("api_key", made->secret).text());
+  answer_new_tenant(services, *call, *made);
 }
 
 }  // namespace varpulis::server

@@ -65,9 +65,10 @@ void add_tenant(Services& services, const CallPtr& call) {
   if (!tier) return call->refuse(tier.error());
   const std::string chosen = tier->value_or("default");
   const tenancy::Made made = tenancy::make_tenant(*name, chosen, services.quotas.tiers.quota_of(chosen), services.clock.date(), services.chance);
-  services.change(call, made.command, [&services, call, made] {
-    call->answer(201, description(*services.directory.tenant(made.id), made.secret).text());
-  });
+  if (const Result<void> added = services.directory.apply_and_wait(made.command); !added)
+    return call->refuse(added.error());
+  services.global_programs.give_to(made.id);
+  call->answer(201, description(std::get<tenancy::AddTenant>(made.command).tenant, made.secret).text());
 }
 
 void list_tenants(Services& services, const CallPtr& call) {
