@@ -66,6 +66,8 @@ class Source {
   virtual void resume() = 0;
   /// The messages up to this number are safe: the other side may forget them.
   virtual void confirm(std::uint64_t number) = 0;
+  /// So many calls of SourcePort::take() are safe with their places, those without messages included.
+  virtual void confirm_places(std::uint64_t /*calls*/) {}
 };
 
 /// What a source may know of the program that opens it.

@@ -15,10 +15,16 @@ bool is_confirmed(const catalog::ConnectorSettings& settings) {
   return !qos || *qos > 0;
 }
 
+catalog::Recurrence recurrence_of_mqtt(const catalog::ConnectorSettings& settings) {
+  const Result<std::uint8_t> qos = mqtt_qos(settings);
+  if (qos && *qos == 2) return catalog::Recurrence::once_until_confirmed;
+  return is_confirmed(settings) ? catalog::Recurrence::until_confirmed : catalog::Recurrence::never;
+}
+
 constexpr catalog::SourceSupport sources = {
     .open = &open_mqtt_source,
     .matches = &is_mqtt_topic_of,
-    .recurrence = [](const catalog::ConnectorSettings& settings) { return is_confirmed(settings) ? catalog::Recurrence::until_confirmed : catalog::Recurrence::never; },
+    .recurrence = &recurrence_of_mqtt,
 };
 constexpr catalog::SinkSupport sinks = {
     .target = &target_of_mqtt,

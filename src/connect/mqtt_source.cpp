@@ -14,23 +14,31 @@ std::string_view filter_of(const catalog::ConnectorSettings& subscription) {
   return topic.empty() ? "#" : topic;
 }
 
-/// The one place of this source: it says that an earlier run had a session at the broker.
-constexpr std::string_view session_part = "session";
+/// The places of this source: that an earlier run had a session at the broker, and mqtt::ClientEvents::noted().
+constexpr std::string_view session_part = "session", unreleased_part = "unreleased";
 
 /// Hands over what the broker sends, and confirms it when it is safe.
 class MqttSource final : public catalog::Source, mqtt::ClientEvents {
  public:
   MqttSource(mqtt::ClientOptions options, std::vector<mqtt::Subscription> subscriptions)
-      : address_(fmt::format("{}:{}", options.host, options.port)), keeps_session_(options.keeps_session), client_(network(), std::move(options), std::move(subscriptions), *this) {}
+      : address_(fmt::format("{}:{}", options.host, options.port)),
+        keeps_session_(options.keeps_session),
+        expects_qos_2_(keeps_session_ &&
+                       std::ranges::all_of(subscriptions, [](const auto& each) { return each.qos == 2; })),
+        client_(network(), std::move(options), std::move(subscriptions), *this) {}
 
   Result<void> start(const std::vector<catalog::SourcePlace>& places, catalog::SourcePort& port) override {
     had_session_ = std::ranges::count(places, session_part, &catalog::SourcePlace::part) > 0;
     port_ = &port;
-    client_.start();
+    const auto unreleased = std::ranges::find(places, unreleased_part, &catalog::SourcePlace::part);
+    // The first place of a first run stands before all reads.
+    own_calls_ = !had_session_ && keeps_session_ ? 1 : 0;
+    client_.start(unreleased == places.end() ? std::string() : unreleased->text);
     return {};
   }
   void resume() override { client_.resume(); }
   void confirm(std::uint64_t number) override { client_.acknowledge(number); }
+  void confirm_places(std::uint64_t calls) override { client_.acknowledge_reads(calls - own_calls_); }
 
  private:
   void connected(bool session_present) override {
@@ -53,7 +61,16 @@ class MqttSource final : public catalog::Source, mqtt::ClientEvents {
     told_.clear();
     messages_.clear();
     for (const mqtt::Message& message : messages) messages_.push_back({.payload = message.payload, .topic = message.topic});
-    if (!port_->take(messages_, {})) client_.pause();
+    if (expects_qos_2_ && std::ranges::any_of(messages, [](const mqtt::Message& each) { return each.qos < 2; })) {
+      expects_qos_2_ = false;
+      port_->tell(
+          "messages come with less than QoS 2, and a crash may repeat or lose them: their senders have to publish with "
+          "QoS 2, too");
+    }
+    if (!port_->take(messages_, std::exchange(place_, {}))) client_.pause();
+  }
+  void noted(const std::string& unreleased) override {
+    place_ = {.part = std::string(unreleased_part), .text = unreleased};
   }
   void published(std::uint64_t /*number*/) override {}
   void refused(std::uint64_t /*number*/, const std::string& /*payload*/, const std::string& /*cause*/) override {}
@@ -61,7 +78,10 @@ class MqttSource final : public catalog::Source, mqtt::ClientEvents {
 
   std::string address_;
   bool keeps_session_;
+  bool expects_qos_2_;
   bool had_session_ = false;
+  std::uint64_t own_calls_ = 0;  // of SourcePort::take(), which are no reads of the client
+  catalog::SourcePlace place_;   // of the next read
   catalog::SourcePort* port_ = nullptr;
   std::vector<catalog::SourceMessage> messages_;
   std::string told_;
@@ -73,18 +93,21 @@ class MqttSource final : public catalog::Source, mqtt::ClientEvents {
 Result<std::unique_ptr<catalog::Source>> open_mqtt_source(const std::vector<catalog::ConnectorSettings>& subscriptions, const catalog::SourceHost& host) {
   VARPULIS_TRY(mqtt::ClientOptions options, mqtt_options(subscriptions.front(), host.identity));
   options.egress = catalog::egress_of(host.permissions);
-  options.keeps_session = !host.identity.empty();
+  options.notes_unreleased = options.keeps_session = !host.identity.empty();
   options.now = [] { return std::chrono::nanoseconds(std::chrono::steady_clock::now().time_since_epoch()).count(); };
   std::vector<mqtt::Subscription> wanted;
   for (const catalog::ConnectorSettings& each : subscriptions) {
     const std::string_view filter = filter_of(each);
     if (Result<void> checked = mqtt::check_filter(filter); !checked) return std::move(checked).error().during(fmt::format("subscribing to {}", filter));
-    VARPULIS_TRY(const std::uint8_t qos, mqtt_qos(each));
+    VARPULIS_TRY(std::uint8_t qos, mqtt_qos(each));
     // A broker may send a message once for each subscription that matches it, so no two of them may match the same.
     const auto covering = std::ranges::find_if(wanted, [&](const mqtt::Subscription& other) { return mqtt::covers(other.filter, filter); });
     if (covering != wanted.end()) {
       covering->qos = std::max(covering->qos, qos);
       continue;
+    }
+    for (const mqtt::Subscription& other : wanted) {
+      if (mqtt::covers(filter, other.filter)) qos = std::max(qos, other.qos);
     }
     std::erase_if(wanted, [&](const mqtt::Subscription& other) { return mqtt::covers(filter, other.filter); });
     const auto crossing = std::ranges::find_if(wanted, [&](const mqtt::Subscription& other) { return mqtt::overlap(other.filter, filter); });

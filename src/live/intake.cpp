@@ -39,6 +39,7 @@ class Intake::Port final : public catalog::SourcePort {
     Statistics::Connector& statistics = intake_.origins_[origin_]->statistics;
     const std::uint64_t last = batch.last = statistics.messages += messages.size();
     batch.following = following;
+    batch.call = ++intake_.origins_[origin_]->calls;
     batch.set_arrival(intake_.arrivals_.at(intake_.clock_.date(), intake_.clock_.now()));
     statistics.last_message = MessageBatchView::of(batch.kind, batch.bytes).arrival;
     intake_.waiting_bytes_ += batch.bytes.size();

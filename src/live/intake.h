@@ -173,10 +173,15 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
     std::optional<EventTime> tick;  // in place of the batch
     std::uint64_t number = 0;       // of the entry; 0: there is no journal for it
   };
+  /// The last message and the last batch of an origin that are on the disk.
+  struct Safe {
+    std::uint64_t message = 0, call = 0;
+  };
   /// All `.from` of one connector.
   struct Origin {
     std::uint64_t opened = 0;  // messages
     std::uint64_t before = 0;  // of them, those of sources that were closed: each source counts from 1
+    std::uint64_t calls = 0, calls_before = 0;  // batches, likewise
     std::string connector;
     const catalog::SourceSupport* support = nullptr;
     std::vector<catalog::ConnectorSettings> subscriptions;
@@ -187,7 +192,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
     bool has_paused = false;  // its last messages left no room
     Statistics::Connector statistics;
 
-    void confirm(std::uint64_t number) const;
+    void confirm(const Safe& safe) const;
   };
   /// Reads the messages that stand for one type of events where they name none, as far as they are written alike.
   struct Type {
@@ -326,7 +331,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   std::optional<JournalRecord> refused_;
   std::uint64_t strangers_ = 0;                         // messages in the journal of connectors that the program does not have any more
 
-  Mutex mutex_;  // also guards the statistics and `has_paused` of origins
+  Mutex mutex_;  // also guards the statistics, `calls` and `has_paused` of origins
   std::condition_variable came_;
   ArrivalClock arrivals_ VARPULIS_GUARDED_BY(mutex_);
   std::deque<MessageBatch> waiting_ VARPULIS_GUARDED_BY(mutex_);

@@ -100,7 +100,7 @@ Result<bool> Intake::open_kept(data::EpochBuilder* builder) {
     VARPULIS_CHECK(options_.journal->check());
     return false;
   }
-  std::vector<std::uint64_t> safe(origins_.size());
+  std::vector<Safe> safe(origins_.size());
   for (; !kept_.empty() && is_safe(kept_.front()); kept_.pop_front()) {
     Kept& kept = kept_.front();
     if (kept.tick) {
@@ -109,7 +109,7 @@ Result<bool> Intake::open_kept(data::EpochBuilder* builder) {
       VARPULIS_CHECK(record_tick(*kept.tick));
       builder->tick(*kept.tick);
       kept_.pop_front();
-      return true;
+      break;
     }
     if (kept.number > 0) number_ = kept.number;
     VARPULIS_CHECK(record(kept.batch.kind, kept.batch.bytes));
@@ -117,7 +117,8 @@ Result<bool> Intake::open_kept(data::EpochBuilder* builder) {
     kept_bytes_ -= kept.batch.bytes.size();
     const Repeats repeats = open_batch(kept.batch.kind, std::move(kept.batch.bytes), kept.number);
     if (origins_[kept.batch.origin]->support == nullptr) mark_guests(kept.batch, kept.number, lines_before, repeats);
-    safe[kept.batch.origin] = origins_[kept.batch.origin]->opened = kept.batch.last;
+    origins_[kept.batch.origin]->opened = kept.batch.last;
+    safe[kept.batch.origin] = {.message = kept.batch.last, .call = kept.batch.call};
   }
   for (std::size_t i = 0; i < origins_.size(); ++i) origins_[i]->confirm(safe[i]);
   return true;

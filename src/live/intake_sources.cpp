@@ -6,8 +6,9 @@
 
 namespace varpulis::live {
 
-void Intake::Origin::confirm(std::uint64_t number) const {
-  if (source && number > before) source->confirm(number - before);
+void Intake::Origin::confirm(const Safe& safe) const {
+  if (source && safe.message > before) source->confirm(safe.message - before);
+  if (source && safe.call > calls_before) source->confirm_places(safe.call - calls_before);
 }
 
 /// What an earlier run had taken is read.
@@ -99,6 +100,7 @@ void Intake::close_sources() {
   });
   for (const std::unique_ptr<Origin>& origin : origins_) {
     origin->before = origin->statistics.messages;
+    origin->calls_before = origin->calls;
     origin->has_paused = false;
   }
 }
@@ -140,9 +142,9 @@ Result<bool> Intake::keep_all() {
 
 /// After a sync of the journal.
 void Intake::confirm_kept() {
-  std::vector<std::uint64_t> safe(origins_.size());
+  std::vector<Safe> safe(origins_.size());
   for (const Kept& kept : kept_) {
-    if (!kept.tick) safe[kept.batch.origin] = kept.batch.last;
+    if (!kept.tick) safe[kept.batch.origin] = {.message = kept.batch.last, .call = kept.batch.call};
   }
   for (std::size_t i = 0; i < origins_.size(); ++i) origins_[i]->confirm(safe[i]);
 }

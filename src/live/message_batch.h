@@ -36,6 +36,7 @@ struct MessageBatch {
   std::uint8_t kind = messages_entry;
   std::string bytes;
   std::uint64_t following = 0;  // messages of the same call of Intake::take(), in the next batches
+  std::uint64_t call = 0;       // its number among the batches of its origin
 
   /// Sets `kind` and `bytes`.
   void encode(std::string_view connector, std::int64_t arrival, const catalog::SourcePlace& place, std::span<const catalog::SourceMessage> messages);

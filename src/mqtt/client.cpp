@@ -39,8 +39,14 @@ class Client::Work final : public net::Connection::Events,
 
   // Any thread.
 
-  void start() {
-    loop_.post([self = shared_from_this()] { self->connect(); });
+  void start(std::string unreleased) {
+    loop_.post([self = shared_from_this(), unreleased = std::move(unreleased)] {
+      self->session_.take_up(unreleased);
+      self->connect();
+    });
+  }
+  void acknowledge_reads(std::uint64_t reads) {
+    if (safe_reads_.exchange(reads) < noted_reads_) call();
   }
   void acknowledge(std::uint64_t number) {
     std::uint64_t before = acknowledged_.load();
@@ -103,6 +109,7 @@ class Client::Work final : public net::Connection::Events,
     for (Publication& publication : taken_) session_.publish(std::move(publication));
     taken_.clear();
     session_.acknowledge(acknowledged_);
+    session_.acknowledge_reads(safe_reads_);
     losses_.acknowledged(acknowledged_);
     session_.set_paused(is_paused_);
     if (!connection_ || is_leaving_) return;
@@ -216,10 +223,14 @@ class Client::Work final : public net::Connection::Events,
   void disconnected(const std::string&, std::chrono::milliseconds) override {}
   void received(std::span<const Message> messages) override {
     if (is_leaving_) return;
-    losses_.received(messages);
+    if (!messages.empty()) losses_.received(messages);
     awaited_ = losses_.awaited();
     messages_read_ += messages.size();
     events_.received(messages);
+  }
+  void noted(const std::string& unreleased) override {
+    noted_reads_ = session_.reads();
+    if (!is_leaving_) events_.noted(unreleased);
   }
   void published(std::uint64_t number) override {
     free_outgoing();
@@ -241,7 +252,8 @@ class Client::Work final : public net::Connection::Events,
   // Between the threads.
   std::atomic<bool> is_called_ = false;  // attend() is going to run
   std::atomic<std::uint64_t> acknowledged_ = 0;
-  std::atomic<std::uint64_t> awaited_ = 0;  // LossWatch::awaited()
+  std::atomic<std::uint64_t> awaited_ = 0;                       // LossWatch::awaited()
+  std::atomic<std::uint64_t> safe_reads_ = 0, noted_reads_ = 0;  // the latter: the last one with a note
   std::atomic<bool> is_paused_ = false;
   std::atomic<bool> is_connected_ = false;
   Mutex outgoing_;
@@ -277,7 +289,8 @@ Client::~Client() {
   gone->get_future().wait();
 }
 
-void Client::start() { work_->start(); }
+void Client::start(std::string unreleased) { work_->start(std::move(unreleased)); }
+void Client::acknowledge_reads(std::uint64_t reads) { work_->acknowledge_reads(reads); }
 void Client::acknowledge(std::uint64_t number) { work_->acknowledge(number); }
 void Client::pause() { work_->set_paused(true); }
 void Client::resume() { work_->set_paused(false); }

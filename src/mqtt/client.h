@@ -33,6 +33,8 @@ struct ClientOptions {
   std::string username, password;       // the password is never shown
   int version = 4;                      // 4: MQTT 3.1.1, 5: MQTT 5
   bool keeps_session = false;           // the broker keeps what comes while we are away
+  /// A later client is to know the messages with QoS 2 that come again: see ClientEvents::noted().
+  bool notes_unreleased = false;
   std::chrono::seconds keep_alive{60};  // up to 65535; 0: none
   std::optional<Will> will;
   std::size_t unacknowledged_max = 20'000;  // received with QoS 1 and 2; 1 to 65535. Nothing is taken in beyond it
@@ -66,6 +68,9 @@ class ClientEvents {
   virtual void disconnected(const std::string& cause, std::chrono::milliseconds retry_in) = 0;
   /// All that one read brought; the views end with the call. Each message takes the next number, from 1 for the life of the Client.
   virtual void received(std::span<const Message> messages) = 0;
+  /// With ClientOptions::notes_unreleased, before received(), which then may have no message: the identifiers of the
+  /// messages with QoS 2 that the broker has not released, as a text for Client::start().
+  virtual void noted(const std::string& /*unreleased*/) {}
   /// The broker has all publications up to this one, but for those that were refused. With QoS 0: they were sent.
   virtual void published(std::uint64_t number) = 0;
   /// This publication will never arrive: the broker does not take it, or it cannot be sent. published() counts it as done.
@@ -87,12 +92,15 @@ class Client {
   Client(const Client&) = delete;
   Client& operator=(const Client&) = delete;
 
-  void start();
+  /// `unreleased`: the last text of ClientEvents::noted() that an earlier client has kept with its messages.
+  void start(std::string unreleased = {});
 
   // The following can be called on any thread.
 
   /// All received messages up to this one are safe.
   void acknowledge(std::uint64_t number);
+  /// So many calls of ClientEvents::received() are safe, with what was noted before them.
+  void acknowledge_reads(std::uint64_t reads);
   /// Back-pressure: after pause() no message is taken in, and the broker has to wait; what is being handed over still comes. Confirmations of
   /// publications that are behind a message wait with it. The connection stays.
   void pause();

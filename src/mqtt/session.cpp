@@ -1,6 +1,7 @@
 #include "mqtt/session.h"
 
 #include "base/assert.h"
+#include "mqtt/id_ranges.h"
 #include "mqtt/reason.h"
 
 namespace varpulis::mqtt {
@@ -43,6 +44,10 @@ Session::Session(ClientOptions options, std::vector<Subscription> subscriptions,
   VARPULIS_ASSERT(options_.keep_alive.count() >= 0 && options_.keep_alive.count() < 65'536);
 }
 
+void Session::take_up(std::string_view unreleased) {
+  for (const std::uint16_t id : ids_of_ranges(unreleased)) held_[id] = {.step = Held::Step::safe};
+}
+
 void Session::begin() {
   Connect packet;
   packet.clean_start = !options_.keeps_session;
@@ -69,6 +74,7 @@ void Session::end() {
   for (const Received& message : unacknowledged_) held_[message.id].step = Held::Step::handed_over;
   publications_.end();
   answers_.clear();
+  completions_.clear();
   is_accepted_ = is_announced_ = is_message_next_ = false;
   subscribing_ = 0;
   has_heard_ = has_written_ = false;
@@ -96,17 +102,40 @@ Result<std::size_t> Session::receive(std::string_view bytes) {
       taken += (*frame)->bytes;
       is_message_next_ = false;
       if (Result<void> done = take(**frame); !done) fault = std::move(done).error();
-      if (answers_.size() > answer_bytes_max)
+      if (answers_.size() > answer_bytes_max || completions_.size() > identifiers)
         fault = broken(server_, "it asks without end, and does not read the answers");
     }
   }
-  if (!messages_.empty()) {
-    events_.received(messages_);
-    messages_.clear();
-  }
+  hand_over();
   report();
   if (fault) return std::move(*fault);
   return taken;
+}
+
+void Session::hand_over() {
+  const bool notes = std::exchange(is_note_due_, false) && options_.notes_unreleased;
+  if (messages_.empty() && !notes) return;
+  ++reads_;
+  if (notes) {
+    std::vector<std::uint16_t> ids;
+    ids.reserve(held_.size());
+    for (const auto& [id, held] : held_) ids.push_back(id);
+    events_.noted(ranges_of_ids(ids));
+  }
+  events_.received(messages_);
+  messages_.clear();
+}
+
+void Session::take_release(std::uint16_t id) {
+  if (const auto held = held_.find(id); held != held_.end() && held->second.step == Held::Step::safe) held_.erase(held);
+  is_note_due_ = true;
+  if (options_.notes_unreleased) completions_.push_back({.read = reads_ + 1, .id = id});
+  else write(answers_, PacketType::pubcomp, Acknowledgement{.id = id}, options_.version);
+}
+
+void Session::acknowledge_reads(std::uint64_t reads) {
+  for (; !completions_.empty() && completions_.front().read <= reads; completions_.pop_front())
+    write(answers_, PacketType::pubcomp, Acknowledgement{.id = completions_.front().id}, options_.version);
 }
 
 Result<void> Session::take(const Frame& frame) {
@@ -119,13 +148,8 @@ Result<void> Session::take(const Frame& frame) {
     case PacketType::pubrel: {
       const Result<Acknowledgement> packet = read_acknowledgement(frame, version);
       if (!packet) return broken(server_, packet.error().message());
-      if (frame.type != PacketType::pubrel) {
-        publications_.take(frame.type, *packet, answers_);
-        return {};
-      }
-      if (const auto held = held_.find(packet->id); held != held_.end() && held->second.step == Held::Step::safe)
-        held_.erase(held);
-      write(answers_, PacketType::pubcomp, Acknowledgement{.id = packet->id}, version);
+      if (frame.type == PacketType::pubrel) take_release(packet->id);
+      else publications_.take(frame.type, *packet, answers_);
       return {};
     }
     case PacketType::connack: return is_accepted_ ? broken(server_, "CONNACK comes twice") : take_connack(frame);
@@ -157,6 +181,7 @@ Result<void> Session::take_connack(const Frame& frame) {
   if (const auto seconds = properties.number(PropertyId::server_keep_alive))
     keep_alive_ = std::chrono::seconds(*seconds);
   if (!session_present_) {
+    is_note_due_ = is_note_due_ || !held_.empty();
     held_.clear();
     unacknowledged_.clear();
   }
@@ -276,8 +301,11 @@ bool Session::is_known(const Publish& packet) {
   const std::hash<std::string_view> hash;
   const std::size_t content = hash(packet.topic) * 31 + hash(packet.payload);
   const auto [place, is_new] = held_.try_emplace(packet.id, Held{Held::Step::awaited, content});
+  is_note_due_ = is_note_due_ || is_new;
   if (is_new) return false;
   Held& held = place->second;
+  // A broker marks what it sends again.
+  if (!held.content && packet.repeated) held.content = content;
   if (held.content != content) {
     // The broker went back to an older state of its own, and gave the identifier to another message.
     if (held.step != Held::Step::safe)

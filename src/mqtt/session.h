@@ -2,9 +2,10 @@
 // The protocol as a client speaks it: bytes in, bytes and events out. No socket, no clock, no thread.
 #include <chrono>
 #include <deque>
+#include <map>
+#include <optional>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <vector>
 
 #include "mqtt/client.h"
@@ -18,6 +19,8 @@ class Session {
   /// `events` outlives the Session. It never hears disconnected(): that is for the connection's owner.
   Session(ClientOptions options, std::vector<Subscription> subscriptions, ClientEvents& events);
 
+  /// Before the first connection; as in Client::start().
+  void take_up(std::string_view unreleased);
   /// A connection stands: CONNECT is the first thing to be written.
   void begin();
   /// The connection is lost.
@@ -29,6 +32,9 @@ class Session {
   void fill(std::string& out);
 
   void acknowledge(std::uint64_t number);
+  void acknowledge_reads(std::uint64_t reads);
+  /// Calls of ClientEvents::received(), with the one that is due.
+  [[nodiscard]] std::uint64_t reads() const { return reads_; }
   /// Messages with QoS 1 and 2 for which the broker waits.
   [[nodiscard]] std::size_t unacknowledged() const { return unacknowledged_.size(); }
   void publish(Publication publication) { publications_.add(std::move(publication)); }
@@ -56,7 +62,13 @@ class Session {
       safe,
     };
     Step step = Step::awaited;
-    std::size_t content = 0;  // a hash
+    std::optional<std::size_t> content = {};  // a hash; none: an earlier client had the message
+  };
+  /// A PUBCOMP that waits for a read to be safe: behind it the broker may give the identifier to another message, which a
+  /// later client would take for the old one.
+  struct Completion {
+    std::uint64_t read = 0;
+    std::uint16_t id = 0;
   };
   struct Received {
     std::uint64_t number = 0;
@@ -72,6 +84,8 @@ class Session {
   [[nodiscard]] Result<void> take_publish(const Frame& frame);
   /// With QoS 2. Whether it was handed over before.
   [[nodiscard]] bool is_known(const Publish& packet);
+  void take_release(std::uint16_t id);
+  void hand_over();
   [[nodiscard]] Result<void> take_suback(const Frame& frame);
   [[nodiscard]] Error refused(const Connack& packet) const;
   [[nodiscard]] Error strange(std::uint8_t first_byte) const;
@@ -93,13 +107,16 @@ class Session {
   std::chrono::seconds keep_alive_{0};
   std::string answers_;                  // to be written before anything else
   std::deque<Received> unacknowledged_;  // with QoS 1 and 2; those with QoS 2 outlive the connection
+  std::deque<Completion> completions_;
 
   // Of the session.
   bool has_subscribed_ = false;
-  std::unordered_map<std::uint16_t, Held> held_;  // by identifier
+  std::map<std::uint16_t, Held> held_;  // by identifier
+  bool is_note_due_ = false;
   Publications publications_;
 
   std::uint64_t received_ = 0;  // messages, for the life of the client
+  std::uint64_t reads_ = 0;     // likewise
   std::uint64_t acknowledged_ = 0;
   std::uint64_t published_ = 0;    // as told last
   std::vector<Message> messages_;  // of the read that is being taken apart

@@ -310,6 +310,71 @@ TEST(Session, AnEarlierProcessCanHaveLeftSomethingHalfDone) {
   }
 }
 
+/// A client whose reads are safe only when the test says so.
+class Noting final : public ClientEvents {
+ public:
+  explicit Noting(std::string_view unreleased)
+      : session({.host = "broker", .client_id = "a", .keeps_session = true, .notes_unreleased = true}, {}, *this) {
+    session.take_up(unreleased);
+    session.begin();
+    std::string bytes;
+    write(bytes, Connack{.session_present = true}, 4);
+    static_cast<void>(hear(bytes));
+  }
+  /// Gives the types of the packets that it answers with.
+  std::vector<PacketType> hear(std::string_view bytes) {
+    EXPECT_TRUE(session.receive(bytes).ok());
+    std::string out;
+    session.fill(out);
+    std::vector<PacketType> types;
+    for (std::string_view rest = out; !rest.empty(); rest.remove_prefix((*first_frame(rest))->bytes))
+      types.push_back((*first_frame(rest))->type);
+    return types;
+  }
+
+  Session session;
+  std::string note;
+  std::size_t messages = 0;
+
+ private:
+  void connected(bool /*session_present*/) override {}
+  void disconnected(const std::string& /*cause*/, std::chrono::milliseconds /*retry_in*/) override {}
+  void received(std::span<const Message> more) override { messages += more.size(); }
+  void noted(const std::string& unreleased) override { note = unreleased; }
+  void published(std::uint64_t /*number*/) override {}
+  void refused(std::uint64_t /*number*/, const std::string& /*payload*/, const std::string& /*cause*/) override {}
+  void warned(const std::string& /*what*/) override {}
+};
+
+std::string message_7(bool repeated) {
+  std::string bytes;
+  write(bytes, Publish{.topic = "in", .payload = "open", .qos = 2, .repeated = repeated, .id = 7}, 4);
+  return bytes;
+}
+
+TEST(Session, ALaterClientKnowsWhatComesAgainWithQos2) {
+  Noting killed("");
+  EXPECT_TRUE(killed.hear(message_7(false)).empty());
+  Noting next(killed.note);
+  EXPECT_EQ(next.hear(message_7(true)), std::vector{PacketType::pubrec});
+  EXPECT_EQ(killed.messages + next.messages, 1);
+  // A broker that went back to an older state of its own.
+  Noting other(killed.note);
+  EXPECT_TRUE(other.hear(message_7(false)).empty());
+  EXPECT_EQ(other.messages, 1);
+}
+
+TEST(Session, AnIdentifierIsFreeOnlyWhenNoLaterClientTakesItForTheOldMessage) {
+  Noting client("7");
+  std::string release;
+  write(release, PacketType::pubrel, Acknowledgement{.id = 7}, 4);
+  client.note = "7";
+  EXPECT_TRUE(client.hear(release).empty());
+  EXPECT_EQ(client.note, "");
+  client.session.acknowledge_reads(1);
+  EXPECT_EQ(client.hear({}), std::vector{PacketType::pubcomp});
+}
+
 /// What a session says to the answer of a broker.
 std::string answer_to(const Connack& connack, ClientOptions options) {
   Broker broker(options.version);

@@ -35,7 +35,7 @@ stream Sums = Order .partition_by(k) .window(4) .aggregate(n: first(n), total: s
     .emit(kind: "sum", n: n, value: total) .to(Db, table: "results") .to(Hook)
 stream Thrown = Order .where(n % 5 == 0) .enrich(Dice, key: n, fields: [copies], timeout: 30s)
     .emit(kind: "thrown", n: n, value: copies) .to(Db, table: "results") .to(Hook)
-stream Readings = Reading.from(Broker, topic: "readings") {distinct}
+stream Readings = Reading.from(Broker, topic: "readings", qos: 2)
 stream Steps = Readings where n % 4 == 0 as a -> Readings where n == a.n + 3 as b .within(1h)
     .emit(kind: "step", n: a.n, value: b.n) .to(Db, table: "results") .to(Hook)
 """
@@ -86,7 +86,7 @@ class Storm(Program):
 
     def send_readings(self) -> int:
         sent = 0
-        with subprocess.Popen(["mosquitto_pub", "-p", str(self.broker.port), "-t", "readings", "-q", "1", "-l"],
+        with subprocess.Popen(["mosquitto_pub", "-p", str(self.broker.port), "-t", "readings", "-q", "2", "-l"],
                               stdin=subprocess.PIPE, text=True) as publisher:
             assert publisher.stdin is not None
             while not self.ends.wait(0.002):
@@ -132,8 +132,7 @@ class Storm(Program):
         self.assertEqual(self.repeats_after_storm(kills=False), 0)
 
     def repeats_after_storm(self, kills: bool) -> int:
-        # A broker sends again what a server had journalled, and was killed before it could say so.
-        self.machines[0].deploy(RULES.format(distinct=".distinct(n, within: 1h)" if kills else "", **self.ports))
+        self.machines[0].deploy(RULES.format(**self.ports))
         wait_until(lambda: "SUBACK" in pathlib.Path(self.broker.home.name, "log").read_text(), "the subscription")
         with concurrent.futures.ThreadPoolExecutor() as pool:
             loads = pool.submit(self.send_orders), pool.submit(self.send_readings)
