@@ -36,6 +36,10 @@ struct TransferPlace {
 [[nodiscard]] Result<std::unique_ptr<StateExport>> open_export(const TransferPlace& place, const Assignment& program,
                                                                StateExport::Purpose purpose);
 
+enum class Renewal : std::uint8_t { no_checkpoint, not_needed, saved };
+/// Saves the newest checkpoint once more, after live::forget_row_numbers().
+[[nodiscard]] Result<Renewal> renew_row_numbers(live::CheckpointFolder& checkpoints);
+
 /// Removes what the host has of that id. `program` has its plan, for a move; `adopt` gets the standby that has taken over.
 [[nodiscard]] Result<std::unique_ptr<StateImport>> open_import(const TransferPlace& place, Assignment program,
                                                                StateImport::Purpose purpose,

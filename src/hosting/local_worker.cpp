@@ -239,6 +239,12 @@ Result<std::unique_ptr<StateImport>> LocalWorker::import_state(Assignment progra
                      std::move(adopt));
 }
 
+Result<void> LocalWorker::renew_row_numbers(const std::string& id) {
+  live::CheckpointFolder checkpoints(host_.folder_of(id), checkpoints_name);
+  VARPULIS_CHECK(hosting::renew_row_numbers(checkpoints));
+  return {};
+}
+
 void LocalWorker::check(Assignment program, Done<void> done) {
   const auto try_out = [this](const Assignment& version) -> Result<void> {
     VARPULIS_TRY(const std::shared_ptr<const plan::Plan> plan, plan_of(version));

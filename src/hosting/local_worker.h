@@ -66,6 +66,7 @@ class LocalWorker final : public Worker {
                                                                   StateExport::Purpose purpose) override;
   [[nodiscard]] Result<std::unique_ptr<StateImport>> import_state(Assignment program,
                                                                   StateImport::Purpose purpose) override;
+  [[nodiscard]] Result<void> renew_row_numbers(const std::string& id) override;
 
   // local_worker_letters.cpp
   void count_letters(std::vector<std::string> ids, std::function<void(std::vector<std::uint64_t>)> done) override;

@@ -122,22 +122,17 @@ class LocalImport final : public StateImport {
     VARPULIS_TRY(next_entry_, number_of_piece(first));
     VARPULIS_CHECK(checkpoint_.sync());
     // A restore has thousands of these at a time, so none keeps a file open.
-    if (std::exchange(checkpoint_, {}).file && purpose_ == Purpose::restore) VARPULIS_CHECK(renew_row_numbers());
+    if (std::exchange(checkpoint_, {}).file && purpose_ == Purpose::restore) VARPULIS_CHECK(renew_checkpoint());
     // Now, so that the end has less to wait for.
     for (const std::string& folder : {checkpoints_.path(), folder_, folder_ + "/..", folder_ + "/../.."})
       VARPULIS_CHECK(disk_->sync_folder(folder));
     return journal_.release(program_.number, next_entry_);
   }
 
-  [[nodiscard]] Result<void> renew_row_numbers() {
-    std::vector<std::string> damaged;
-    VARPULIS_TRY(std::optional<live::Checkpoint> checkpoint, checkpoints_.latest(damaged));
-    if (!checkpoint) return wrong_piece("its checkpoint cannot be read");
-    const std::size_t places = checkpoint->outputs.size();
-    live::forget_row_numbers(checkpoint->outputs);
-    if (checkpoint->outputs.size() == places) return {};
-    VARPULIS_CHECK(checkpoints_.save(*checkpoint));
-    return disk_->remove(checkpoints_.path(1));
+  [[nodiscard]] Result<void> renew_checkpoint() {
+    VARPULIS_TRY(const Renewal renewal, renew_row_numbers(checkpoints_));
+    if (renewal == Renewal::no_checkpoint) return wrong_piece("its checkpoint cannot be read");
+    return renewal == Renewal::saved ? disk_->remove(checkpoints_.path(1)) : Result<void>();
   }
 
   [[nodiscard]] Result<void> add_entry(std::string_view bytes) {
@@ -213,6 +208,17 @@ class LocalImport final : public StateImport {
 };
 
 }  // namespace
+
+Result<Renewal> renew_row_numbers(live::CheckpointFolder& checkpoints) {
+  std::vector<std::string> damaged;
+  VARPULIS_TRY(std::optional<live::Checkpoint> checkpoint, checkpoints.latest(damaged));
+  if (!checkpoint) return Renewal::no_checkpoint;
+  const std::size_t places = checkpoint->outputs.size();
+  live::forget_row_numbers(checkpoint->outputs);
+  if (checkpoint->outputs.size() == places) return Renewal::not_needed;
+  VARPULIS_CHECK(checkpoints.save(*checkpoint));
+  return Renewal::saved;
+}
 
 Result<std::unique_ptr<StateImport>> open_import(const TransferPlace& place, Assignment program,
                                                  StateImport::Purpose purpose,

@@ -101,6 +101,9 @@ class Worker {
   /// Removes all that is kept under its id. The number is one that no program has had.
   [[nodiscard]] virtual Result<std::unique_ptr<StateImport>> import_state(Assignment program,
                                                                           StateImport::Purpose purpose) = 0;
+  /// For a program that does not run, and has gone on elsewhere from the state that is kept here: as
+  /// live::forget_row_numbers().
+  [[nodiscard]] virtual Result<void> renew_row_numbers(const std::string& id) = 0;
 
   /// Waits for the work that the worker does beside its programs. Gives a count that grows with all such work.
   virtual std::uint64_t drain() = 0;

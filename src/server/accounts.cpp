@@ -18,6 +18,20 @@ tenancy::Account TenantIds::here(tenancy::Account account) const {
   return account;
 }
 
+std::vector<std::string> clashes_of(const tenancy::Account& account, const tenancy::Directory& directory) {
+  std::vector<std::string> notes;
+  for (const tenancy::StoredKey& key : account.keys) {
+    if (const auto here = directory.key_with_hash(key.hash); here && (here->id != key.id || here->tenant != key.tenant))
+      notes.push_back(fmt::format("the key {} is left out: this server has another one with its secret",
+                                  key.name.empty() ? key.id : key.name));
+  }
+  for (const tenancy::User& user : account.users) {
+    if (const auto here = directory.user_named(user.name); here && here->id != user.id)
+      notes.push_back(fmt::format("the user {} stays as this server has it", user.name));
+  }
+  return notes;
+}
+
 Result<tenancy::Tenant> choose_tenant(const std::vector<tenancy::Tenant>& all, std::string_view wanted) {
   if (const auto found = std::ranges::find(all, wanted, &tenancy::Tenant::id); found != all.end()) return *found;
   const auto named = std::ranges::count(all, wanted, &tenancy::Tenant::name);

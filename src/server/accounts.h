@@ -17,6 +17,9 @@ struct TenantIds {
   [[nodiscard]] tenancy::Account here(tenancy::Account account) const;
 };
 
+/// What tenancy::AddAccount leaves out of it because the directory has it otherwise, a sentence each.
+[[nodiscard]] std::vector<std::string> clashes_of(const tenancy::Account& account, const tenancy::Directory& directory);
+
 /// The tenant of this id or name. Errors: there is none, or several have the name.
 [[nodiscard]] Result<tenancy::Tenant> choose_tenant(const std::vector<tenancy::Tenant>& all, std::string_view wanted);
 [[nodiscard]] Result<tenancy::Tenant> choose_tenant(const tenancy::Directory& directory, std::string_view wanted);

@@ -76,9 +76,11 @@ std::optional<net::HttpAnswer> check_administrator_key(std::string_view expected
   return std::nullopt;
 }
 
-std::optional<net::HttpAnswer> check_ticket(const Services& services, std::string_view ticket, Call& call) {
+std::optional<net::HttpAnswer> check_ticket(const Services& services, const Route& route, std::string_view ticket,
+                                            Call& call) {
   call.move = services.directory.move(tenancy::hash_of(ticket));
-  if (!call.move || !call.move->is_arrival()) return refusal(401, "unknown_move", "it knows no move with this ticket");
+  if (!call.move || call.move->is_arrival() != route.path.starts_with(arrivals_path))
+    return refusal(401, "unknown_move", "it knows no move with this ticket");
   call.caller = {.key_id = call.move->id, .tenant = call.move->tenant, .name = "another server", .rights = {}};
   return std::nullopt;
 }
@@ -118,7 +120,7 @@ void refuse_tenant_key(const Call& call) { call.refuse(403, "forbidden", for_own
 std::optional<net::HttpAnswer> check_caller(const Services& services, std::string_view administrator_key, const Route& route, const net::HttpRequest& request, Call& call) {
   using Access = Route::Access;
   if (route.access == Access::open) return std::nullopt;
-  if (route.access == Access::ticket) return check_ticket(services, request.headers[ticket_header], call);
+  if (route.access == Access::ticket) return check_ticket(services, route, request.headers[ticket_header], call);
   const std::string_view shown_to_administration = request.headers["x-admin-key"];
   const bool is_for_administrators =
       route.access == Access::administrator || route.access == Access::either || route.access == Access::own_key;

@@ -141,6 +141,7 @@ class FarWorker final : public hosting::Worker {
                                                              hosting::StateImport::Purpose /*purpose*/) override {
     return Error(ErrorCode::unsupported, "it keeps its state");
   }
+  Result<void> renew_row_numbers(const std::string& /*id*/) override { return {}; }
   std::uint64_t drain() override { return line_.drain(); }
 
  private:

@@ -16,7 +16,7 @@ struct Route {
     administrator,  // the server's own key
     either,         // one of the two
     own_key,        // as `administrator`, in either header; or, where the server has no key, a client on its machine
-    ticket,         // another server, with the ticket of a move to this one
+    ticket,         // another server, with the ticket of a move between the two
   };
   /// `quick` handlers must not wait for anything: they are called on the network thread, unless there is a large body to be read.
   /// `pipelined` ones are quick, and also called while earlier requests of the connection wait for their answers.

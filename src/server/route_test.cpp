@@ -37,7 +37,7 @@ TEST(Routes, that_change_something_are_known_to_the_audit_log) {
       "/api/v1/pipelines/{id}/events", "/api/v1/pipelines/{id}/events-batch", "/api/v1/pipelines/{id}/checkpoint",
       "/api/v1/arrivals/state",        "/api/v1/arrivals/decision",           "/api/v1/arrivals/events",
       "/api/v1/restores/{id}/content", "/api/v1/playground/session",          "/api/v1/playground/run",
-      "/api/v1/playground/validate"};
+      "/api/v1/playground/validate",   "/api/v1/departures/decision"};
   for (const Route& route : all_routes()) EXPECT_EQ(route.action.empty(), route.method == "GET" || others.contains(route.path)) << route.method << route.path;
 }
 

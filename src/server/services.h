@@ -107,6 +107,7 @@ class Services {
   SignInProviders* providers = nullptr;
   Playground* playground = nullptr;     // null: there is none
   std::string public_url;               // how browsers reach the server, where that is known
+  std::string own_url;                  // that, or else with the host that it listens at, or `localhost`
   std::string anonymous_tenant;         // of callers without a key; empty: they are refused
   std::string own_key;                  // its key that the server was started with; empty: there is none
   bool is_for_this_machine = false;     // serves local clients only, without a key

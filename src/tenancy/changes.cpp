@@ -176,6 +176,7 @@ struct Decision {
 
   Result<Changes> operator()(const AddArrival& command) const {
     VARPULIS_CHECK(check_new("move", command.move.id, now.moves));
+    VARPULIS_CHECK(check_line("the address of the other server", command.move.target));
     if (command.versions.size() > versions_kept) return Error(ErrorCode::invalid_argument, "it has too many versions");
     for (const Version& version : command.versions) VARPULIS_CHECK(check_text("a version", version.source));
     Move move = command.move;

@@ -66,6 +66,12 @@ std::vector<std::shared_ptr<const Tenant>> Directory::tenants() const {
 std::shared_ptr<const Key> Directory::key(std::string_view id) const {
   return state_->read([id](const Contents& contents) { return contents.keys.find(id); });
 }
+std::shared_ptr<const Key> Directory::key_with_hash(const std::string& hash) const {
+  return state_->read([&hash](const Contents& contents) {
+    const auto found = contents.keys_by_hash.find(hash);
+    return found == contents.keys_by_hash.end() ? nullptr : found->second;
+  });
+}
 std::vector<std::shared_ptr<const Key>> Directory::keys(std::string_view tenant) const {
   return state_->read([tenant](const Contents& contents) {
     const auto& keys = contents.keys.of(tenant);

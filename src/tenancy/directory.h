@@ -38,6 +38,7 @@ class Directory {
   [[nodiscard]] std::shared_ptr<const Tenant> tenant(std::string_view id) const;
   [[nodiscard]] std::vector<std::shared_ptr<const Tenant>> tenants() const;
   [[nodiscard]] std::shared_ptr<const Key> key(std::string_view id) const;
+  [[nodiscard]] std::shared_ptr<const Key> key_with_hash(const std::string& hash) const;
   [[nodiscard]] std::vector<std::shared_ptr<const Key>> keys(std::string_view tenant) const;
   [[nodiscard]] std::shared_ptr<const Program> program(std::string_view id) const;
   /// An empty tenant: of all.

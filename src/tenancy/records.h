@@ -132,9 +132,9 @@ struct Move {
   std::int64_t created_at = 0;
   std::uint64_t generation = 0;  // one more with each attempt to move the program
   State state = State::leaving;
-  // Of a departure.
+  // Of a move between servers.
   std::string target = {};  // the address of the other server
-  std::string ticket = {};  // by which that one knows this one; it opens this move there and nothing else
+  std::string ticket = {};  // by which the two know each other; it opens this move and nothing else
   bool is_trusted = false;  // the operator has named the address, so it may be any
   Program program = {};     // without its source once there is no state for it
 

@@ -11,6 +11,7 @@ import urllib.parse
 import urllib.request
 
 from connectors import wait_until
+from database_servers import PostgreSql
 from frames import HEAD, Checksums, places
 from kafka_broker import (
     IS_HERE,
@@ -23,6 +24,7 @@ from kafka_broker import (
 from machines import BAD_EVENT, SUMS, Between, Machine
 from program import Program, main
 from receiver import Receiver
+from sources import installed
 from tenants_test import Tenant, administer
 
 from server import free_port
@@ -216,15 +218,24 @@ class Tenants(Program):
         administer(self.two, "PUT", f"/api/v1/admin/tenants/{self.acme.id}/status", {"status": "suspended"})
         self.assertIn("suspended", self.acme.inject("rules", v=1).json["error"])
 
+    def test_a_refused_move_brings_no_tenant_and_a_user_that_is_left_out_is_named(self) -> None:
+        move = ("move", "rules", "--tenant", "acme", "--to", self.two.url, "--to-key", "second")
+        self.assertIn("--from names another address", self.one.command(*move, "--from", f"http://127.0.0.1:{free_port()}", code=1).stderr)
+        self.assertEqual(administer(self.two, "GET", "/api/v1/tenants").json["total"], 1)
+        user = {"username": "ada", "password": "correct horse", "role": "viewer"}
+        for machine, tenant in ((self.one, self.acme), (self.two, Tenant(self.two, "there"))):
+            self.assertEqual(administer(machine, "POST", "/auth/users", user | {"org_id": tenant.id}).status, 201)
+        self.assertIn(f"{self.two.url} says: the user ada stays as this server has it", self.one.command(*move).stderr)
+
     def test_a_tenant_reaches_only_what_its_programs_may_and_brings_no_tenants(self) -> None:
         there = Tenant(self.two, "there")
         move = ("move", "rules", "--to", self.two.url, "--to-key", there.key)
-        self.assertIn("is a loopback address", self.one.command(*move, key=self.acme.key, code=1).stderr)
         self.assertIn("for administrators", self.one.command(*move, "--tenant", "acme", key=self.acme.key, code=1).stderr)
         self.assertIn("for administrators", self.one.command(*move, "--tenant", "acme", code=1).stderr)
-        self.one.kill()
-        self.one.options += ("--allow-network", "127.0.0.1")
-        self.one.start()
+        for machine in (self.one, self.two):
+            self.assertIn("is a loopback address", self.one.command(*move, key=self.acme.key, code=1).stderr)
+            machine.options += ("--allow-network", "127.0.0.1")
+            machine.restart()
         self.one.command(*move, key=self.acme.key)
         self.assertEqual(self.two.sums(2, 4, x_api_key=there.key), [7])
         for path in ("state?offset=0", "decision", "events"):
@@ -283,6 +294,45 @@ class Failure(Base):
         self.between.before = lambda path: True
         self.assertEqual(self.one.sums(4), [7])
         self.assertEqual(self.two.pipelines(), {"rules": "running"})
+
+    def test_the_target_starts_only_on_what_it_reads_at_the_source(self) -> None:
+        back = Between(self, self.one)
+        back.after = lambda path, answer: b"leaving" in answer
+        self.wait_for_end(f"/api/v1/moves/{self.one.post('move', {'to': self.two.url, 'from': back.url}).json['id']}")
+        self.assertEqual((self.one.moves(), self.two.pipelines()), (["moved"], {}))
+        back.after = lambda path, answer: True
+        self.assertEqual(self.one.sums(4), [7])
+
+    def test_a_word_that_comes_after_the_pipeline_was_taken_back_starts_nothing(self) -> None:
+        self.cut_decisions()
+        self.wait_for_end(self.begin(self.between.url))
+        self.one.command("moves", "--take-back", "rules")
+        answers: list[bytes] = []
+
+        def note(path: str, answer: bytes) -> bool:
+            answers.append(answer)
+            return True
+
+        self.between.change, self.between.after = lambda path, body: body.replace(b"false", b"true"), note
+        self.between.before = lambda path: True
+        wait_until(lambda: any(b"has decided otherwise" in answer for answer in answers), "the refusal")
+        self.assertEqual(self.two.pipelines(), {})
+
+    def test_a_table_gets_the_new_rows_of_a_pipeline_that_was_taken_back(self) -> None:
+        if not (PostgreSql.folder() and installed("postgresql")):
+            self.skipTest("PostgreSQL is missing")
+        database = PostgreSql()
+        self.addCleanup(database.close)
+        database.sql("CREATE TABLE results (event_type TEXT, v BIGINT)")
+        self.one.deploy(f'connector Db = database(url: "postgres://ann@127.0.0.1:{database.port}/postgres")\n'
+                        'stream All = T .emit(v: v) .to(Db, table: "results")\n', "rows")
+        self.one.command("move", "rows", "--to", self.two.url)
+        self.two.inject("rows", "T", v=1)
+        wait_until(lambda: database.ask("SELECT v FROM results").split() == ["1"], "the row of the target")
+        self.two.kill()
+        self.one.command("moves", "--take-back", "rows")
+        self.one.inject("rows", "T", v=2)
+        wait_until(lambda: database.ask("SELECT v FROM results ORDER BY v").split() == ["1", "2"], "the row of the source")
 
     def test_events_for_a_target_that_stays_silent_are_refused_and_it_can_be_taken_back(self) -> None:
         self.cut_decisions()

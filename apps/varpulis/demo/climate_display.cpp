@@ -1,4 +1,5 @@
 #include "apps/varpulis/demo/climate_display.h"
+#include "apps/varpulis/remote/answer_members.h"
 
 #include <algorithm>
 
@@ -10,11 +11,6 @@ constexpr std::string_view red = "31", dim = "2";
 constexpr std::int64_t pause_max = 3 * ns_per_s / 2;  // within an episode; the unit reports every second
 
 std::string seconds(std::int64_t ns) { return fmt::format("{:.1f}", static_cast<double>(ns) / static_cast<double>(ns_per_s)); }
-
-std::string text_of(const data::Map& fields, std::string_view name) {
-  const data::Value* value = fields.find(name);
-  return value != nullptr && value->kind() == data::Kind::text ? std::string(value->as_text()) : std::string();
-}
 
 double number_of(const data::Map& fields, std::string_view name) {
   const data::Value* value = fields.find(name);
@@ -31,7 +27,7 @@ ClimateDisplay::ClimateDisplay(Output& output, bool draws) : output_(output), dr
 void ClimateDisplay::output(const data::Rows& rows, std::size_t begin, std::size_t count) {
   for (std::size_t i = begin; i < begin + count; ++i) {
     const data::Map fields = data::row_as_map(*rows.batch, rows.row(i));
-    if (rows.type_of(i) == "Reading") reading(text_of(fields, "zone"), number_of(fields, "value"));
+    if (rows.type_of(i) == "Reading") reading(text_member(fields, "zone"), number_of(fields, "value"));
     else alerted(fields, rows.time(i));
   }
 }
@@ -50,7 +46,7 @@ void ClimateDisplay::reading(std::string_view zone, double value) {
 }
 
 void ClimateDisplay::alerted(const data::Map& alert, EventTime time) {
-  const std::string zone = text_of(alert, "zone"), kind = text_of(alert, "kind");
+  const std::string zone = text_member(alert, "zone"), kind = text_member(alert, "kind");
   const double value = number_of(alert, "value");
   for (std::size_t i = 0; i < climate_zones.size(); ++i) {
     if (climate_zones[i] != zone) continue;
@@ -62,11 +58,16 @@ void ClimateDisplay::alerted(const data::Map& alert, EventTime time) {
     known->to = time.ns;
     if (kind == "cold" ? value >= known->worst : value <= known->worst) return;
     known->worst = value;
-    known->severity = text_of(alert, "severity");
+    known->severity = text_member(alert, "severity");
     return;
   }
   ++alerts_;
-  episodes_.push_back({.zone = zone, .kind = kind, .severity = text_of(alert, "severity"), .worst = value, .from = time.ns, .to = time.ns});
+  episodes_.push_back({.zone = zone,
+                       .kind = kind,
+                       .severity = text_member(alert, "severity"),
+                       .worst = value,
+                       .from = time.ns,
+                       .to = time.ns});
   if (!draws_) output_.write(fmt::format("{:>5}s  ALERT {}: {} began, {:.2f}\n", seconds(time.ns), zone, kind, value));
 }
 

@@ -46,8 +46,8 @@ Result<void> move_pipeline(const Invocation& invocation, const std::string& want
   const std::string key = invocation.has("to-key") ? invocation.text("to-key") : remote.key;
   if (session.secrets != nullptr) session.secrets->add(key);
   const std::string body =
-      fmt::format(R"({{"to": {}, "api_key": {}, "tenant": {}}})", json_quoted(invocation.text("to")), json_quoted(key),
-                  json_quoted(invocation.text("tenant")));
+      fmt::format(R"({{"to": {}, "from": {}, "api_key": {}, "tenant": {}}})", json_quoted(invocation.text("to")),
+                  json_quoted(invocation.text("from")), json_quoted(key), json_quoted(invocation.text("tenant")));
   VARPULIS_TRY(data::Map move,
                remote.server->ask("POST", fmt::format("/api/v1/pipelines/{}/move", path_part(wanted)), body));
   VARPULIS_TRY(move, wait_for_move(*remote.server, std::move(move), session));
@@ -173,8 +173,8 @@ Command move_command() {
           .description =
               "It keeps its id, its state, its versions and its dead letters, and nothing that was accepted is "
               "lost, whichever server is killed meanwhile. Events that still come to the first server wait for "
-              "a moment, and are forwarded from then on. Both servers need a --state-dir, and the first one has "
-              "to reach the second. A pipeline with local files cannot move.",
+              "a moment, and are forwarded from then on. Both servers need a --state-dir, and each has "
+              "to reach the other. A pipeline with local files cannot move.",
           .examples = {{"to another machine", "varpulis move rules --to https://second:9000"},
                        {"that of a tenant, with the keys of both servers",
                         "varpulis move rules --tenant acme --to https://second:9000 --to-key \"$KEY\""}},
@@ -185,6 +185,11 @@ Command move_command() {
                 .value_name = "URL",
                 .summary = "The other server, as the one that has the pipeline reaches it",
                 .required = true},
+               {.name = "from",
+                .kind = ValueKind::text,
+                .value_name = "URL",
+                .summary = "The server that has the pipeline, as the other one reaches it; else its --public-url, or "
+                           "its address and port"},
                {.name = "to-key",
                 .kind = ValueKind::text,
                 .value_name = "KEY",

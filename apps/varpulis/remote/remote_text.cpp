@@ -1,5 +1,6 @@
 #include "apps/varpulis/remote/remote_text.h"
 
+#include "apps/varpulis/remote/answer_members.h"
 #include "sema/secret_places.h"
 #include "vpl/render_text.h"
 
@@ -7,11 +8,6 @@ namespace varpulis::app {
 namespace {
 
 bool is_about_import(const Diagnostic& diagnostic) { return diagnostic.code == "E190" || diagnostic.code == "E191" || diagnostic.code == "E192"; }
-
-std::string text_of(const data::Map& map, std::string_view name) {
-  const data::Value* const value = map.find(name);
-  return value != nullptr && value->kind() == data::Kind::text ? std::string(value->as_text()) : std::string();
-}
 
 std::int64_t number_of(const data::Map& map, std::string_view name) {
   const data::Value* const value = map.find(name);
@@ -88,18 +84,23 @@ std::string RemoteText::findings(const data::Array& diagnostics, bool is_colored
   for (const data::Value& value : diagnostics) {
     if (value.kind() != data::Kind::map) continue;
     const data::Map& given = value.as_map();
-    const std::string severity = text_of(given, "severity");
-    Diagnostic diagnostic{.code = text_of(given, "code"),
-                          .severity = severity == "error" ? Severity::error : severity == "warning" ? Severity::warning : Severity::note,
-                          .message = text_of(given, "message"),
+    const std::string severity = text_member(given, "severity");
+    Diagnostic diagnostic{.code = text_member(given, "code"),
+                          .severity = severity == "error"     ? Severity::error
+                                      : severity == "warning" ? Severity::warning
+                                                              : Severity::note,
+                          .message = text_member(given, "message"),
                           .at = span_of(given),
-                          .label = text_of(given, "label"),
+                          .label = text_member(given, "label"),
                           .labels = {},
-                          .help = text_of(given, "help"),
+                          .help = text_member(given, "help"),
                           .fixes = {}};
-    for_each_object(given, "labels", [&](const data::Map& label) { diagnostic.labels.push_back({.at = span_of(label), .message = text_of(label, "message")}); });
+    for_each_object(given, "labels", [&](const data::Map& label) {
+      diagnostic.labels.push_back({.at = span_of(label), .message = text_member(label, "message")});
+    });
     for_each_object(given, "fixes", [&](const data::Map& fix) {
-      diagnostic.fixes.push_back({.at = span_of(fix), .replacement = text_of(fix, "replacement"), .title = text_of(fix, "title")});
+      diagnostic.fixes.push_back(
+          {.at = span_of(fix), .replacement = text_member(fix, "replacement"), .title = text_member(fix, "title")});
     });
     all.add(std::move(diagnostic));
   }

@@ -194,6 +194,13 @@ Result<void> ServerRun::open() {
   const std::string own_address = fmt::format("{}://localhost:{}", tls ? "https" : "http", server_->port());
   VARPULIS_TRY(providers_, open_providers(invocation_, *services_, is_local ? own_address : std::string(), &fill_by_chance, *loop_));
   services_->providers = providers_.get();
+  const bool is_everywhere = bind == "0.0.0.0" || bind == "::";
+  const std::string host = is_everywhere                         ? "localhost"
+                           : bind.find(':') == std::string::npos ? bind
+                                                                 : fmt::format("[{}]", bind);
+  services_->own_url = invocation_.has("public-url")
+                           ? services_->public_url
+                           : fmt::format("{}://{}:{}", tls ? "https" : "http", host, server_->port());
   settings_watch_.emplace(invocation_, session_);
   if (session_.catch_question != nullptr) questioned_ = &session_.catch_question();
   return open_probes();

@@ -8,13 +8,6 @@
 namespace varpulis::server {
 namespace {
 
-bool is_database_file(const std::string& path) {
-  constexpr std::string_view mark = "SQLite format 3";
-  std::string begin(mark.size() + 1, ' ');
-  std::ifstream(path, std::ios::binary).read(begin.data(), std::ssize(begin));
-  return begin.starts_with(mark) && begin.back() == '\0';
-}
-
 bool belongs_to_database(const std::string& path) {
   return std::ranges::any_of(database_suffixes, [&path](std::string_view suffix) {
     return path.ends_with(suffix) && is_database_file(path.substr(0, path.size() - suffix.size()));
@@ -22,6 +15,13 @@ bool belongs_to_database(const std::string& path) {
 }
 
 }  // namespace
+
+bool is_database_file(const std::string& path) {
+  constexpr std::string_view mark = "SQLite format 3";
+  std::string begin(mark.size() + 1, ' ');
+  std::ifstream(path, std::ios::binary).read(begin.data(), std::ssize(begin));
+  return begin.starts_with(mark) && begin.back() == '\0';
+}
 
 Result<void> snapshot_files(const std::string& from, const std::string& to) {
   namespace fs = std::filesystem;

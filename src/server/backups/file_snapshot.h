@@ -14,6 +14,7 @@ inline constexpr std::string_view snapshot_argument = "--snapshot-files";
 /// For a process of its own: locks on files keep no threads apart, and closing a file would end those of its programs.
 [[nodiscard]] Result<void> snapshot_files(const std::string& from, const std::string& to);
 
+[[nodiscard]] bool is_database_file(const std::string& path);
 /// What SQLite keeps beside a database: these behind its name.
 inline constexpr std::string_view database_suffixes[] = {"-wal", "-shm", "-journal"};
 

@@ -74,10 +74,7 @@ class RestorePlanner {
     plan.accounts.push_back(plan.ids.here(account));
     plan.file_tenants.insert(id);
     if (const auto files = contents_.file_bytes.find(id); files != contents_.file_bytes.end()) bytes += files->second;
-    for (const tenancy::User& user : account.users) {
-      if (const auto here = directory_.user_named(user.name); here && here->id != user.id)
-        plan.notes.push_back(fmt::format("the user {} stays as this server has it", user.name));
-    }
+    std::ranges::move(clashes_of(plan.accounts.back(), directory_), std::back_inserter(plan.notes));
     return {};
   }
 

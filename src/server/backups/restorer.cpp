@@ -121,8 +121,11 @@ Result<void> Restorer::end_file() {
   if (!file_) return {};
   VARPULIS_CHECK(std::exchange(file_, nullptr)->sync());
   // They would be taken for changes of the database that comes.
-  for (const std::string_view suffix : database_suffixes)
-    static_cast<void>(disk_->remove(file_path_ + std::string(suffix)));
+  for (const std::string_view suffix : database_suffixes) {
+    const std::string beside = file_path_ + std::string(suffix);
+    if (std::error_code error; std::filesystem::exists(beside, error) && is_database_file(file_path_ + ".restored"))
+      VARPULIS_CHECK(disk_->remove(beside));
+  }
   VARPULIS_CHECK(disk_->rename(file_path_ + ".restored", file_path_));
   return disk_->sync_folder(std::filesystem::path(file_path_).parent_path());
 }

@@ -2,6 +2,7 @@
 
 #include "server/accounts.h"
 #include "server/awaited.h"
+#include "server/body.h"
 
 namespace varpulis::server {
 namespace {
@@ -15,7 +16,7 @@ Error unknown_arrival() {
 
 }  // namespace
 
-Result<void> Arrivals::check(const tenancy::Program& program) const {
+Result<std::shared_ptr<const plan::Plan>> Arrivals::check(const tenancy::Program& program) const {
   if (tenancy::is_copy(program.id)) return Error(ErrorCode::invalid_argument, "pipelines of the administration stay");
   if (parts_.directory.program(program.id) || !parts_.directory.programs_named(program.tenant, program.name).empty())
     return Error(ErrorCode::already_exists,
@@ -24,16 +25,49 @@ Result<void> Arrivals::check(const tenancy::Program& program) const {
   if (!compiled.plan) return Error(ErrorCode::invalid_data, compiled.mistakes.message);
   if (!compiled.files.empty())
     return Error(ErrorCode::invalid_argument, "pipelines with local files stay where those are");
-  VARPULIS_CHECK(parts_.programs.check_quota(program.tenant, *compiled.plan));
-  return parts_.programs.check_connectors(program.tenant, program.name, program.source);
+  VARPULIS_CHECK(parts_.programs.check_connectors(program.tenant, program.name, program.source));
+  return compiled.plan;
 }
 
-Result<void> Arrivals::take_offer(Offer offer, const std::string& tenant) {
+Result<void> Arrivals::read_at_source(const tenancy::Move& move, tenancy::Move::State expected) const {
+  VARPULIS_TRY(const std::unique_ptr<Peer> source, Peer::open(parts_.network, move));
+  const Result<std::string> answer = source->ask(decision_path, {});
+  if (!answer) {
+    return Error(ErrorCode::unavailable,
+                 fmt::format("it cannot read the decision at {}, for which --from names another address: {}",
+                             move.target, answer.error().message()));
+  }
+  VARPULIS_TRY(const Body body, Body::parse(*answer));
+  VARPULIS_TRY(const std::string state, body.text("state"));
+  if (state == name(expected) && body.json("generation") == std::to_string(move.generation)) return {};
+  return Error(ErrorCode::unavailable, fmt::format("{} has decided otherwise", move.target));
+}
+
+Result<std::vector<std::string>> Arrivals::take_offer(Offer offer, const std::string& tenant, bool is_trusted) {
   const TenantIds ids{.own_there = offer.own_tenant, .own_here = parts_.own_tenant};
   offer.program.tenant = offer.accounts.empty() ? tenant : ids.here(offer.program.tenant);
-  for (tenancy::Account& account : offer.accounts)
-    VARPULIS_CHECK(parts_.directory.apply_and_wait(tenancy::AddAccount{ids.here(std::move(account))}));
-  VARPULIS_CHECK(check(offer.program));
+  VARPULIS_TRY(std::string source, Peer::address_of(offer.source));
+  if (offer.ticket.size() != parts_.random_secret().size() ||
+      offer.ticket.find_first_not_of("0123456789abcdef") != std::string::npos)
+    return Error(ErrorCode::invalid_data, "the ticket of the move is none");
+  const tenancy::Move move{.id = tenancy::hash_of(offer.ticket),
+                           .tenant = offer.program.tenant,
+                           .created_at = parts_.clock.date(),
+                           .generation = offer.generation,
+                           .target = std::move(source),
+                           .ticket = offer.ticket,
+                           .is_trusted = is_trusted,
+                           .program = offer.program};
+  VARPULIS_TRY(const std::shared_ptr<const plan::Plan> plan, check(offer.program));
+  // Now, while the pipeline still runs there.
+  VARPULIS_CHECK(read_at_source(move, tenancy::Move::State::leaving));
+  std::vector<std::string> notes;
+  for (tenancy::Account& account : offer.accounts) {
+    account = ids.here(std::move(account));
+    std::ranges::move(clashes_of(account, parts_.directory), std::back_inserter(notes));
+    VARPULIS_CHECK(parts_.directory.apply_and_wait(tenancy::AddAccount{std::move(account)}));
+  }
+  VARPULIS_CHECK(parts_.programs.check_quota(move.tenant, *plan));
   // An earlier attempt that the source has not called off yet has the turn.
   for (const MoveParts::MovePtr& earlier : parts_.directory.moves(offer.program.tenant)) {
     if (earlier->program.id == offer.program.id && earlier->state == tenancy::Move::State::arriving &&
@@ -42,12 +76,7 @@ Result<void> Arrivals::take_offer(Offer offer, const std::string& tenant) {
   }
   VARPULIS_TRY(Turns::Turn turn, parts_.turn_of(offer.program));
   VARPULIS_CHECK(make_room(offer, turn));
-  tenancy::AddArrival command{.move = {.id = offer.move,
-                                       .tenant = offer.program.tenant,
-                                       .created_at = parts_.clock.date(),
-                                       .generation = offer.generation,
-                                       .program = std::move(offer.program)},
-                              .versions = std::move(offer.versions)};
+  tenancy::AddArrival command{.move = move, .versions = std::move(offer.versions)};
   const auto session = std::make_shared<Session>();
   {
     const MutexLock lock(session->mutex);
@@ -56,8 +85,8 @@ Result<void> Arrivals::take_offer(Offer offer, const std::string& tenant) {
   }
   session->heard_at = parts_.clock.now();
   const MutexLock lock(mutex_);
-  sessions_[offer.move] = session;
-  return {};
+  sessions_[move.id] = session;
+  return notes;
 }
 
 /// The pipeline comes back before this server has dropped its copy.
@@ -129,6 +158,8 @@ Result<bool> Arrivals::decide(const std::string& id, bool has_moved, std::uint64
     VARPULIS_CHECK(forget(id));
     return true;
   }
+  // What the source has sent may have been on its way for long, and the pipeline taken back since.
+  if (has_moved) VARPULIS_CHECK(read_at_source(*move, tenancy::Move::State::moved));
   VARPULIS_TRY(const std::unique_ptr<Arrival> arrival, take_arrival(move));
   VARPULIS_CHECK(has_moved ? arrival->accept() : arrival->discard());
   if (has_moved) parts_.programs.note(move->program, fmt::format("has moved here, generation {}", move->generation));

@@ -18,12 +18,13 @@ class Arrivals {
   /// Both outlive it.
   Arrivals(const MoveParts& parts, Departures& departures) : parts_(parts), departures_(departures) {}
 
-  /// For `tenant`, or with its accounts for their last one. Errors: why it could not run here.
-  [[nodiscard]] Result<void> take_offer(Offer offer, const std::string& tenant);
+  /// For `tenant`, or with its accounts for their last one. `is_trusted`: as in Move, of the address of the source. Gives
+  /// a sentence for each part of the accounts that is left out. Errors: why it could not run here.
+  [[nodiscard]] Result<std::vector<std::string>> take_offer(Offer offer, const std::string& tenant, bool is_trusted);
   /// The bytes of its state from `offset` on. With `waits` the standby gets a second to take them.
   [[nodiscard]] Result<hosting::StateImport::Progress> receive(const std::string& id, std::uint64_t offset,
                                                                std::string_view bytes, bool waits);
-  /// What the directory of the source says, as often as that tells it. Gives whether this server needs its copy no more.
+  /// The source has decided, as often as it tells it. Gives whether this server needs its copy no more.
   [[nodiscard]] Result<bool> decide(const std::string& id, bool has_moved, std::uint64_t generation);
   /// For people who know that the source is gone for good.
   [[nodiscard]] Result<void> forget(const std::string& id);
@@ -45,7 +46,10 @@ class Arrivals {
     std::atomic<std::int64_t> heard_at = 0;
   };
 
-  [[nodiscard]] Result<void> check(const tenancy::Program& program) const;
+  /// Gives its plan.
+  [[nodiscard]] Result<std::shared_ptr<const plan::Plan>> check(const tenancy::Program& program) const;
+  /// Errors: the directory of the source does not have the move in this state, or cannot be read.
+  [[nodiscard]] Result<void> read_at_source(const tenancy::Move& move, tenancy::Move::State expected) const;
   [[nodiscard]] Result<void> make_room(const Offer& offer, const Turns::Turn& turn);
   [[nodiscard]] std::shared_ptr<Session> take_session(const std::string& id);
   /// With its standby, if that is still there.

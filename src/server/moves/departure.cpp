@@ -19,8 +19,8 @@ Result<bool> truth_in(const std::string& answer, std::string_view name) {
 
 }  // namespace
 
-Result<void> Departure::carry_out(const std::string& key, bool with_account) {
-  Result<void> done = offer(key, with_account);
+Result<void> Departure::carry_out(const Request& request) {
+  Result<void> done = offer(request);
   if (done) done = bring_up();
   if (done) done = hand_over();
   if (done) return confirm();
@@ -28,25 +28,28 @@ Result<void> Departure::carry_out(const std::string& key, bool with_account) {
   return done;
 }
 
-Result<void> Departure::offer(const std::string& key, bool with_account) {
+Result<void> Departure::offer(const Request& request) {
   const Programs::ProgramPtr program = parts_.directory.program(move_->program.id);
   if (!program) return Error(ErrorCode::not_found, fmt::format("{} was removed meanwhile", move_->program.name));
   program_ = Programs::assignment_of(*program);
   Offer message{.release = parts_.release,
-                .move = move_->id,
+                .source = request.source,
+                .ticket = move_->ticket,
                 .generation = move_->generation,
                 .program = *program,
                 .versions = parts_.directory.versions(program->id)};
   if (!message.versions.empty()) message.versions.pop_back();
-  if (with_account) {
+  if (request.with_account) {
     message.own_tenant = parts_.own_tenant;
     if (const std::string_view family = tenancy::family_of(program->tenant); family != program->tenant)
       message.accounts.push_back(parts_.directory.account(family));
     message.accounts.push_back(parts_.directory.account(program->tenant));
   }
-  VARPULIS_TRY(const std::unique_ptr<Peer> with_key, Peer::open(parts_.network, *move_, key));
+  VARPULIS_TRY(const std::unique_ptr<Peer> with_key, Peer::open(parts_.network, *move_, request.key));
   VARPULIS_TRY(const std::string answer, with_key->ask(arrivals_path, message.bytes()));
   VARPULIS_CHECK(truth_in(answer, "accepted"));
+  if (const Result<std::string> notes = Body::parse(answer)->text("notes"); notes && !notes->empty())
+    notes_.push_back(fmt::format("{} says: {}", move_->target, *notes));
   VARPULIS_TRY(peer_, Peer::open(parts_.network, *move_));
   return {};
 }

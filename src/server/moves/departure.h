@@ -5,7 +5,7 @@
 //   2. It sends the newest checkpoint and the journal, until a standby over there keeps up.
 //   3. It holds events, has the pipeline hand over, and sends the rest. The target syncs it.
 //   4. It writes `moved`: this is the moment of change. Up to here every failure ends with `called_off`.
-//   5. It tells the target, which starts the pipeline on that word alone, and forwards events.
+//   5. It tells the target, which reads `moved` here, starts the pipeline on that alone, and gets the events from then on.
 #include <atomic>
 #include <optional>
 #include <string>
@@ -26,15 +26,23 @@ class Departure {
   Departure(const MoveParts& parts, MoveParts::MovePtr move, Progress& progress)
       : parts_(parts), move_(std::move(move)), progress_(progress) {}
 
-  /// Waits until it is over. `key` is one of the target. `with_account`: the pipeline stays with its tenant, which goes
-  /// along. Errors: it was called off, or the target has not confirmed it yet; the directory says which.
-  [[nodiscard]] Result<void> carry_out(const std::string& key, bool with_account);
+  struct Request {
+    std::string target, key;    // the other server, and a key of it; may be empty
+    std::string source;         // this server, as the other one reaches it
+    bool is_trusted = false;    // as in Move
+    bool with_account = false;  // the pipeline stays with its tenant, which goes along
+  };
+  /// Waits until it is over. Errors: it was called off, or the target has not confirmed it yet; the directory says which.
+  [[nodiscard]] Result<void> carry_out(const Request& request);
+
+  /// What the target has left out, for people.
+  [[nodiscard]] const std::vector<std::string>& notes() const { return notes_; }
 
   /// Tells the target what the directory says of a move. Gives whether the source's copy is needed no more.
   [[nodiscard]] static Result<bool> tell(Peer& peer, const tenancy::Move& move);
 
  private:
-  [[nodiscard]] Result<void> offer(const std::string& key, bool with_account);
+  [[nodiscard]] Result<void> offer(const Request& request);
   [[nodiscard]] Result<void> bring_up();
   [[nodiscard]] Result<void> hand_over();
   /// All that the export has. Gives when the target has taken it: whether the state is complete there.
@@ -50,6 +58,7 @@ class Departure {
   hosting::Assignment program_;
   std::unique_ptr<Peer> peer_;
   std::unique_ptr<hosting::StateExport> state_;
+  std::vector<std::string> notes_;
   journal::FrameWriter frames_;
   std::optional<std::int64_t> held_since_;
 };

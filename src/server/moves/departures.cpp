@@ -33,6 +33,7 @@ Departures::Departures(const MoveParts& parts) : parts_(parts) {
 
 Result<std::string> Departures::begin(const tenancy::Program& program, Request request) {
   VARPULIS_TRY(request.target, Peer::address_of(request.target));
+  VARPULIS_TRY(request.source, Peer::address_of(request.source));
   VARPULIS_TRY(const Turns::Turn turn, parts_.turn_of(program, ns_per_s));
   const Programs::ProgramPtr now = parts_.directory.program(program.id);
   if (!now) return Error(ErrorCode::not_found, fmt::format("{} is not here any more", program.name));
@@ -72,7 +73,8 @@ Result<std::string> Departures::begin(const tenancy::Program& program, Request r
 }
 
 void Departures::carry_out(const std::shared_ptr<Run>& run, const MovePtr& move, const Request& request) {
-  const Result<void> done = Departure(parts_, move, run->progress).carry_out(request.key, request.with_account);
+  Departure departure(parts_, move, run->progress);
+  const Result<void> done = departure.carry_out(request);
   const MovePtr now = parts_.directory.move(move->id);
   if (done) {
     parts_.programs.note(move->program, fmt::format("has moved to {}, generation {}; events waited for {} ms",
@@ -85,6 +87,7 @@ void Departures::carry_out(const std::shared_ptr<Run>& run, const MovePtr& move,
   }
   const MutexLock lock(mutex_);
   if (now) run->move = now;
+  std::ranges::copy(departure.notes(), std::back_inserter(run->notes));
   if (!done) run->trouble = done.error().message();
   run->is_under_way = false;
   run->settles_at = parts_.clock.now() + (done ? ns_per_s : 0);
@@ -181,6 +184,10 @@ Result<void> Departures::take_back(const tenancy::Move& move) {
                     program.name));
   }
   VARPULIS_TRY(const Turns::Turn turn, parts_.turn_of(program, ns_per_s));
+  if (const MovePtr now = parts_.directory.move(move.id); !now || now->state != move.state)
+    return Error(ErrorCode::unavailable, "the move was decided otherwise meanwhile");
+  // The target may have sent rows under the numbers that come next.
+  VARPULIS_CHECK(parts_.worker.renew_row_numbers(program.id));
   VARPULIS_CHECK(parts_.change(move, MoveState::called_off));
   parts_.programs.note(program, fmt::format("was taken back from {}", move.target), telemetry::LogLevel::warn);
   parts_.programs.start_stored(program.id, turn);

@@ -20,11 +20,7 @@ class Departures {
   /// Events of pipelines that have left are forwarded from now on.
   explicit Departures(const MoveParts& parts);
 
-  struct Request {
-    std::string target, key;  // the other server, and a key of it; may be empty
-    bool is_trusted = false;  // as in Move
-    bool with_account = false;
-  };
+  using Request = Departure::Request;
   /// Gives the id of the move, which goes on by itself. Errors: the pipeline cannot move, or is being changed.
   [[nodiscard]] Result<std::string> begin(const tenancy::Program& program, Request request);
 

@@ -9,12 +9,14 @@
 
 namespace varpulis::server {
 
-inline constexpr std::string_view ticket_header = "x-move-ticket", arrivals_path = "/api/v1/arrivals";
+inline constexpr std::string_view ticket_header = "x-move-ticket", arrivals_path = "/api/v1/arrivals",
+                                  decision_path = "/api/v1/departures/decision";
 
 /// The first message of a move.
 struct Offer {
   std::string release;  // of the source
-  std::string move;     // its id
+  std::string source;   // its address, where the target reads the decision
+  std::string ticket;   // tenancy::Move::ticket
   std::uint64_t generation = 0;
   tenancy::Program program;
   std::vector<tenancy::Version> versions;  // the earlier ones

@@ -1,5 +1,5 @@
 #pragma once
-// Requests to the server that a pipeline moves to, one at a time.
+// Requests to the other server of a move, one at a time.
 #include <atomic>
 #include <functional>
 #include <memory>

@@ -1,6 +1,7 @@
 // `/api/v1/arrivals`: what another server says while it moves a pipeline here, and afterwards.
 #include "server/body.h"
 #include "server/callers.h"
+#include "server/origin.h"
 #include "server/routes/handlers.h"
 #include "server/services.h"
 
@@ -15,6 +16,14 @@ void work_for_arrival(Services& services, const CallPtr& call, const std::string
     else call->refuse(answer.error());
   });
   if (!is_taken) call->refuse(Error(ErrorCode::unavailable, "so much waits that this has to: try again"));
+}
+
+/// A server on another machine that calls itself localhost is where its request came from.
+std::string as_seen_from_here(std::string url, const std::string& peer) {
+  const std::size_t scheme = url.find("://"), port = url.rfind(':');
+  const std::string host = peer.find(':') == std::string::npos ? peer : fmt::format("[{}]", peer);
+  if (scheme >= port || is_local_host(host) || !is_local_host(std::string_view(url).substr(scheme + 3))) return url;
+  return url.replace(scheme + 3, port - scheme - 3, host);
 }
 
 /// The answers to the requests of one message, which leave together.
@@ -41,10 +50,12 @@ void take_offer(Services& services, const CallPtr& call) {
   if (!offer) return call->refuse(offer.error());
   if (!offer->accounts.empty() && !administers_server(services, *call)) return refuse_tenant_key(*call);
   if (!check_state_is_kept(services, *call)) return;
+  offer->source = as_seen_from_here(offer->source, call->peer);
   if (call->entry) call->entry->target = offer->program.id;
   work_for_arrival(services, call, call->caller.tenant, [&services, call, message = *offer]() -> Result<std::string> {
-    VARPULIS_CHECK(services.arrivals.take_offer(message, call->caller.tenant));
-    return std::string(R"({"accepted": true})");
+    VARPULIS_TRY(const std::vector<std::string> notes,
+                 services.arrivals.take_offer(message, call->caller.tenant, administers_server(services, *call)));
+    return JsonObject().set("accepted", true).set("notes", fmt::format("{}", fmt::join(notes, "; "))).text();
   });
 }
 

@@ -46,6 +46,7 @@ void roll_program_back(Services& services, const CallPtr& call);
 void move_program(Services& services, const CallPtr& call);
 void list_moves(Services& services, const CallPtr& call);
 void show_move(Services& services, const CallPtr& call);
+void show_decision(Services& services, const CallPtr& call);
 void take_move_back(Services& services, const CallPtr& call);
 void remove_move(Services& services, const CallPtr& call);
 /// False: the server has no folder for it, and the call was refused.

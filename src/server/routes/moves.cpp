@@ -63,10 +63,12 @@ void move_program(Services& services, const CallPtr& call) {
   const std::string tenant = text("tenant");
   const auto program = tenant.empty() ? own_program_of(services, *call) : program_of_tenant(services, *call, tenant);
   if (!program || !check_state_is_kept(services, *call)) return;
-  const Result<std::string> id = services.departures.begin(*program, {.target = text("to"),
-                                                                      .key = text("api_key"),
-                                                                      .is_trusted = administers_server(services, *call),
-                                                                      .with_account = !tenant.empty()});
+  const Result<std::string> id =
+      services.departures.begin(*program, {.target = text("to"),
+                                           .key = text("api_key"),
+                                           .source = text("from").empty() ? services.own_url : text("from"),
+                                           .is_trusted = administers_server(services, *call),
+                                           .with_account = !tenant.empty()});
   if (!id) return call->refuse(id.error());
   const std::optional<Departures::Report> report = services.departures.report(*id);
   if (!report) return call->refuse(Error(ErrorCode::not_found, "the pipeline was removed meanwhile"));
@@ -85,6 +87,11 @@ void list_moves(Services& services, const CallPtr& call) {
 
 void show_move(Services& services, const CallPtr& call) {
   if (const auto report = move_of(services, *call)) call->answer(200, move_description(*report).text());
+}
+
+void show_decision(Services& /*services*/, const CallPtr& call) {
+  call->answer(200,
+               JsonObject().set("state", name(call->move->state)).set("generation", call->move->generation).text());
 }
 
 void take_move_back(Services& services, const CallPtr& call) {
