@@ -26,10 +26,20 @@ struct Outcome {
 [[nodiscard]] inline varpulis_text text(std::string_view view) { return {view.data(), view.size()}; }
 
 struct Host {
-  explicit Host(const varpulis_host& host) : connector(view(host.connector)), identity(view(host.identity)), egress(host.egress) {}
+  explicit Host(const varpulis_host& host)
+      : connector(view(host.connector)),
+        identity(view(host.identity)),
+        egress(host.egress),
+        generation(host.generation) {}
   std::string connector, identity;
   Egress egress;
+  std::uint64_t generation;
 };
+
+/// Of a sink that has found a higher generation than its own.
+[[nodiscard]] inline Outcome superseded() {
+  return never("the program runs on another machine now, which writes its rows: it stops here");
+}
 
 struct Place {
   std::string part, place;

@@ -19,29 +19,34 @@ std::string numbers_beside(std::string_view table) {
   return std::string(point == std::string_view::npos ? std::string_view() : table.substr(0, point + 1)) + std::string(numbers_table);
 }
 
+/// A row of its own, so that the tables of earlier releases need no further column.
+std::string generation_row(const std::string& run) { return run + " generation"; }
+
 }  // namespace
 
-DatabaseSink::DatabaseSink(std::unique_ptr<DatabaseSession> session, const Settings& settings)
+DatabaseSink::DatabaseSink(std::unique_ptr<DatabaseSession> session, const Settings& settings, std::uint64_t generation)
     : session_(std::move(session)),
       table_(session_->dialect(), settings.get("table"), names_in(settings.get("key"))),
       numbers_(session_->dialect().table(numbers_beside(settings.get("table")))),
-      may_create_(settings.get("create") != "false") {}
+      may_create_(settings.get("create") != "false"),
+      generation_(generation) {}
 
 Outcome DatabaseSink::last_number(std::string_view run, std::uint64_t& last) {
   if (const std::string cause = session_->connect(); !cause.empty()) return not_now(cause);
   run_ = run;
   const Dialect& dialect = session_->dialect();
-  Ran ran = begin_run();
+  Ran ran = add_row(run_);
   if (ran.how == Ran::How::no_table) {
     const std::string creation = "CREATE TABLE " + numbers_ + " (run " + std::string(dialect.key_text) + " PRIMARY KEY, last_number " + std::string(dialect.integer) + " NOT NULL, changed_at " +
                                  std::string(dialect.time) + " NOT NULL)" + std::string(dialect.table_options);
     if (!may_create_) return not_now("there is no table " + numbers_ + ", by which no row comes twice, and `create: false` forbids to make it: " + creation);
     const Ran made = session_->run(creation);
     // Another sink may have made it at the same moment.
-    ran = begin_run();
+    ran = add_row(run_);
     if (!ran.is_fine() && !made.is_fine()) return not_now("the table " + numbers_ + ", by which no row comes twice, cannot be made: " + made.cause + "; make it by hand: " + creation);
   }
   if (!ran.is_fine()) return not_now(ran.cause);
+  if (Outcome claimed = claim(); claimed.result != varpulis_fine) return claimed;
   // A transaction whose connection broke may still be under way: the lock waits for its end.
   Rows rows;
   ran = session_->run(Statement("SELECT last_number FROM " + numbers_ + " WHERE run = ").bind(run_).add(dialect.lock_row), &rows);
@@ -51,10 +56,37 @@ Outcome DatabaseSink::last_number(std::string_view run, std::uint64_t& last) {
   return {};
 }
 
-/// Makes the row for the number, if it is not there.
-Ran DatabaseSink::begin_run() {
+Outcome DatabaseSink::claim() {
+  if (generation_ == 0) return {};
+  const std::string name = generation_row(run_);
+  Ran ran = add_row(name);
+  Statement raise("UPDATE " + numbers_ + " SET last_number = ");
+  raise.bind(generation_)
+      .add(", changed_at = CURRENT_TIMESTAMP WHERE run = ")
+      .bind(name)
+      .add(" AND last_number < ")
+      .bind(generation_);
+  if (ran.is_fine()) ran = session_->run(raise, nullptr);
+  return ran.is_fine() ? check_generation() : not_now(ran.cause);
+}
+
+Outcome DatabaseSink::check_generation() {
+  if (generation_ == 0) return {};
+  Rows rows;
+  const Ran ran = session_->run(Statement("SELECT last_number FROM " + numbers_ + " WHERE run = ")
+                                    .bind(generation_row(run_))
+                                    .add(session_->dialect().lock_row),
+                                &rows);
+  if (!ran.is_fine()) return not_now(ran.cause);
+  const bool is_superseded = !rows.cells.empty() && rows.cells[0][0].is_number_integer() &&
+                             rows.cells[0][0].get<std::uint64_t>() > generation_;
+  return is_superseded ? superseded() : Outcome();
+}
+
+/// In the table of numbers, if it is not there.
+Ran DatabaseSink::add_row(const std::string& name) {
   Statement statement("INSERT INTO " + numbers_ + " (run, last_number, changed_at) VALUES (");
-  statement.bind(run_).add(", 0, CURRENT_TIMESTAMP)");
+  statement.bind(name).add(", 0, CURRENT_TIMESTAMP)");
   return session_->run(statement.add(session_->dialect().has_upsert_keys ? " ON CONFLICT (run) DO NOTHING" : " ON DUPLICATE KEY UPDATE run = run"), nullptr);
 }
 
@@ -85,10 +117,15 @@ Outcome DatabaseSink::send(std::span<const varpulis_record> records, std::uint64
 
   Ran ran = session_->run(std::string(session_->dialect().begin));
   if (!ran.is_fine()) return give_up(ran);
+  if (Outcome own = check_generation(); own.result != varpulis_fine) {
+    static_cast<void>(give_up(ran));
+    return own;
+  }
   ran = set_last(last_, first + placed.size() - 1);
   if (!ran.is_fine()) return give_up(ran);
   if (ran.changed != 1) {
     static_cast<void>(give_up(ran));
+    if (generation_ > 0) return not_now("the machine that had the program before has written some of these rows");
     return never("another program writes with the same state: end one of them, or give it a `--state-dir` of its own");
   }
   std::size_t stored = 0;

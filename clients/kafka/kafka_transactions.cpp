@@ -34,7 +34,7 @@ std::unique_ptr<TransactionalSink> TransactionalSink::open(const Settings& setti
   int milliseconds = 0;
   std::from_chars(time.data(), time.data() + time.size(), milliseconds);
   sink->timeout_ = std::chrono::milliseconds(milliseconds);
-  sink->writer_ = random_name();
+  sink->writer_ = random_name() + (host.generation == 0 ? "" : "/" + std::to_string(host.generation));
   // What is wrong with the settings is told before anything is connected.
   return sink->connect("varpulis", cause) == nullptr ? nullptr : std::move(sink);
 }
@@ -48,7 +48,17 @@ std::unique_ptr<Client> TransactionalSink::connect(const std::string& id, std::s
   return Client::open(settings_, host_, Client::Use::sink, {{"transactional.id", id}, {"transaction.timeout.ms", std::to_string(timeout_.count())}}, cause, note);
 }
 
+Outcome TransactionalSink::check_writer(const std::string& writer) const {
+  if (host_.generation == 0) return {};
+  std::uint64_t generation = 0;
+  if (const std::size_t mark = writer.find('/'); mark != std::string::npos)
+    std::from_chars(writer.data() + mark + 1, writer.data() + writer.size(), generation);
+  return generation > host_.generation ? superseded() : Outcome();
+}
+
 Outcome TransactionalSink::taken_over() const {
+  // Also a machine that wakes up shuts others out. The next look at the number says which of the two has to end.
+  if (host_.generation > 0) return not_now("another machine has begun a transaction as `" + id_ + "`");
   return never("another process has taken this program up, and sends its rows as `" + id_ + "`: this one has to end");
 }
 
@@ -65,7 +75,8 @@ Outcome TransactionalSink::last_number(std::string_view run, std::uint64_t& last
   if (!is_ready_) {
     if (Outcome outcome = begin_run(); outcome.result != varpulis_fine) return outcome;
   }
-  return read_number(last, writer);
+  Outcome outcome = read_number(last, writer);
+  return outcome.result == varpulis_fine ? check_writer(writer) : outcome;
 }
 
 Outcome TransactionalSink::begin_run() {
@@ -77,7 +88,8 @@ Outcome TransactionalSink::begin_run() {
     std::uint64_t last = 0;
     std::string writer;
     if (Outcome outcome = read_number(last, writer); outcome.result != varpulis_fine) return outcome;
-    if (writer != writer_) return taken_over();
+    if (Outcome outcome = check_writer(writer); outcome.result != varpulis_fine) return outcome;
+    if (writer != writer_ && host_.generation == 0) return taken_over();
   }
   const Owned<rd_kafka_error_t> error(rd_kafka_init_transactions(client_->get(), 2 * answer_ms));
   if (error == nullptr) {

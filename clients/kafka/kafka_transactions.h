@@ -35,6 +35,8 @@ class TransactionalSink {
   [[nodiscard]] Verdict take_back(rd_kafka_resp_err_t why, std::span<const varpulis_record> records, std::uint64_t last, Outcome& outcome);
   [[nodiscard]] Verdict fail(const rd_kafka_error_t& error, Outcome& outcome);
   [[nodiscard]] Outcome taken_over() const;
+  /// Whether it may go on behind the process that has committed the last number.
+  [[nodiscard]] Outcome check_writer(const std::string& writer) const;
   [[nodiscard]] Owned<rd_kafka_topic_partition_list_t> place(std::uint64_t number) const;
   [[nodiscard]] bool has_time() const { return std::chrono::steady_clock::now() - begin_ < timeout_; }
 

@@ -89,6 +89,8 @@ std::string MysqlSession::connect() {
   if (std::string cause = connection_.connect(patience_ms); !cause.empty()) return cause;
   // Without the mode, values that a column cannot hold are cut to fit.
   if (connection_.run("SET SESSION sql_mode = CONCAT_WS(',', NULLIF(@@sql_mode, ''), 'STRICT_ALL_TABLES')") && connection_.run("SET SESSION innodb_lock_wait_timeout = 5")) {
+    // A machine that stands still in a transaction must not hold up its successor. MySQL lacks this setting of MariaDB.
+    static_cast<void>(connection_.run("SET SESSION idle_transaction_timeout = 10"));
     Rows limit;
     const Ran ran = ask(Statement("SELECT @@max_allowed_packet"), &limit);
     packet_bytes_max_ = limit.cells.empty() || !limit.cells[0][0].is_number() ? UINT64_MAX : limit.cells[0][0].get<std::uint64_t>();

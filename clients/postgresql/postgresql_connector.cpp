@@ -19,7 +19,7 @@ constexpr varpulis_connector changes = {
 }  // namespace
 }  // namespace varpulis::clients
 
-extern "C" const varpulis_connector* varpulis_connector_1(varpulis_text type) {
+extern "C" const varpulis_connector* varpulis_connector_2(varpulis_text type) {
   const std::string_view name = varpulis::clients::view(type);
   return name == "database" ? &varpulis::clients::database : name == "postgres_cdc" ? &varpulis::clients::changes : nullptr;
 }

@@ -53,7 +53,10 @@ const Dialect& PostgresSession::dialect() const { return postgres; }
 std::string PostgresSession::connect() {
   if (connection_.is_open()) return {};
   connection_.set_deadline(PostgresConnection::Clock::now() + connect_patience);
-  const std::string settings = "SET lock_timeout = '5s'; SET statement_timeout = " + std::to_string(std::chrono::milliseconds(statement_patience).count());
+  // A machine that stands still in a transaction must not hold up its successor.
+  const std::string settings =
+      "SET lock_timeout = '5s'; SET idle_in_transaction_session_timeout = '10s'; SET statement_timeout = " +
+      std::to_string(std::chrono::milliseconds(statement_patience).count());
   return connection_.connect(settings) == PostgresConnection::End::fine ? std::string() : connection_.cause();
 }
 

@@ -8,9 +8,15 @@ namespace {
 constexpr std::chrono::seconds patience{5};
 /// Numbers of programs that are gone vanish by themselves. Without a stored state a program never asks for them again.
 constexpr std::string_view year_ms = "31536000000", day_ms = "86400000";
-constexpr std::string_view behind = "NUMBERBEHIND", ahead = "NUMBERAHEAD";
+constexpr std::string_view behind = "NUMBERBEHIND", ahead = "NUMBERAHEAD", outdated = "SUPERSEDED";
 
+/// The generation is the last argument, so that the rows are where the commands that write them expect them.
 constexpr std::string_view before = R"(
+local generation = tonumber(table.remove(ARGV))
+if generation > 0 then
+  if tonumber(redis.call('GET', KEYS[3]) or '0') > generation then return redis.error_reply('SUPERSEDED') end
+  redis.call('SET', KEYS[3], generation, 'PX', ARGV[3])
+end
 local last = tonumber(redis.call('GET', KEYS[2]) or '0')
 if last > tonumber(ARGV[1]) then return redis.error_reply('NUMBERAHEAD') end
 if last < tonumber(ARGV[1]) then return redis.error_reply('NUMBERBEHIND') end
@@ -22,15 +28,18 @@ return 0
 
 }  // namespace
 
-RedisNumberedSink::RedisNumberedSink(const Settings& settings, const Host& host, std::string key, std::string_view write, std::string option)
+RedisNumberedSink::RedisNumberedSink(const Settings& settings, const Host& host, std::string key,
+                                     std::string_view write, std::string option)
     : connection_(settings, host.egress),
       key_(std::move(key)),
       script_(std::string(before) + std::string(write) + std::string(after)),
       option_(std::move(option)),
+      generation_(std::to_string(host.generation)),
       expiry_ms_(host.identity.empty() ? day_ms : year_ms) {}
 
 Outcome RedisNumberedSink::last_number(std::string_view run, std::uint64_t& last) {
   number_key_ = key_beside(key_, run);
+  generation_key_ = number_key_ + ":generation";
   connection_.set_limit(patience);
   if (!connection_.is_open() && !connection_.open()) return lost();
   const RedisReply reply = connection_.ask({"GET", number_key_});
@@ -44,8 +53,10 @@ Outcome RedisNumberedSink::last_number(std::string_view run, std::uint64_t& last
 
 Outcome RedisNumberedSink::send(std::span<const varpulis_record> records, std::uint64_t first, std::size_t& taken) {
   const std::string expected = std::to_string(last_), next = std::to_string(first + records.size() - 1);
-  std::vector<std::string_view> words{"EVAL", script_, "2", key_, number_key_, expected, next, expiry_ms_, option_};
+  std::vector<std::string_view> words{"EVAL",          script_,  "3",  key_,       number_key_,
+                                      generation_key_, expected, next, expiry_ms_, option_};
   for (const varpulis_record& record : records) words.push_back(view(record.payload));
+  words.emplace_back(generation_);
   connection_.set_limit(patience);
   const RedisReply reply = connection_.ask(words);
   if (reply == nullptr) return lost();
@@ -59,6 +70,9 @@ Outcome RedisNumberedSink::lost() const { return not_now(connection_.place() + "
 
 Outcome RedisNumberedSink::refused(std::string_view error) {
   const std::string cause = connection_.place() + ": " + std::string(error);
+  if (error.find(outdated) != std::string_view::npos) return superseded();
+  if (error.find(ahead) != std::string_view::npos && generation_ != "0")
+    return not_now("the machine that had the program before has sent some of these rows");
   if (error.find(ahead) != std::string_view::npos) return never("another process has sent rows of this program to `" + key_ + "`: only one may run with the same --state-dir");
   if (error.find(behind) != std::string_view::npos) return not_now(connection_.place() + " has forgotten the last rows, or " + number_key_ + " was deleted");
   if (error.find("WRONGTYPE") != std::string_view::npos) return never("the key `" + key_ + "` holds something else: take another key, or delete it (" + cause + ")");

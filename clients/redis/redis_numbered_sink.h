@@ -23,7 +23,8 @@ class RedisNumberedSink {
 
   RedisConnection connection_;
   std::string key_, script_, option_;
-  std::string number_key_;
+  std::string number_key_, generation_key_;
+  std::string generation_;
   std::string expiry_ms_;
   std::uint64_t last_ = 0;  // that Redis has
 };

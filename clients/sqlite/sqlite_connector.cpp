@@ -11,6 +11,6 @@ constexpr varpulis_connector database = {.source = &source_client<SourceOf<Sqlit
 }  // namespace
 }  // namespace varpulis::clients
 
-extern "C" const varpulis_connector* varpulis_connector_1(varpulis_text type) {
+extern "C" const varpulis_connector* varpulis_connector_2(varpulis_text type) {
   return varpulis::clients::view(type) == "database" ? &varpulis::clients::database : nullptr;
 }

@@ -17,4 +17,12 @@ void Histogram::add(const Histogram& other) {
   sum_ += other.sum_;
 }
 
+bool Histogram::set(Counts counts) {
+  if (counts.up_to.size() != bounds_.size()) return false;
+  counts_ = std::move(counts.up_to);
+  count_ = counts.count;
+  sum_ = counts.sum;
+  return true;
+}
+
 }  // namespace varpulis

@@ -18,6 +18,16 @@ class Histogram {
   [[nodiscard]] std::uint64_t count() const { return count_; }
   [[nodiscard]] double sum() const { return sum_; }
 
+  /// All but the bounds, for another machine.
+  struct Counts {
+    std::vector<std::uint64_t> up_to;
+    std::uint64_t count = 0;
+    double sum = 0;
+  };
+  [[nodiscard]] Counts counts() const { return {.up_to = counts_, .count = count_, .sum = sum_}; }
+  /// False: they are of other bounds.
+  [[nodiscard]] bool set(Counts counts);
+
  private:
   std::span<const double> bounds_;
   std::vector<std::uint64_t> counts_;

@@ -85,6 +85,8 @@ struct SinkHost {
   std::function<void(std::string_view text)> show;            // to the user watching the program, between its own lines
   std::function<void(std::string_view text)> tell = nullptr;  // what keeps the program waiting, a sentence
   std::string identity = {};  // tells programs of one process apart, which then share no connection; empty: there are no others
+  /// In a cluster, of the program's placement: a sink that keeps numbers stores it, and refuses lower ones. 0: there is none.
+  std::uint64_t generation = 0;
   PermissionsPtr permissions = nullptr;
 };
 

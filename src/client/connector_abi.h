@@ -22,6 +22,7 @@ struct varpulis_host {
   varpulis_text connector;        // its name there
   varpulis_text identity;         // of the program's state, for ever: by this the other side may know it again; empty: it has none
   const varpulis_egress* egress;  // null: every address and file can be used
+  std::uint64_t generation;       // of sinks, as in src/catalog/sink.h
 };
 
 enum varpulis_result : int {
@@ -103,9 +104,9 @@ struct varpulis_connector {
 };
 
 /// The entry point of such a part: by the connector type, as a part may have several. Null: it has another one. The number counts versions of this header.
-[[gnu::visibility("default")]] const varpulis_connector* varpulis_connector_1(varpulis_text type);
+[[gnu::visibility("default")]] const varpulis_connector* varpulis_connector_2(varpulis_text type);
 }
 
 namespace varpulis::client {
-inline constexpr const char* connector_symbol = "varpulis_connector_1";
+inline constexpr const char* connector_symbol = "varpulis_connector_2";
 }

@@ -9,13 +9,16 @@ namespace varpulis::connect {
 
 Result<const varpulis_connector*> load_connector(std::string_view part, std::string_view type) {
   VARPULIS_TRY(void* const entry, client::load_part(part, client::connector_symbol));
-  const varpulis_connector* const connector = reinterpret_cast<decltype(&varpulis_connector_1)>(entry)(part_text(type));
+  const varpulis_connector* const connector = reinterpret_cast<decltype(&varpulis_connector_2)>(entry)(part_text(type));
   if (connector == nullptr) return Error(ErrorCode::unsupported, fmt::format("varpulis_{}.so has no connector of type {}: it is of another release", part, type));
   return connector;
 }
 
-PartSettings::PartSettings(const std::vector<catalog::ConnectorSettings>& settings, std::string identity, const catalog::PermissionsPtr& permissions)
-    : connector_(settings.front().connector), identity_(std::move(identity)), egress_(permissions == nullptr ? nullptr : egress_of_parts(permissions->egress)) {
+PartSettings::PartSettings(const std::vector<catalog::ConnectorSettings>& settings, std::string identity,
+                           const catalog::PermissionsPtr& permissions, std::uint64_t generation)
+    : connector_(settings.front().connector),
+      identity_(std::move(identity)),
+      egress_(permissions == nullptr ? nullptr : egress_of_parts(permissions->egress)) {
   texts_.reserve(settings.size());
   settings_.reserve(settings.size());
   for (const catalog::ConnectorSettings& each : settings) {
@@ -25,7 +28,10 @@ PartSettings::PartSettings(const std::vector<catalog::ConnectorSettings>& settin
     for (const auto& [name, value] : texts) list.push_back({.name = part_text(name), .value = part_text(value)});
     all_.push_back({.settings = list.data(), .count = list.size()});
   }
-  host_ = {.connector = part_text(connector_), .identity = part_text(identity_), .egress = egress_.get()};
+  host_ = {.connector = part_text(connector_),
+           .identity = part_text(identity_),
+           .egress = egress_.get(),
+           .generation = generation};
 }
 
 Result<std::string> reach_by_part(std::string_view part, const catalog::ConnectorSettings& settings) {

@@ -16,7 +16,8 @@ namespace varpulis::connect {
 /// Settings, and the program's identity and permissions, as parts get them. Owns what the tables point to.
 class PartSettings {
  public:
-  PartSettings(const std::vector<catalog::ConnectorSettings>& settings, std::string identity, const catalog::PermissionsPtr& permissions);
+  PartSettings(const std::vector<catalog::ConnectorSettings>& settings, std::string identity,
+               const catalog::PermissionsPtr& permissions, std::uint64_t generation = 0);
   PartSettings(const PartSettings&) = delete;
   PartSettings& operator=(const PartSettings&) = delete;
 

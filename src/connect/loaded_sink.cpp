@@ -36,8 +36,13 @@ std::string random_run() {
 
 class LoadedSink final : public catalog::Sink {
  public:
-  LoadedSink(const varpulis_sink_client& client, const catalog::ConnectorSettings& settings, const catalog::SinkHost& host, std::unique_ptr<codec::OutputWriter> writer)
-      : client_(client), settings_({settings}, host.identity, host.permissions), tell_(host.tell), connector_(settings.connector), rows_(settings, std::move(writer)) {}
+  LoadedSink(const varpulis_sink_client& client, const catalog::ConnectorSettings& settings,
+             const catalog::SinkHost& host, std::unique_ptr<codec::OutputWriter> writer)
+      : client_(client),
+        settings_({settings}, host.identity, host.permissions, host.generation),
+        tell_(host.tell),
+        connector_(settings.connector),
+        rows_(settings, std::move(writer)) {}
   ~LoadedSink() override {
     {
       const MutexLock lock(mutex_);

@@ -4,8 +4,8 @@
 #include <condition_variable>
 #include <filesystem>
 
-#include "data/fingerprint.h"
 #include "hosting/crash_watch.h"
+#include "hosting/identity.h"
 #include "live/identity.h"
 
 namespace varpulis::hosting {
@@ -55,8 +55,7 @@ Host::Owner& Host::owner_named(std::string_view name) {
 std::string Host::folder_of(std::string_view id) const { return options_.folder.empty() ? std::string() : fmt::format("{}/programs/{}", options_.folder, id); }
 
 Result<std::string> Host::identity_of(const std::string& id, std::uint32_t number) const {
-  // Ids of programs are drawn by chance, and so is this then.
-  std::string own = data::fingerprint(id).substr(0, 16);
+  std::string own = identity_for(id);
   const std::string folder = folder_of(id);
   if (folder.empty()) return own;
   std::error_code error;
@@ -77,7 +76,7 @@ Result<std::string> Host::identity_of(const std::string& id, std::uint32_t numbe
 
 Result<std::shared_ptr<Program>> Host::start(const std::string& owner, std::string id, std::string name,
                                              std::uint32_t number, std::shared_ptr<const plan::Plan> plan,
-                                             Opening opening) {
+                                             Opening opening, Tenure tenure) {
   VARPULIS_TRY(std::string state_id, identity_of(id, number));
   Owner& whose = owner_named(owner);
   const bool waits = live::asks_others(*plan);
@@ -97,7 +96,8 @@ Result<std::shared_ptr<Program>> Host::start(const std::string& owner, std::stri
                                   .checkpoint_interval = options_.checkpoint_interval,
                                   .permissions = options_.permissions,
                                   .release = options_.release,
-                                  .opening = opening};
+                                  .opening = opening,
+                                  .tenure = std::move(tenure)};
   VARPULIS_TRY(std::unique_ptr<Program> started,
                Program::start({.id = id,
                                .name = std::move(name),

@@ -38,7 +38,7 @@ class Host {
   /// The program goes on from what it has kept, if anything. `owner`: whose programs share their portion of the processor.
   [[nodiscard]] Result<std::shared_ptr<Program>> start(const std::string& owner, std::string id, std::string name,
                                                        std::uint32_t number, std::shared_ptr<const plan::Plan> plan,
-                                                       Opening opening = Opening::plain);
+                                                       Opening opening = Opening::plain, Tenure tenure = {});
   /// Null: it does not run here.
   [[nodiscard]] std::shared_ptr<Program> find(std::string_view id) const;
   [[nodiscard]] std::vector<std::shared_ptr<Program>> programs() const;

@@ -2,6 +2,7 @@
 
 #include <condition_variable>
 
+#include "hosting/connector_check.h"
 #include "hosting/local_transfer.h"
 
 namespace varpulis::hosting {
@@ -211,7 +212,8 @@ Result<std::shared_ptr<Program>> LocalWorker::open(const Assignment& program, St
   if (!plan) return plan.error();
   VARPULIS_TRY(std::shared_ptr<Program> started,
                host_.start(program.owner, program.id, program.name, program.number, *plan,
-                           how == Start::new_attempt ? Opening::sources_first : Opening::plain));
+                           how == Start::new_attempt ? Opening::sources_first : Opening::plain,
+                           {program.generation, program.replica}));
   add_run(program.owner, **plan, started);
   return started;
 }
@@ -248,12 +250,7 @@ Result<void> LocalWorker::renew_row_numbers(const std::string& id) {
 void LocalWorker::check(Assignment program, Done<void> done) {
   const auto try_out = [this](const Assignment& version) -> Result<void> {
     VARPULIS_TRY(const std::shared_ptr<const plan::Plan> plan, plan_of(version));
-    const catalog::PermissionsPtr& permissions = host_.options().permissions;
-    VARPULIS_CHECK(live::Intake::open(*plan, host_.catalog(), clock_,
-                                      {.input = {}, .host = {.identity = {}, .permissions = permissions}}));
-    VARPULIS_CHECK(live::SinkPorts::open(*plan, host_.catalog(),
-                                         {.show = [](std::string_view) {}, .permissions = permissions}, clock_));
-    return {};
+    return check_connectors(*plan, host_.catalog(), clock_, host_.options().permissions);
   };
   const std::string owner = program.owner;
   chores_.add(owner, [try_out, program = std::move(program), done = std::move(done)] { done(try_out(program)); });
@@ -403,11 +400,7 @@ void LocalWorker::recent(std::string_view id, Done<Recent> done) {
 
 /// The feed of the owner outlives its programs, so that a follower misses nothing of a new start.
 ResultFeed::Subscription LocalWorker::follow(std::string_view owner, std::string id, ResultFeed::Listener listener) {
-  ResultFeed& feed = host_.results_of(owner);
-  if (id.empty()) return feed.listen(std::move(listener));
-  return feed.listen([id = std::move(id), listener = std::move(listener)](const ResultsPtr& results) {
-    if (results->program == id) listener(results);
-  });
+  return host_.results_of(owner).listen(only_of(std::move(id), std::move(listener)));
 }
 
 }  // namespace varpulis::hosting

@@ -6,6 +6,7 @@
 #include "engine/epoch_size.h"
 #include "hosting/crash_watch.h"
 #include "hosting/program_sink.h"
+#include "hosting/replicated_checkpoints.h"
 #include "live/identity.h"
 
 namespace varpulis::hosting {
@@ -76,6 +77,10 @@ Result<void> Program::open() {
     checkpoints_ = std::make_unique<live::CheckpointFolder>(who_.folder, checkpoints_name);
   }
   if (surroundings_.journal != nullptr) journal_ = surroundings_.journal->take(who_.number);
+  if (Replica* const replica = surroundings_.tenure.replica.get()) {
+    journal_ = replica->journal_over(std::move(journal_), [this] { wake(); });
+    replicated_ = std::make_unique<ReplicatedCheckpoints>(*checkpoints_, *replica, who_.folder);
+  }
   const Result<live::Past> past =
       journal_ && checkpoints_ ? live::look_back(who_.folder, surroundings_.release, *journal_) : live::Past();
   const Result<void> may_go_on = past ? judge(*past) : past.error();
@@ -86,10 +91,11 @@ Result<void> Program::open() {
   const live::Instance::Surroundings around{.results = *sink_,
                                             .catalog = &surroundings_.catalog,
                                             .clock = &surroundings_.clock,
-                                            .checkpoints = checkpoints_.get(),
+                                            .checkpoints = replicated_ ? replicated_.get() : checkpoints_.get(),
                                             .journal = journal_.get(),
                                             .dead_letters = dead_letters_.get(),
                                             .identity = who_.state_id,
+                                            .generation = surroundings_.tenure.generation,
                                             .permissions = surroundings_.permissions,
                                             .tell = [this](Severity, std::string_view text) { tell(text); }};
   VARPULIS_TRY(instance_, live::Instance::open(plan_, around, std::move(options)));

@@ -18,6 +18,7 @@
 #include "hosting/lend.h"
 #include "hosting/memory_budget.h"
 #include "hosting/memory_watch.h"
+#include "hosting/replica.h"
 #include "hosting/results.h"
 #include "hosting/saver.h"
 #include "hosting/state_scale.h"
@@ -37,6 +38,12 @@ enum class Opening : std::uint8_t {
   plain,
   sources_first,  // before it takes what the journal has: a version that cannot run then changes nothing
   as_standby,     // as in live::Instance::Options
+};
+
+/// By what right a program runs in a cluster; as in Assignment.
+struct Tenure {
+  std::uint64_t generation = 0;
+  std::shared_ptr<Replica> replica = nullptr;
 };
 
 /// What one program may use, beside memory.
@@ -62,6 +69,7 @@ struct Surroundings {
   catalog::PermissionsPtr permissions = nullptr;
   std::string release = "none";  // of this program; after another one programs are tried again that had crashed
   Opening opening = Opening::plain;
+  Tenure tenure = {};
 };
 
 /// The names and places of a program, which never change.
@@ -243,6 +251,7 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   // Of the thread that runs it.
   std::unique_ptr<codec::DeadLetterFile> dead_letters_;
   std::unique_ptr<live::CheckpointFolder> checkpoints_;
+  std::unique_ptr<live::CheckpointStore> replicated_;  // over these; null: there is no replica
   live::Meter meter_;
   std::unique_ptr<journal::ProgramJournal> journal_;  // null: nothing is kept
   std::unique_ptr<Sink> sink_;

@@ -50,4 +50,16 @@ std::deque<std::string> ResultFeed::last(Results::Kind kind) const {
   return kept == kept_.end() ? std::deque<std::string>() : kept->second;
 }
 
+bool ResultFeed::has_listeners() const {
+  const MutexLock lock(mutex_);
+  return !listeners_.empty();
+}
+
+ResultFeed::Listener only_of(std::string id, ResultFeed::Listener listener) {
+  if (id.empty()) return listener;
+  return [id = std::move(id), listener = std::move(listener)](const ResultsPtr& results) {
+    if (results->program == id) listener(results);
+  };
+}
+
 }  // namespace varpulis::hosting

@@ -15,9 +15,10 @@ namespace varpulis::hosting {
 /// What came out of a program together.
 struct Results {
   enum class Kind : std::uint8_t {
-    events,  // JSON Lines: {"event_type": ..., "timestamp": ..., "data": {...}}
-    alert,   // the same form, with `stream` and `message`
-    note,    // a sentence for the operator
+    events,   // JSON Lines: {"event_type": ..., "timestamp": ..., "data": {...}}
+    alert,    // the same form, with `stream` and `message`
+    note,     // a sentence for the operator
+    skipped,  // no text: so many results of another machine have not come through
   };
   Kind kind = Kind::events;
   std::string text;
@@ -57,6 +58,7 @@ class ResultFeed {
   /// The feed outlives the subscription.
   [[nodiscard]] Subscription listen(Listener listener);
   void give(const ResultsPtr& results);
+  [[nodiscard]] bool has_listeners() const;
   /// The last lines of a kind, the oldest first.
   [[nodiscard]] std::deque<std::string> last(Results::Kind kind) const;
 
@@ -68,5 +70,8 @@ class ResultFeed {
   std::uint64_t last_number_ VARPULIS_GUARDED_BY(mutex_) = 0;
   std::map<Results::Kind, std::deque<std::string>> kept_ VARPULIS_GUARDED_BY(mutex_);
 };
+
+/// The same listener for the results of one program; an empty id: of all.
+[[nodiscard]] ResultFeed::Listener only_of(std::string id, ResultFeed::Listener listener);
 
 }  // namespace varpulis::hosting

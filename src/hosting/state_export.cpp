@@ -96,8 +96,7 @@ class LocalExport final : public StateExport {
   [[nodiscard]] Result<void> add_checkpoint() {
     VARPULIS_TRY(auto stored, live::CheckpointFolder(folder_, checkpoints_name).latest_stored());
     if (stored) {
-      next_entry_ =
-          std::max(live::known_places(stored->inputs).next.value_or(live::JournalRecord()).entry, next_entry_);
+      next_entry_ = live::first_entry_of(stored->inputs);
       parts_.emplace_back([file = std::make_shared<MappedFile>(std::move(stored->file)),
                            at = std::size_t{0}]() mutable -> std::optional<Piece> {
         const std::string_view bytes = file->bytes().substr(at, piece_bytes_max);

@@ -1,5 +1,6 @@
 // Pieces become the folder of a program and its entries in the journal, as a crash would have left them.
 #include <charconv>
+#include <filesystem>
 
 #include "base/text_file.h"
 #include "hosting/local_transfer.h"
@@ -53,7 +54,8 @@ class LocalImport final : public StateImport {
   }
 
   [[nodiscard]] Result<void> begin() {
-    VARPULIS_CHECK(place_.host.remove(program_.id, program_.number));
+    VARPULIS_CHECK(purpose_ == Purpose::takeover ? remove_former_state()
+                                                 : place_.host.remove(program_.id, program_.number));
     return disk_->make_folder(checkpoints_.path());
   }
 
@@ -99,6 +101,17 @@ class LocalImport final : public StateImport {
 
  private:
   [[nodiscard]] std::string letters_path() const { return folder_ + std::string(live::dead_letters_name); }
+
+  [[nodiscard]] Result<void> remove_former_state() {
+    place_.host.end(program_.id);
+    if (const std::uint32_t former = program_.former_number; former != 0)
+      VARPULIS_CHECK(journal_.release(former, journal_.next_number(former)));
+    std::error_code error;
+    std::filesystem::remove_all(checkpoints_.path(), error);
+    if (!error) std::filesystem::remove(letters_path(), error);
+    if (error) return Error(ErrorCode::io, fmt::format("cannot empty {}: {}", folder_, error.message()));
+    return {};
+  }
 
   [[nodiscard]] Result<void> add_identity(std::string_view identity) {
     constexpr std::size_t digits_max = 16;
@@ -172,8 +185,9 @@ class LocalImport final : public StateImport {
   [[nodiscard]] Result<void> follow(std::uint64_t position) {
     if (purpose_ != Purpose::move) return wrong_piece("it is of a move");
     if (!standby_) {
-      VARPULIS_TRY(standby_, place_.host.start(program_.owner, program_.id, program_.name, program_.number,
-                                               program_.plan, Opening::as_standby));
+      VARPULIS_TRY(standby_,
+                   place_.host.start(program_.owner, program_.id, program_.name, program_.number, program_.plan,
+                                     Opening::as_standby, {program_.generation, program_.replica}));
     }
     standby_->follow(position_ = position);
     return {};

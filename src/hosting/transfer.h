@@ -54,8 +54,9 @@ class StateExport {
 class StateImport {
  public:
   enum class Purpose : std::uint8_t {
-    restore,  // the program has gone on since, and its sinks know of that
-    move,     // a standby loads the checkpoint and follows the journal, so that it can take over at once
+    restore,   // the program has gone on since, and its sinks know of that
+    move,      // a standby loads the checkpoint and follows the journal, so that it can take over at once
+    takeover,  // from a replica; what this machine has noted of crashes with the program stays
   };
   enum class Progress : std::uint8_t {
     behind,

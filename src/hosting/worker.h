@@ -8,58 +8,25 @@
 
 #include "hosting/lend.h"
 #include "hosting/results.h"
-#include "hosting/transfer.h"
-#include "hosting/worker_values.h"
+#include "hosting/runner.h"
 #include "letters/letters.h"
 #include "letters/replay.h"
 
 namespace varpulis::hosting {
 
-/// Programs are named by their ids. Any thread may call everything, and only drain() and transfers wait.
-///
-/// Each `done` is called once, on any thread, perhaps before the call returns; it must not wait. start(), pause(), end()
-/// and remove() of one program take place in the order of their calls. What needs a program that runs has the errors
-/// `unavailable` where it does not, and `cancelled` where it is paused.
-class Worker {
+/// What needs a program that runs has the errors `unavailable` where it does not, and `cancelled` where it is paused.
+class Worker : public Runner {
  public:
-  template <typename T>
-  using Done = std::function<void(Result<T>)>;
-  /// Stores a version, and calls `kept` when that is done or has failed.
-  using Keep = std::function<void(Done<void> kept)>;
-
-  virtual ~Worker() = default;
-
   // What the worker has reported. Cheap enough for each request.
 
-  /// None: the program is not with this worker.
-  [[nodiscard]] virtual std::optional<Status> status(std::string_view id) const = 0;
   [[nodiscard]] virtual std::vector<Reported> report() const = 0;
   [[nodiscard]] virtual Shortage shortage() const = 0;
   [[nodiscard]] virtual WorkerNumbers own_numbers() const = 0;
   /// Whether programs have checkpoints and dead letters.
   [[nodiscard]] virtual bool keeps_state() const = 0;
 
-  // The life of a program.
-
-  enum class Start : std::uint8_t {
-    as_stored,    // a program with which the process has crashed twice stays stopped
-    new_attempt,  // it is tried all the same, and its sources open first: a version that cannot run changes nothing
-  };
-  /// The program goes on from what it has kept; one that runs already stays as it is. `opened`: it is with the worker.
-  /// Only after that `started`: it takes events, or has stopped before it could.
-  virtual void start(Assignment program, Start how, Done<void> opened, Done<Recovery> started) = 0;
   /// Whether the connectors of a program can be opened, as far as that is known without starting them.
   virtual void check(Assignment program, Done<void> done) = 0;
-  /// Another version takes over, with all of the state that still has a meaning. `keep` is called when its connectors
-  /// are open, and it gets no event before the answer. After an error the version before goes on.
-  virtual void reload(Assignment program, Keep keep, Done<void> done) = 0;
-  /// Answers the requests that are under way, saves a last checkpoint and closes the connectors; it keeps what sinks lack.
-  /// Gives a sentence for each thing that was left for the next start(), which loses nothing. Needs keeps_state().
-  virtual void pause(const std::string& id, std::function<void(std::vector<std::string> notes)> done) = 0;
-  /// Ends it at once, if it runs. start() goes on from what it has kept.
-  virtual void end(const std::string& id, std::function<void()> done) = 0;
-  /// Ends it, and removes all that it has kept, whether it runs or not. `number` as in its Assignment.
-  virtual void remove(const std::string& id, std::uint32_t number, Done<void> done) = 0;
 
   // A program that runs.
 
@@ -93,14 +60,6 @@ class Worker {
   /// `io` for the file.
   virtual void replay_letters(const std::string& id, Replay replay, Done<letters::Replayed> done) = 0;
 
-  // Transfers, which need keeps_state() and end before the worker. The caller sees to it that the program is neither
-  // started, changed nor paused meanwhile.
-
-  [[nodiscard]] virtual Result<std::unique_ptr<StateExport>> export_state(const Assignment& program,
-                                                                          StateExport::Purpose purpose) = 0;
-  /// Removes all that is kept under its id. The number is one that no program has had.
-  [[nodiscard]] virtual Result<std::unique_ptr<StateImport>> import_state(Assignment program,
-                                                                          StateImport::Purpose purpose) = 0;
   /// For a program that does not run, and has gone on elsewhere from the state that is kept here: as
   /// live::forget_row_numbers().
   [[nodiscard]] virtual Result<void> renew_row_numbers(const std::string& id) = 0;

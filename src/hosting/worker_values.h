@@ -19,6 +19,8 @@
 
 namespace varpulis::hosting {
 
+class Replica;
+
 /// A version of a program that a worker is to run.
 struct Assignment {
   std::string id, name;
@@ -26,6 +28,11 @@ struct Assignment {
   std::uint32_t number = 0;  // in the journal
   std::string source;
   std::shared_ptr<const plan::Plan> plan = nullptr;  // of `source`, if the caller has it; else the worker compiles it
+  // In a cluster.
+  std::string affinity = {};                   // as in tenancy::Placement, for its first start
+  std::uint64_t generation = 0;                // likewise
+  std::shared_ptr<Replica> replica = nullptr;  // null: its state is on this machine alone
+  std::uint32_t former_number = 0;             // of the state that an import for a takeover replaces; 0: there is none
 };
 
 /// What a program found when it was started.
@@ -40,10 +47,11 @@ struct Status {
   enum class State : std::uint8_t { starting, running, stopped, paused };
 
   State state = State::starting;
-  std::uint64_t run = 0;      // another number for each start
-  std::string failure = {};   // why it has stopped
-  bool lacked_disk = false;   // the failure is a write that found no room
-  bool is_taking_up = false;  // it still takes up what it had accepted before its start, and waits for no connector
+  std::uint64_t run = 0;       // another number for each start
+  std::string failure = {};    // why it has stopped
+  std::string waits_for = {};  // in a cluster: why it is starting, or takes nothing, for longer than a moment
+  bool lacked_disk = false;    // the failure is a write that found no room
+  bool is_taking_up = false;   // it still takes up what it had accepted before its start, and waits for no connector
   std::uint64_t events = 0, outputs = 0, bad_records = 0;
   std::shared_ptr<const std::vector<std::string>> streams = {};  // their names; never null
 

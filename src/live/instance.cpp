@@ -57,6 +57,7 @@ Result<std::optional<SinkPorts>> Instance::open_ports(const plan::Plan& plan) {
   const catalog::SinkHost host{.show = surroundings_.show ? surroundings_.show : say,
                                .tell = say,
                                .identity = surroundings_.identity,
+                               .generation = surroundings_.generation,
                                .permissions = surroundings_.permissions};
   VARPULIS_TRY(SinkPorts ports, SinkPorts::open(plan, *surroundings_.catalog, host, *surroundings_.clock,
                                                 receipts_ ? &*receipts_ : nullptr));

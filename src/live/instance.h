@@ -32,7 +32,8 @@ class Instance {
     CheckpointStore* checkpoints = nullptr;
     journal::ProgramJournal* journal = nullptr;
     codec::DeadLetterFile* dead_letters = nullptr;
-    std::string identity = {};  // identity.h; empty: nothing is kept
+    std::string identity = {};     // identity.h; empty: nothing is kept
+    std::uint64_t generation = 0;  // as in catalog::SinkHost
     catalog::PermissionsPtr permissions = nullptr;
     std::function<void(Severity, std::string_view)> tell = nullptr;  // a sentence for the operator
     std::function<void(std::string_view)> show = nullptr;            // what sinks of type `console` write

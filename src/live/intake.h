@@ -45,6 +45,8 @@ struct KnownPlaces {
   std::map<std::pair<std::string, std::string>, std::string> sources;  // how far each was read, by connector and part
 };
 [[nodiscard]] KnownPlaces known_places(const std::vector<codec::InputPlace>& places);
+/// The entry of the journal with which a run from these places begins to read.
+[[nodiscard]] std::uint64_t first_entry_of(const std::vector<codec::InputPlace>& places);
 
 /// Reads what the sources of a program give. Messages are confirmed once the journal has them on disk, and only then they are events. After a
 /// restart the journal comes first, with the same events in the same order; then the sources go on.

@@ -39,6 +39,10 @@ KnownPlaces known_places(const std::vector<codec::InputPlace>& places) {
   return known;
 }
 
+std::uint64_t first_entry_of(const std::vector<codec::InputPlace>& places) {
+  return std::max<std::uint64_t>(known_places(places).next.value_or(JournalRecord()).entry, 1);
+}
+
 Result<bool> Intake::resume(const std::vector<codec::InputPlace>& places, codec::Resumption& resumption) {
   bool was_kept = false;
   std::uint64_t repairs = 0;

@@ -99,10 +99,11 @@ struct Connection::State : std::enable_shared_from_this<State> {
       self->open();
     });
   }
-  void secure(const Tls& tls) {
+  void secure(const Tls& tls, const std::string& name) {
     is_open = false;
     address.tls = tls;
-    if (const Result<void> secured = stream.secure(tls, address.host); !secured) return close(secured.error().message());
+    if (const Result<void> secured = stream.secure(tls, name.empty() ? address.host : name); !secured)
+      return close(secured.error().message());
     shake_hands();
   }
   void open() {
@@ -233,9 +234,9 @@ void Connection::wake() {
   state->write();
 }
 
-void Connection::secure(const Tls& tls) {
+void Connection::secure(const Tls& tls, const std::string& name) {
   const std::shared_ptr<State> state = state_;  // a failure may be the end of the Connection
-  state->secure(tls);
+  state->secure(tls, name);
 }
 
 void Connection::set_reading(bool is_reading) {

@@ -46,7 +46,8 @@ class Connection {
   /// There is something to write: fill() is called as soon as the last write is done.
   void wake();
   /// In received(): from here on both sides speak TLS. When that stands, opened() is called anew; what had come already does not count.
-  void secure(const Tls& tls);
+  /// `name`: what the certificate has to be for; empty: the host.
+  void secure(const Tls& tls, const std::string& name = {});
   /// Whether to take in what comes. The other side has to wait while we do not.
   void set_reading(bool is_reading);
   /// Writes until fill() has nothing more, closes, and calls `done`; after `limit` at the latest. No other event comes.

@@ -13,6 +13,8 @@ class HttpHeaders {
   [[nodiscard]] std::string_view operator[](std::string_view name) const;
   /// Those of all headers with that name, with commas between them.
   [[nodiscard]] std::string all(std::string_view name) const;
+  /// All that a proxy passes on, each with its line end: not those about the connection, nor the length and type of the body.
+  [[nodiscard]] std::string passed_on() const;
 
  private:
   const void* fields_;  // boost::beast::http::fields

@@ -5,6 +5,7 @@
 #include "tenancy/contents.h"
 #include "tenancy/limits.h"
 #include "tenancy/move_changes.h"
+#include "tenancy/placement_changes.h"
 
 namespace varpulis::tenancy {
 namespace {
@@ -262,7 +263,64 @@ struct Decision {
     return changes;
   }
 
+  template <typename Record>
+  Result<Changes> operator()(const Put<Record>& command) const {
+    Record record = command.record;
+    const Table<Record>& table = Contents::table_of<Record>(now);
+    const std::shared_ptr<const Record> before = table.find(record.id);
+    VARPULIS_CHECK(check(record));
+    if (before && command.must_be_new)
+      return Error(ErrorCode::already_exists, fmt::format("'{}' already exists", record.id));
+    if (!before && command.must_be_there) return no_such("record", record.id);
+    if (before) record.created_at = before->created_at;
+    if constexpr (requires { record.tenant; }) {
+      if (!now.tenants.find(record.tenant)) return no_such("tenant", record.tenant);
+      if (!before && table.of(record.tenant).size() >= cluster_records_max)
+        return Error(ErrorCode::limit_exceeded,
+                     fmt::format("the tenant has {} of them, the most there can be: remove one", cluster_records_max));
+    }
+    return Changes{std::make_shared<const Record>(std::move(record))};
+  }
+
+  template <typename Record>
+  Result<Changes> operator()(const Remove<Record>& command) const {
+    if (!Contents::table_of<Record>(now).find(command.id)) return no_such("record", command.id);
+    return Changes{Removed<Record>{command.id}};
+  }
+
+  Result<Changes> operator()(const Remove<Machine>& command) const { return placement_changes(command, now); }
+  Result<Changes> operator()(const DrainMachine& command) const { return placement_changes(command, now); }
+  Result<Changes> operator()(const AddPlacement& command) const {
+    VARPULIS_CHECK(check_line("the affinity of the pipeline", command.affinity));
+    return placement_changes(command, now);
+  }
+  Result<Changes> operator()(const Place& command) const { return placement_changes(command, now); }
+  Result<Changes> operator()(const BeginMove& command) const { return placement_changes(command, now); }
+  Result<Changes> operator()(const EndMove& command) const { return placement_changes(command, now); }
+  Result<Changes> operator()(const RemovePlacement& command) const { return placement_changes(command, now); }
+
  private:
+  static Result<void> check(const Machine& machine) {
+    std::string id = machine.id;
+    std::ranges::replace(id, '.', '-');  // of the names of hosts
+    VARPULIS_CHECK(check_id(id));
+    VARPULIS_CHECK(check_name("the address of the worker", machine.address));
+    VARPULIS_CHECK(check_line("the list of its labels", machine.labels));
+    return check_line("its release, with its disk,", machine.release + machine.disk);
+  }
+  static Result<void> check(const Group& group) {
+    VARPULIS_CHECK(check_name("the name of the group", group.name));
+    return check_text("the group", group.layout);
+  }
+  static Result<void> check(const Connector& connector) {
+    VARPULIS_CHECK(check_id(connector.name));
+    return check_text("the connector", connector.parameters + connector.description);
+  }
+  static Result<void> check(const Model& model) {
+    VARPULIS_CHECK(check_id(model.name));
+    return check_text("the description of the model", model.format + model.inputs + model.outputs + model.description);
+  }
+
   [[nodiscard]] Result<void> check_new_tenant(const Tenant& tenant) const {
     VARPULIS_CHECK(check_new("tenant", tenant.id, now.tenants));
     VARPULIS_CHECK(check_tenant(tenant));
@@ -315,6 +373,9 @@ struct Decision {
       changes.emplace_back(ForgottenVersions{.program = program->id});
     }
     for (const auto& move : now.moves.of(id)) remove_move(*move, changes);
+    for (const auto& group : now.groups.of(id)) changes.emplace_back(Removed<Group>{group->id});
+    for (const auto& connector : now.connectors.of(id)) changes.emplace_back(Removed<Connector>{connector->id});
+    for (const auto& model : now.models.of(id)) changes.emplace_back(Removed<Model>{model->id});
     for (const auto& user : now.users.of(id)) changes.emplace_back(Removed<User>{user->id});
     changes.emplace_back(ForgottenUsage{.tenant = id, .last_month = std::numeric_limits<std::int64_t>::max()});
     changes.emplace_back(Removed<Tenant>{id});

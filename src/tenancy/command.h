@@ -7,6 +7,7 @@
 #include <variant>
 #include <vector>
 
+#include "tenancy/cluster_records.h"
 #include "tenancy/records.h"
 
 namespace varpulis::tenancy {
@@ -120,10 +121,65 @@ struct AddAccount {
   bool operator==(const AddAccount&) const = default;
 };
 
+/// Adds a Machine, Group, Connector or Model, or replaces the one of its id, whose time of creation stays.
+template <typename Record>
+struct Put {
+  Record record;
+  bool must_be_new = false, must_be_there = false;
+  bool operator==(const Put&) const = default;
+};
+/// Likewise. The programs of a machine wait for another one, and moves to it are called off.
+template <typename Record>
+struct Remove {
+  std::string id;
+  bool operator==(const Remove&) const = default;
+};
+struct DrainMachine {
+  std::string id;
+  bool is_draining = true;
+  bool operator==(const DrainMachine&) const = default;
+};
+
+/// It has no machine yet.
+struct AddPlacement {
+  std::string program;
+  bool is_replicated = false, has_files = false;
+  std::string affinity = {};
+  bool operator==(const AddPlacement&) const = default;
+};
+/// Gives it to a machine, or anew to the one that has it, and calls its move off. Like the next two it is refused with
+/// `unavailable` unless the placement is as the command says. A state that is not replicated never leaves its machine so.
+struct Place {
+  std::string id;
+  std::uint64_t generation = 0;  // that it has
+  std::string machine;
+  std::uint64_t above = 0;  // the next generation is higher than this, too
+  bool operator==(const Place&) const = default;
+};
+struct BeginMove {
+  std::string id;
+  std::uint64_t generation = 0;
+  std::string target;
+  bool operator==(const BeginMove&) const = default;
+};
+/// The moment of change, or the word on which the source goes on.
+struct EndMove {
+  std::string id;
+  std::uint32_t target_number = 0;
+  bool has_moved = false;
+  bool operator==(const EndMove&) const = default;
+};
+struct RemovePlacement {
+  std::string id;
+  bool operator==(const RemovePlacement&) const = default;
+};
+
 /// The order is part of the stored form: new kinds go to the end.
 using Command = std::variant<AddTenant, ChangeTenant, RemoveTenant, AddKey, RevokeKey, AddProgram, ChangeProgram,
                              RemoveProgram, AddUser, ChangeUser, RemoveUser, AddUsage, AddDeparture, AddArrival,
-                             ChangeMove, RemoveMove, AddAccount>;
+                             ChangeMove, RemoveMove, AddAccount, Put<Machine>, Remove<Machine>, DrainMachine,
+                             AddPlacement, Place, BeginMove, EndMove, RemovePlacement, Put<Group>, Remove<Group>,
+                             Put<Connector>, Remove<Connector>, Put<Model>, Remove<Model>>;
 
 /// A command for a log. Later releases read it, too.
 [[nodiscard]] std::string to_bytes(const Command& command);

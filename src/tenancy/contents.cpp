@@ -53,8 +53,14 @@ struct Taker {
                   [&](const auto& each) { return each->number >= forgotten.first && each->number <= forgotten.last; });
     if (found->second.empty()) to.versions.erase(found);
   }
-  void operator()(const std::shared_ptr<const Move>& move) { to.moves.put(move); }
-  void operator()(const Removed<Move>& removed) { to.moves.remove(removed.id); }
+  template <typename Record>
+  void operator()(const std::shared_ptr<const Record>& record) {
+    Contents::table_of<Record>(to).put(record);
+  }
+  template <typename Record>
+  void operator()(const Removed<Record>& removed) {
+    Contents::table_of<Record>(to).remove(removed.id);
+  }
 
   void forget_program_name(const std::string& id) {
     if (const auto program = to.programs.find(id)) to.program_names.erase({program->tenant, program->name, id});

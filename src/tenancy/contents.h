@@ -40,7 +40,9 @@ using Change =
     std::variant<std::shared_ptr<const Tenant>, std::shared_ptr<const StoredKey>, std::shared_ptr<const Program>,
                  std::shared_ptr<const User>, Removed<Tenant>, Removed<StoredKey>, Removed<Program>, Removed<User>,
                  NextProgram, Usage, ForgottenUsage, std::shared_ptr<const Version>, ForgottenVersions,
-                 std::shared_ptr<const Move>, Removed<Move>>;
+                 std::shared_ptr<const Move>, Removed<Move>, std::shared_ptr<const Machine>, Removed<Machine>,
+                 std::shared_ptr<const Placement>, Removed<Placement>, std::shared_ptr<const Group>, Removed<Group>,
+                 std::shared_ptr<const Connector>, Removed<Connector>, std::shared_ptr<const Model>, Removed<Model>>;
 
 struct Contents {
   Table<Tenant> tenants;
@@ -48,6 +50,11 @@ struct Contents {
   Table<Program> programs;
   Table<User> users;
   Table<Move> moves;
+  Table<Machine> machines;
+  Table<Placement> placements;
+  Table<Group> groups;
+  Table<Connector> connectors;
+  Table<Model> models;
   std::map<std::string, std::vector<std::shared_ptr<const Version>>, std::less<>> versions;  // by program, ascending
   std::unordered_map<std::string, std::shared_ptr<const StoredKey>> keys_by_hash;
   std::map<std::string, std::string, std::less<>> user_ids;  // by name
@@ -56,6 +63,16 @@ struct Contents {
 
   std::map<std::string, std::map<std::int64_t, std::uint64_t>, std::less<>> usage;  // events by tenant and month
 
+  /// Of the records that have nothing but their table.
+  template <typename Record>
+  [[nodiscard]] static auto& table_of(auto& contents) {
+    if constexpr (std::same_as<Record, Move>) return contents.moves;
+    else if constexpr (std::same_as<Record, Machine>) return contents.machines;
+    else if constexpr (std::same_as<Record, Placement>) return contents.placements;
+    else if constexpr (std::same_as<Record, Group>) return contents.groups;
+    else if constexpr (std::same_as<Record, Connector>) return contents.connectors;
+    else return contents.models;
+  }
   [[nodiscard]] std::uint64_t events_of(std::string_view tenant, std::int64_t month) const;
   [[nodiscard]] const std::vector<std::shared_ptr<const Version>>& versions_of(std::string_view program) const;
   void take(const Change& change);

@@ -160,6 +160,8 @@ std::vector<std::shared_ptr<const User>> Directory::users(std::string_view tenan
   return state_->read([tenant](const Contents& contents) { return contents.users.of(tenant); });
 }
 
+void Directory::read(const std::function<void(const Contents& contents)>& look) const { state_->read(look); }
+
 std::uint64_t Directory::events_of(std::string_view tenant, std::int64_t month) const {
   return state_->read([&](const Contents& contents) { return contents.events_of(tenant, month); });
 }

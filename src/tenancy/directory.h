@@ -16,6 +16,7 @@
 namespace varpulis::tenancy {
 
 class Store;
+struct Contents;
 
 /// Any thread may call everything. Readers never wait for the disk, and see a change only once it is written.
 class Directory {
@@ -59,6 +60,9 @@ class Directory {
   [[nodiscard]] std::shared_ptr<const User> user_named(std::string_view name) const;
   /// An empty tenant: those of the server as a whole.
   [[nodiscard]] std::vector<std::shared_ptr<const User>> users(std::string_view tenant) const;
+
+  /// All of it at one moment, for what has no function here. `look` is brief, and does not call the directory.
+  void read(const std::function<void(const Contents& contents)>& look) const;
 
   /// Events that a tenant took in during a month, counted from January 1970, as far as they were saved (meter.h).
   [[nodiscard]] std::uint64_t events_of(std::string_view tenant, std::int64_t month) const;

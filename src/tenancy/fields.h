@@ -38,6 +38,22 @@ auto fields(A<Move> auto& of) {
                   of.program);
 }
 auto fields(A<Account> auto& of) { return std::tie(of.tenant, of.keys, of.users, of.usage); }
+auto fields(A<Machine> auto& of) {
+  return std::tie(of.id, of.created_at, of.address, of.disk, of.release, of.labels, of.cores, of.programs_max,
+                  of.is_draining);
+}
+auto fields(A<Placement> auto& of) {
+  return std::tie(of.id, of.created_at, of.program, of.owner, of.turn, of.is_replicated, of.has_files, of.affinity,
+                  of.machine, of.generation, of.number, of.target, of.target_number);
+}
+auto fields(A<Group> auto& of) { return std::tie(of.id, of.tenant, of.name, of.created_at, of.layout); }
+auto fields(A<Connector> auto& of) {
+  return std::tie(of.id, of.tenant, of.name, of.created_at, of.type, of.parameters, of.description);
+}
+auto fields(A<Model> auto& of) {
+  return std::tie(of.id, of.tenant, of.name, of.created_at, of.uploaded_at, of.format, of.inputs, of.outputs,
+                  of.description, of.size, of.hash);
+}
 
 auto fields(A<AddTenant> auto& of) { return std::tie(of.tenant, of.key, of.key_hash); }
 auto fields(A<ChangeTenant> auto& of) { return std::tie(of.id, of.name, of.tier, of.quota, of.state, of.trial_ends_at); }
@@ -56,6 +72,17 @@ auto fields(A<AddArrival> auto& of) { return std::tie(of.move, of.versions); }
 auto fields(A<ChangeMove> auto& of) { return std::tie(of.id, of.from, of.to); }
 auto fields(A<RemoveMove> auto& of) { return std::tie(of.id, of.from); }
 auto fields(A<AddAccount> auto& of) { return std::tie(of.account); }
+template <typename Given, template <typename> typename Kind>
+concept OfCluster =
+    A<Given, Kind<Machine>> || A<Given, Kind<Group>> || A<Given, Kind<Connector>> || A<Given, Kind<Model>>;
+auto fields(OfCluster<Put> auto& of) { return std::tie(of.record, of.must_be_new, of.must_be_there); }
+auto fields(OfCluster<Remove> auto& of) { return std::tie(of.id); }
+auto fields(A<DrainMachine> auto& of) { return std::tie(of.id, of.is_draining); }
+auto fields(A<AddPlacement> auto& of) { return std::tie(of.program, of.is_replicated, of.has_files, of.affinity); }
+auto fields(A<Place> auto& of) { return std::tie(of.id, of.generation, of.machine, of.above); }
+auto fields(A<BeginMove> auto& of) { return std::tie(of.id, of.generation, of.target); }
+auto fields(A<EndMove> auto& of) { return std::tie(of.id, of.target_number, of.has_moved); }
+auto fields(A<RemovePlacement> auto& of) { return std::tie(of.id); }
 
 template <typename Record>
 concept HasFields = requires(Record& record) { fields(record); };

@@ -13,5 +13,6 @@ inline constexpr std::size_t versions_kept = 10;           // of one program, wi
 inline constexpr std::size_t moves_kept =
     16;  // of one program: those that have brought it, and those that were called off
 inline constexpr std::size_t months_kept = 36;             // of which the events of a tenant are known
+inline constexpr std::size_t cluster_records_max = 10'000;  // groups, connectors and models of one tenant, each
 
 }  // namespace varpulis::tenancy

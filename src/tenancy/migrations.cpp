@@ -7,7 +7,7 @@ namespace {
 constexpr std::int64_t application = 0x5650544e;
 
 // Columns stand in the order of fields.h.
-constexpr std::array<std::string_view, 3> steps{
+constexpr std::array<std::string_view, 4> steps{
     R"(
       CREATE TABLE tenants (
         id TEXT PRIMARY KEY, name TEXT NOT NULL, tier TEXT NOT NULL,
@@ -37,6 +37,27 @@ constexpr std::array<std::string_view, 3> steps{
         program_id TEXT NOT NULL, program_tenant TEXT NOT NULL, name TEXT NOT NULL, source TEXT NOT NULL,
         program_created_at INTEGER NOT NULL, changed_at INTEGER NOT NULL, number INTEGER NOT NULL,
         is_stopped INTEGER NOT NULL, reason TEXT NOT NULL) STRICT;
+    )",
+    R"(
+      CREATE TABLE machines (
+        id TEXT PRIMARY KEY, created_at INTEGER NOT NULL, address TEXT NOT NULL, disk TEXT NOT NULL,
+        release_name TEXT NOT NULL, labels TEXT NOT NULL, cores INTEGER NOT NULL, programs_max INTEGER NOT NULL,
+        is_draining INTEGER NOT NULL) STRICT;
+      CREATE TABLE placements (
+        id TEXT PRIMARY KEY, created_at INTEGER NOT NULL, program TEXT NOT NULL, owner TEXT NOT NULL,
+        turn INTEGER NOT NULL, is_replicated INTEGER NOT NULL, has_files INTEGER NOT NULL, affinity TEXT NOT NULL,
+        machine TEXT NOT NULL, generation INTEGER NOT NULL, number INTEGER NOT NULL, target TEXT NOT NULL,
+        target_number INTEGER NOT NULL) STRICT;
+      CREATE TABLE pipeline_groups (
+        id TEXT PRIMARY KEY, tenant TEXT NOT NULL, name TEXT NOT NULL, created_at INTEGER NOT NULL,
+        layout TEXT NOT NULL) STRICT;
+      CREATE TABLE connectors (
+        id TEXT PRIMARY KEY, tenant TEXT NOT NULL, name TEXT NOT NULL, created_at INTEGER NOT NULL, type TEXT NOT NULL,
+        parameters TEXT NOT NULL, description TEXT NOT NULL) STRICT;
+      CREATE TABLE models (
+        id TEXT PRIMARY KEY, tenant TEXT NOT NULL, name TEXT NOT NULL, created_at INTEGER NOT NULL,
+        uploaded_at INTEGER NOT NULL, format TEXT NOT NULL, inputs TEXT NOT NULL, outputs TEXT NOT NULL,
+        description TEXT NOT NULL, size INTEGER NOT NULL, hash TEXT NOT NULL) STRICT;
     )"};
 
 }  // namespace

@@ -14,6 +14,11 @@ constexpr std::string_view table_of() {
   else if constexpr (std::same_as<Record, User>) return "users";
   else if constexpr (std::same_as<Record, Version>) return "versions";
   else if constexpr (std::same_as<Record, Move>) return "moves";
+  else if constexpr (std::same_as<Record, Machine>) return "machines";
+  else if constexpr (std::same_as<Record, Placement>) return "placements";
+  else if constexpr (std::same_as<Record, Group>) return "pipeline_groups";
+  else if constexpr (std::same_as<Record, Connector>) return "connectors";
+  else if constexpr (std::same_as<Record, Model>) return "models";
   else return "usage";
 }
 
@@ -90,6 +95,11 @@ Result<Contents> SqliteStore::read() {
   VARPULIS_CHECK(read_table<Usage>(database_, contents));
   VARPULIS_CHECK(read_table<Version>(database_, contents));
   VARPULIS_CHECK(read_table<Move>(database_, contents));
+  VARPULIS_CHECK(read_table<Machine>(database_, contents));
+  VARPULIS_CHECK(read_table<Placement>(database_, contents));
+  VARPULIS_CHECK(read_table<Group>(database_, contents));
+  VARPULIS_CHECK(read_table<Connector>(database_, contents));
+  VARPULIS_CHECK(read_table<Model>(database_, contents));
   VARPULIS_TRY(const std::int64_t next, database_.number("SELECT value FROM numbers WHERE name = 'next program'"));
   if (next > 0) contents.next_program = static_cast<std::uint64_t>(next);
   return contents;

@@ -68,8 +68,8 @@ class Table {
     return std::tie(one->created_at, one->id) < std::tie(other->created_at, other->id);
   }
   static std::string_view tenant_of(const Record& record) {
-    if constexpr (std::same_as<Record, Tenant>) return {};
-    else return record.tenant;
+    if constexpr (requires { record.tenant; }) return record.tenant;
+    else return {};
   }
 
   std::map<std::string, Pointer, std::less<>> by_id_;

@@ -39,7 +39,7 @@ class BackupDownload {
 };
 
 /// Only behind a backup that has succeeded, and by its time: a server that is down costs no old one.
-Result<void> remove_old_backups(BackupStore& store, const BackupName& newest, const Invocation& invocation,
+Result<void> remove_old_backups(ObjectStore& store, const BackupName& newest, const Invocation& invocation,
                                 Session& session) {
   VARPULIS_TRY(const std::vector<std::string> names, store.names());
   for (const std::string& text : names) {
@@ -54,7 +54,7 @@ Result<void> remove_old_backups(BackupStore& store, const BackupName& newest, co
   return {};
 }
 
-Result<void> back_up(RemoteServer& server, BackupStore& store, const Invocation& invocation, Session& session) {
+Result<void> back_up(RemoteServer& server, ObjectStore& store, const Invocation& invocation, Session& session) {
   const std::string tenant = invocation.text("tenant");
   const std::string body = invocation.has("tenant") ? fmt::format(R"({{"tenant": {}}})", json_quoted(tenant)) : "{}";
   VARPULIS_TRY(const data::Map begun, server.ask("POST", "/api/v1/backups", body));
@@ -79,7 +79,8 @@ int run_backup(const Invocation& invocation, Session& session) {
   }
   const Result<Remote> remote = open_remote(invocation, session);
   if (!remote) return fail(session, remote.error());
-  const Result<std::unique_ptr<BackupStore>> store = open_backup_store(invocation.positionals[0], invocation);
+  const Result<std::unique_ptr<ObjectStore>> store =
+      open_object_store(invocation.positionals[0], invocation.text("s3-url"));
   if (!store) return fail(session, store.error());
   RunClock clock(session.interrupted);
   for (bool is_first = true;; is_first = false) {

@@ -12,7 +12,7 @@ Option s3_option() {
           .summary = "A store that speaks S3, in place of Amazon's"};
 }
 
-Result<std::unique_ptr<BackupStore>> open_backup_store(const std::string& place, const Invocation& invocation) {
+Result<std::unique_ptr<ObjectStore>> open_object_store(const std::string& place, const std::string& s3_url) {
   constexpr std::string_view scheme = "s3://";
   constexpr std::int64_t request_ms = 300'000;  // for a part, on a slow line
   if (!place.starts_with(scheme)) {
@@ -27,7 +27,7 @@ Result<std::unique_ptr<BackupStore>> open_backup_store(const std::string& place,
   const catalog::ConnectorSettings settings{.connector = "backups",
                                             .type = "s3",
                                             .parameters = {{"bucket", data::Value::text(bucket)},
-                                                           {"url", data::Value::text(invocation.text("s3-url"))},
+                                                           {"url", data::Value::text(s3_url)},
                                                            {"timeout", data::Value::integer(request_ms)}}};
   Result<std::unique_ptr<connect::S3Store>> store = connect::S3Store::open(settings, nullptr);
   if (!store && store.error().message().starts_with("there are no credentials"))

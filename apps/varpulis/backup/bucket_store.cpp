@@ -9,7 +9,7 @@ using connect::S3Store;
 
 constexpr std::size_t bucket_part_bytes = std::size_t{8} << 20U;  // S3 wants 5 MiB at least
 
-class BucketStore final : public BackupStore {
+class BucketStore final : public ObjectStore {
  public:
   BucketStore(std::unique_ptr<S3Store> bucket, std::string name, std::string prefix)
       : bucket_(std::move(bucket)), name_(std::move(name)), prefix_(std::move(prefix)) {}
@@ -98,7 +98,7 @@ class BucketStore final : public BackupStore {
 
 }  // namespace
 
-std::unique_ptr<BackupStore> bucket_store(std::unique_ptr<S3Store> bucket, std::string name, std::string prefix) {
+std::unique_ptr<ObjectStore> bucket_store(std::unique_ptr<S3Store> bucket, std::string name, std::string prefix) {
   return std::make_unique<BucketStore>(std::move(bucket), std::move(name), std::move(prefix));
 }
 

@@ -1,5 +1,6 @@
 // Backups as files.
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "apps/varpulis/backup/backup_store.h"
 #include "journal/disk.h"
@@ -7,14 +8,17 @@
 namespace varpulis::app {
 namespace {
 
-class FolderStore final : public BackupStore {
+class FolderStore final : public ObjectStore {
  public:
   explicit FolderStore(std::string folder) : folder_(std::move(folder)) {
     while (folder_.size() > 1 && folder_.ends_with('/')) folder_.pop_back();
   }
 
   Result<void> write(const std::string& name, const Source& source) override {
-    VARPULIS_CHECK(disk_->make_folder(folder_));
+    if (::access(folder_.c_str(), F_OK) != 0) {
+      VARPULIS_CHECK(disk_->make_folder(folder_));
+      VARPULIS_CHECK(disk_->sync_folder(folder_ + "/.."));
+    }
     const std::string unfinished = place_of(name) + std::string(unfinished_suffix);
     if (Result<void> written = write_file_of(unfinished, source); !written) {
       static_cast<void>(disk_->remove(unfinished));
@@ -37,6 +41,7 @@ class FolderStore final : public BackupStore {
 
   Result<std::vector<std::string>> names() override { return disk_->list(folder_); }
   Result<void> remove(const std::string& name) override { return disk_->remove(place_of(name)); }
+  void remove_if_empty() override { ::rmdir(folder_.c_str()); }
   [[nodiscard]] std::string place_of(const std::string& name) const override {
     return fmt::format("{}/{}", folder_, name);
   }
@@ -60,7 +65,7 @@ class FolderStore final : public BackupStore {
 
 }  // namespace
 
-std::unique_ptr<BackupStore> folder_store(std::string folder) {
+std::unique_ptr<ObjectStore> folder_store(std::string folder) {
   return std::make_unique<FolderStore>(std::move(folder));
 }
 

@@ -14,7 +14,7 @@ namespace varpulis::app {
 namespace {
 
 struct ChosenBackup {
-  std::unique_ptr<BackupStore> store;
+  std::unique_ptr<ObjectStore> store;
   std::string name;
 };
 
@@ -27,12 +27,12 @@ Result<ChosenBackup> choose_backup(const Invocation& invocation) {
   ChosenBackup chosen;
   if (is_object ? place.ends_with(BackupName::suffix) : std::filesystem::is_regular_file(place, error)) {
     const std::size_t slash = place.rfind('/');
-    VARPULIS_TRY(chosen.store,
-                 open_backup_store(slash == std::string::npos ? "." : place.substr(0, slash + 1), invocation));
+    VARPULIS_TRY(chosen.store, open_object_store(slash == std::string::npos ? "." : place.substr(0, slash + 1),
+                                                 invocation.text("s3-url")));
     chosen.name = place.substr(slash + 1);
     return chosen;
   }
-  VARPULIS_TRY(chosen.store, open_backup_store(place, invocation));
+  VARPULIS_TRY(chosen.store, open_object_store(place, invocation.text("s3-url")));
   VARPULIS_TRY(const std::vector<std::string> names, chosen.store->names());
   std::optional<BackupName> newest;
   std::string other;

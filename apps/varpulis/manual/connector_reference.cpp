@@ -50,6 +50,12 @@ std::vector<Way> ways(const ConnectorDescriptor& type, const std::function<std::
       const std::string_view both = with({&first, &second});
       if (both != with({&first}) && both != with({&second})) found.push_back({.with = fmt::format("{}, {}", shown(first), shown(second)), .promise = both});
     }
+    if (first.kind != ParameterKind::integer) continue;
+    // Levels, as those of `qos`, go on behind the usual one.
+    const std::string_view higher = promise_of({.connector = "C",
+                                                .type = std::string(type.name),
+                                                .parameters = {{std::string(first.name), data::Value::integer(2)}}});
+    if (higher != without) found.push_back({.with = fmt::format("{}: 2", first.name), .promise = higher});
   }
   return found;
 }

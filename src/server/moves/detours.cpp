@@ -159,7 +159,7 @@ Result<void> Detours::send(const std::string& id, Detour& detour, const std::sha
   for (Waiting& each : *sent) {
     // A message that meets a closed connection is sent a second time.
     if (each.request.key.empty()) each.request.key = fmt::format("forwarded {} {}", run_, ++keys_made_);
-    std::exchange(each.request, {}).append_to(message);
+    append_request(message, std::exchange(each.request, {}));
   }
   const auto answer = [this, id, sent, move = detour.move](const Result<std::string>& body) {
     auto answers = body ? answers_of(*body) : body.error();

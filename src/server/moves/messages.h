@@ -4,6 +4,7 @@
 #include <string_view>
 #include <vector>
 
+#include "hosting/forwarded_request.h"
 #include "hosting/worker_values.h"
 #include "tenancy/records.h"
 
@@ -29,21 +30,9 @@ struct Offer {
   [[nodiscard]] static Result<Offer> of(std::string_view bytes, std::string_view release);
 };
 
-/// The events of a client's request, on their way to where the pipeline is now.
-struct ForwardedRequest {
-  std::string key;
-  std::vector<std::string> events;
-  std::vector<std::string> ids;  // one for each event, or none at all; empty: it has none
-
-  [[nodiscard]] static ForwardedRequest of(const std::vector<std::string_view>& events, const live::RequestKeys& keys);
-  /// These point into the request.
-  [[nodiscard]] std::vector<std::string_view> event_views() const { return {events.begin(), events.end()}; }
-  [[nodiscard]] live::RequestKeys keys() const;
-  [[nodiscard]] std::size_t size() const;
-
-  void append_to(std::string& message) const;
-  [[nodiscard]] static Result<std::vector<ForwardedRequest>> all_of(std::string_view message);
-};
+using hosting::ForwardedRequest;
+void append_request(std::string& message, const ForwardedRequest& request);
+[[nodiscard]] Result<std::vector<ForwardedRequest>> requests_of(std::string_view message);
 
 /// The answers to them, in their order.
 [[nodiscard]] std::string answers_bytes(const std::vector<Result<hosting::Taken>>& answers);

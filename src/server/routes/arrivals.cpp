@@ -100,7 +100,7 @@ void take_forwarded(Services& services, const CallPtr& call) {
     if (!again || again->tenant != move.tenant)
       return call->refuse(404, "pipeline_not_found", "the pipeline is not there");
   }
-  Result<std::vector<ForwardedRequest>> requests = ForwardedRequest::all_of(call->body);
+  Result<std::vector<ForwardedRequest>> requests = requests_of(call->body);
   if (!requests) return call->refuse(requests.error());
   if (requests->empty()) return call->answer_bytes({});
   const auto answers = std::make_shared<ForwardedAnswers>(call, requests->size());

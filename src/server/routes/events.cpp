@@ -142,6 +142,7 @@ void follow_results(Services& services, const CallPtr& call) {
       program->tenant, program->id, [call, weak = std::weak_ptr(follower)](const hosting::ResultsPtr& results) {
         const std::shared_ptr<Follower> own = weak.lock();
         if (!own || results->kind == hosting::Results::Kind::note) return;
+        if (results->kind == hosting::Results::Kind::skipped) own->skipped += results->count;
         std::string text;
         if (const std::uint64_t skipped = own->skipped.exchange(0); skipped > 0)
           text = fmt::format("event: warning\ndata: {{\"warning\": \"skipped {} events\"}}\n\n", skipped);

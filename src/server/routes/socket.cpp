@@ -93,6 +93,7 @@ class Conversation final : public std::enable_shared_from_this<Conversation> {
 
   void show(const hosting::Results& results) {
     if (results.kind == hosting::Results::Kind::note) return;
+    if (results.kind == hosting::Results::Kind::skipped) skipped_ += results.count;
     if (const std::uint64_t skipped = skipped_.exchange(0); skipped > 0) say(message("warning").set("message", fmt::format("skipped {} events", skipped)));
     for (std::string_view rest = results.text; !rest.empty();) {
       const std::string_view line = rest.substr(0, rest.find('\n'));

@@ -1,0 +1,1 @@
+varpulis_library(cluster DEPS hosting tenancy net)

@@ -1,0 +1,103 @@
+#pragma once
+// What a coordinator asks the worker of a program: the functions of hosting::Worker that need the program itself.
+#include "cluster/protocol.h"
+#include "hosting/forwarded_request.h"
+#include "hosting/results.h"
+#include "letters/replay.h"
+
+namespace varpulis::cluster {
+
+struct TakeCall {
+  static constexpr std::string_view name = "take";
+  using Answer = std::vector<Outcome<hosting::Taken>>;
+  std::string program;
+  std::vector<hosting::ForwardedRequest> requests = {};
+  std::string followed = {};  // the owner, where it has listeners: they must not miss the results of these events
+};
+struct SnapshotCall {
+  static constexpr std::string_view name = "snapshot";
+  using Answer = hosting::Snapshot;
+  std::string program;
+};
+struct RestoreCall {
+  static constexpr std::string_view name = "restore";
+  using Answer = std::uint64_t;
+  std::string program, snapshot;
+};
+struct NumbersCall {
+  static constexpr std::string_view name = "numbers";
+  using Answer = hosting::Numbers;  // without the plan
+  std::string program;
+};
+struct RecentCall {
+  static constexpr std::string_view name = "recent";
+  using Answer = hosting::Recent;
+  std::string program;
+};
+struct CountLettersCall {
+  static constexpr std::string_view name = "count-letters";
+  using Answer = std::vector<std::uint64_t>;
+  std::vector<std::string> programs;
+};
+struct ReadLettersCall {
+  static constexpr std::string_view name = "read-letters";
+  using Answer = letters::Letters::Page;
+  std::string program;
+  letters::Filter filter;
+  std::size_t offset = 0, letters_max = 0;
+};
+struct RemoveLettersCall {
+  static constexpr std::string_view name = "remove-letters";
+  using Answer = std::uint64_t;
+  std::string program;
+  letters::Filter filter;
+};
+struct ReplayLettersCall {
+  static constexpr std::string_view name = "replay-letters";
+  using Answer = letters::Replayed;
+  std::string program;
+  hosting::Replay replay;
+};
+
+/// The other way: what a worker sends for listeners.
+struct RelayedResults {
+  std::string owner;
+  hosting::Results results;
+};
+
+auto members(Wire /*wire*/, A<TakeCall> auto& of) { return std::tie(of.program, of.requests, of.followed); }
+auto members(Wire /*wire*/, A<SnapshotCall> auto& of) { return std::tie(of.program); }
+auto members(Wire /*wire*/, A<RestoreCall> auto& of) { return std::tie(of.program, of.snapshot); }
+auto members(Wire /*wire*/, A<NumbersCall> auto& of) { return std::tie(of.program); }
+auto members(Wire /*wire*/, A<RecentCall> auto& of) { return std::tie(of.program); }
+auto members(Wire /*wire*/, A<CountLettersCall> auto& of) { return std::tie(of.programs); }
+auto members(Wire /*wire*/, A<ReadLettersCall> auto& of) {
+  return std::tie(of.program, of.filter, of.offset, of.letters_max);
+}
+auto members(Wire /*wire*/, A<RemoveLettersCall> auto& of) { return std::tie(of.program, of.filter); }
+auto members(Wire /*wire*/, A<ReplayLettersCall> auto& of) { return std::tie(of.program, of.replay); }
+auto members(Wire /*wire*/, A<RelayedResults> auto& of) { return std::tie(of.owner, of.results); }
+
+auto members(Wire /*wire*/, A<hosting::ForwardedRequest> auto& of) { return std::tie(of.key, of.events, of.ids); }
+auto members(Wire /*wire*/, A<hosting::Taken> auto& of) {
+  return std::tie(of.results, of.bad_records, of.repeated, of.is_conflict);
+}
+auto members(Wire /*wire*/, A<hosting::Snapshot> auto& of) { return std::tie(of.bytes, of.events); }
+auto members(Wire /*wire*/, A<hosting::Recent> auto& of) { return std::tie(of.results, of.alerts, of.notes); }
+auto members(Wire /*wire*/, A<hosting::Replay> auto& of) { return std::tie(of.filter, of.all_to_input); }
+auto members(Wire /*wire*/, A<hosting::Results> auto& of) { return std::tie(of.kind, of.text, of.count, of.program); }
+
+auto members(Wire /*wire*/, A<letters::Filter> auto& of) {
+  return std::tie(of.ids, of.connector, of.cause, of.from, of.until);
+}
+auto members(Wire /*wire*/, A<letters::Letter> auto& of) {
+  return std::tie(of.id, of.timestamp, of.connector, of.target, of.source, of.line, of.offset, of.input, of.from,
+                  of.cause, of.record, of.is_damaged);
+}
+auto members(Wire /*wire*/, A<letters::Letters::Page> auto& of) { return std::tie(of.letters, of.total); }
+auto members(Wire /*wire*/, A<letters::Replayed::Failure> auto& of) { return std::tie(of.id, of.cause); }
+auto members(Wire /*wire*/, A<letters::Replayed> auto& of) {
+  return std::tie(of.accepted, of.failed, of.left, of.failures);
+}
+
+}  // namespace varpulis::cluster

@@ -1,0 +1,304 @@
+#include "cluster/coordinator/coordinator.h"
+
+#include "cluster/storage/takeover.h"
+
+namespace varpulis::cluster {
+namespace {
+
+constexpr std::int64_t round_interval = 250 * ns_per_ms;
+constexpr std::int64_t retry_first = 100 * ns_per_ms, retry_last = 20 * ns_per_s;
+constexpr std::int64_t failures_remembered = ns_per_minute;  // behind the time for the next attempt
+constexpr std::size_t removals_max = 8;                      // at a time
+
+}  // namespace
+
+Coordinator::Coordinator(Registry& registry, Scheduler& scheduler, Options options)
+    : registry_(registry),
+      scheduler_(scheduler),
+      options_(std::move(options)),
+      woken_(scheduler.signal()),
+      roster_(scheduler.now(), options_.policy.timeout) {}
+
+void Coordinator::start(std::function<void()> looked) {
+  scheduler_.spawn([this, looked = std::move(looked)] { keep_looking(looked); });
+}
+
+void Coordinator::stop() {
+  ends_ = true;
+  workloads_.close();
+  wake();
+}
+
+void Coordinator::change(tenancy::Command command, Done<void> done) {
+  registry_.apply(std::move(command), [woken = woken_, done = std::move(done)](const Result<void>& written) {
+    done(written);
+    woken->raise();
+  });
+}
+
+Result<void> Coordinator::check(const Registration& registration, const View& view) const {
+  if (!registration.cluster.empty() && registration.cluster != options_.welcome.cluster) {
+    return Error(
+        ErrorCode::already_exists,
+        "its --state-dir belongs to another cluster: name the coordinator of that one, or take an empty folder");
+  }
+  const MachineView* const known = view.machine(registration.machine);
+  if (known == nullptr || known->record->disk == registration.disk || known->record->disk.empty()) return {};
+  if (!known->is_silent)
+    return Error(ErrorCode::already_exists,
+                 fmt::format("a worker with another --state-dir is called {}: give this one another --worker-id, or "
+                             "try again when that one has been silent for a while",
+                             known->id()));
+  const auto is_only_there = [known](const PlacementView& each) {
+    return !each.record->is_replicated && (each.record->machine == known->id() || each.record->target == known->id());
+  };
+  if (std::ranges::none_of(view.placements, is_only_there)) return {};
+  return Error(ErrorCode::already_exists,
+               fmt::format("the states of pipelines lie in the --state-dir that {0} had before: start it with that "
+                           "one, or give them up by `varpulis cluster forget {0}`",
+                           known->id()));
+}
+
+void Coordinator::enrol(const Registration& registration, Done<Welcome> done) {
+  const View now = view();
+  if (const Result<void> allowed = check(registration, now); !allowed) return done(allowed.error());
+  const MachineView* const known = now.machine(registration.machine);
+  // One that was emptied and has been started since is back from whatever was done to it.
+  const bool is_draining =
+      known != nullptr && known->record->is_draining && (!registration.is_new_process || known->programs > 0);
+  const tenancy::Machine machine{.id = registration.machine,
+                                 .created_at = known == nullptr ? scheduler_.date() : known->record->created_at,
+                                 .address = registration.endpoint.url,
+                                 .disk = registration.disk,
+                                 .release = registration.release,
+                                 .labels = registration.labels,
+                                 .cores = registration.cores,
+                                 .programs_max = registration.programs_max,
+                                 .is_draining = is_draining};
+  change(tenancy::Put<tenancy::Machine>{.record = machine},
+         [this, registration, done = std::move(done)](const Result<void>& written) {
+           if (!written) return done(written.error());
+           roster_.enrol(registration, scheduler_.now());
+           options_.tell(false, fmt::format("the worker {} has registered, at {}", registration.machine,
+                                            registration.endpoint.url));
+           done(options_.welcome);
+         });
+}
+
+Result<std::map<std::string, std::uint64_t>> Coordinator::hear(const std::string& machine,
+                                                               std::shared_ptr<const Report> report) {
+  auto events = roster_.hear(machine, std::move(report), scheduler_.now());
+  wake();
+  return events;
+}
+
+void Coordinator::await_workload(const std::string& machine, const std::string& known,
+                                 Done<std::optional<Workload>> done) {
+  if (!roster_.knows(machine))
+    return done(Error(ErrorCode::not_found, fmt::format("the worker {} has not registered", machine)));
+  workloads_.await(machine, known, scheduler_.now() + options_.welcome.report_interval, std::move(done));
+  wake();
+}
+
+PlacementView Coordinator::view_of(const std::shared_ptr<const tenancy::Placement>& record,
+                                   const tenancy::Contents& contents) const {
+  PlacementView view{.record = record, .program = contents.programs.find(record->program)};
+  if (view.program && tenancy::placement_id(view.program->id, view.program->number) != record->id)
+    view.program = nullptr;
+  const std::shared_ptr<const tenancy::Tenant> tenant = contents.tenants.find(record->owner);
+  if (!view.program || !tenant || !tenant->is_open(scheduler_.date())) view.wish = Task::Wish::rest;
+  else if (view.program->is_stopped) view.wish = Task::Wish::pause;
+  view.at_owner = roster_.task(record->machine, record->number, record->generation);
+  if (!record->target.empty())
+    view.at_target = roster_.task(record->target, record->target_number, record->generation + 1);
+  const MutexLock lock(mutex_);
+  if (const auto found = failures_.find(record->id); found != failures_.end()) {
+    view.failures = found->second.count;
+    view.may_try = scheduler_.now() >= found->second.next_at;
+    view.trouble = found->second.trouble;
+  }
+  return view;
+}
+
+View Coordinator::view() const {
+  View view;
+  registry_.read([&](const tenancy::Contents& contents) {
+    for (auto& machine : contents.machines.beginning_with({}))
+      view.machines.push_back(roster_.view(std::move(machine), scheduler_.now()));
+    for (const auto& placement : contents.placements.of({})) view.placements.push_back(view_of(placement, contents));
+  });
+  for (const PlacementView& each : view.placements) {
+    for (const std::string* const id : {&each.record->machine, &each.record->target}) {
+      const MachineView* const machine = each.program ? view.machine(*id) : nullptr;
+      if (machine != nullptr) ++view.machines[static_cast<std::size_t>(machine - view.machines.data())].programs;
+    }
+  }
+  return view;
+}
+
+std::optional<Coordinator::Located> Coordinator::locate(std::string_view program) const {
+  std::shared_ptr<const tenancy::Program> record;
+  registry_.read([&](const tenancy::Contents& contents) { record = contents.programs.find(program); });
+  std::optional<Located> found =
+      record ? locate_placement(tenancy::placement_id(record->id, record->number)) : std::nullopt;
+  return found && found->placement.program ? found : std::nullopt;
+}
+
+std::optional<Coordinator::Located> Coordinator::locate_placement(std::string_view id) const {
+  std::optional<Located> found;
+  registry_.read([&](const tenancy::Contents& contents) {
+    const std::shared_ptr<const tenancy::Placement> placement = contents.placements.find(id);
+    if (!placement) return;
+    found = Located{.placement = view_of(placement, contents), .machine = {}};
+    if (auto machine = contents.machines.find(placement->machine))
+      found->machine = roster_.view(std::move(machine), scheduler_.now());
+  });
+  return found;
+}
+
+Histogram Coordinator::round_times() const {
+  const MutexLock lock(mutex_);
+  return round_times_;
+}
+
+void Coordinator::keep_looking(const std::function<void()>& looked) {
+  const std::int64_t interval = std::min(round_interval, options_.welcome.report_interval);
+  for (std::int64_t last = scheduler_.now(); !ends_; woken_->wait(interval)) {
+    const std::int64_t begun = scheduler_.now();
+    if (begun - std::exchange(last, begun) > interval + options_.policy.timeout / 2) roster_.excuse(begun);
+    look();
+    if (looked) looked();
+    const MutexLock lock(mutex_);
+    round_times_.add(static_cast<double>(scheduler_.now() - begun) / 1e9);
+    std::erase_if(failures_, [begun](const auto& each) { return begun - each.second.next_at > failures_remembered; });
+  }
+}
+
+void Coordinator::look() {
+  const View before = view();
+  tell_silence(before);
+  const std::vector<Action> actions = plan(before, options_.policy);
+  // All at once, so that they share a transaction.
+  const auto left = std::make_shared<std::atomic<std::size_t>>(actions.size());
+  const std::shared_ptr<Signal> written = scheduler_.signal();
+  for (const Action& action : actions) {
+    begin(action, [left, written](const Result<std::string>& /*migration*/) {
+      --*left;
+      written->raise();
+    });
+  }
+  while (*left > 0) written->wait(ns_per_hour);
+
+  std::vector<Workloads::Request> requests = workloads_.take_requests();
+  const std::int64_t now = scheduler_.now();
+  const View after = view();
+  const auto models_of = [this](const std::string& tenant, const std::string& source) {
+    std::vector<ModelFile> named;
+    registry_.read([&](const tenancy::Contents& contents) {
+      for (const auto& model : contents.models.of(tenant)) {
+        if (source.find(model->file()) != std::string::npos)
+          named.push_back({.name = model->file(), .hash = model->hash});
+      }
+    });
+    return named;
+  };
+  workloads_.answer(std::move(requests), after, models_of, now);
+  for (const Migration& each : migrations_.look_at(after, now)) {
+    const bool has_failed = each.state == Migration::State::failed;
+    options_.tell(has_failed, has_failed
+                                  ? fmt::format("{} has not gone from {} to {} ({}): {}", each.name, each.source,
+                                                each.target, name(each.reason), each.trouble)
+                                  : fmt::format("{} has gone from {} to {} ({}) in {} ms", each.name,
+                                                each.source.empty() ? "a forgotten machine" : each.source, each.target,
+                                                name(each.reason), (each.ended - each.begun) / ns_per_ms));
+  }
+}
+
+void Coordinator::tell_silence(const View& view) {
+  for (const MachineView& each : view.machines) {
+    if (!each.is_silent) {
+      if (silent_.erase(each.id()) > 0) options_.tell(false, fmt::format("the worker {} is back", each.id()));
+    } else if (silent_.insert(each.id()).second) {
+      const bool has_left = each.report && each.report->is_leaving;
+      options_.tell(!has_left, fmt::format("the worker {} {}; it has {} pipelines", each.id(),
+                                           has_left ? "has stopped"
+                                                    : fmt::format("has been silent for {} s", each.silence / ns_per_s),
+                                           each.programs));
+    }
+  }
+}
+
+void Coordinator::note_failure(const std::string& placement, std::string trouble) {
+  const MutexLock lock(mutex_);
+  Failures& failures = failures_[placement];
+  failures.next_at =
+      scheduler_.now() + std::min(retry_first << std::min<std::size_t>(failures.count++, 10), retry_last);
+  failures.trouble = std::move(trouble);
+}
+
+void Coordinator::begin(const Action& action, Done<std::string> done) {
+  const tenancy::Placement& record = *action.placement->record;
+  if (action.reason == Reason::removal) {
+    if (action.placement->may_try) remove(record);
+    return done(std::string());
+  }
+  registry_.apply(action.command, [this, &action, &record, done = std::move(done)](const Result<void>& written) {
+    if (!written) return done(written.error());
+    if (!action.trouble.empty()) note_failure(record.id, action.trouble);
+    if (action.reason == Reason::restart && !action.trouble.empty())
+      options_.tell(true, fmt::format("{} is started again on {}: {}", action.placement->program->name, record.machine,
+                                      action.trouble));
+    std::shared_ptr<const tenancy::Placement> after;
+    registry_.read([&](const tenancy::Contents& contents) { after = contents.placements.find(record.id); });
+    done(after ? migrations_.note(action, *after, scheduler_.now()) : std::string());
+  });
+}
+
+Result<std::string> Coordinator::carry_out(const Action& action) {
+  Result<std::string> migration = scheduler_.awaited<std::string>([&](const auto& done) { begin(action, done); });
+  wake();
+  return migration;
+}
+
+void Coordinator::remove(const tenancy::Placement& placement) {
+  {
+    const MutexLock lock(mutex_);
+    if (removing_.size() >= removals_max || !removing_.insert(placement.id).second) return;
+  }
+  scheduler_.spawn([this, id = placement.id, is_stored = placement.is_replicated && options_.storage != nullptr] {
+    const OwnerRecord tombstone{.generation = OwnerRecord::retired, .process = "coordinator"};
+    Result<void> removed =
+        is_stored ? Takeover(*options_.storage, id, tombstone, [this] { return !ends_; }).retire() : Result<void>();
+    if (removed)
+      removed = scheduler_.awaited<void>([&](const auto& done) { change(tenancy::RemovePlacement{.id = id}, done); });
+    if (!removed && removed.error().code() != ErrorCode::not_found && !ends_) {
+      note_failure(id, removed.error().message());
+      options_.tell(true, fmt::format("the state {} of a pipeline that was removed is still there: {}", id,
+                                      removed.error().message()));
+    }
+    const MutexLock lock(mutex_);
+    removing_.erase(id);
+  });
+}
+
+Result<void> Coordinator::forget(const std::string& machine) {
+  const View now = view();
+  const MachineView* const known = now.machine(machine);
+  if (known == nullptr) return Error(ErrorCode::not_found, fmt::format("there is no worker {}", machine));
+  if (!known->is_silent && known->programs > 0) {
+    return Error(ErrorCode::already_exists,
+                 fmt::format("{0} answers, and has {1} pipelines: `varpulis cluster drain {0}` takes them away",
+                             machine, known->programs));
+  }
+  VARPULIS_CHECK(scheduler_.awaited<void>(
+      [&](const auto& done) { change(tenancy::Remove<tenancy::Machine>{.id = machine}, done); }));
+  roster_.forget(machine);
+  for (const PlacementView& each : now.placements) {
+    if (each.program && each.record->machine == machine && !each.record->is_replicated)
+      options_.tell(true, fmt::format("{} begins anew, without its state: that was on {}, which has been forgotten",
+                                      each.program->name, machine));
+  }
+  return {};
+}
+
+}  // namespace varpulis::cluster

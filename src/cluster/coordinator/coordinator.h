@@ -1,0 +1,111 @@
+#pragma once
+// Hears the workers, decides what runs where, writes that to the directory, and lets the workers fetch it.
+#include <atomic>
+#include <set>
+
+#include "cluster/coordinator/migrations.h"
+#include "cluster/coordinator/roster.h"
+#include "cluster/coordinator/workloads.h"
+#include "cluster/storage/storage.h"
+#include "tenancy/contents.h"
+
+namespace varpulis::cluster {
+
+/// The directory, as tenancy::Directory has these functions; in the simulator without its thread.
+class Registry {
+ public:
+  virtual ~Registry() = default;
+  virtual void read(const std::function<void(const tenancy::Contents& contents)>& look) const = 0;
+  virtual void apply(tenancy::Command command, Done<void> done) = 0;
+};
+
+/// Any thread.
+class Coordinator {
+ public:
+  struct Options {
+    Welcome welcome;
+    Policy policy = {};
+    const Storage* storage = nullptr;  // as in the welcome
+    /// A line for the log. Must not wait.
+    std::function<void(bool is_trouble, const std::string& sentence)> tell;
+  };
+  /// Both outlive it, and it outlives the threads of the scheduler.
+  Coordinator(Registry& registry, Scheduler& scheduler, Options options);
+
+  /// `looked` is called after each round, on the thread of the rounds. It may be null.
+  void start(std::function<void()> looked);
+  /// Something has changed: a round is due.
+  void wake() { woken_->raise(); }
+  void stop();
+
+  // As in Uplink.
+  /// Further errors: `already_exists`, the name or the folder of that worker belongs to another one.
+  void enrol(const Registration& registration, Done<Welcome> done);
+  /// As Roster::hear().
+  [[nodiscard]] Result<std::map<std::string, std::uint64_t>> hear(const std::string& machine,
+                                                                  std::shared_ptr<const Report> report);
+  void await_workload(const std::string& machine, const std::string& known, Done<std::optional<Workload>> done);
+
+  [[nodiscard]] View view() const;
+  /// Of one program, with its machine if it has one. None: it has no placement.
+  struct Located {
+    PlacementView placement;
+    std::optional<MachineView> machine;
+
+    [[nodiscard]] const MachineView* owner() const { return machine ? &*machine : nullptr; }
+  };
+  [[nodiscard]] std::optional<Located> locate(std::string_view program) const;
+  /// The same by the id of the placement, which outlives its program.
+  [[nodiscard]] std::optional<Located> locate_placement(std::string_view id) const;
+
+  /// Writes it. Gives the id of the migration that it begins, if any. Waits.
+  [[nodiscard]] Result<std::string> carry_out(const Action& action);
+  /// The machine is off for good. Its programs go on elsewhere; those whose state was only there begin anew. Waits.
+  /// Errors: it answers, and has programs.
+  [[nodiscard]] Result<void> forget(const std::string& machine);
+  /// Writes a change, and has a round follow.
+  void change(tenancy::Command command, Done<void> done);
+
+  [[nodiscard]] Workloads& workloads() { return workloads_; }
+  [[nodiscard]] const Migrations& migrations() const { return migrations_; }
+  [[nodiscard]] const Options& options() const { return options_; }
+  [[nodiscard]] Scheduler& scheduler() const { return scheduler_; }
+  /// Seconds that rounds have taken.
+  [[nodiscard]] Histogram round_times() const;
+
+ private:
+  /// Starts and moves of one placement that have failed in a row.
+  struct Failures {
+    std::size_t count = 0;
+    std::int64_t next_at = 0;
+    std::string trouble = {};
+  };
+  static constexpr double round_bounds[] = {0.0001, 0.0005, 0.001, 0.005, 0.01, 0.05, 0.1};
+
+  void keep_looking(const std::function<void()>& looked);
+  void look();
+  void tell_silence(const View& view);
+  void begin(const Action& action, Done<std::string> done);
+  void note_failure(const std::string& placement, std::string trouble);
+  void remove(const tenancy::Placement& placement);
+  [[nodiscard]] Result<void> check(const Registration& registration, const View& view) const;
+  [[nodiscard]] PlacementView view_of(const std::shared_ptr<const tenancy::Placement>& record,
+                                      const tenancy::Contents& contents) const;
+
+  Registry& registry_;
+  Scheduler& scheduler_;
+  const Options options_;
+  const std::shared_ptr<Signal> woken_;
+  std::atomic<bool> ends_ = false;
+  Roster roster_;
+  Workloads workloads_;
+  Migrations migrations_;
+  std::set<std::string> silent_;  // machines, as told; of the thread of the rounds
+
+  mutable Mutex mutex_;
+  std::map<std::string, Failures> failures_ VARPULIS_GUARDED_BY(mutex_);  // by placement
+  std::set<std::string> removing_ VARPULIS_GUARDED_BY(mutex_);
+  Histogram round_times_ VARPULIS_GUARDED_BY(mutex_){round_bounds};
+};
+
+}  // namespace varpulis::cluster

@@ -1,0 +1,149 @@
+#include "cluster/coordinator/deliveries.h"
+
+namespace varpulis::cluster {
+namespace {
+
+constexpr std::size_t call_bytes_max = std::size_t{512} << 10U;  // unless one request is larger
+/// Beyond the time-out of a machine, so that a failover is a delay for clients, and no error.
+constexpr std::int64_t takeover_time = 10 * ns_per_s;
+
+}  // namespace
+
+void Deliveries::take(const std::string& program, hosting::ForwardedRequest request, std::string followed,
+                      Done<hosting::Taken> done) {
+  MutexLock lock(mutex_);
+  Queue& queue = queues_[program];
+  if (is_closed_ || queue.bytes >= waiting_bytes_max) {
+    const Error refusal =
+        is_closed_ ? Error(ErrorCode::unavailable, "the coordinator stops: the events were not taken")
+                   : Error(ErrorCode::limit_exceeded, "so many events wait for its worker that no more can: try again");
+    lock.unlock();
+    return done(refusal);
+  }
+  if (request.key.empty()) request.key = fmt::format("delivered {} {}", run_, ++numbers_);
+  queue.bytes += request.size();
+  queue.followed = std::move(followed);
+  queue.waiting.push_back(
+      {.request = std::move(request), .done = std::move(done), .since = coordinator_.scheduler().now()});
+  const bool may_go = queue.sent == 0 && !queue.refusal;
+  lock.unlock();
+  if (may_go) pass_on(program);
+}
+
+void Deliveries::pass_on(const std::string& program) {
+  const std::optional<Coordinator::Located> located = coordinator_.locate(program);
+  if (!located || !located->machine || located->machine->is_silent ||
+      !located->placement.is_in(TaskReport::Phase::open))
+    return;
+  TakeCall call{.program = program};
+  MutexLock lock(mutex_);
+  const auto found = queues_.find(program);
+  if (found == queues_.end() || found->second.sent > 0 || found->second.waiting.empty()) return;
+  Queue& queue = found->second;
+  for (std::size_t bytes = 0; const Waiting& each : queue.waiting) {
+    if (bytes += each.request.size(); bytes > call_bytes_max && !call.requests.empty()) break;
+    call.requests.push_back(each.request);
+  }
+  call.followed = queue.followed;
+  queue.sent = call.requests.size();
+  queue.generation = located->placement.record->generation;
+  const std::uint64_t number = queue.call = ++numbers_;
+  lock.unlock();
+  link_.call(located->machine->endpoint, call, [this, program, number](Result<TakeCall::Answer> answer) {
+    take_answer(program, number, std::move(answer));
+  });
+}
+
+void Deliveries::take_answer(const std::string& program, std::uint64_t call, Result<TakeCall::Answer> answer) {
+  Answers answers;
+  MutexLock lock(mutex_);
+  const auto found = queues_.find(program);
+  if (found == queues_.end() || found->second.call != call) return;
+  Queue& queue = found->second;
+  if (answer && answer->size() != queue.sent) answer = Error(ErrorCode::io, "the answer of its worker is none");
+  auto next = queue.waiting.begin();
+  for (std::size_t i = 0, count = std::exchange(queue.sent, 0); i < count; ++i) {
+    Result<hosting::Taken> own = answer ? std::move((*answer)[i]).result() : answer.error();
+    const ErrorCode code = own ? ErrorCode::internal : own.error().code();
+    if (code == ErrorCode::unavailable || code == ErrorCode::io) {
+      next->may_be_taken = next->may_be_taken || answer || code == ErrorCode::io;
+      queue.refusal = own.error();
+      ++next;
+      continue;
+    }
+    queue.bytes -= next->request.size();
+    answers.emplace_back(std::move(next->done), std::move(own));
+    next = queue.waiting.erase(next);
+  }
+  const bool may_go = !queue.refusal && !queue.waiting.empty();
+  if (queue.waiting.empty()) queues_.erase(found);
+  lock.unlock();
+  for (auto& [done, result] : answers) done(std::move(result));
+  if (may_go) pass_on(program);
+}
+
+void Deliveries::refuse(Queue& queue, std::int64_t moment, const Error& cause, Answers& answers) {
+  const auto first = queue.waiting.begin() + static_cast<std::ptrdiff_t>(queue.sent);
+  auto each = first;
+  for (; each != queue.waiting.end() && each->since < moment; ++each) {
+    const std::string_view fate = each->may_be_taken ? "the events are not acknowledged; sent again without an "
+                                                       "Idempotency-Key that they had, they may count twice"
+                                                     : "the events were not taken";
+    queue.bytes -= each->request.size();
+    answers.emplace_back(std::move(each->done), Error(cause.code(), fmt::format("{}; {}", cause.message(), fate)));
+  }
+  queue.waiting.erase(first, each);
+}
+
+void Deliveries::look_after() {
+  std::vector<std::string> programs;
+  {
+    const MutexLock lock(mutex_);
+    for (const auto& [program, queue] : queues_) programs.push_back(program);
+  }
+  const std::int64_t oldest = coordinator_.scheduler().now() - coordinator_.options().policy.timeout - takeover_time;
+  for (const std::string& program : programs) {
+    const std::optional<Coordinator::Located> located = coordinator_.locate(program);
+    const hosting::Status status =
+        located ? status_of(located->placement, located->owner())
+                : hosting::Status{.state = hosting::Status::State::stopped, .failure = "it is gone"};
+    Answers answers;
+    {
+      const MutexLock lock(mutex_);
+      const auto found = queues_.find(program);
+      if (found == queues_.end()) continue;
+      Queue& queue = found->second;
+      // Its machine may never answer.
+      if (queue.sent > 0 && (!located || located->placement.record->generation != queue.generation ||
+                             !located->machine || located->machine->is_silent)) {
+        for (; queue.sent > 0; --queue.sent) queue.waiting[queue.sent - 1].may_be_taken = true;
+        queue.call = 0;
+      }
+      std::string trouble = located ? trouble_of(located->placement, located->owner()) : status.failure;
+      if (trouble.empty()) trouble = queue.refusal ? queue.refusal->message() : "its worker does not take events yet";
+      queue.refusal.reset();
+      const ErrorCode code =
+          status.state == hosting::Status::State::paused ? ErrorCode::cancelled : ErrorCode::unavailable;
+      refuse(queue, status.is_active() ? oldest : INT64_MAX, Error(code, "the pipeline does not run: " + trouble),
+             answers);
+      if (queue.waiting.empty()) queues_.erase(found);
+    }
+    for (auto& [done, result] : answers) done(std::move(result));
+    pass_on(program);
+  }
+}
+
+void Deliveries::close() {
+  Answers answers;
+  {
+    const MutexLock lock(mutex_);
+    is_closed_ = true;
+    for (auto& [program, queue] : std::exchange(queues_, {})) {
+      for (; queue.sent > 0; --queue.sent) queue.waiting[queue.sent - 1].may_be_taken = true;
+      refuse(queue, INT64_MAX, Error(ErrorCode::unavailable, "the coordinator stops"), answers);
+    }
+  }
+  for (auto& [done, result] : answers) done(std::move(result));
+}
+
+}  // namespace varpulis::cluster

@@ -1,0 +1,61 @@
+#pragma once
+// The way of events from a coordinator to a program, wherever that runs now.
+#include <deque>
+#include <map>
+
+#include "cluster/calls.h"
+#include "cluster/coordinator/coordinator.h"
+#include "cluster/link.h"
+
+namespace varpulis::cluster {
+
+/// Requests keep their order. Each has a key, so that it can be sent again when the program has moved or its machine has
+/// died, and counts once. Any thread.
+class Deliveries {
+ public:
+  static constexpr std::size_t waiting_bytes_max = std::size_t{64} << 20U;  // of one program
+
+  /// Both outlive it, and it outlives the answers of the link. `run`: a word that no other start of a coordinator has had.
+  Deliveries(Coordinator& coordinator, Link& link, std::string run)
+      : coordinator_(coordinator), link_(link), run_(std::move(run)) {}
+
+  /// As hosting::Worker::take(). `followed`: as in TakeCall.
+  void take(const std::string& program, hosting::ForwardedRequest request, std::string followed,
+            Done<hosting::Taken> done);
+  /// After each round of the coordinator: sends again, and refuses what has waited too long.
+  void look_after();
+  /// Refuses all, from now on.
+  void close();
+
+ private:
+  struct Waiting {
+    hosting::ForwardedRequest request;
+    Done<hosting::Taken> done;
+    std::int64_t since = 0;
+    bool may_be_taken = false;  // it was sent, and no answer has said that it was not
+  };
+  struct Queue {
+    std::deque<Waiting> waiting;
+    std::size_t bytes = 0;                   // of these
+    std::size_t sent = 0;                    // the first ones
+    std::uint64_t call = 0, generation = 0;  // that has them; under which they were sent
+    std::string followed;
+    std::optional<Error> refusal;  // of the last call: the next one waits for look_after()
+  };
+  using Answers = std::vector<std::pair<Done<hosting::Taken>, Result<hosting::Taken>>>;
+
+  void pass_on(const std::string& program);
+  void take_answer(const std::string& program, std::uint64_t call, Result<TakeCall::Answer> answer);
+  /// Those that came before `moment`, unless they are on their way.
+  static void refuse(Queue& queue, std::int64_t moment, const Error& cause, Answers& answers);
+
+  Coordinator& coordinator_;
+  Link& link_;
+  const std::string run_;
+  Mutex mutex_;
+  std::map<std::string, Queue> queues_ VARPULIS_GUARDED_BY(mutex_);  // by program
+  std::uint64_t numbers_ VARPULIS_GUARDED_BY(mutex_) = 0;            // of keys and calls
+  bool is_closed_ VARPULIS_GUARDED_BY(mutex_) = false;
+};
+
+}  // namespace varpulis::cluster

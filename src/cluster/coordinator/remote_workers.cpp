@@ -1,0 +1,254 @@
+#include "cluster/coordinator/remote_workers.h"
+
+#include "cluster/wire_numbers.h"
+
+namespace varpulis::cluster {
+namespace {
+
+constexpr std::int64_t counting_patience = ns_per_s;  // of dead letters, for a page that shows many programs
+
+Error no_transfers() {
+  return {ErrorCode::unsupported, "the state of a pipeline cannot leave a cluster yet, nor come into one"};
+}
+
+}  // namespace
+
+RemoteWorkers::RemoteWorkers(Coordinator& coordinator, Link& link, Options options)
+    : coordinator_(coordinator),
+      link_(link),
+      options_(std::move(options)),
+      deliveries_(coordinator, link, options_.run) {}
+
+void RemoteWorkers::wait_until(std::int64_t patience, Condition condition) {
+  MutexLock lock(mutex_);
+  if (is_closed_) {
+    lock.unlock();
+    condition(true);
+    return;
+  }
+  waits_.push_back({.end = coordinator_.scheduler().now() + patience, .condition = std::move(condition)});
+  coordinator_.wake();
+}
+
+void RemoteWorkers::look_after() {
+  deliveries_.look_after();
+  const std::int64_t now = coordinator_.scheduler().now();
+  MutexLock lock(mutex_);
+  std::vector<std::string> followed;
+  for (const auto& [owner, feed] : feeds_) {
+    if (feed.has_listeners()) followed.push_back(owner);
+  }
+  if (std::exchange(followed_, followed) != followed) {
+    coordinator_.workloads().set_followed(std::move(followed));
+    coordinator_.wake();
+  }
+  std::list<Wait> waits = std::exchange(waits_, {});
+  lock.unlock();
+  waits.remove_if([now](const Wait& wait) { return wait.condition(now >= wait.end) || now >= wait.end; });
+  lock.lock();
+  waits_.splice(waits_.begin(), waits);
+  if (!is_closed_) return;
+  lock.unlock();
+  close();
+}
+
+void RemoteWorkers::close() {
+  deliveries_.close();
+  MutexLock lock(mutex_);
+  is_closed_ = true;
+  const std::list<Wait> waits = std::exchange(waits_, {});
+  lock.unlock();
+  for (const Wait& wait : waits) wait.condition(true);
+}
+
+Durations RemoteWorkers::deployments() const {
+  const MutexLock lock(mutex_);
+  return deployments_;
+}
+
+std::optional<hosting::Status> RemoteWorkers::status(std::string_view id) const {
+  const std::optional<Located> located = coordinator_.locate(id);
+  if (!located || located->placement.wish == Task::Wish::rest) return std::nullopt;
+  return status_of(located->placement, located->owner());
+}
+
+std::vector<hosting::Reported> RemoteWorkers::report() const {
+  const View view = coordinator_.view();
+  std::vector<hosting::Reported> all;
+  for (const PlacementView& each : view.placements) {
+    if (each.wish == Task::Wish::rest) continue;
+    all.push_back({.id = each.program->id,
+                   .number = each.program->number,
+                   .status = status_of(each, view.machine(each.record->machine))});
+  }
+  return all;
+}
+
+hosting::Shortage RemoteWorkers::shortage() const {
+  if (!coordinator_.workloads().is_stream_full()) return {};
+  return {.disk = Error(ErrorCode::unavailable,
+                        "JetStream has no room for more of the journals (--journal-size): events are refused until "
+                        "checkpoints have made some"),
+          .memory = {}};
+}
+
+Result<RemoteWorkers::Located> RemoteWorkers::reachable(std::string_view id) const {
+  std::optional<Located> located = coordinator_.locate(id);
+  if (located && located->machine && !located->machine->is_silent && located->machine->report)
+    return std::move(*located);
+  const std::string trouble = located ? trouble_of(located->placement, located->owner()) : std::string();
+  return Error(ErrorCode::unavailable, fmt::format("the pipeline {} cannot be asked: {}", id,
+                                                   trouble.empty() ? "it has no worker that answers" : trouble));
+}
+
+template <typename Call>
+void RemoteWorkers::ask(std::string_view id, const Call& call, Done<typename Call::Answer> done) {
+  const Result<Located> located = reachable(id);
+  if (!located) return done(located.error());
+  link_.call(located->machine->endpoint, call, [done = std::move(done)](Result<typename Call::Answer> answer) {
+    if (answer || answer.error().code() != ErrorCode::io) done(std::move(answer));
+    else done(Error(ErrorCode::unavailable, answer.error().message()));
+  });
+}
+
+void RemoteWorkers::take(std::string_view id, const std::vector<std::string_view>& events,
+                         const live::RequestKeys& keys, Done<hosting::Taken> done, const hosting::Lend& /*lend*/) {
+  const std::optional<Located> located = coordinator_.locate(id);
+  if (!located) return done(Error(ErrorCode::unavailable, fmt::format("the pipeline {} does not run", id)));
+  const std::string& owner = located->placement.record->owner;
+  deliveries_.take(std::string(id), hosting::ForwardedRequest::of(events, keys),
+                   feed_of(owner).has_listeners() ? owner : std::string(), std::move(done));
+}
+
+void RemoteWorkers::snapshot(std::string_view id, Done<hosting::Snapshot> done) {
+  ask(id, SnapshotCall{.program = std::string(id)}, std::move(done));
+}
+
+void RemoteWorkers::restore(std::string_view id, std::string snapshot, Done<std::uint64_t> done) {
+  ask(id, RestoreCall{.program = std::string(id), .snapshot = std::move(snapshot)}, std::move(done));
+}
+
+void RemoteWorkers::recent(std::string_view id, Done<hosting::Recent> done) {
+  // A page asks one program after the other, so a machine that has just died must not hold it up.
+  const auto is_answered = std::make_shared<std::atomic<bool>>(false);
+  const auto answer = [is_answered, done = std::move(done)](Result<hosting::Recent> recent) {
+    if (!is_answered->exchange(true)) done(std::move(recent));
+  };
+  ask(id, RecentCall{.program = std::string(id)}, answer);
+  wait_until(counting_patience, [is_answered, answer](bool is_late) {
+    if (is_late) answer(Error(ErrorCode::unavailable, "its worker does not answer"));
+    return is_answered->load();
+  });
+}
+
+void RemoteWorkers::numbers(std::string_view id, Done<hosting::Numbers> done) {
+  const std::optional<Located> located = coordinator_.locate(id);
+  ask(id, NumbersCall{.program = std::string(id)},
+      [this, program = located ? located->placement.program : nullptr,
+       done = std::move(done)](Result<hosting::Numbers> numbers) {
+        if (numbers && program) add_plan(program, std::move(*numbers), done);
+        else done(numbers ? Error(ErrorCode::unavailable, "the pipeline is gone") : numbers.error());
+      });
+}
+
+/// A plan cannot travel, so it is compiled here, once for each version.
+void RemoteWorkers::add_plan(const std::shared_ptr<const tenancy::Program>& program, hosting::Numbers numbers,
+                             Done<hosting::Numbers> done) {
+  {
+    const MutexLock lock(mutex_);
+    const auto known = plans_.find(program->id);
+    if (known != plans_.end() && known->second.program->source == program->source) numbers.plan = known->second.plan;
+  }
+  if (numbers.plan) return done(std::move(numbers));
+  chores_.add(program->tenant, [this, program, numbers = std::move(numbers), done = std::move(done)]() mutable {
+    const Result<Compiled> compiled = options_.compile(
+        {.id = program->id, .name = program->name, .owner = program->tenant, .source = program->source});
+    if (!compiled) return done(compiled.error());
+    numbers.plan = compiled->plan;
+    {
+      const MutexLock lock(mutex_);
+      plans_[program->id] = {.program = program, .plan = compiled->plan};
+    }
+    done(std::move(numbers));
+  });
+}
+
+hosting::ResultFeed& RemoteWorkers::feed_of(std::string_view owner) {
+  const MutexLock lock(mutex_);
+  const auto found = feeds_.find(owner);
+  return found != feeds_.end() ? found->second : feeds_[std::string(owner)];
+}
+
+hosting::ResultFeed::Subscription RemoteWorkers::follow(std::string_view owner, std::string id,
+                                                        hosting::ResultFeed::Listener listener) {
+  hosting::ResultFeed::Subscription subscription =
+      feed_of(owner).listen(hosting::only_of(std::move(id), std::move(listener)));
+  coordinator_.wake();
+  return subscription;
+}
+
+void RemoteWorkers::give(std::vector<RelayedResults> results) {
+  for (RelayedResults& each : results)
+    feed_of(each.owner).give(std::make_shared<const hosting::Results>(std::move(each.results)));
+}
+
+void RemoteWorkers::count_letters(std::vector<std::string> ids, std::function<void(std::vector<std::uint64_t>)> done) {
+  struct Counting {
+    Mutex mutex;
+    std::vector<std::uint64_t> counts VARPULIS_GUARDED_BY(mutex);
+    std::size_t left VARPULIS_GUARDED_BY(mutex) = 0;  // machines
+  };
+  std::map<std::string, std::vector<std::size_t>> by_machine;
+  for (std::size_t i = 0; i < ids.size(); ++i) {
+    if (const Result<Located> located = reachable(ids[i])) by_machine[located->machine->id()].push_back(i);
+  }
+  const auto counting = std::make_shared<Counting>();
+  {
+    const MutexLock lock(counting->mutex);
+    counting->counts.resize(ids.size());
+    counting->left = by_machine.size();
+  }
+  for (const auto& [machine, places] : by_machine) {
+    CountLettersCall call;
+    for (const std::size_t place : places) call.programs.push_back(ids[place]);
+    ask(call.programs.front(), call, [this, counting, own = places](const Result<std::vector<std::uint64_t>>& counts) {
+      const MutexLock lock(counting->mutex);
+      for (std::size_t i = 0; counts && i < std::min(own.size(), counts->size()); ++i)
+        counting->counts[own[i]] = (*counts)[i];
+      if (--counting->left == 0) coordinator_.wake();
+    });
+  }
+  wait_until(counting_patience, [counting, done = std::move(done)](bool is_late) {
+    const MutexLock lock(counting->mutex);
+    if (is_late || counting->left == 0) done(counting->counts);
+    return counting->left == 0;
+  });
+}
+
+void RemoteWorkers::read_letters(const std::string& id, letters::Filter filter, std::size_t offset,
+                                 std::size_t letters_max, Done<letters::Letters::Page> done) {
+  ask(id, ReadLettersCall{.program = id, .filter = std::move(filter), .offset = offset, .letters_max = letters_max},
+      std::move(done));
+}
+
+void RemoteWorkers::remove_letters(const std::string& id, letters::Filter filter, Done<std::uint64_t> done) {
+  ask(id, RemoveLettersCall{.program = id, .filter = std::move(filter)}, std::move(done));
+}
+
+void RemoteWorkers::replay_letters(const std::string& id, hosting::Replay replay, Done<letters::Replayed> done) {
+  ask(id, ReplayLettersCall{.program = id, .replay = std::move(replay)}, std::move(done));
+}
+
+Result<std::unique_ptr<hosting::StateExport>> RemoteWorkers::export_state(const hosting::Assignment& /*program*/,
+                                                                          hosting::StateExport::Purpose /*purpose*/) {
+  return no_transfers();
+}
+
+Result<std::unique_ptr<hosting::StateImport>> RemoteWorkers::import_state(hosting::Assignment /*program*/,
+                                                                          hosting::StateImport::Purpose /*purpose*/) {
+  return no_transfers();
+}
+
+Result<void> RemoteWorkers::renew_row_numbers(const std::string& /*id*/) { return no_transfers(); }
+
+}  // namespace varpulis::cluster

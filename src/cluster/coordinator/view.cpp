@@ -1,0 +1,67 @@
+#include "cluster/coordinator/view.h"
+
+namespace varpulis::cluster {
+
+std::string_view MachineView::refusal(bool is_replicated) const {
+  if (is_silent) return "is silent";
+  if (record->is_draining) return "is drained";
+  if (!report) return "has not reported yet";
+  if (report->is_short) return "is short of disk or memory";
+  if (programs >= record->programs_max) return "has as many pipelines as it takes (--max-pipelines)";
+  if (is_replicated && !report->reaches_stream) return "does not reach JetStream";
+  return {};
+}
+
+const MachineView* View::machine(std::string_view id) const {
+  const auto found =
+      std::ranges::lower_bound(machines, id, {}, [](const MachineView& each) { return std::string_view(each.id()); });
+  return found != machines.end() && found->id() == id ? &*found : nullptr;
+}
+
+const PlacementView* View::placement_of(std::string_view program) const {
+  const auto found = std::ranges::find_if(
+      placements, [program](const PlacementView& each) { return each.program && each.program->id == program; });
+  return found == placements.end() ? nullptr : &*found;
+}
+
+std::string trouble_of(const PlacementView& placement, const MachineView* owner) {
+  if (placement.wish != Task::Wish::run) return {};
+  if (owner == nullptr) return "it waits for a worker that can take it";
+  if (owner->is_silent && placement.record->is_replicated)
+    return fmt::format("its machine {} is silent, and it waits for another one that can take it", owner->id());
+  if (owner->is_silent) {
+    return fmt::format(
+        "its machine {0} is silent, and its state is only there: it goes on when that is back; `varpulis cluster "
+        "forget {0}` lets it begin anew elsewhere",
+        owner->id());
+  }
+  const TaskReport* const report = placement.at_owner.get();
+  if (report != nullptr && report->failure) return report->failure->message;
+  if (report != nullptr && report->status && !report->status->failure.empty()) return report->status->failure;
+  if (report != nullptr && report->journal_wait > ns_per_s)
+    return fmt::format("JetStream has taken nothing of its journal for {} s", report->journal_wait / ns_per_s);
+  return placement.runs() ? std::string() : placement.trouble;
+}
+
+hosting::Status status_of(const PlacementView& placement, const MachineView* owner) {
+  using Phase = TaskReport::Phase;
+  using State = hosting::Status::State;
+  const TaskReport* const report = placement.at_owner.get();
+  hosting::Status status = report != nullptr && report->status ? *report->status : hosting::Status();
+  status.run = placement.record->generation;
+  if (!status.streams) status.streams = std::make_shared<const std::vector<std::string>>();
+  const bool is_away = owner == nullptr || owner->is_silent;
+  if (placement.wish == Task::Wish::pause) {
+    status.state = State::paused;
+  } else if (placement.is_in(Phase::failed) || (is_away && owner != nullptr && !placement.record->is_replicated)) {
+    status.state = State::stopped;
+  } else if (is_away || !placement.is_in(Phase::open) || status.state == State::paused) {
+    status.state = State::starting;
+    status.is_taking_up = false;
+  }
+  status.failure.clear();
+  (status.state == State::stopped ? status.failure : status.waits_for) = trouble_of(placement, owner);
+  return status;
+}
+
+}  // namespace varpulis::cluster

@@ -1,0 +1,59 @@
+#pragma once
+// The cluster at one moment: what the directory says, and what the workers have last reported.
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "cluster/protocol.h"
+#include "tenancy/cluster_records.h"
+#include "tenancy/records.h"
+
+namespace varpulis::cluster {
+
+struct MachineView {
+  std::shared_ptr<const tenancy::Machine> record;
+  std::shared_ptr<const Report> report = nullptr;  // the last one; null: none has come since it registered
+  Endpoint endpoint = {};
+  std::int64_t silence = 0;  // ns
+  bool is_silent = false;    // for longer than the time-out, or it has said that it ends
+  bool is_cut_off = false;   // from the stream, likewise
+  std::size_t programs = 0;  // that are placed on it, or on their way to it
+
+  [[nodiscard]] const std::string& id() const { return record->id; }
+  /// Why it gets no further program; empty: it can.
+  [[nodiscard]] std::string_view refusal(bool is_replicated) const;
+};
+
+struct PlacementView {
+  std::shared_ptr<const tenancy::Placement> record;
+  std::shared_ptr<const tenancy::Program> program = nullptr;  // null: it was removed
+  Task::Wish wish = Task::Wish::run;
+  // Null: that machine has said nothing of this generation.
+  std::shared_ptr<const TaskReport> at_owner = nullptr, at_target = nullptr;
+  std::size_t failures = 0;  // of starts and moves in a row
+  bool may_try = true;       // false: the last of them was too recent
+  std::string trouble = {};  // the cause of that one
+
+  [[nodiscard]] bool is_in(TaskReport::Phase phase) const { return at_owner && at_owner->phase == phase; }
+  /// It takes events, as far as its owner has said.
+  [[nodiscard]] bool runs() const {
+    return is_in(TaskReport::Phase::open) && at_owner->status &&
+           at_owner->status->state == hosting::Status::State::running;
+  }
+};
+
+struct View {
+  std::vector<MachineView> machines;      // by id
+  std::vector<PlacementView> placements;  // the oldest first
+
+  /// Null: there is none.
+  [[nodiscard]] const MachineView* machine(std::string_view id) const;
+  [[nodiscard]] const PlacementView* placement_of(std::string_view program) const;
+};
+
+/// How a program is, for the interfaces of a server. `owner` may be null.
+[[nodiscard]] hosting::Status status_of(const PlacementView& placement, const MachineView* owner);
+/// Why it does not run although it should; empty: it does, or need not.
+[[nodiscard]] std::string trouble_of(const PlacementView& placement, const MachineView* owner);
+
+}  // namespace varpulis::cluster

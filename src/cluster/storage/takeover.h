@@ -1,0 +1,59 @@
+#pragma once
+// A machine becomes the owner of a state in the stream, and fetches it.
+#include <functional>
+
+#include "cluster/storage/journal_form.h"
+#include "cluster/storage/storage.h"
+#include "hosting/transfer.h"
+
+namespace varpulis::cluster {
+
+/// The right to append, and what the journal has at that moment.
+struct Claim {
+  std::uint64_t generation = 0;
+  std::uint64_t sequence = 0;  // of the owner's record; 0: there is none
+  std::uint64_t next_entry = 1;
+  NamedCheckpoint newest = {}, before = {};
+};
+
+/// For one thread, which may wait. Errors: `unavailable` where a higher generation may succeed.
+class Takeover {
+ public:
+  /// `is_wanted` false: every wait ends.
+  Takeover(const Storage& storage, std::string state, OwnerRecord owner, std::function<bool()> is_wanted)
+      : storage_(storage), state_(std::move(state)), owner_(std::move(owner)), is_wanted_(std::move(is_wanted)) {}
+
+  /// Gives an empty import that has its identity.
+  using OpenImport = std::function<Result<std::unique_ptr<hosting::StateImport>>()>;
+  /// Fences the owner before, and imports the newest checkpoint that counts and all entries behind it.
+  [[nodiscard]] Result<Claim> fetch(const OpenImport& open_import);
+  /// Only fences: the machine has the state from a move.
+  [[nodiscard]] Result<Claim> claim();
+  /// With the generation OwnerRecord::retired: fences all owners for ever, and removes the state.
+  [[nodiscard]] Result<void> retire();
+
+  /// Of the owner before, where that was not lower.
+  [[nodiscard]] std::uint64_t higher_generation() const { return higher_generation_; }
+  /// Checkpoints that were passed over.
+  [[nodiscard]] const std::vector<std::string>& damaged() const { return damaged_; }
+
+ private:
+  using Take = std::function<Result<void>(JournalMessage& message)>;
+
+  /// Asks again while the outcome is unknown.
+  template <typename T, typename Ask>
+  [[nodiscard]] Result<T> patiently(const Ask& ask);
+  [[nodiscard]] Result<std::uint64_t> write_owner();
+  /// Gives each message from `from` up to the owner's record once.
+  [[nodiscard]] Result<void> read_messages(std::uint64_t from, std::uint64_t claim, const Take& take);
+  [[nodiscard]] Result<void> import_entries(const Claim& claim, hosting::StateImport& into);
+
+  const Storage& storage_;
+  const std::string state_;
+  const OwnerRecord owner_;
+  const std::function<bool()> is_wanted_;
+  std::uint64_t higher_generation_ = 0;
+  std::vector<std::string> damaged_;
+};
+
+}  // namespace varpulis::cluster

@@ -1,0 +1,121 @@
+#include "cluster/transport/http_link.h"
+
+#include <nlohmann/json.hpp>
+
+#include "base/base64.h"
+
+namespace varpulis::cluster {
+namespace {
+
+using Json = nlohmann::json;
+using std::chrono::milliseconds;
+
+constexpr milliseconds uplink_patience{10'000};
+
+std::string text_in(const Json& object, const char* name) {
+  return object.is_object() && object.contains(name) && object[name].is_string() ? object[name].get<std::string>()
+                                                                                 : std::string();
+}
+
+/// Of an answer in JSON with a member that has it in base64.
+template <typename Value>
+Result<Value> value_in(const Result<std::string>& answer, const char* name) {
+  if (!answer) return answer.error();
+  return wire_value<Value>(from_base64(text_in(Json::parse(*answer, nullptr, false), name), {}).value_or(""));
+}
+
+std::string path_of(const std::string& machine, std::string_view what) {
+  return fmt::format("/api/v1/cluster/workers/{}/{}", machine, what);
+}
+
+}  // namespace
+
+void HttpLink::send(const Endpoint& worker, std::string_view name, std::string bytes, Done<std::string> done) {
+  pool_.send(
+      {.url = worker.url,
+       .path = fmt::format("{}{}", calls_path, name),
+       .headers = fmt::format("{}: {}\r\n", token_header, worker.token),
+       .body = std::move(bytes)},
+      [url = worker.url, done = std::move(done)](Result<HttpPool::Answer> answer) {
+        if (!answer) return done(answer.error());
+        if (answer->status == 200) return done(std::move(answer->body));
+        done(Error(ErrorCode::unavailable, fmt::format("the worker at {} refuses ({}): {}", url, answer->status,
+                                                       text_in(Json::parse(answer->body, nullptr, false), "error"))));
+      });
+}
+
+HttpUplink::HttpUplink(HttpPool& pool, std::string url, const std::string& key)
+    : pool_(pool),
+      url_(std::move(url)),
+      credential_(key.empty() ? std::string() : fmt::format("x-api-key: {}\r\n", key)) {}
+
+void HttpUplink::ask(std::string path, std::string body, milliseconds timeout, Done<std::string> done) {
+  pool_.send(
+      {.url = url_, .path = std::move(path), .headers = credential_, .body = std::move(body), .timeout = timeout},
+      [url = url_, done = std::move(done)](Result<HttpPool::Answer> answer) {
+        if (!answer) return done(answer.error());
+        if (answer->status / 100 == 2) return done(std::move(answer->body));
+        const Json refusal = Json::parse(answer->body, nullptr, false);
+        const std::string word = text_in(refusal, "code"), why = text_in(refusal, "error");
+        const int status = answer->status;
+        if (word == "worker_not_found") return done(Error(ErrorCode::not_found, why));
+        if (status == 401 || status == 403)
+          return done(Error(ErrorCode::permission_denied,
+                            fmt::format("{} refuses: {}; --api-key has to be that of the coordinator", url, why)));
+        if (status == 404 || word.empty())
+          return done(
+              Error(status >= 500 ? ErrorCode::unavailable : ErrorCode::invalid_argument,
+                    fmt::format("what answers at {} is no coordinator ({}): check --coordinator", url, status)));
+        done(Error(status == 409   ? ErrorCode::already_exists
+                   : status == 400 ? ErrorCode::invalid_argument
+                                   : ErrorCode::unavailable,
+                   fmt::format("{} refuses: {}", url, why)));
+      });
+}
+
+void HttpUplink::enrol(const Registration& registration, Done<Welcome> done) {
+  const Json body{{"worker_id", registration.machine},
+                  {"address", registration.endpoint.url},
+                  {"api_key", registration.endpoint.token},
+                  {"capacity", {{"cpu_cores", registration.cores}, {"max_pipelines", registration.programs_max}}},
+                  {"disk", registration.disk},
+                  {"cluster", registration.cluster},
+                  {"release", registration.release},
+                  {"labels", registration.labels},
+                  {"restarted", registration.is_new_process}};
+  ask("/api/v1/cluster/workers/register", body.dump(-1, ' ', false, Json::error_handler_t::replace), uplink_patience,
+      [this, done = std::move(done)](const Result<std::string>& answer) {
+        Result<Welcome> welcome = value_in<Welcome>(answer, "welcome");
+        if (welcome) interval_ms_ = welcome->report_interval / ns_per_ms;
+        done(std::move(welcome));
+      });
+}
+
+void HttpUplink::report(const std::string& machine, const Report& report, Done<std::vector<Share>> done) {
+  // One that is lost must not use up the time-out of the machine.
+  ask(path_of(machine, "heartbeat"), fmt::format(R"({{"report": "{}"}})", to_base64(wire_bytes(report))),
+      milliseconds(std::max<std::int64_t>(interval_ms_, 1'000)),
+      [done = std::move(done)](const Result<std::string>& answer) {
+        done(value_in<std::vector<Share>>(answer, "shares"));
+      });
+}
+
+void HttpUplink::await_workload(const std::string& machine, const std::string& known,
+                                Done<std::optional<Workload>> done) {
+  ask(path_of(machine, "workload"), known, milliseconds(interval_ms_) + uplink_patience,
+      [done = std::move(done)](const Result<std::string>& answer) {
+        done(answer ? wire_value<std::optional<Workload>>(*answer) : answer.error());
+      });
+}
+
+void HttpUplink::send_results(const std::string& machine, const std::vector<RelayedResults>& results, Done<void> done) {
+  ask(path_of(machine, "results"), wire_bytes(results), uplink_patience,
+      [done = std::move(done)](const Result<std::string>& answer) { done(answer ? Result<void>() : answer.error()); });
+}
+
+void HttpUplink::fetch_model(const std::string& machine, const std::string& tenant, const std::string& file,
+                             Done<std::string> done) {
+  ask(path_of(machine, "model"), wire_bytes(std::pair(tenant, file)), 6 * uplink_patience, std::move(done));
+}
+
+}  // namespace varpulis::cluster

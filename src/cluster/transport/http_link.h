@@ -1,0 +1,45 @@
+#pragma once
+// The two directions between machines, over HTTP: calls to a worker, and the requests of a worker to its coordinator.
+#include "cluster/calls.h"
+#include "cluster/link.h"
+#include "cluster/transport/http_pool.h"
+
+namespace varpulis::cluster {
+
+inline constexpr std::string_view calls_path = "/api/v1/worker/", token_header = "x-worker-token";
+
+class HttpLink final : public Link {
+ public:
+  /// `pool` outlives it.
+  explicit HttpLink(HttpPool& pool) : pool_(pool) {}
+  void send(const Endpoint& worker, std::string_view name, std::string bytes, Done<std::string> done) override;
+
+ private:
+  HttpPool& pool_;
+};
+
+/// Further errors: `permission_denied`, the key is wrong; `already_exists`, as in Coordinator::enrol().
+class HttpUplink final : public Uplink {
+ public:
+  /// `pool` outlives it. `key` may be empty.
+  HttpUplink(HttpPool& pool, std::string url, const std::string& key);
+
+  void enrol(const Registration& registration, Done<Welcome> done) override;
+  void report(const std::string& machine, const Report& report, Done<std::vector<Share>> done) override;
+  void await_workload(const std::string& machine, const std::string& known,
+                      Done<std::optional<Workload>> done) override;
+
+  void send_results(const std::string& machine, const std::vector<RelayedResults>& results, Done<void> done);
+  void fetch_model(const std::string& machine, const std::string& tenant, const std::string& file,
+                   Done<std::string> done);
+
+ private:
+  /// Gives the body of an answer that is no refusal.
+  void ask(std::string path, std::string body, std::chrono::milliseconds timeout, Done<std::string> done);
+
+  HttpPool& pool_;
+  const std::string url_, credential_;
+  std::atomic<std::int64_t> interval_ms_ = 5'000;  // of reports
+};
+
+}  // namespace varpulis::cluster

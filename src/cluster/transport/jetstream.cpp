@@ -1,0 +1,218 @@
+#include "cluster/transport/jetstream.h"
+
+#include <charconv>
+#include <future>
+#include <list>
+
+#include <nlohmann/json.hpp>
+
+#include "base/base64.h"
+
+namespace varpulis::cluster {
+namespace {
+
+using Reply = NatsClient::Reply;
+using JsonValue = nlohmann::json;
+
+constexpr std::string_view stream_name = "VARPULIS_JOURNAL";
+constexpr std::chrono::milliseconds unknown_delay{100};
+constexpr std::size_t read_messages_max = 2'000, read_bytes_max = std::size_t{4} << 20U;
+constexpr std::size_t published_bytes_max = std::size_t{512} << 10U, message_overhead = 1024;
+
+// What JetStream says in `err_code`.
+constexpr std::uint64_t no_message = 10'037, name_in_use = 10'058, no_stream = 10'059, wrong_sequence = 10'071;
+
+std::string api(std::string_view what) { return fmt::format("$JS.API.{}.{}", what, stream_name); }
+
+const JsonValue& member_of(const JsonValue& object, const char* name) {
+  static const JsonValue none;
+  return object.is_object() && object.contains(name) ? object[name] : none;
+}
+std::uint64_t count_in(const JsonValue& object, const char* name) {
+  const JsonValue& value = member_of(object, name);
+  return value.is_number_unsigned() ? value.get<std::uint64_t>() : 0;
+}
+std::string words_in(const JsonValue& object, const char* name) {
+  const JsonValue& value = member_of(object, name);
+  return value.is_string() ? value.get<std::string>() : std::string();
+}
+
+/// An answer of the interface of JetStream.
+struct Said {
+  JsonValue json;
+  std::uint64_t code = 0;
+
+  [[nodiscard]] Error error() const {
+    return {ErrorCode::unavailable,
+            fmt::format("JetStream says: {} ({})", words_in(member_of(json, "error"), "description"), code)};
+  }
+};
+
+}  // namespace
+
+/// Of the network thread.
+struct JetStream::Work : std::enable_shared_from_this<Work> {
+  explicit Work(net::Loop& given_loop) : loop(given_loop) {}
+
+  void request(std::string subject, std::string headers, std::string body, NatsClient::Hear hear) {
+    loop.post([own = shared_from_this(), subject = std::move(subject), headers = std::move(headers),
+               body = std::move(body), hear = std::move(hear)] {
+      if (own->client) own->client->request(subject, headers, body, hear);
+      else hear(Error(ErrorCode::cancelled, "this machine stops"));
+    });
+  }
+
+  /// `read` makes the result of what JetStream has said.
+  template <typename T>
+  void ask(std::string subject, std::string headers, std::string body, std::function<Result<T>(const Said&)> read,
+           Done<T> done) {
+    request(std::move(subject), std::move(headers), std::move(body),
+            [this, read = std::move(read), done = std::move(done)](const Result<Reply>& reply) {
+              if (!reply) return done(reply.error()), true;
+              Said said{.json = JsonValue::parse(reply->body, nullptr, false)};
+              said.code = count_in(member_of(said.json, "error"), "err_code");
+              answer<T>(said.json.is_object() ? read(said) : no_responder(), done);
+              return true;
+            });
+  }
+
+  [[nodiscard]] static Error no_responder() {
+    return {ErrorCode::unavailable, "NATS has no server for the stream of journals at the moment"};
+  }
+
+  /// See Stream for why an unknown outcome waits.
+  template <typename T>
+  void answer(Result<T> result, const Done<T>& done) {
+    if (result || result.error().code() != ErrorCode::unavailable) return done(std::move(result));
+    if (!timer) timer.emplace(loop);
+    if (delayed.empty()) timer->start(unknown_delay, [this] { give_delayed(); });
+    delayed.emplace_back([error = result.error(), done] { done(error); });
+  }
+  void give_delayed() {
+    for (const auto& give : std::exchange(delayed, {})) give();
+  }
+
+  net::Loop& loop;
+  std::unique_ptr<NatsClient> client;  // null: it is closed
+  std::optional<net::Timer> timer;
+  std::vector<std::function<void()>> delayed;
+};
+
+JetStream::JetStream(net::Loop& loop, std::vector<NatsServer> servers, std::string inbox)
+    : loop_(loop), work_(std::make_shared<Work>(loop)) {
+  std::promise<void> made;
+  loop.post([&] {
+    work_->client = std::make_unique<NatsClient>(loop, std::move(servers), std::move(inbox));
+    health_ = work_->client->health();
+    made.set_value();
+  });
+  made.get_future().wait();
+}
+
+void JetStream::close() {
+  // The second time behind the requests that the answers have made.
+  for (int round = 0; round < 2; ++round) {
+    std::promise<void> closed;
+    loop_.post([&] {
+      work_->client.reset();
+      work_->timer.reset();
+      work_->give_delayed();
+      closed.set_value();
+    });
+    closed.get_future().wait();
+  }
+}
+
+std::size_t JetStream::payload_bytes_max() const {
+  return std::clamp<std::size_t>(health_->payload_bytes_max, 2 * message_overhead, published_bytes_max) -
+         message_overhead;
+}
+
+void JetStream::publish(const Publication& publication, Done<std::uint64_t> done) {
+  // Never Nats-Expected-Last-Msg-Id: one wrong value stops the stream for good.
+  std::string headers = fmt::format(
+      "Nats-Msg-Id: {}\r\nNats-Expected-Last-Subject-Sequence: {}\r\nNats-Expected-Last-Subject-Sequence-Subject: "
+      "{}\r\n",
+      publication.id, publication.expected, publication.expected_subject);
+  const auto read = [](const Said& said) -> Result<std::uint64_t> {
+    if (said.code == wrong_sequence) return Error(ErrorCode::already_exists, said.error().message());
+    if (said.code != 0 || count_in(said.json, "seq") == 0) return said.error();
+    return count_in(said.json, "seq");
+  };
+  work_->ask<std::uint64_t>(publication.subject, std::move(headers), publication.bytes, read, std::move(done));
+}
+
+void JetStream::last(const std::string& subject, Done<std::optional<Message>> done) {
+  const auto read = [subject](const Said& said) -> Result<std::optional<Message>> {
+    if (said.code == no_message) return std::optional<Message>();
+    const JsonValue& message = member_of(said.json, "message");
+    if (count_in(message, "seq") == 0) return said.error();
+    return std::optional(Message{.sequence = count_in(message, "seq"),
+                                 .subject = subject,
+                                 .bytes = from_base64(words_in(message, "data"), {}).value_or("")});
+  };
+  work_->ask<std::optional<Message>>(api("STREAM.MSG.GET"), {}, JsonValue{{"last_by_subj", subject}}.dump(), read,
+                                     std::move(done));
+}
+
+void JetStream::read(const std::string& prefix, std::uint64_t from, Done<std::vector<Message>> done) {
+  constexpr int end_of_batch = 204, none_found = 404;
+  const JsonValue asked{
+      {"seq", from}, {"next_by_subj", prefix + "*"}, {"batch", read_messages_max}, {"max_bytes", read_bytes_max}};
+  const auto messages = std::make_shared<std::vector<Message>>();
+  work_->request(api("DIRECT.GET"), {}, asked.dump(),
+                 [work = work_.get(), messages, done = std::move(done)](const Result<Reply>& reply) {
+                   if (!reply) return done(reply.error()), true;
+                   if (reply->status == 0) {
+                     const std::string_view digits = reply->header("Nats-Sequence");
+                     Message& message = messages->emplace_back(Message{
+                         .subject = std::string(reply->header("Nats-Subject")), .bytes = std::string(reply->body)});
+                     std::from_chars(digits.data(), digits.data() + digits.size(), message.sequence);
+                     return false;
+                   }
+                   if (reply->status == end_of_batch || reply->status == none_found) done(std::move(*messages));
+                   else work->answer<std::vector<Message>>(Work::no_responder(), done);
+                   return true;
+                 });
+}
+
+void JetStream::purge(const std::string& subject, std::uint64_t below, Done<void> done) {
+  const auto read = [](const Said& said) { return said.code == 0 ? Result<void>() : said.error(); };
+  work_->ask<void>(api("STREAM.PURGE"), {}, JsonValue{{"filter", subject}, {"seq", below}}.dump(), read,
+                   std::move(done));
+}
+
+void JetStream::set_up(const Settings& settings, Done<void> done) {
+  const std::string stream = JsonValue{
+      {"name", stream_name},
+      {"subjects", JsonValue::array({"journal.*.*"})},
+      {"storage", "file"},
+      {"retention", "limits"},
+      {"discard", "new"},
+      {"max_bytes", settings.bytes_max},
+      {"num_replicas", settings.replicas},
+      {"duplicate_window", duplicate_window},
+      {"allow_direct", true}}.dump();
+  const auto read = [](const Said& said) {
+    return said.code == 0             ? Result<void>()
+           : said.code == name_in_use ? Error(ErrorCode::already_exists, {})
+                                      : said.error();
+  };
+  work_->ask<void>(api("STREAM.CREATE"), {}, stream, read,
+                   [work = work_.get(), stream, read, done = std::move(done)](const Result<void>& made) {
+                     if (made || made.error().code() != ErrorCode::already_exists) return done(made);
+                     work->ask<void>(api("STREAM.UPDATE"), {}, stream, read, done);
+                   });
+}
+
+void JetStream::measure(Done<Fill> done) {
+  const auto read = [](const Said& said) -> Result<Fill> {
+    if (said.code != 0)
+      return said.code == no_stream ? Error(ErrorCode::not_found, said.error().message()) : said.error();
+    return Fill{.bytes = count_in(member_of(said.json, "state"), "bytes"),
+                .bytes_max = count_in(member_of(said.json, "config"), "max_bytes")};
+  };
+  work_->ask<Fill>(api("STREAM.INFO"), {}, {}, read, std::move(done));
+}
+
+}  // namespace varpulis::cluster

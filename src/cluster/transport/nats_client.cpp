@@ -1,0 +1,210 @@
+#include "cluster/transport/nats_client.h"
+
+#include <charconv>
+
+#include <nlohmann/json.hpp>
+
+#include "net/http_client.h"
+
+namespace varpulis::cluster {
+namespace {
+
+constexpr std::chrono::milliseconds nats_tick{100};
+constexpr auto patience_ticks = static_cast<std::uint64_t>(NatsClient::patience / nats_tick);
+constexpr std::size_t nats_line_bytes_max = 64 << 10, nats_message_bytes_max = 128 << 20;
+/// Of older ones two competing appends may both succeed.
+constexpr std::pair<unsigned, unsigned> oldest_server{2, 11};
+
+/// Takes the digits at its beginning off, and the character behind them.
+template <typename Number>
+Number take_number(std::string_view& text) {
+  Number number = 0;
+  const char* const behind = std::from_chars(text.data(), text.data() + text.size(), number).ptr;
+  text.remove_prefix(std::min(text.size(), static_cast<std::size_t>(behind - text.data()) + 1));
+  return number;
+}
+
+/// Takes its last word off, which is a number.
+std::size_t take_last_number(std::string_view& line) {
+  const std::size_t blank = std::min(line.rfind(' '), line.size() - 1);
+  std::string_view digits = line.substr(blank + 1);
+  line = line.substr(0, blank);
+  return take_number<std::size_t>(digits);
+}
+
+}  // namespace
+
+Result<NatsServer> NatsServer::of(std::string_view url) {
+  const bool is_secure = url.starts_with("tls://");
+  const Error wrong(ErrorCode::invalid_argument,
+                    "the address of a server of NATS is nats://HOST:PORT or tls://HOST:PORT");
+  if (!is_secure && !url.starts_with("nats://")) return wrong;
+  const std::string_view rest = url.substr(url.find("//") + 2);
+  const bool has_host = !rest.starts_with(':');
+  const Result<net::HttpUrl> parts = net::HttpUrl::parse(fmt::format("http://{}{}", has_host ? "" : "none", rest));
+  if (!parts) return wrong;
+  NatsServer server{.address = parts->server, .user = parts->user, .password = parts->password};
+  if (!has_host) server.address.host.clear();
+  if (parts->host.ends_with(']') || parts->host.find(':') == std::string::npos) server.address.port = 4222;
+  if (is_secure) server.address.tls.emplace();
+  return server;
+}
+
+std::string_view NatsClient::Reply::header(std::string_view name) const {
+  const std::size_t at = headers.find(fmt::format("\n{}: ", name));
+  if (at == std::string_view::npos) return {};
+  const std::string_view rest = headers.substr(at + name.size() + 3);
+  return rest.substr(0, rest.find('\r'));
+}
+
+NatsClient::NatsClient(net::Loop& loop, std::vector<NatsServer> servers, std::string inbox)
+    : loop_(loop), servers_(std::move(servers)), inbox_("_INBOX." + std::move(inbox) + "."), timer_(loop) {
+  tick();
+}
+
+NatsClient::~NatsClient() {
+  health_->is_connected = false;
+  cause_ = "this machine stops";
+  fail_requests(true);
+}
+
+void NatsClient::connect() {
+  // The server speaks first, in the clear.
+  net::Address address = servers_[server_ = (server_ + 1) % servers_.size()].address;
+  address.tls.reset();
+  heard_at_ = ticks_;
+  is_securing_ = false;
+  connection_ = std::make_unique<net::Connection>(loop_, std::move(address), static_cast<Events&>(*this));
+}
+
+void NatsClient::lose(const std::string& cause) {
+  cause_ = cause;
+  connection_.reset();
+  out_.clear();
+  health_->is_connected = false;
+  for (auto& [number, request] : requests_) {
+    if (request.unsent.empty()) request.ends_at = ticks_;
+  }
+}
+
+void NatsClient::tick() {
+  timer_.start(nats_tick, [this] { tick(); });
+  ++ticks_;
+  if (connection_ && ticks_ - heard_at_ > 3 * patience_ticks)
+    lose(fmt::format("{} does not answer", servers_[server_].address.text()));
+  if (!connection_) connect();
+  else if (health_->is_connected && ticks_ - heard_at_ == patience_ticks) say("PING\r\n");
+  fail_requests(false);
+}
+
+void NatsClient::fail_requests(bool all) {
+  std::vector<Hear> failed;
+  std::erase_if(requests_, [&](auto& each) {
+    const bool is_over = all || each.second.ends_at <= ticks_;
+    if (is_over) failed.push_back(each.second.hear);
+    return is_over;
+  });
+  const Error error(ErrorCode::unavailable, health_->is_connected ? "JetStream does not answer" : "NATS: " + cause_);
+  for (const Hear& hear : failed) hear(error);
+}
+
+void NatsClient::say(std::string_view text) {
+  out_ += text;
+  connection_->wake();
+}
+
+void NatsClient::request(std::string_view subject, std::string_view headers, std::string_view body, Hear hear) {
+  const std::uint64_t number = ++requests_made_;
+  const std::string head = fmt::format("NATS/1.0\r\n{}\r\n", headers);
+  std::string text =
+      fmt::format("HPUB {} {}{} {} {}\r\n{}", subject, inbox_, number, head.size(), head.size() + body.size(), head);
+  text.append(body).append("\r\n");
+  Request& request = requests_[number] = {.unsent = {}, .hear = std::move(hear), .ends_at = ticks_ + patience_ticks};
+  if (health_->is_connected) say(text);
+  else request.unsent = std::move(text);
+}
+
+void NatsClient::opened() {
+  if (is_securing_) sign_in();
+}
+
+void NatsClient::sign_in() {
+  const NatsServer& server = servers_[server_];
+  nlohmann::json options{
+      {"verbose", false}, {"headers", true}, {"no_responders", true}, {"protocol", 1}, {"name", "varpulis"}};
+  if (!server.user.empty()) options[server.password.empty() ? "auth_token" : "user"] = server.user;
+  if (!server.password.empty()) options["pass"] = server.password;
+  say(fmt::format("CONNECT {}\r\nSUB {}* 1\r\nPING\r\n",
+                  options.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace), inbox_));
+}
+
+bool NatsClient::take_info(std::string_view json) {
+  // Later ones tell of other servers.
+  if (health_->is_connected || is_securing_) return true;
+  const NatsServer& server = servers_[server_];
+  const nlohmann::json info = nlohmann::json::parse(json, nullptr, false);
+  const bool is_info = info.is_object() && info.contains("version") && info["version"].is_string();
+  const std::string version = is_info ? info["version"].get<std::string>() : "unknown";
+  std::string_view rest = version;
+  const auto major = take_number<unsigned>(rest);
+  if (std::pair(major, take_number<unsigned>(rest)) < oldest_server) {
+    lose(fmt::format("{} has version {}, which cannot fence a journal: it needs 2.11 or later", server.address.text(),
+                     version));
+    return false;
+  }
+  if (info.contains("max_payload") && info["max_payload"].is_number_unsigned())
+    health_->payload_bytes_max = info["max_payload"].get<std::size_t>();
+  if (!server.address.tls) return sign_in(), connection_ != nullptr;
+  is_securing_ = true;
+  connection_->secure(*server.address.tls, server.certified_as);
+  return false;
+}
+
+bool NatsClient::take_line(std::string_view line) {
+  if (line.starts_with("INFO ")) return take_info(line.substr(5));
+  if (line == "PING") say("PONG\r\n");
+  if (line.starts_with("-ERR")) lose(fmt::format("{} says{}", servers_[server_].address.text(), line.substr(4)));
+  if (line == "PONG" && !health_->is_connected.exchange(true)) {
+    for (auto& [number, request] : requests_) out_ += std::exchange(request.unsent, {});
+    say({});
+  }
+  return connection_ != nullptr;
+}
+
+void NatsClient::take_reply(std::string_view subject, std::string_view head, std::string_view body) {
+  subject.remove_prefix(std::min(subject.size(), inbox_.size()));
+  const auto found = requests_.find(take_number<std::uint64_t>(subject));
+  if (found == requests_.end()) return;
+  constexpr std::string_view with_status = "NATS/1.0 ";
+  std::string_view status = head.starts_with(with_status) ? head.substr(with_status.size()) : std::string_view();
+  found->second.ends_at = ticks_ + patience_ticks;
+  if (found->second.hear(Reply{.status = take_number<int>(status), .headers = head, .body = body}))
+    requests_.erase(found);
+}
+
+std::size_t NatsClient::received(std::string_view bytes) {
+  heard_at_ = ticks_;
+  for (std::string_view rest = bytes;;) {
+    const std::size_t end = rest.find("\r\n");
+    if (end == std::string_view::npos && rest.size() <= nats_line_bytes_max) return bytes.size() - rest.size();
+    std::string_view line = rest.substr(0, end);
+    const bool has_head = line.starts_with("HMSG "), is_message = has_head || line.starts_with("MSG ");
+    const std::size_t size = is_message ? take_last_number(line) : 0, head = has_head ? take_last_number(line) : 0;
+    if (end == std::string_view::npos || size > nats_message_bytes_max || head > size) {
+      lose(fmt::format("{} does not answer as a server of NATS", servers_[server_].address.text()));
+      return bytes.size();
+    }
+    if (!is_message) {
+      rest.remove_prefix(end + 2);
+      if (!take_line(line)) return bytes.size();
+      continue;
+    }
+    if (rest.size() < end + size + 4) return bytes.size() - rest.size();
+    const std::string_view message = rest.substr(end + 2, size);
+    rest.remove_prefix(end + size + 4);
+    take_reply(line.substr(line.find(' ') + 1), message.substr(0, head), message.substr(head));
+    if (!connection_) return bytes.size();
+  }
+}
+
+}  // namespace varpulis::cluster

@@ -1,0 +1,92 @@
+#pragma once
+// Requests to NATS and their replies: as much of its client protocol as JetStream needs.
+#include <atomic>
+#include <chrono>
+#include <map>
+
+#include "base/result.h"
+#include "net/connection.h"
+#include "net/timer.h"
+
+namespace varpulis::cluster {
+
+struct NatsServer {
+  net::Address address;                  // with `tls` where the connection has to be encrypted
+  std::string user = {}, password = {};  // a user without a password is a token
+  std::string certified_as = {};         // the name in its certificate; empty: its host
+
+  /// `nats://user:password@host:4222`, or `tls://`; the host may be empty.
+  [[nodiscard]] static Result<NatsServer> of(std::string_view url);
+};
+
+/// Made, used and destroyed on the network thread, but for what says otherwise. It connects again for ever, to one server
+/// after the other.
+class NatsClient final : net::Connection::Events {
+ public:
+  static constexpr std::chrono::milliseconds patience{2'000};  // for a reply, and for the answer to a ping
+
+  struct Reply {
+    int status = 0;            // in its head; 0: it has none
+    std::string_view headers;  // lines
+    std::string_view body;
+
+    [[nodiscard]] std::string_view header(std::string_view name) const;
+  };
+  /// Gets each reply, and says whether it was the last one; or why none comes, which is the last.
+  using Hear = std::function<bool(const Result<Reply>& reply)>;
+
+  /// `loop` outlives it. `inbox`: a word that no other client has.
+  NatsClient(net::Loop& loop, std::vector<NatsServer> servers, std::string inbox);
+  /// Requests that are under way fail.
+  virtual ~NatsClient();
+  NatsClient(const NatsClient&) = delete;
+  NatsClient& operator=(const NatsClient&) = delete;
+
+  /// Without a connection it waits for one. `headers`: lines, each with its end.
+  void request(std::string_view subject, std::string_view headers, std::string_view body, Hear hear);
+
+  /// Any thread reads it.
+  struct Health {
+    std::atomic<bool> is_connected = false;
+    std::atomic<std::size_t> payload_bytes_max = std::size_t{1} << 20U;
+  };
+  [[nodiscard]] std::shared_ptr<const Health> health() const { return health_; }
+
+ private:
+  struct Request {
+    std::string unsent;
+    Hear hear;
+    std::uint64_t ends_at = 0;  // tick
+  };
+
+  void connect();
+  void lose(const std::string& cause);
+  void tick();
+  void fail_requests(bool all);
+  void say(std::string_view text);
+  /// False: the connection is gone, or begins anew with TLS.
+  [[nodiscard]] bool take_line(std::string_view line);
+  [[nodiscard]] bool take_info(std::string_view json);
+  void take_reply(std::string_view subject, std::string_view head, std::string_view body);
+  void sign_in();
+
+  void opened() override;
+  std::size_t received(std::string_view bytes) override;
+  void fill(std::string& out) override { out += std::exchange(out_, {}); }
+  void closed(const std::string& cause) override { lose(cause); }
+
+  net::Loop& loop_;
+  const std::vector<NatsServer> servers_;
+  const std::string inbox_;
+  const std::shared_ptr<Health> health_ = std::make_shared<Health>();
+  net::Timer timer_;
+  std::unique_ptr<net::Connection> connection_;
+  std::size_t server_ = 0;
+  bool is_securing_ = false;
+  std::string out_;
+  std::string cause_ = "no connection stands yet";
+  std::uint64_t ticks_ = 0, heard_at_ = 0, requests_made_ = 0;
+  std::map<std::uint64_t, Request> requests_;
+};
+
+}  // namespace varpulis::cluster

@@ -1,0 +1,174 @@
+#include "cluster/worker/agent.h"
+
+namespace varpulis::cluster {
+namespace {
+
+/// Between two reports while counts change, or tenants have shares; and between attempts.
+constexpr std::int64_t busy_interval = ns_per_s;
+/// A journal that has waited so long says more than a connection that stands.
+constexpr std::int64_t stalled_after = 5 * ns_per_s;
+
+}  // namespace
+
+Agent::Agent(const WorkerParts& parts, Uplink& uplink, Options options)
+    : parts_(parts),
+      uplink_(uplink),
+      options_(std::move(options)),
+      changed_(parts.scheduler.signal()),
+      enrolled_(parts.scheduler.signal()) {}
+
+void Agent::start() {
+  parts_.scheduler.spawn([this] { keep_reporting(); });
+  parts_.scheduler.spawn([this] { keep_listening(); });
+}
+
+void Agent::freeze() {
+  is_frozen_ = true;
+  changed_->raise();
+  enrolled_->raise();
+  for (const std::shared_ptr<Holding>& holding : holdings()) holding->freeze();
+}
+
+void Agent::leave() { static_cast<void>(send({.token = options_.registration.endpoint.token, .is_leaving = true})); }
+
+void Agent::release() {
+  for (const std::shared_ptr<Holding>& holding : holdings()) holding->release();
+}
+
+std::vector<std::shared_ptr<Holding>> Agent::holdings() const {
+  std::vector<std::shared_ptr<Holding>> all;
+  const MutexLock lock(mutex_);
+  all.reserve(holdings_.size());
+  for (const auto& [program, holding] : holdings_) all.push_back(holding);
+  return all;
+}
+
+std::shared_ptr<Holding> Agent::holding_of(const std::string& program) const {
+  const MutexLock lock(mutex_);
+  const auto found = holdings_.find(program);
+  return found == holdings_.end() ? nullptr : found->second;
+}
+
+void Agent::pull(PullCall call, Done<PullCall::Answer> done) {
+  if (const std::shared_ptr<Holding> holding = holding_of(call.program))
+    holding->pull(std::move(call), std::move(done));
+  else done(Error(ErrorCode::not_found, "its source does not have it"));
+}
+
+bool Agent::takes_events(const std::string& program) const {
+  const std::shared_ptr<Holding> holding = holding_of(program);
+  return !is_frozen_ && holding && holding->takes_events();
+}
+
+std::string Agent::trouble() const {
+  const MutexLock lock(mutex_);
+  return trouble_;
+}
+
+void Agent::note_trouble(const std::string& trouble) {
+  {
+    const MutexLock lock(mutex_);
+    if (std::exchange(trouble_, trouble) == trouble || is_frozen_) return;
+  }
+  parts_.tell(trouble.empty() ? "the coordinator answers again"
+                              : "the pipelines here go on without the coordinator: " + trouble);
+}
+
+Report Agent::report() {
+  Report report{.token = options_.registration.endpoint.token,
+                .reaches_stream = parts_.storage != nullptr && parts_.storage->stream.is_reachable()};
+  for (const std::shared_ptr<Holding>& holding : holdings()) {
+    if (std::optional<TaskReport> task = holding->report()) report.tasks.push_back(std::move(*task));
+  }
+  for (const TaskReport& task : report.tasks)
+    report.reaches_stream = report.reaches_stream && task.journal_wait < stalled_after;
+  if (options_.describe) options_.describe(report);
+  return report;
+}
+
+Result<std::vector<Share>> Agent::send(Report report) {
+  report.sequence = ++reports_;
+  return parts_.scheduler.awaited<std::vector<Share>>(
+      [&](const auto& done) { uplink_.report(options_.registration.machine, report, done); });
+}
+
+Result<void> Agent::enrol_again() {
+  Registration registration = options_.registration;
+  registration.is_new_process = false;
+  registration.cluster = options_.welcome.cluster;
+  VARPULIS_TRY(const Welcome welcome,
+               parts_.scheduler.awaited<Welcome>([&](const auto& done) { uplink_.enrol(registration, done); }));
+  if (welcome != options_.welcome)
+    parts_.tell("the coordinator has other settings now, which count here after a restart");
+  enrolled_->raise();
+  return {};
+}
+
+void Agent::keep_reporting() {
+  Scheduler& scheduler = parts_.scheduler;
+  const std::int64_t interval = options_.welcome.report_interval, look_interval = std::min(interval, busy_interval);
+  std::string last;  // what the coordinator has
+  for (std::int64_t due = 0;; changed_->wait(look_interval)) {
+    Report now = report();
+    // Programs that are being closed look as if they had failed.
+    if (is_frozen_) return;
+    std::string bytes = wire_bytes(now);
+    if (bytes == last && scheduler.now() + look_interval / 2 < due) continue;
+    const std::int64_t begun = scheduler.now();
+    Result<std::vector<Share>> shares = send(now);
+    if (!shares && shares.error().code() == ErrorCode::not_found) {
+      const Result<void> enrolled = enrol_again();
+      shares = enrolled ? send(std::move(now)) : enrolled.error();
+    }
+    note_trouble(shares ? std::string() : shares.error().message());
+    last = shares ? std::move(bytes) : std::string();
+    if (!shares) continue;
+    due = begun + (shares->empty() ? interval : look_interval);
+    if (options_.take_shares) options_.take_shares(std::move(*shares));
+  }
+}
+
+/// One request at a time, so that no workload comes behind a newer one.
+void Agent::keep_listening() {
+  for (std::string known; !is_frozen_;) {
+    const Result<std::optional<Workload>> workload = parts_.scheduler.awaited<std::optional<Workload>>(
+        [&](const auto& done) { uplink_.await_workload(options_.registration.machine, known, done); });
+    if (workload && *workload) {
+      known = (*workload)->version;
+      take(**workload);
+    } else if (!workload && !is_frozen_) {
+      enrolled_->wait(busy_interval);
+    }
+  }
+}
+
+void Agent::take(const Workload& workload) {
+  if (options_.follow) options_.follow(workload.followed);
+  std::map<std::string, std::optional<Task>> tasks;
+  const Ledger::Contents ledger = parts_.ledger.contents();
+  for (const Task& task : workload.tasks) tasks[task.program] = task;
+  std::vector<std::pair<std::shared_ptr<Holding>, std::optional<Task>>> assignments;
+  {
+    const MutexLock lock(mutex_);
+    if (is_frozen_) return;
+    for (const auto& [program, entry] : ledger.programs) tasks[program];
+    for (const auto& [program, holding] : holdings_) tasks[program];
+    for (auto& [program, task] : tasks) {
+      std::shared_ptr<Holding>& holding = holdings_[program];
+      if (holding && !task && holding->is_over()) {
+        holdings_.erase(program);
+        continue;
+      }
+      if (!holding) {
+        const auto kept = ledger.programs.find(program);
+        holding = std::make_shared<Holding>(parts_, program,
+                                            kept == ledger.programs.end() ? std::nullopt : std::optional(kept->second),
+                                            [changed = changed_] { changed->raise(); });
+      }
+      assignments.emplace_back(holding, std::move(task));
+    }
+  }
+  for (auto& [holding, task] : assignments) holding->assign(std::move(task), workload.is_stream_full);
+}
+
+}  // namespace varpulis::cluster

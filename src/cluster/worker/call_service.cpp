@@ -1,0 +1,69 @@
+#include "cluster/worker/call_service.h"
+
+#include "cluster/wire_numbers.h"
+
+namespace varpulis::cluster {
+namespace {
+
+void answer_call(const CallService& service, const TakeCall& call, const Done<TakeCall::Answer>& done) {
+  if (!service.agent.takes_events(call.program))
+    return done(Error(ErrorCode::unavailable, "it is on its way to another worker"));
+  if (call.requests.empty()) return done(TakeCall::Answer());
+  if (!call.followed.empty()) service.relay.follow_soon(call.followed);
+  const auto answers = std::make_shared<TakeCall::Answer>(call.requests.size());
+  const auto left = std::make_shared<std::atomic<std::size_t>>(answers->size());
+  for (std::size_t i = 0; i < call.requests.size(); ++i) {
+    const auto note = [answers, left, i, done](Result<hosting::Taken> taken) {
+      (*answers)[i] = Outcome<hosting::Taken>::of(std::move(taken));
+      if (--*left == 0) done(std::move(*answers));
+    };
+    service.worker.take(call.program, call.requests[i].event_views(), call.requests[i].keys(), note, nullptr);
+  }
+}
+
+void answer_call(const CallService& service, const SnapshotCall& call, const Done<SnapshotCall::Answer>& done) {
+  service.worker.snapshot(call.program, done);
+}
+void answer_call(const CallService& service, RestoreCall call, const Done<RestoreCall::Answer>& done) {
+  service.worker.restore(call.program, std::move(call.snapshot), done);
+}
+void answer_call(const CallService& service, const NumbersCall& call, const Done<NumbersCall::Answer>& done) {
+  service.worker.numbers(call.program, done);
+}
+void answer_call(const CallService& service, const RecentCall& call, const Done<RecentCall::Answer>& done) {
+  service.worker.recent(call.program, done);
+}
+void answer_call(const CallService& service, const CountLettersCall& call, const Done<CountLettersCall::Answer>& done) {
+  service.worker.count_letters(call.programs, done);
+}
+void answer_call(const CallService& service, const ReadLettersCall& call, const Done<ReadLettersCall::Answer>& done) {
+  service.worker.read_letters(call.program, call.filter, call.offset, call.letters_max, done);
+}
+void answer_call(const CallService& service, const RemoveLettersCall& call,
+                 const Done<RemoveLettersCall::Answer>& done) {
+  service.worker.remove_letters(call.program, call.filter, done);
+}
+void answer_call(const CallService& service, const ReplayLettersCall& call,
+                 const Done<ReplayLettersCall::Answer>& done) {
+  service.worker.replay_letters(call.program, call.replay, done);
+}
+void answer_call(const CallService& service, PullCall call, const Done<PullCall::Answer>& done) {
+  service.agent.pull(std::move(call), done);
+}
+
+template <typename... Calls>
+bool serve_one_of(const CallService& service, std::string_view name, std::string_view bytes,
+                  const std::function<void(std::string)>& reply) {
+  const auto answer = [&service](auto call, const auto& done) { answer_call(service, std::move(call), done); };
+  return ((name == Calls::name && (serve_call<Calls>(bytes, reply, answer), true)) || ...);
+}
+
+}  // namespace
+
+bool CallService::serve(std::string_view name, std::string_view bytes,
+                        const std::function<void(std::string)>& reply) const {
+  return serve_one_of<TakeCall, SnapshotCall, RestoreCall, NumbersCall, RecentCall, CountLettersCall, ReadLettersCall,
+                      RemoveLettersCall, ReplayLettersCall, PullCall>(*this, name, bytes, reply);
+}
+
+}  // namespace varpulis::cluster

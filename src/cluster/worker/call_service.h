@@ -1,0 +1,18 @@
+#pragma once
+#include "cluster/worker/agent.h"
+#include "cluster/worker/result_relay.h"
+
+namespace varpulis::cluster {
+
+/// Answers the calls of calls.h and move.h. All of it outlives the answers.
+struct CallService {
+  hosting::Worker& worker;
+  Agent& agent;
+  ResultRelay& relay;
+
+  /// Does not wait. False: there is no such call, and `reply` is not called.
+  [[nodiscard]] bool serve(std::string_view name, std::string_view bytes,
+                           const std::function<void(std::string)>& reply) const;
+};
+
+}  // namespace varpulis::cluster

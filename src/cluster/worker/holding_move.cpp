@@ -1,0 +1,77 @@
+// A holding as the target and as the source of a move. The procedure is in move.h.
+#include "cluster/worker/holding.h"
+#include "data/fingerprint.h"
+
+namespace varpulis::cluster {
+
+void Holding::arrive(const Task& task) {
+  const auto receive = [&]() -> Result<void> {
+    // The earlier process may have reported that all is here, so its files stay until the directory has decided.
+    if (kept_) return Error(ErrorCode::unavailable, "its target was started anew");
+    if (task.is_replicated && parts_.storage == nullptr)
+      return Error(ErrorCode::unavailable, "its target has no JetStream");
+    if (parts_.prepare) VARPULIS_CHECK(parts_.prepare(task));
+    VARPULIS_CHECK(note_in_ledger(task));
+    if (task.is_replicated) make_journal(task);
+    VARPULIS_TRY(auto import, parts_.runner.import_state(assignment_of(task), hosting::StateImport::Purpose::move));
+    VARPULIS_CHECK(pull_state(parts_.link, parts_.scheduler, task, *import, [&] { return is_wanted(task); }));
+    arrival_ = std::move(import);
+    return {};
+  };
+  if (const Result<void> received = receive(); !received) return note_failure(Phase::not_arrived, received.error());
+  note([](TaskReport& report) { report.phase = Phase::arrived; });
+}
+
+/// The directory has made this worker the owner. Unless the standby goes on, the program starts from what is stored.
+void Holding::take_over(const Task& task) {
+  if (task.wish != Task::Wish::run || task.leaves_as != 0 || task.source != held_->source) return end_run();
+  is_used_ = true;
+  note([](TaskReport& report) { report.phase = Phase::opening; });
+  if (task.is_replicated) {
+    const Result<Claim> claim = takeover_of(task).claim();
+    if (!claim) return end_run(), note_failure(Phase::spent, claim.error());
+    journal()->begin(*claim);
+  }
+  std::exchange(arrival_, nullptr)->take_over();
+  open(task);
+}
+
+Result<PullCall::Answer> Holding::serve(const PullCall& call, const std::optional<Task>& task) {
+  using Step = PullCall::Step;
+  const bool is_current = task && held_ && !task->comes_from && held_->generation == task->generation && !arrival_;
+  if (!is_current || task->leaves_as != call.move || (departure_ && departure_->move != call.move))
+    return Error(ErrorCode::not_found, "its source does not know of the move");
+  if (call.count != (departure_ ? departure_->calls : 0) || (call.step == Step::begin) == departure_.has_value())
+    return Error(ErrorCode::unavailable, "its source was started anew");
+  if (!departure_) {
+    const std::optional<hosting::Status> status = parts_.runner.status(program_);
+    const bool runs = is_running_ && status && status->is_active();
+    if (task->is_replicated && !runs) return Error(ErrorCode::unavailable, "it does not run at its source");
+    if (call.version != data::fingerprint(runs ? held_->source : task->source))
+      return Error(ErrorCode::unavailable, "it is being changed");
+    VARPULIS_CHECK(note_in_ledger(*task));
+    VARPULIS_TRY(auto state, parts_.runner.export_state(assignment_of(*task), hosting::StateExport::Purpose::move));
+    departure_ = Departure{.move = call.move, .state = std::move(state)};
+  }
+  ++departure_->calls;
+  if (call.step == Step::catch_up) VARPULIS_CHECK(departure_->state->catch_up());
+  if (call.step == Step::hand_over) {
+    {
+      const MutexLock lock(mutex_);
+      is_handed_over_ = true;
+    }
+    VARPULIS_CHECK(departure_->state->hand_over());
+    // The target appends behind these entries.
+    if (const std::shared_ptr<StreamJournal> own = journal()) VARPULIS_CHECK(own->sync());
+  }
+  return next_pieces(*departure_->state);
+}
+
+void Holding::call_back() {
+  const Result<void> goes_on = std::exchange(departure_, std::nullopt)->state->call_back();
+  if (!goes_on) return end_run(), note_failure(Phase::spent, goes_on.error());
+  const MutexLock lock(mutex_);
+  is_handed_over_ = false;
+}
+
+}  // namespace varpulis::cluster

@@ -1,0 +1,51 @@
+#include "cluster/worker/ledger.h"
+
+#include "cluster/wire.h"
+
+namespace varpulis::cluster {
+
+auto members(Wire /*wire*/, A<Ledger::Entry> auto& of) { return std::tie(of.state, of.number); }
+auto members(Wire /*wire*/, A<Ledger::Contents> auto& of) {
+  return std::tie(of.form, of.machine, of.disk, of.cluster, of.programs);
+}
+
+namespace {
+
+constexpr const char* ledger_name = "ledger";
+
+}  // namespace
+
+Result<std::unique_ptr<Ledger>> Ledger::open(std::unique_ptr<journal::ObjectStore> folder, Contents fresh) {
+  std::string bytes;
+  const Result<void> read = folder->read(ledger_name, [&bytes](std::string_view more) {
+    bytes += more;
+    return Result<void>();
+  });
+  if (!read && read.error().code() != ErrorCode::not_found) return read.error();
+  Result<Contents> contents = read ? wire_value<Contents>(bytes) : std::move(fresh);
+  if (!contents || contents->form > Contents().form) {
+    return Error(ErrorCode::invalid_data,
+                 fmt::format("{} is damaged, or of a later release: start that one, or take another --state-dir",
+                             folder->place_of(ledger_name)));
+  }
+  std::unique_ptr<Ledger> ledger(new Ledger(std::move(folder), std::move(*contents)));
+  if (!read) VARPULIS_CHECK(ledger->change([](const Contents& /*contents*/) {}));
+  return ledger;
+}
+
+Ledger::Contents Ledger::contents() const {
+  const MutexLock lock(mutex_);
+  return contents_;
+}
+
+Result<void> Ledger::change(const std::function<void(Contents& contents)>& change) {
+  const MutexLock lock(mutex_);
+  Contents changed = contents_;
+  change(changed);
+  std::string bytes = wire_bytes(changed);
+  VARPULIS_CHECK(folder_->write(ledger_name, [&bytes] { return Result<std::string>(std::exchange(bytes, {})); }));
+  contents_ = std::move(changed);
+  return {};
+}
+
+}  // namespace varpulis::cluster

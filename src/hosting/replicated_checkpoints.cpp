@@ -1,0 +1,29 @@
+#include "hosting/replicated_checkpoints.h"
+
+#include <filesystem>
+
+#include "base/text_file.h"
+#include "hosting/program.h"
+
+namespace varpulis::hosting {
+
+Result<void> ReplicatedCheckpoints::save(const live::Checkpoint& checkpoint) {
+  VARPULIS_CHECK(local_.save(checkpoint));
+  VARPULIS_TRY(const std::optional<live::CheckpointFolder::Stored> stored, local_.latest_stored());
+  if (!stored) return Error(ErrorCode::io, fmt::format("the checkpoint in {} cannot be read again", local_.path()));
+  const auto text_of = [this](std::string_view name) {
+    std::error_code error;
+    const std::string path = folder_ + std::string(name);
+    return std::filesystem::exists(path, error) ? read_file(path) : std::string();
+  };
+  VARPULIS_TRY(const std::string memory, text_of(state_size_name));
+  VARPULIS_TRY(const std::string letters, text_of(live::dead_letters_name));
+  // The program may be writing the last line.
+  const std::string_view whole_letters = std::string_view(letters).substr(0, letters.rfind('\n') + 1);
+  return replica_.keep({.bytes = stored->file.bytes(),
+                        .first_entry = live::first_entry_of(stored->inputs),
+                        .memory = memory,
+                        .letters = whole_letters});
+}
+
+}  // namespace varpulis::hosting
