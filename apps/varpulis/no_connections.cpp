@@ -23,6 +23,7 @@ Command not_in_this_build(std::string_view name, std::string_view summary) {
 }  // namespace
 
 Command server_command() { return not_in_this_build("server", "Run programs as a service; not in this build"); }
+Command coordinator_command() { return not_in_this_build("coordinator", "Run a cluster; not in this build"); }
 Command backup_command() { return not_in_this_build("backup", "Save what a server keeps; not in this build"); }
 Command restore_command() { return not_in_this_build("restore", "Bring it back; not in this build"); }
 std::optional<int> run_snapshot_process(std::span<const std::string> /*arguments*/, Session& /*session*/) {

@@ -17,6 +17,8 @@
 
 namespace varpulis::server {
 
+inline constexpr std::string_view socket_protocol = "varpulis-v1";
+
 struct Call;
 struct Route;
 

@@ -55,7 +55,9 @@ constexpr std::string_view for_own_key =
     "this is for administrators of the server: show the key with which it was started";
 
 std::optional<net::HttpAnswer> check_right(const Services& services, const Route& route, const Call& call) {
-  if (route.access == Route::Access::own_key)
+  if (route.access == Route::Access::operators && call.caller.tenant != services.own_tenant && !call.is_administrator)
+    return refusal(403, "forbidden", "this is about all tenants: show a key of the tenant `default`");
+  if (route.access == Route::Access::own_key || route.access == Route::Access::worker)
     return administers_server(services, call) ? std::nullopt : std::optional(refusal(403, "forbidden", for_own_key));
   if (route.access == Route::Access::administrator) {
     if (call.is_administrator) return std::nullopt;
@@ -122,8 +124,7 @@ std::optional<net::HttpAnswer> check_caller(const Services& services, std::strin
   if (route.access == Access::open) return std::nullopt;
   if (route.access == Access::ticket) return check_ticket(services, route, request.headers[ticket_header], call);
   const std::string_view shown_to_administration = request.headers["x-admin-key"];
-  const bool is_for_administrators =
-      route.access == Access::administrator || route.access == Access::either || route.access == Access::own_key;
+  const bool is_for_administrators = route.access != Access::person && route.access != Access::tenant;
   if (is_for_administrators && !shown_to_administration.empty()) return check_administrator_key(administrator_key, shown_to_administration, call);
   Shown shown = shown_by(request);
   if (shown.is_token()) {

@@ -29,13 +29,17 @@ Compiler::Compiled Compiler::compile(const std::string& tenant, const std::strin
   engine::CompileOptions options;
   std::vector<std::string> files;
   options.outside = confined_to(files_, tenant, permissions_, files);
+  if (profiles_)
+    options.outside.profile = [this, &tenant](const std::string& profile) { return profiles_(tenant, profile); };
   const engine::Compilation compilation = engine::compile(name + ".vpl", source, catalog_, options);
-  if (compilation.plan) return {.plan = compilation.plan, .mistakes = {}, .files = files};
+  const std::string findings = vpl::render_json(compilation.diagnostics, compilation.sources);
+  if (compilation.plan) return {.plan = compilation.plan, .mistakes = {}, .files = files, .findings = findings};
   return {.plan = nullptr,
           .mistakes = {.message = vpl::render_text(compilation.diagnostics, compilation.sources,
                                                    {.layout = vpl::TextLayout::check_short}),
-                       .diagnostics = vpl::render_json(compilation.diagnostics, compilation.sources)},
-          .files = files};
+                       .diagnostics = findings},
+          .files = files,
+          .findings = findings};
 }
 
 Result<std::shared_ptr<const plan::Plan>> Compiler::plan_of(const hosting::Assignment& program) const {

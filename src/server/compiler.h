@@ -6,6 +6,7 @@
 #include "catalog/catalog.h"
 #include "hosting/worker_values.h"
 #include "plan/plan.h"
+#include "sema/analyze.h"
 #include "server/tenant_files.h"
 
 namespace varpulis::server {
@@ -19,14 +20,19 @@ struct Mistakes {
 /// Any thread.
 class Compiler {
  public:
-  /// `catalog` and `files` outlive it.
-  Compiler(const catalog::Catalog& catalog, const TenantFiles& files, catalog::PermissionsPtr permissions)
-      : catalog_(catalog), files_(files), permissions_(std::move(permissions)) {}
+  using Profiles = std::function<Result<sema::CredentialProfile>(const std::string& tenant, const std::string& name)>;
+  /// `catalog` and `files` outlive it. `profiles` null: connectors are without theirs.
+  Compiler(const catalog::Catalog& catalog, const TenantFiles& files, catalog::PermissionsPtr permissions,
+           Profiles profiles = nullptr)
+      : catalog_(catalog), files_(files), permissions_(std::move(permissions)), profiles_(std::move(profiles)) {}
+
+  [[nodiscard]] const catalog::Catalog& catalog() const { return catalog_; }
 
   struct Compiled {
     std::shared_ptr<const plan::Plan> plan;  // null: it has mistakes
     Mistakes mistakes;
     std::vector<std::string> files = {};  // that it names, as it does
+    std::string findings = {};            // errors and warnings, as in Mistakes
   };
   [[nodiscard]] Compiled compile(const std::string& tenant, const std::string& name, const std::string& source) const;
   /// The same for a worker. Errors: the mistakes.
@@ -38,6 +44,7 @@ class Compiler {
   const catalog::Catalog& catalog_;
   const TenantFiles& files_;
   const catalog::PermissionsPtr permissions_;
+  const Profiles profiles_;
 };
 
 }  // namespace varpulis::server

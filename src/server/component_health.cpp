@@ -99,7 +99,8 @@ HealthReport ComponentHealth::renew(Services& services) {
                                        .failure = failure,
                                        .numbers = known[own].numbers.get(),
                                        .unanswered = known[own].unanswered,
-                                       .stalls = known[own].stalls},
+                                       .stalls = known[own].stalls,
+                                       .waits_for = status->waits_for},
                                       services.clock.date());
     trouble.condition = condition_of(judgement.health);
     trouble.detail = judgement.status;

@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "server/cluster/condition.h"
 #include "server/services.h"
 
 namespace varpulis::server {
@@ -48,7 +49,7 @@ std::vector<telemetry::ProgramNumbers> measure_programs(Services& services, cons
     numbers.is_paused = Programs::is_paused(*program, own.status);
     // Counters that stand still would fire the alerts of a pipeline that gets nothing.
     if (numbers.is_paused) continue;
-    numbers.is_up = own.status && own.status->is_active();
+    numbers.is_up = own.status && own.status->is_active() && own.status->waits_for.empty();
     if (!own.numbers) continue;
     add_numbers(numbers, *own.numbers);
     numbers.taken = moment_of(own.told_at);
@@ -117,9 +118,11 @@ Measurements measure(Services& services, std::string_view tenant) {
   all.process.server->websocket_connections = services.sockets;
   all.process.server->connections = services.connections.numbers();
   if (worker.disk) all.process.server->disk = {.free_bytes = worker.disk->free_bytes, .is_full = worker.disk->is_full};
-  all.process.server->memory = {.used_bytes = worker.memory_bytes,
-                                .limit_bytes = worker.memory_bytes_max,
-                                .stopped_programs = worker.stopped_for_memory};
+  if (services.cluster != nullptr) all.process.cluster = measure_cluster(*services.cluster);
+  else
+    all.process.server->memory = {.used_bytes = worker.memory_bytes,
+                                  .limit_bytes = worker.memory_bytes_max,
+                                  .stopped_programs = worker.stopped_for_memory};
   if (services.exports) all.process.exports = services.exports();
   return all;
 }

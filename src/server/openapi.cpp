@@ -42,11 +42,13 @@ std::string id_of(const Route& route) {
 /// What can be asked of something that `made` has made, whose id stands in the answer.
 JsonObject links_of(const Route& made) {
   JsonObject links;
-  for (const Route& route : all_routes()) {
+  for (const Route* const each : all_routes(true)) {
+    const Route& route = *each;
     if (!route.path.starts_with(made.path) || !route.path.substr(made.path.size()).starts_with("/{")) continue;
     JsonObject parameters;
     for (const std::string_view name : names_in(made.path)) parameters.set(name, fmt::format("$request.path.{}", name));
-    parameters.set(names_in(route.path.substr(made.path.size())).front(), "$response.body#/id");
+    const std::string_view name = names_in(route.path.substr(made.path.size())).front();
+    parameters.set(name, name == "name" ? "$response.body#/name" : "$response.body#/id");
     links.set(id_of(route), JsonObject().set("operationId", id_of(route)).set("parameters", parameters));
   }
   return links;
@@ -82,6 +84,9 @@ std::string needed(const Route& route) {
     case Route::Access::tenant: return right_of(route);
     case Route::Access::administrator: return "the server's key";
     case Route::Access::either: return fmt::format("{}, or the server's key", right_of(route));
+    case Route::Access::operators:
+      return fmt::format("{} in the tenant `default`, or the server's key", right_of(route));
+    case Route::Access::worker:
     case Route::Access::own_key: return "the server's key, in either header";
     case Route::Access::ticket: return "the ticket of a move";
   }
@@ -96,7 +101,9 @@ std::string security_of(const Route& route) {
     case Route::Access::person: return R"([{"token": []}])";
     case Route::Access::tenant: return fmt::format("[{}]", either);
     case Route::Access::administrator: return R"([{"administrator": []}, {"token": ["server"]}])";
+    case Route::Access::operators:
     case Route::Access::either: return fmt::format(R"([{}, {{"administrator": []}}])", either);
+    case Route::Access::worker:
     case Route::Access::own_key: return R"([{"administrator": []}, {"key": ["server"]}, {"token": ["server"]}])";
     case Route::Access::ticket: return R"([{"ticket": []}])";
   }
@@ -120,9 +127,10 @@ std::string operation_text(const Route& route) {
 
 }  // namespace
 
-std::string openapi(std::string_view version) {
+std::string openapi(std::string_view version, bool is_coordinator) {
   std::map<std::string_view, JsonObject> paths;
-  for (const Route& route : all_routes()) {
+  for (const Route* const each : all_routes(is_coordinator)) {
+    const Route& route = *each;
     std::string method(route.method);
     for (char& c : method) c = static_cast<char>(c | 0x20);
     paths[route.path].set_json(method, operation_text(route));
@@ -152,11 +160,15 @@ std::string openapi(std::string_view version) {
 
 std::string routes_page() {
   std::string page =
-      "# The interface over HTTP\n\n`varpulis server` answers these; [the guide](../guide/server.md) shows how to use them, and the server gives the same for machines at "
-      "`/api/v1/openapi.json`. This page is printed by `varpulis manual --format routes`.\n\nRequests and answers are JSON. A key goes into the header `x-api-key`, that of the "
-      "server into `x-admin-key`. What is refused is answered with `{\"error\": ..., \"code\": ...}`. A `?` marks what may be missing, and `count(1000)` is a whole number from 0 to "
-      "1000.\n";
-  for (const Route& route : all_routes()) {
+      "# The interface over HTTP\n\n`varpulis server` answers these; [the guide](../guide/server.md) shows how to use "
+      "them, and the server gives the same for machines at "
+      "`/api/v1/openapi.json`. This page is printed by `varpulis manual --format routes`.\n\nRequests and answers are "
+      "JSON. A key goes into the header `x-api-key`, that of the "
+      "server into `x-admin-key`. What is refused is answered with `{\"error\": ..., \"code\": ...}`. A `?` marks what "
+      "may be missing, and `count(1000)` is a whole number from 0 to "
+      "1000. Those below `/api/v1/cluster` are answered by the machines of [a cluster](../guide/cluster.md) alone.\n";
+  for (const Route* const each : all_routes(true)) {
+    const Route& route = *each;
     page += fmt::format("\n## {} {}\n\n{}\n\n| | |\n|---|---|\n| needs | {} |\n", route.method, route.path, route.summary, needed(route));
     if (!route.query.empty()) page += fmt::format("| query | `{}` |\n", route.query);
     if (!route.takes.empty()) page += fmt::format("| takes | `{}` |\n", route.takes);

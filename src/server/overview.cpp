@@ -97,6 +97,9 @@ Judgement judge(const ProgramFacts& facts, std::int64_t date) {
   }
   if (facts.state == State::stopped && facts.failure.empty()) return {.health = Health::stopped, .status = "Stopped", .cause = {}};
   if (facts.state == State::stopped) return {.health = Health::failed, .status = fmt::format("Stopped with an error: {}", facts.failure), .cause = {}};
+  if (!facts.waits_for.empty())
+    return late(fmt::format("Late: {}", facts.waits_for),
+                fmt::format("`{}` waits for a machine or for JetStream", facts.name));
   if (facts.state == State::starting) return {.health = Health::starting, .status = "Starting: it takes up what it had accepted", .cause = {}};
   if (facts.unanswered >= told_after) {
     return late(fmt::format("Late: it has been busy with one step for {}, and these numbers are older", lasting(facts.unanswered)), fmt::format("`{}` is busy with one step", facts.name));

@@ -175,39 +175,46 @@ void Programs::end_closed() {
   }
 }
 
-void Programs::add(tenancy::Program program, const Plan& plan, bool waits_for_start, Answer done) {
+void Programs::add(tenancy::Program program, const Plan& plan, bool waits_for_start, Answer done,
+                   std::string affinity) {
   const std::string id = program.id;
-  directory_.apply(tenancy::AddProgram{std::move(program)}, [this, id, plan, waits_for_start,
-                                                             done = std::move(done)](const Result<void>& added) {
-    if (!added) return done({.error = added.error()});
-    const ProgramPtr kept = directory_.program(id);
-    const auto end = [this, kept, streams = plan->stages.size(), done](const auto& result) {
-      if (result) return done({.program = kept, .streams = streams});
-      forget(*kept, [this, kept, done, error = result.error()](const Result<void>& removed) {
-        if (!removed)
-          log(log_, *kept, fmt::format("did not start, and could not be removed: {}", removed.error().message()),
-              telemetry::LogLevel::warn);
-        done({.error = error});
+  directory_.apply(
+      tenancy::AddProgram{std::move(program)}, [this, id, plan, waits_for_start, affinity = std::move(affinity),
+                                                done = std::move(done)](const Result<void>& added) {
+        if (!added) return done({.error = added.error()});
+        const ProgramPtr kept = directory_.program(id);
+        const auto end = [this, kept, streams = plan->stages.size(), done](const auto& result) {
+          if (result) return done({.program = kept, .streams = streams});
+          forget(*kept, [this, kept, done, error = result.error()](const Result<void>& removed) {
+            if (!removed)
+              log(log_, *kept, fmt::format("did not start, and could not be removed: {}", removed.error().message()),
+                  telemetry::LogLevel::warn);
+            done({.error = error});
+          });
+        };
+        hosting::Assignment version = assignment_of(*kept);
+        version.plan = plan;
+        version.affinity = affinity;
+        if (waits_for_start) start(std::move(version), Start::as_stored, end);
+        else
+          worker_.start(std::move(version), Start::as_stored, end, [](const Result<hosting::Recovery>& /*started*/) {});
       });
-    };
-    hosting::Assignment version = assignment_of(*kept);
-    version.plan = plan;
-    if (waits_for_start) start(std::move(version), Start::as_stored, end);
-    else worker_.start(std::move(version), Start::as_stored, end, [](const Result<hosting::Recovery>& /*started*/) {});
-  });
 }
 
-void Programs::deploy(const std::string& tenant, const std::string& name, const std::string& source, Answer done) {
+void Programs::deploy(const std::string& tenant, const std::string& name, const std::string& source, Answer done,
+                      std::string affinity) {
   Compiler::Compiled compiled = compiler_.compile(tenant, name, source);
   if (!compiled.plan) return done({.mistakes = std::move(compiled.mistakes)});
   if (Result<void> allowed = check_quota(tenant, *compiled.plan); !allowed) return done({.error = allowed.error()});
   tenancy::Made made =
       tenancy::make_program({.tenant = tenant, .name = name, .source = source}, clock_.date(), chance_);
-  add(std::move(std::get<tenancy::AddProgram>(made.command).program), compiled.plan, true,
+  add(
+      std::move(std::get<tenancy::AddProgram>(made.command).program), compiled.plan, true,
       [this, turn = turns_.try_take(made.id), done = std::move(done)](Deployed deployed) {
         if (deployed.program) log(log_, *deployed.program, "was deployed");
         done(std::move(deployed));
-      });
+      },
+      std::move(affinity));
 }
 
 Programs::Deployed Programs::deploy_copy(tenancy::Program program, Copying copying) {

@@ -48,8 +48,9 @@ class Programs {
   /// What is wrong with a program; nothing: all is well. It is not deployed.
   [[nodiscard]] std::optional<Mistakes> mistakes_in(const std::string& tenant, const std::string& name,
                                                     const std::string& source) const;
-  /// `done` is called when it takes events.
-  void deploy(const std::string& tenant, const std::string& name, const std::string& source, Answer done);
+  /// `done` is called when it takes events. `affinity`: as in hosting::Assignment.
+  void deploy(const std::string& tenant, const std::string& name, const std::string& source, Answer done,
+              std::string affinity = {});
   /// Another version takes over, with all of the state that still has a meaning. One that cannot be opened is refused
   /// as by deploy(), and the version before stays as it is. A paused pipeline stays paused, and resumes with it.
   void reload(const tenancy::Program& program, const std::string& source, Answer done) {
@@ -115,7 +116,7 @@ class Programs {
   /// As start_stored(), unless it is being changed.
   void start_again(const std::string& id) VARPULIS_REQUIRES(lives_);
   /// Writes a new pipeline, starts it, and removes it again if that fails.
-  void add(tenancy::Program program, const Plan& plan, bool waits_for_start, Answer done);
+  void add(tenancy::Program program, const Plan& plan, bool waits_for_start, Answer done, std::string affinity = {});
   /// As remove(), without a line in the log.
   void forget(const tenancy::Program& program, Done done);
   /// Keeps why a pipeline does not run, for the API; empty: it does.

@@ -24,12 +24,29 @@ bool matches(std::string_view pattern, std::string_view path, std::vector<std::s
 
 }  // namespace
 
-FoundRoute find_route(std::string_view method, std::string_view path) {
+std::vector<const Route*> all_routes(bool is_coordinator) {
+  std::vector<const Route*> all;
+  for (const std::span<const Route> table :
+       {server_routes(), is_coordinator ? cluster_routes() : std::span<const Route>()}) {
+    for (const Route& route : table) all.push_back(&route);
+  }
+  return all;
+}
+
+bool transfers_state(const Route& route) {
+  constexpr std::array<std::string_view, 6> paths{
+      "/api/v1/arrivals", "/api/v1/backups", "/api/v1/departures", "/api/v1/moves", "/api/v1/pipelines/{id}/move",
+      "/api/v1/restores"};
+  return std::ranges::any_of(paths, [&route](std::string_view path) { return route.path.starts_with(path); });
+}
+
+FoundRoute find_route(std::string_view method, std::string_view path, bool is_coordinator) {
   FoundRoute found;
   if (path.size() > 1 && path.ends_with('/')) path.remove_suffix(1);
   if (method == "HEAD") method = "GET";
   std::vector<std::string> parameters;
-  for (const Route& route : all_routes()) {
+  for (const Route& route :
+       is_coordinator&& path.starts_with("/api/v1/cluster/") ? cluster_routes() : server_routes()) {
     if (!matches(route.path.substr(1), path.substr(path.starts_with('/') ? 1 : 0), parameters)) continue;
     if (route.method == method) return {.route = &route, .parameters = std::move(parameters), .allowed = {}};
     found.allowed += fmt::format("{}{}", found.allowed.empty() ? "" : ", ", route.method);

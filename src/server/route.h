@@ -17,6 +17,8 @@ struct Route {
     either,         // one of the two
     own_key,        // as `administrator`, in either header; or, where the server has no key, a client on its machine
     ticket,         // another server, with the ticket of a move between the two
+    operators,      // as `either`, but the key is one of the server's own tenant
+    worker,         // as `own_key`, and without the limits of clients
   };
   /// `quick` handlers must not wait for anything: they are called on the network thread, unless there is a large body to be read.
   /// `pipelined` ones are quick, and also called while earlier requests of the connection wait for their answers.
@@ -44,7 +46,12 @@ struct Route {
 };
 
 /// In the order of the reference.
-[[nodiscard]] std::span<const Route> all_routes();
+[[nodiscard]] std::span<const Route> server_routes();
+[[nodiscard]] std::span<const Route> cluster_routes();
+/// Of a coordinator: both.
+[[nodiscard]] std::vector<const Route*> all_routes(bool is_coordinator);
+/// Backups, restores and moves between servers, which a cluster does not have yet.
+[[nodiscard]] bool transfers_state(const Route& route);
 
 struct FoundRoute {
   const Route* route = nullptr;            // null: there is none
@@ -52,6 +59,6 @@ struct FoundRoute {
   std::string allowed;                     // methods that the path has, where it has not this one
 };
 /// `path` as it was sent.
-[[nodiscard]] FoundRoute find_route(std::string_view method, std::string_view path);
+[[nodiscard]] FoundRoute find_route(std::string_view method, std::string_view path, bool is_coordinator = false);
 
 }  // namespace varpulis::server

@@ -17,9 +17,10 @@ constexpr Route routes[] = {
      .access = Access::open,
      .pace = Pace::quick,
      .summary = "Whether the server lives, and how its pipelines and their connectors are: the worst one counts. At "
-                "the port of --metrics with their names.",
+                "the port of --metrics with their names. A coordinator says `up` for `healthy`, and `down` without "
+                "workers or JetStream.",
      .gives =
-         R"({status: "healthy" | "degraded" | "down", uptime_seconds: int, version: text, components: any, troubles?: [any]})",
+         R"({status: "healthy" | "up" | "degraded" | "down", uptime_seconds: int, version: text, components: any, troubles?: [any], role?: text, workers?: [any], workers_summary?: any})",
      .handle = &show_health},
     {.method = "GET",
      .path = "/ready",
@@ -49,7 +50,7 @@ constexpr Route routes[] = {
      .path = "/health/ready",
      .access = Access::open,
      .pace = Pace::quick,
-     .summary = "The same as `/ready`.",
+     .summary = "The same as `/ready`; a coordinator also needs a worker that is ready.",
      .gives =
          R"({status: "ready" | "not_ready", engine_loaded: bool, reason?: text, streams_count: int, events_processed: int, output_events_emitted: int})",
      .handle = &show_readiness},
@@ -810,6 +811,6 @@ constexpr Route routes[] = {
 
 }  // namespace
 
-std::span<const Route> all_routes() { return routes; }
+std::span<const Route> server_routes() { return routes; }
 
 }  // namespace varpulis::server

@@ -14,7 +14,8 @@ namespace {
 
 TEST(Routes, have_shapes_that_can_be_read) {
   for (const NamedShape& each : named_shapes()) EXPECT_TRUE(Shape::parse(each.text).ok()) << each.name;
-  for (const Route& route : all_routes()) {
+  for (const Route* const each : all_routes(true)) {
+    const Route& route = *each;
     for (const std::string_view text : {route.query, route.takes, route.gives}) {
       const Result<Shape> shape = text.empty() ? Result<Shape>(Shape{}) : Shape::parse(text);
       EXPECT_TRUE(shape.ok()) << route.path << (shape ? "" : shape.error().message());
@@ -33,21 +34,37 @@ TEST(Routes, are_found_by_method_and_path) {
 
 TEST(Routes, that_change_something_are_known_to_the_audit_log) {
   // Events and checkpoints are what programs live on. A move and a restore are noted once, not with each request.
-  const std::set<std::string_view> others = {
-      "/api/v1/pipelines/{id}/events", "/api/v1/pipelines/{id}/events-batch", "/api/v1/pipelines/{id}/checkpoint",
-      "/api/v1/arrivals/state",        "/api/v1/arrivals/decision",           "/api/v1/arrivals/events",
-      "/api/v1/restores/{id}/content", "/api/v1/playground/session",          "/api/v1/playground/run",
-      "/api/v1/playground/validate",   "/api/v1/departures/decision"};
-  for (const Route& route : all_routes()) EXPECT_EQ(route.action.empty(), route.method == "GET" || others.contains(route.path)) << route.method << route.path;
+  const std::set<std::string_view> others = {"/api/v1/pipelines/{id}/events",
+                                             "/api/v1/pipelines/{id}/events-batch",
+                                             "/api/v1/pipelines/{id}/checkpoint",
+                                             "/api/v1/arrivals/state",
+                                             "/api/v1/arrivals/decision",
+                                             "/api/v1/arrivals/events",
+                                             "/api/v1/restores/{id}/content",
+                                             "/api/v1/playground/session",
+                                             "/api/v1/playground/run",
+                                             "/api/v1/playground/validate",
+                                             "/api/v1/departures/decision",
+                                             "/api/v1/cluster/pipeline-groups/{id}/inject",
+                                             "/api/v1/cluster/pipeline-groups/{id}/inject-batch",
+                                             "/api/v1/cluster/validate",
+                                             "/api/v1/cluster/chat",
+                                             "/api/v1/cluster/workers/{id}/heartbeat",
+                                             "/api/v1/cluster/workers/{id}/workload",
+                                             "/api/v1/cluster/workers/{id}/results",
+                                             "/api/v1/cluster/workers/{id}/model"};
+  for (const Route* const route : all_routes(true))
+    EXPECT_EQ(route->action.empty(), route->method == "GET" || others.contains(route->path))
+        << route->method << route->path;
 }
 
 TEST(Routes, are_described_once_each) {
-  const nlohmann::json document = nlohmann::json::parse(openapi("1"));
+  const nlohmann::json document = nlohmann::json::parse(openapi("1", true));
   std::set<std::string> operations;
   for (const auto& [path, methods] : document["paths"].items()) {
     for (const auto& [method, operation] : methods.items()) EXPECT_TRUE(operations.insert(method + " " + path).second) << path;
   }
-  EXPECT_EQ(operations.size(), all_routes().size());
+  EXPECT_EQ(operations.size(), all_routes(true).size());
 }
 
 TEST(Routes, have_a_page_that_is_up_to_date) {

@@ -6,9 +6,11 @@
 
 #include "base/display_width.h"
 
+#include "net/credentials.h"
 #include "net/http_head.h"
 #include "server/body.h"
 #include "server/callers.h"
+#include "server/cluster/proxy.h"
 #include "server/playground.h"
 #include "server/request_text.h"
 
@@ -16,8 +18,6 @@ namespace varpulis::server {
 namespace {
 
 constexpr std::string_view page_headers = "authorization, content-type, idempotency-key, traceparent, x-admin-key, x-api-key, x-org-id, x-request-id";
-
-constexpr std::string_view socket_protocol = "varpulis-v1";
 
 /// The operator's monitors ask them often, and from everywhere.
 bool is_probe(const Route& route) { return route.path.starts_with("/health") || route.path == "/ready" || route.path == "/metrics"; }
@@ -43,7 +43,8 @@ std::uint64_t announced_bytes(const net::HttpRequest& request, const Route& rout
 
 /// Events and programs are refused before their bodies are read and before they count for a quota. Removals go on: they make room.
 std::optional<net::HttpAnswer> check_room(const Services& services, const Route& route) {
-  const bool brings_work = route.method == "POST" && (route.right == tenancy::Right::inject || route.right == tenancy::Right::deploy);
+  const bool brings_work = route.method == "POST" && route.access != Route::Access::operators &&
+                           (route.right == tenancy::Right::inject || route.right == tenancy::Right::deploy);
   if (!brings_work || route.makes_room) return std::nullopt;
   const hosting::Shortage shortage = services.worker.shortage();
   if (shortage.disk) return refusal(503, "disk_full", shortage.disk->message(), "Retry-After: 5\r\n");
@@ -116,6 +117,9 @@ std::optional<net::HttpAnswer> Server::turn_away(const FoundRoute& found, const 
 }
 
 std::string Server::client_of(const net::HttpRequest& request) const {
+  const bool may_be_passed_on = services_.cluster != nullptr && !options_.administrator_key.empty();
+  if (may_be_passed_on && net::is_same_secret(request.headers[proxy_key_header], options_.administrator_key))
+    return std::string(request.headers[client_address_header]);
   return client_address(request.peer, request.headers.all("X-Forwarded-For"), options_.settings.proxies);
 }
 
@@ -123,7 +127,7 @@ const FoundRoute& Server::find(const net::HttpRequest& request) {
   if (request.method == last_route_.method && request.path == last_route_.path) return last_route_.found;
   last_route_.method = request.method;
   last_route_.path = request.path;
-  FoundRoute found = find_route(request.method, request.path);
+  FoundRoute found = find_route(request.method, request.path, services_.cluster != nullptr);
   const bool is_hidden = options_.has_probes_alone && (found.route == nullptr || !is_probe(*found.route));
   return last_route_.found = is_hidden ? FoundRoute() : std::move(found);
 }
@@ -159,6 +163,10 @@ void Server::report_refusal(const net::HttpRequest* request, std::string_view pe
 }
 
 std::optional<net::HttpAnswer> Server::refuse(const net::HttpRequest& request, const FoundRoute& found, const std::string& peer) {
+  // A report that is refused would have the programs of a healthy worker go elsewhere.
+  if (Call worker; found.route != nullptr && found.route->access == Route::Access::worker && !check_page(request) &&
+                   !authorize(*found.route, request, worker))
+    return std::nullopt;
   const RequestLimits::Time now{std::chrono::nanoseconds(services_.clock.now())};
   const bool is_limited = found.route == nullptr || found.route->access != Route::Access::open || !is_probe(*found.route);
   if (is_limited) {
@@ -176,6 +184,10 @@ std::optional<net::HttpAnswer> Server::refuse(const net::HttpRequest& request, c
   Call call;
   call.peer = peer;
   if (std::optional<net::HttpAnswer> refused = turn_away(found, request, call)) return refused;
+  if (services_.cluster != nullptr && transfers_state(*found.route))
+    return refusal(501, "not_in_a_cluster",
+                   "backups, restores and moves to other servers are for single servers so far; `varpulis cluster "
+                   "move` takes a pipeline to another worker");
   if (!is_limited) return std::nullopt;
   if (std::optional<net::HttpAnswer> refused = limits_.take_key(call.caller.session_id.empty() ? call.caller.key_id : call.caller.session_id, now)) return refused;
   if (std::optional<net::HttpAnswer> refused = check_room(services_, *found.route)) return refused;

@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "base/text_file.h"
+#include "server/cluster/cluster.h"
 #include "tenancy/confined.h"
 
 namespace varpulis::server {
@@ -45,7 +46,7 @@ void Services::drain() {
   // Each of them gives work to the others.
   const auto all_work = [this] {
     return work.drain() + probing.drain() + arrivals.work().drain() + departures.drain() + restores.drain() +
-           directory.drain() + worker.drain();
+           directory.drain() + worker.drain() + (cluster == nullptr ? 0 : cluster->waiting().drain());
   };
   for (std::uint64_t before = 0, now = all_work(); now != before; now = all_work()) before = now;
 }

@@ -22,6 +22,7 @@
 
 namespace varpulis::server {
 
+class Cluster;
 class Playground;
 
 class Services {
@@ -105,6 +106,7 @@ class Services {
   bool files_are_shared = false;        // by all tenants; else the server's own one has them
   SignIn* sign_in = nullptr;            // set before the first request, like the next ones
   SignInProviders* providers = nullptr;
+  Cluster* cluster = nullptr;           // null: the server is no coordinator
   Playground* playground = nullptr;     // null: there is none
   std::string public_url;               // how browsers reach the server, where that is known
   std::string own_url;                  // that, or else with the host that it listens at, or `localhost`

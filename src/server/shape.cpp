@@ -145,9 +145,26 @@ std::string Shape::schema() const { return schema_of(*this, false); }
 const std::vector<NamedShape>& named_shapes() {
   static const std::vector<NamedShape> shapes = {
       {"Pipeline",
-       R"({id: text, name: text, status: text, source: text, uptime_secs: int, scope_level: "own" | "global", read_only: bool, global_template_id?: text})",
+       R"({id: text, name: text, status: text, source: text, uptime_secs: int, scope_level: "own" | "global", read_only: bool, global_template_id?: text, worker_id?: text, survives?: "its machine" | "its process", waits_for?: text})",
        "A program that the server runs under a name and an id. `status` is running, paused, stopped, or `error: ` and "
-       "why. One of the administration, which runs for all tenants, has the scope `global`."},
+       "why. One of the administration, which runs for all tenants, has the scope `global`. In a cluster `waits_for` "
+       "says why it takes no events at the moment."},
+      {"Worker",
+       R"({id: text, address: text, status: "ready" | "unhealthy" | "draining", pipelines_running: int, max_pipelines: int, cpu_cores: int, assigned_pipelines: [text], events_processed: int, seconds_since_heartbeat: int, version: text, labels: text, registered_at: time, takes_no_pipelines: text})",
+       "A machine of a cluster. `unhealthy`: it is silent. `takes_no_pipelines` says why it gets no further one, or is "
+       "empty."},
+      {"Group",
+       R"({id: text, name: text, status: "deploying" | "running" | "partially_running" | "failed", pipeline_count: int, placements: [{pipeline_name: text, worker_id: text, worker_address: text, pipeline_id: text, status: "Deploying" | "Running" | "Failed" | "Stopped", error?: text}], sources: any})",
+       "Pipelines of a cluster that were deployed together. Each is a pipeline like all others, by its `pipeline_id`."},
+      {"Migration",
+       R"({id: text, pipeline_name: text, pipeline_id: text, group_id: text, source_worker: text, target_worker: text, status: text, reason: "failover" | "drain" | "rebalance" | "manual", elapsed_ms: int})",
+       "A pipeline that changes its machine. `status` is restoring, switching, completed, or `failed: ` and why."},
+      {"Connector", "{name: text, connector_type: text, params?: any, description?: text}",
+       "A declaration for the pipelines of groups. All of `params` are texts."},
+      {"Model",
+       "{name: text, s3_key: text, format: text, inputs: [text], outputs: [text], size_bytes: int, uploaded_at: time, "
+       "description: text, data_base64?: text}",
+       "A file for `.score` in a cluster; programs name it by `s3_key`."},
       {"GlobalPipeline", "{id: text, name: text, status: text, vpl_source: text, created_at: time, updated_at: time}",
        "A pipeline that runs for all tenants. `status` is `running`, or `error: ` and why it does not for a tenant."},
       {"PlaygroundDiagnostic",
@@ -180,7 +197,8 @@ const std::vector<NamedShape>& named_shapes() {
        "What `.alert` said, with the fields of the result that it tells of, where they are known."},
       {"ProgramOverview",
        R"({id: text, name: text, health: "failed" | "late" | "starting" | "silent" | "fine" | "paused" | "stopped", status: text, sums: Sums, numbers_of?: time, event_time?: time, )"
-       "held_back?: {stream: text, by: text, time?: time}, alerts: [Alert], results: [any]}",
+       "held_back?: {stream: text, by: text, time?: time}, worker_id?: text, survives?: text, alerts: [Alert], "
+       "results: [any]}",
        "How a pipeline is, in a sentence and in numbers. `numbers_of` is old where it is busy. `event_time` is how far "
        "its time has come; `held_back` names the stream that is furthest "
        "behind, and which name it waits for. The latest alerts and results come first."},

@@ -26,6 +26,7 @@ struct Metric {
 
 [[nodiscard]] std::span<const Metric> program_metrics();
 [[nodiscard]] std::span<const Metric> server_metrics();
+[[nodiscard]] std::span<const Metric> cluster_metrics();
 [[nodiscard]] std::span<const Metric> process_metrics();
 
 }  // namespace varpulis::telemetry

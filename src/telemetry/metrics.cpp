@@ -60,7 +60,8 @@ std::size_t programs_summed(std::span<const ProgramNumbers> programs) {
 
 template <typename Use>
 void for_each_metric(Use use) {
-  for (const std::span<const Metric> part : {program_metrics(), server_metrics(), process_metrics()}) std::ranges::for_each(part, use);
+  for (const std::span<const Metric> part : {program_metrics(), server_metrics(), cluster_metrics(), process_metrics()})
+    std::ranges::for_each(part, use);
 }
 
 }  // namespace

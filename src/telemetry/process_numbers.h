@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "base/histogram.h"
 #include "journal/journal.h"
 #include "telemetry/request_counts.h"
 
@@ -66,6 +67,33 @@ struct JournalNumbers {
   std::optional<std::int64_t> sync_age;  // ns since it was last synced; none: it was not yet
 };
 
+struct WorkerNumbers {
+  std::string id;
+  std::string_view status;   // ready, unhealthy, draining
+  std::int64_t silence = 0;  // ns
+  std::uint64_t pipelines = 0, pipelines_max = 0;
+  bool reaches_stream = false;
+};
+
+/// The stream of journals.
+struct StreamNumbers {
+  bool is_up = false;
+  std::uint64_t bytes = 0, bytes_max = 0, restarts = 0;
+};
+
+/// What a coordinator knows of its cluster.
+struct ClusterNumbers {
+  struct Outcomes {
+    Histogram successes, failures;  // seconds
+  };
+  Outcomes migrations, deployments;
+  Histogram rounds;
+  std::uint64_t groups = 0;
+  std::uint64_t placements = 0, waiting = 0, unreplicated = 0;
+  std::vector<WorkerNumbers> workers = {};
+  std::optional<StreamNumbers> stream = {};  // none: the cluster has none
+};
+
 struct ProcessNumbers {
   std::string version;
   std::chrono::steady_clock::time_point now;
@@ -74,6 +102,7 @@ struct ProcessNumbers {
   std::vector<ExportNumbers> exports = {};
   std::optional<ServerNumbers> server = {};  // none: the process runs one program
   std::uint64_t clock_jumps = 0;
+  std::optional<ClusterNumbers> cluster = {};  // none: it is no coordinator
 };
 
 }  // namespace varpulis::telemetry

@@ -15,18 +15,6 @@ void append_hexadecimal(std::string& to, std::span<const std::uint8_t> bytes) {
   }
 }
 
-/// A UUID of version 4.
-std::string new_id(const Chance& chance) {
-  std::array<std::uint8_t, 16> bytes{};
-  chance(bytes);
-  bytes[6] = static_cast<std::uint8_t>((bytes[6] & 0x0fU) | 0x40U);
-  bytes[8] = static_cast<std::uint8_t>((bytes[8] & 0x3fU) | 0x80U);
-  std::string digits;
-  append_hexadecimal(digits, bytes);
-  for (const std::size_t place : {8U, 13U, 18U, 23U}) digits.insert(place, 1, '-');
-  return digits;
-}
-
 /// Makes the key, and fills in what follows from it.
 std::string make_secret(Key& key, const Chance& chance, std::string_view chosen_key) {
   constexpr std::size_t prefix_characters = 12;
@@ -41,6 +29,17 @@ std::string make_secret(Key& key, const Chance& chance, std::string_view chosen_
 }
 
 }  // namespace
+
+std::string new_id(const Chance& chance) {
+  std::array<std::uint8_t, 16> bytes{};
+  chance(bytes);
+  bytes[6] = static_cast<std::uint8_t>((bytes[6] & 0x0fU) | 0x40U);
+  bytes[8] = static_cast<std::uint8_t>((bytes[8] & 0x3fU) | 0x80U);
+  std::string digits;
+  append_hexadecimal(digits, bytes);
+  for (const std::size_t place : {8U, 13U, 18U, 23U}) digits.insert(place, 1, '-');
+  return digits;
+}
 
 std::string hash_of(std::string_view key) {
   std::array<std::uint8_t, SHA256_DIGEST_LENGTH> digest{};

@@ -31,4 +31,7 @@ struct Made {
 [[nodiscard]] Made make_program(Program program, std::int64_t now, const Chance& chance);
 [[nodiscard]] Made make_user(User user, std::int64_t now, const Chance& chance);
 
+/// A UUID of version 4.
+[[nodiscard]] std::string new_id(const Chance& chance);
+
 }  // namespace varpulis::tenancy

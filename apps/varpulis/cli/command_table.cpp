@@ -25,6 +25,8 @@ const std::vector<Command>& command_table() {
   static const std::vector<Command> table = {
       run_command(),
       server_command(),
+      coordinator_command(),
+      cluster_command(),
       interactive_command(),
       simulate_command(),
       detect_command(),

@@ -35,6 +35,8 @@ namespace varpulis::app {
 [[nodiscard]] Command replay_command();
 [[nodiscard]] Command run_command();
 [[nodiscard]] Command server_command();
+[[nodiscard]] Command coordinator_command();
+[[nodiscard]] Command cluster_command();
 [[nodiscard]] Command simulate_command();
 [[nodiscard]] Command state_command();
 [[nodiscard]] Command status_command();

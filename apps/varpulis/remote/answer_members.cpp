@@ -29,6 +29,11 @@ bool truth_member(const data::Map& answer, std::string_view name) {
   return value != nullptr && value->as_boolean();
 }
 
+std::optional<data::Map> object_member(const data::Map& answer, std::string_view name) {
+  const data::Value* const value = member_of_kind(answer, name, data::Kind::map);
+  return value == nullptr ? std::nullopt : std::optional(value->as_map());
+}
+
 std::vector<data::Map> objects_member(const data::Map& answer, std::string_view name) {
   std::vector<data::Map> objects;
   if (const data::Value* const list = member_of_kind(answer, name, data::Kind::array)) {

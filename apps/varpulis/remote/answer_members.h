@@ -12,6 +12,7 @@ namespace varpulis::app {
 [[nodiscard]] std::string text_member(const data::Map& answer, std::string_view name);
 [[nodiscard]] std::int64_t number_member(const data::Map& answer, std::string_view name);
 [[nodiscard]] bool truth_member(const data::Map& answer, std::string_view name);
+[[nodiscard]] std::optional<data::Map> object_member(const data::Map& answer, std::string_view name);
 [[nodiscard]] std::vector<data::Map> objects_member(const data::Map& answer, std::string_view name);
 [[nodiscard]] std::vector<std::string> texts_member(const data::Map& answer, std::string_view name);
 

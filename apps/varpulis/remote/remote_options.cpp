@@ -12,15 +12,17 @@ constexpr std::string_view remote_key_variable = "VARPULIS_API_KEY";
 void note(Session& session, std::string_view text) { session.error.write(fmt::format("note: {}\n", text)); }
 
 /// No server is named.
-Result<Remote> open_local(std::string program, bool has_key, Session& session) {
+Result<Remote> open_local(std::string_view local, std::string program, bool has_key, Session& session) {
   const std::string ways = fmt::format("no server is named: say --server URL, set VARPULIS_SERVER, or let `varpulis init` write it to {}", remote_file_name);
   // A key goes only to a server the user named.
-  if (has_key) return Error(ErrorCode::invalid_argument, fmt::format("{}; on this machine it is mostly {}", ways, local_server));
-  VARPULIS_TRY(std::unique_ptr<RemoteServer> server, RemoteServer::open({.url = std::string(local_server)}, session.interrupted));
+  if (has_key)
+    return Error(ErrorCode::invalid_argument, fmt::format("{}; on this machine it is mostly {}", ways, local));
+  VARPULIS_TRY(std::unique_ptr<RemoteServer> server,
+               RemoteServer::open({.url = std::string(local)}, session.interrupted));
   if (const Result<data::Map> answer = server->ask("GET", "/api/v1/pipelines?limit=1"); !answer) {
     return Error(answer.error().code(), fmt::format("{}. The one of this machine cannot be taken: {}", ways, answer.error().message()));
   }
-  note(session, fmt::format("no server is named, so this is about {} (`varpulis init` remembers it)", local_server));
+  note(session, fmt::format("no server is named, so this is about {} (`varpulis init` remembers it)", local));
   return Remote{.server = std::move(server), .program = std::move(program)};
 }
 
@@ -57,7 +59,7 @@ std::optional<std::string> named_pipeline(std::string_view command, const Invoca
   return invocation.has("pipeline-id") ? invocation.text("pipeline-id") : invocation.positionals[0];
 }
 
-Result<Remote> open_remote(const Invocation& invocation, Session& session) {
+Result<Remote> open_remote(const Invocation& invocation, Session& session, std::string_view local) {
   std::error_code error;
   const std::string folder = std::filesystem::current_path(error).string();
   std::vector<std::string> notes;
@@ -74,7 +76,7 @@ Result<Remote> open_remote(const Invocation& invocation, Session& session) {
   }
   if (place.url.empty()) place.url = file.url;
   if (session.secrets != nullptr) session.secrets->add(place.key);
-  if (place.url.empty()) return open_local(file.program, !place.key.empty(), session);
+  if (place.url.empty()) return open_local(local, file.program, !place.key.empty(), session);
   VARPULIS_TRY(std::unique_ptr<RemoteServer> server, RemoteServer::open(place, session.interrupted));
   return Remote{.server = std::move(server), .program = file.program, .key = place.key};
 }

@@ -28,6 +28,7 @@ struct Remote {
   std::string key = {};  // that the server is shown
 };
 /// By the options, the environment, the nearest `.varpulis.toml`, else the server of this machine if it wants no key. Errors tell all these ways.
-[[nodiscard]] Result<Remote> open_remote(const Invocation& invocation, Session& session);
+[[nodiscard]] Result<Remote> open_remote(const Invocation& invocation, Session& session,
+                                         std::string_view local = local_server);
 
 }  // namespace varpulis::app

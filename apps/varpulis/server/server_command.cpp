@@ -1,4 +1,6 @@
 #include "apps/varpulis/cli/commands.h"
+#include "apps/varpulis/cluster/worker_run.h"
+#include "apps/varpulis/connectors/credentials.h"
 #include "apps/varpulis/server/server_limits.h"
 #include "apps/varpulis/server/server_run.h"
 #include "apps/varpulis/server/server_settings.h"
@@ -6,6 +8,20 @@
 #include "apps/varpulis/server/server_telemetry.h"
 
 namespace varpulis::app {
+namespace {
+
+int run_server(const Invocation& invocation, Session& session) {
+  if (invocation.has("coordinator")) return run_worker(invocation, session);
+  for (const Option& option : worker_options()) {
+    // Its variable may be meant for other processes.
+    if (!invocation.gave(option.name) || session.environment(option.environment)) continue;
+    session.error.write(fmt::format("Error: --{} is for a worker: name its cluster by --coordinator\n", option.name));
+    return exit_usage;
+  }
+  return ServerRun(invocation, session, Role::server).go();
+}
+
+}  // namespace
 
 Command server_command() {
   Command command = {
@@ -18,8 +34,9 @@ Command server_command() {
           "origins and the level of the log are read again "
           "when their files change, and with SIGHUP.",
       .examples = {{"for this machine alone", "varpulis server --state-dir state/"},
-                   {"for others, with a key",
-                    "VARPULIS_API_KEY=... varpulis server --bind 0.0.0.0 --state-dir state/"}},
+                   {"for others, with a key", "VARPULIS_API_KEY=... varpulis server --bind 0.0.0.0 --state-dir state/"},
+                   {"as a worker of a cluster",
+                    "varpulis server --coordinator http://127.0.0.1:9100 --state-dir worker/"}},
       .options =
           {{.name = "port",
             .letter = 'p',
@@ -90,8 +107,10 @@ Command server_command() {
             .summary = "Before it begins, serve on for so long while /ready says no, so that load balancers send "
                        "clients elsewhere"}},
       .failure = "the address is taken, the folder cannot be used, or a pipeline could not save its state",
-      .run = [](const Invocation& invocation, Session& session) { return ServerRun(invocation, session).go(); }};
-  for (const std::vector<Option>& options : {settings_options(), limit_options(), telemetry_options(), sign_in_options()}) command.options.insert(command.options.end(), options.begin(), options.end());
+      .run = &run_server};
+  for (const std::vector<Option>& options : {settings_options(), limit_options(), telemetry_options(),
+                                             sign_in_options(), std::vector{credentials_option()}, worker_options()})
+    command.options.insert(command.options.end(), options.begin(), options.end());
   return command;
 }
 

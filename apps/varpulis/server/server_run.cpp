@@ -2,7 +2,6 @@
 
 #include <cstdlib>
 #include <filesystem>
-#include <random>
 
 #include <unistd.h>
 
@@ -12,7 +11,6 @@
 #include "apps/varpulis/server/server_sign_in.h"
 #include "apps/varpulis/server/trial.h"
 #include "hosting/crash_watch.h"
-#include "library/allocator.h"
 #include "net/egress.h"
 #include "net/listener.h"
 
@@ -23,42 +21,37 @@ constexpr std::string_view default_key = "--api-key";
 constexpr std::int64_t look_interval = 200 * ns_per_ms, start_interval = 10 * ns_per_ms;
 constexpr std::int64_t answering_share = 3;  // of --drain-timeout; the rest is for the last checkpoints of all programs
 
-void fill_by_chance(std::span<std::uint8_t> bytes) {
-  std::random_device chance;
-  for (std::uint8_t& byte : bytes) byte = static_cast<std::uint8_t>(chance());
-}
-
-/// Of the programs that are deployed.
-Result<catalog::PermissionsPtr> permissions_of(const Invocation& invocation, bool may_reach_this_machine) {
-  std::vector<std::string> networks = listed(invocation, "allow-network");
-  if (may_reach_this_machine) networks.insert(networks.end(), {"127.0.0.0/8", "::1"});
-  Result<net::Egress> egress = net::Egress::allowing(networks);
-  if (!egress) return Error(ErrorCode::invalid_argument, fmt::format("--allow-network: {}", egress.error().message()));
-  return std::make_shared<const catalog::Permissions>(
-      catalog::Permissions{.egress = std::make_shared<const net::Egress>(std::move(*egress)), .may_listen = invocation.has("allow-listen")});
-}
-
 }  // namespace
 
-ServerRun::ServerRun(const Invocation& invocation, Session& session)
-    : invocation_(invocation), session_(session), administrator_key_(invocation.has("api-key") ? invocation.text("api-key") : std::string()), clock_(session.interrupted), program_clock_(never_) {}
+ServerRun::ServerRun(const Invocation& invocation, Session& session, Role role)
+    : invocation_(invocation),
+      session_(session),
+      role_(role),
+      administrator_key_(invocation.has("api-key") ? invocation.text("api-key") : std::string()),
+      clock_(session.interrupted),
+      program_clock_(never_) {}
+
+ServerRun::~ServerRun() {
+  if (coordination_) coordination_->close();
+}
 
 int ServerRun::go() {
   if (const Result<void> opened = open(); !opened) {
     if (telemetry_) telemetry_->flush();
     return fail(session_, opened.error());
   }
+  if (coordination_) coordination_->cluster().start();
   server_->start();
   if (probes_) probes_->start();
   greet();
   tell_start();
-  for (const std::string& news : host_->look_after()) tell(news);
+  look_after_programs();
   services_->programs.take_up();
   // Events for a program that still recovers wait behind its backlog; those of other programs need not.
   services_->is_ready = true;
   do {
     if (!services_->has_started && has_recovered()) {
-      const std::vector<hosting::Reported> programs = worker_->report();
+      const std::vector<hosting::Reported> programs = services_->worker.report();
       const auto stopped =
           std::ranges::count_if(programs, [](const hosting::Reported& each) { return !each.status.is_active(); });
       tell(fmt::format("started: {} pipelines run, {} have stopped", std::ssize(programs) - stopped, stopped),
@@ -72,12 +65,17 @@ int ServerRun::go() {
 }
 
 bool ServerRun::has_recovered() const {
-  return std::ranges::none_of(worker_->report(),
+  return std::ranges::none_of(services_->worker.report(),
                               [](const hosting::Reported& each) { return each.status.is_taking_up; });
 }
 
-void ServerRun::look_after() {
+void ServerRun::look_after_programs() {
+  if (coordination_) return coordination_->look_after();
   for (const std::string& news : host_->look_after()) tell(news);
+}
+
+void ServerRun::look_after() {
+  look_after_programs();
   for (const std::string& news : services_->look_after()) tell(news);
   for (const std::string& news : clock_news()) tell(news);
   server_->end_outdated();
@@ -143,33 +141,31 @@ Result<void> ServerRun::open() {
   quotas_ = std::make_unique<server::Quotas>(*directory_, program_clock_, std::move(tiers));
   const std::string folder = invocation_.has("state-dir") ? invocation_.text("state-dir") : std::string();
   tenant_files_.emplace(folder);
-  compiler_.emplace(session_.catalog, *tenant_files_, permissions);
+  // A single server without the file has always passed over profiles.
+  const bool has_profiles = role_ == Role::coordinator || !session_.credentials.empty();
+  compiler_.emplace(session_.catalog, *tenant_files_, permissions,
+                    has_profiles ? profiles_of(session_, own_tenant_) : nullptr);
   const std::shared_ptr<const net::Egress> egress = permissions->egress;
-  const hosting::MemoryLimits memory = memory_limits_of(invocation_);
-  if (constexpr std::uint64_t plenty = std::uint64_t{4} << 30U; memory.server >= plenty) keep_large_freed_blocks();
-  VARPULIS_TRY(
-      host_,
-      hosting::Host::open(
-          session_.catalog, program_clock_,
-          {.folder = folder,
-           .threads = std::thread::hardware_concurrency(),
-           .checkpoint_interval = invocation_.duration_ns("checkpoint-interval"),
-           .memory = memory,
-           .tenant_of = [](const std::string& tenant) { return std::string(tenancy::family_of(tenant)); },
-           .stopped = [this](const std::string& id, const Error& cause) { tell_stop(id, cause); },
-           .allow = [this](const std::string& tenant, std::uint64_t events) { return quotas_->allow(tenant, events); },
-           .permissions = std::move(permissions),
-           .release = std::string(version())}));
-  if (!folder.empty()) hosting::watch_crashes();
-  hosting::LocalWorker::Options local{
-      .compile = [this](const hosting::Assignment& program) { return compiler_->plan_of(program); },
-      .admit = [this](const std::string& tenant) -> Result<void> {
-        const server::Quotas::Answer answer = quotas_->take(tenant, 1);
-        return answer.refusal ? Error(ErrorCode::limit_exceeded, answer.refusal->sentence) : Result<void>();
-      }};
-  worker_ = std::make_unique<hosting::LocalWorker>(*host_, program_clock_, std::move(local));
-  services_ = std::make_unique<server::Services>(*directory_, *worker_, *compiler_, *tenant_files_, program_clock_,
+  VARPULIS_CHECK(make_own_tenant());
+  if (role_ == Role::coordinator) {
+    const Coordination::Parts parts{.invocation = invocation_,
+                                    .catalog = session_.catalog,
+                                    .clock = program_clock_,
+                                    .loop = *loop_,
+                                    .log = telemetry_->log(),
+                                    .directory = *directory_,
+                                    .compiler = *compiler_,
+                                    .files = *tenant_files_};
+    VARPULIS_TRY(coordination_, Coordination::open(parts, own_tenant_, std::move(permissions)));
+  } else {
+    VARPULIS_CHECK(open_host(folder, std::move(permissions)));
+  }
+  hosting::Worker& worker =
+      coordination_ ? static_cast<hosting::Worker&>(coordination_->cluster().workers()) : *worker_;
+  services_ = std::make_unique<server::Services>(*directory_, worker, *compiler_, *tenant_files_, program_clock_,
                                                  *quotas_, &fill_by_chance);
+  services_->own_tenant = own_tenant_;
+  if (coordination_) services_->cluster = &coordination_->cluster();
   if (!folder.empty()) VARPULIS_CHECK(services_->audit.keep_in(folder + "/audit"));
   services_->version = version();
   services_->executable = "/proc/self/exe";
@@ -183,7 +179,7 @@ Result<void> ServerRun::open() {
   services_->files = invocation_.has("workdir") ? invocation_.text("workdir") : ".";
   services_->files_are_shared = invocation_.has("workdir");
   if (!folder.empty()) services_->state = std::filesystem::canonical(folder);
-  VARPULIS_CHECK(find_default_tenant());
+  VARPULIS_CHECK(find_own_key());
   if (!folder.empty()) services_->restores.clean_up();
   VARPULIS_CHECK(let_people_sign_in());
   services_->is_for_this_machine = is_local && !services_->anonymous_tenant.empty();
@@ -206,6 +202,22 @@ Result<void> ServerRun::open() {
   return open_probes();
 }
 
+Result<void> ServerRun::open_host(const std::string& folder, catalog::PermissionsPtr permissions) {
+  hosting::Host::Options options = host_options_of(invocation_, folder, std::move(permissions));
+  options.stopped = [this](const std::string& id, const Error& cause) { tell_stop(id, cause); };
+  options.allow = [this](const std::string& tenant, std::uint64_t events) { return quotas_->allow(tenant, events); };
+  VARPULIS_TRY(host_, hosting::Host::open(session_.catalog, program_clock_, std::move(options)));
+  if (!folder.empty()) hosting::watch_crashes();
+  hosting::LocalWorker::Options local{
+      .compile = [this](const hosting::Assignment& program) { return compiler_->plan_of(program); },
+      .admit = [this](const std::string& tenant) -> Result<void> {
+        const server::Quotas::Answer answer = quotas_->take(tenant, 1);
+        return answer.refusal ? Error(ErrorCode::limit_exceeded, answer.refusal->sentence) : Result<void>();
+      }};
+  worker_ = std::make_unique<hosting::LocalWorker>(*host_, program_clock_, std::move(local));
+  return {};
+}
+
 Result<void> ServerRun::open_probes() {
   if (!invocation_.has("metrics") && !invocation_.gave("metrics-port") && !invocation_.gave("metrics-bind")) return {};
   const std::string bind = invocation_.text("metrics-bind");
@@ -220,17 +232,15 @@ Result<void> ServerRun::open_directory() {
   std::string path;
   if (invocation_.has("state-dir")) {
     const std::string folder = invocation_.text("state-dir");
-    std::error_code error;
-    std::filesystem::create_directories(folder, error);
-    if (error) return Error(ErrorCode::io, fmt::format("cannot make the folder {}: {}: choose another one for the state", folder, error.message()));
-    path = folder + "/tenancy.db";
+    VARPULIS_CHECK(prepare_state_folder(folder, role_));
+    path = fmt::format("{}/{}", folder, directory_file);
   }
   VARPULIS_TRY(directory_, tenancy::Directory::open(path));
   return {};
 }
 
 /// The tenant of --api-key; without one, that of every client.
-Result<void> ServerRun::find_default_tenant() {
+Result<void> ServerRun::make_own_tenant() {
   const std::int64_t now = program_clock_.date();
   std::shared_ptr<const tenancy::Tenant> tenant;
   for (const std::shared_ptr<const tenancy::Tenant>& each : directory_->tenants()) {
@@ -241,7 +251,13 @@ Result<void> ServerRun::find_default_tenant() {
     VARPULIS_CHECK(directory_->apply_and_wait(made.command));
     tenant = directory_->tenant(made.id);
   }
-  services_->own_tenant = tenant->id;
+  own_tenant_ = tenant->id;
+  return {};
+}
+
+Result<void> ServerRun::find_own_key() {
+  const std::int64_t now = program_clock_.date();
+  const std::shared_ptr<const tenancy::Tenant> tenant = directory_->tenant(own_tenant_);
   if (administrator_key_.empty()) {
     services_->anonymous_tenant = tenant->id;
     return {};
@@ -280,12 +296,13 @@ void ServerRun::greet() {
   session_.out.write(invocation_.has("state-dir")
                          ? fmt::format("  state:  {}\n", invocation_.text("state-dir"))
                          : std::string("  state:  in memory: --state-dir keeps pipelines and what they know\n"));
+  if (coordination_) session_.out.write(fmt::format("  cluster: {}\n", coordination_->survival()));
   if (probes_) session_.out.write(fmt::format("  metrics: http://{}:{}/metrics\n", invocation_.text("metrics-bind"), probes_->port()));
   session_.out.flush();
 }
 
 void ServerRun::tell_start() {
-  const hosting::MemoryLimits& memory = host_->memory().limits();
+  const hosting::MemoryLimits memory = host_ ? host_->memory().limits() : memory_limits_of(invocation_);
   const auto megabytes = [](std::uint64_t bytes) { return static_cast<std::int64_t>(bytes >> 20U); };
   telemetry_->log().write(telemetry::LogLevel::info, "server", fmt::format("varpulis {} starts", version()),
                           {{"pid", std::int64_t{::getpid()}},
@@ -295,7 +312,8 @@ void ServerRun::tell_start() {
                            {"max_tenant_memory", megabytes(memory.tenant)},
                            {"max_program_memory", megabytes(memory.program)},
                            {"max_connections", static_cast<std::int64_t>(services_->connections.most.load())}});
-  if (const std::uint64_t cut = host_->journal() == nullptr ? 0 : host_->journal()->opened().cut_bytes; cut > 0) {
+  if (const std::uint64_t cut = !host_ || host_->journal() == nullptr ? 0 : host_->journal()->opened().cut_bytes;
+      cut > 0) {
     tell(fmt::format("the last {} bytes of the journal were not written whole and are cut: none of them was acknowledged", cut));
   }
 }
@@ -313,10 +331,14 @@ int ServerRun::close() {
   tell("stopping: requests are answered, and pipelines save their state; once more ends at once",
        telemetry::LogLevel::info);
   const std::int64_t limit = invocation_.duration_ns("drain-timeout"), end = program_clock_.now() + limit;
-  worker_->prepare_close();
+  if (worker_) worker_->prepare_close();
+  if (coordination_) coordination_->cluster().prepare_close();
   services_->end_transfers();
   const bool are_answered = server_->finish(std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::nanoseconds(limit / answering_share)));
-  const hosting::LocalWorker::Closed closed = worker_->close(std::max<std::int64_t>(end - program_clock_.now(), 0));
+  if (coordination_) coordination_->close();
+  const hosting::LocalWorker::Closed closed =
+      worker_ ? worker_->close(std::max<std::int64_t>(end - program_clock_.now(), 0))
+              : hosting::LocalWorker::Closed{.is_done = true};
   for (const std::string& error : closed.errors) tell(error);
   for (const std::string& rows : closed.undelivered) tell(rows);
   if (const Result<void> saved = quotas_->save(); !saved) tell(fmt::format("what tenants have used since the last time is not saved: {}", saved.error().message()));

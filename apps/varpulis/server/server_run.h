@@ -1,11 +1,13 @@
 #pragma once
-// One `varpulis server`, from its address to its last checkpoint.
+// One `varpulis server` or `varpulis coordinator`, from its address to its last checkpoint.
 #include <memory>
 #include <optional>
 #include <string>
 
 #include "apps/varpulis/cli/command.h"
 #include "apps/varpulis/cli/session.h"
+#include "apps/varpulis/cluster/coordination.h"
+#include "apps/varpulis/server/server_parts.h"
 #include "apps/varpulis/server/server_settings.h"
 #include "apps/varpulis/server/server_telemetry.h"
 #include "hosting/host.h"
@@ -21,14 +23,19 @@ namespace varpulis::app {
 class ServerRun {
  public:
   /// Both outlive the run.
-  ServerRun(const Invocation& invocation, Session& session);
+  ServerRun(const Invocation& invocation, Session& session, Role role);
+  ~ServerRun();
+  ServerRun(const ServerRun&) = delete;
+  ServerRun& operator=(const ServerRun&) = delete;
   /// Serves until it is stopped, and gives the exit code.
   [[nodiscard]] int go();
 
  private:
   [[nodiscard]] Result<void> open();
   [[nodiscard]] Result<void> open_directory();
-  [[nodiscard]] Result<void> find_default_tenant();
+  [[nodiscard]] Result<void> open_host(const std::string& folder, catalog::PermissionsPtr permissions);
+  [[nodiscard]] Result<void> make_own_tenant();
+  [[nodiscard]] Result<void> find_own_key();
   [[nodiscard]] Result<void> let_people_sign_in();
   /// For the operator alone.
   [[nodiscard]] Result<void> open_probes();
@@ -36,6 +43,7 @@ class ServerRun {
   void tell_start();
   [[nodiscard]] bool has_recovered() const;
   void look_after();
+  void look_after_programs();
   void renew_settings();
   /// On SIGUSR1.
   void tell_health();
@@ -48,7 +56,8 @@ class ServerRun {
 
   const Invocation& invocation_;
   Session& session_;
-  std::string administrator_key_;
+  const Role role_;
+  std::string administrator_key_, own_tenant_;
   RunClock clock_;  // for waiting until the server is stopped
   std::atomic<bool> never_ = false;
   RunClock program_clock_;  // for programs, which save their last checkpoints after that
@@ -61,8 +70,10 @@ class ServerRun {
   std::unique_ptr<server::Quotas> quotas_;  // which programs ask as long as they run
   std::optional<server::TenantFiles> tenant_files_;
   std::optional<server::Compiler> compiler_;
+  // A coordinator has the last one, and a server the two others.
   std::unique_ptr<hosting::Host> host_;
   std::unique_ptr<hosting::LocalWorker> worker_;
+  std::unique_ptr<Coordination> coordination_;
   std::unique_ptr<server::Services> services_;
   std::unique_ptr<server::SignIn> sign_in_;
   std::unique_ptr<server::Playground> playground_;

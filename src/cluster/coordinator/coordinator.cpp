@@ -6,7 +6,7 @@ namespace varpulis::cluster {
 namespace {
 
 constexpr std::int64_t round_interval = 250 * ns_per_ms;
-constexpr std::int64_t retry_first = 100 * ns_per_ms, retry_last = 20 * ns_per_s;
+constexpr std::int64_t retry_first = 100 * ns_per_ms, retry_last = 20 * ns_per_s, retry_after_success = ns_per_s;
 constexpr std::int64_t failures_remembered = ns_per_minute;  // behind the time for the next attempt
 constexpr std::size_t removals_max = 8;                      // at a time
 
@@ -177,6 +177,7 @@ void Coordinator::keep_looking(const std::function<void()>& looked) {
 void Coordinator::look() {
   const View before = view();
   tell_silence(before);
+  shorten_waits(before);
   const std::vector<Action> actions = plan(before, options_.policy);
   // All at once, so that they share a transaction.
   const auto left = std::make_shared<std::atomic<std::size_t>>(actions.size());
@@ -228,12 +229,24 @@ void Coordinator::tell_silence(const View& view) {
   }
 }
 
-void Coordinator::note_failure(const std::string& placement, std::string trouble) {
+/// A start that has succeeded says more than those before it: the next trouble of the program is another one.
+void Coordinator::shorten_waits(const View& view) {
+  const std::int64_t soon = scheduler_.now() + retry_after_success;
+  const MutexLock lock(mutex_);
+  for (const PlacementView& each : view.placements) {
+    const auto found = each.may_try || !each.runs() ? failures_.end() : failures_.find(each.record->id);
+    if (found != failures_.end() && found->second.is_of_start)
+      found->second.next_at = std::min(found->second.next_at, soon);
+  }
+}
+
+void Coordinator::note_failure(const std::string& placement, std::string trouble, bool is_of_start) {
   const MutexLock lock(mutex_);
   Failures& failures = failures_[placement];
   failures.next_at =
       scheduler_.now() + std::min(retry_first << std::min<std::size_t>(failures.count++, 10), retry_last);
   failures.trouble = std::move(trouble);
+  failures.is_of_start = is_of_start;
 }
 
 void Coordinator::begin(const Action& action, Done<std::string> done) {
@@ -244,7 +257,8 @@ void Coordinator::begin(const Action& action, Done<std::string> done) {
   }
   registry_.apply(action.command, [this, &action, &record, done = std::move(done)](const Result<void>& written) {
     if (!written) return done(written.error());
-    if (!action.trouble.empty()) note_failure(record.id, action.trouble);
+    if (!action.trouble.empty())
+      note_failure(record.id, action.trouble, std::holds_alternative<tenancy::Place>(action.command));
     if (action.reason == Reason::restart && !action.trouble.empty())
       options_.tell(true, fmt::format("{} is started again on {}: {}", action.placement->program->name, record.machine,
                                       action.trouble));
@@ -272,7 +286,7 @@ void Coordinator::remove(const tenancy::Placement& placement) {
     if (removed)
       removed = scheduler_.awaited<void>([&](const auto& done) { change(tenancy::RemovePlacement{.id = id}, done); });
     if (!removed && removed.error().code() != ErrorCode::not_found && !ends_) {
-      note_failure(id, removed.error().message());
+      note_failure(id, removed.error().message(), false);
       options_.tell(true, fmt::format("the state {} of a pipeline that was removed is still there: {}", id,
                                       removed.error().message()));
     }

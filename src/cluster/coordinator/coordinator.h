@@ -79,6 +79,7 @@ class Coordinator {
     std::size_t count = 0;
     std::int64_t next_at = 0;
     std::string trouble = {};
+    bool is_of_start = false;  // the last one
   };
   static constexpr double round_bounds[] = {0.0001, 0.0005, 0.001, 0.005, 0.01, 0.05, 0.1};
 
@@ -86,7 +87,8 @@ class Coordinator {
   void look();
   void tell_silence(const View& view);
   void begin(const Action& action, Done<std::string> done);
-  void note_failure(const std::string& placement, std::string trouble);
+  void note_failure(const std::string& placement, std::string trouble, bool is_of_start);
+  void shorten_waits(const View& view);
   void remove(const tenancy::Placement& placement);
   [[nodiscard]] Result<void> check(const Registration& registration, const View& view) const;
   [[nodiscard]] PlacementView view_of(const std::shared_ptr<const tenancy::Placement>& record,

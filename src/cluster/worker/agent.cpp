@@ -118,6 +118,7 @@ void Agent::keep_reporting() {
     Result<std::vector<Share>> shares = send(now);
     if (!shares && shares.error().code() == ErrorCode::not_found) {
       const Result<void> enrolled = enrol_again();
+      if (!enrolled && enrolled.error().code() == ErrorCode::already_exists && options_.refused) options_.refused();
       shares = enrolled ? send(std::move(now)) : enrolled.error();
     }
     note_trouble(shares ? std::string() : shares.error().message());

@@ -17,6 +17,8 @@ class Agent {
     std::function<void(Report& report)> describe = nullptr;
     std::function<void(std::vector<Share> shares)> take_shares = nullptr;
     std::function<void(const std::vector<std::string>& owners)> follow = nullptr;
+    /// The coordinator does not know this process any more, and will not have it.
+    std::function<void()> refused = nullptr;
   };
   /// `parts` and `uplink` outlive it, and it outlives the threads of the scheduler.
   Agent(const WorkerParts& parts, Uplink& uplink, Options options);

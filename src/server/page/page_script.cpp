@@ -70,6 +70,7 @@ std::string_view page_script() {
     if (sums.waiting_events) add(counted(sums.waiting_events, "event") + " to be read");
     if (sums.waiting_rows) add(counted(sums.waiting_rows, "row") + " on the way to connectors");
     if (sums.dead_letters) add(counted(sums.dead_letters, "dead letter"), true);
+    if (program.survives) add((program.worker_id ? "on " + program.worker_id + ", " : "") + "survives " + program.survives);
     if (program.event_time) add(["event time ", time(program.event_time)]);
     const held = program.held_back;
     if (held) add([...words("`" + held.stream + "`" + (held.time ? " is at " : " has not begun")), held.time ? time(held.time) : null, ...words(": `" + held.by + "` holds it back")]);
@@ -112,7 +113,7 @@ std::string_view page_script() {
       fill(card.name, program.name, (name) => name);
       fill(card.badge, program.health, (health) => (health === "failed" ? "error" : health));
       fill(card.status, program.status, words);
-      fill(card.facts, [program.sums, program.numbers_of, program.event_time, program.held_back], () => factsOf(program));
+      fill(card.facts, [program.sums, program.numbers_of, program.event_time, program.held_back, program.worker_id], () => factsOf(program));
     }
     // The worst stand first, but nothing moves away from under somebody's hands.
     const order = programs.map((program) => cards.get(program.id).element);

@@ -4,6 +4,7 @@
 
 #include "engine/statistics_json.h"
 #include "server/awaited.h"
+#include "server/cluster/condition.h"
 #include "server/overview.h"
 #include "server/overview_json.h"
 #include "server/page/page.h"
@@ -46,13 +47,15 @@ std::vector<View> look_at(Services& services, const std::vector<std::shared_ptr<
     view.program = programs[i];
     view.known = std::move(known[i]);
     const std::string failure = failure_of(view);
-    view.judgement = judge({.name = view.program->name,
-                            .state = state_of(view),
-                            .failure = failure,
-                            .numbers = view.known.numbers.get(),
-                            .unanswered = view.known.unanswered,
-                            .stalls = view.known.stalls},
-                           services.clock.date());
+    view.judgement =
+        judge({.name = view.program->name,
+               .state = state_of(view),
+               .failure = failure,
+               .numbers = view.known.numbers.get(),
+               .unanswered = view.known.unanswered,
+               .stalls = view.known.stalls,
+               .waits_for = view.known.status ? std::string_view(view.known.status->waits_for) : std::string_view()},
+              services.clock.date());
     if (view.known.numbers) view.sums = sums_of(*view.known.numbers);
     view.sums.dead_letters =
         services.worker.keeps_state() ? letters[i] : view.sums.refused_rows + view.sums.bad_records;
@@ -66,10 +69,11 @@ hosting::Recent recent_of(Services& services, const View& view) {
   return recent ? std::move(*recent) : hosting::Recent();
 }
 
-JsonObject description(const View& view, const hosting::Recent& recent, const Shown& shown) {
+JsonObject description(const Services& services, const View& view, const hosting::Recent& recent, const Shown& shown) {
   JsonObject text;
   text.set("id", view.program->id).set("name", view.program->name).set("health", name(view.judgement.health)).set("status", view.judgement.status);
   text.set("sums", json_of(view.sums));
+  if (services.cluster != nullptr) add_placement(*services.cluster, view.program->id, text);
   if (view.known.numbers) {
     text.set("numbers_of", date_text(view.known.date));
     add_time(text, time_reached(view.known.numbers->engine));
@@ -92,7 +96,7 @@ void show_overview(Services& services, const CallPtr& call) {
     judged.push_back({.name = view.program->name, .judgement = view.judgement});
   }
   JsonList list;
-  for (const View& view : page->cut(views)) list.add(description(view, recent_of(services, view), {}));
+  for (const View& view : page->cut(views)) list.add(description(services, view, recent_of(services, view), {}));
   JsonObject text;
   text.set("summary", summary(judged)).set("time", date_text(services.clock.date())).set("sums", json_of(sums));
   call->answer(200, text.set_json("programs", list.text()).set("total", views.size()).set_json("pagination", page->text(views.size())).text());
@@ -107,7 +111,7 @@ void show_program_overview(Services& services, const CallPtr& call) {
   constexpr Shown all{.lines_max = hosting::ResultFeed::lines_kept_max, .bytes_max = hosting::ResultFeed::lines_kept_max * hosting::ResultFeed::line_bytes_max};
   JsonObject text;
   const hosting::Recent recent = recent_of(services, view);
-  text.set("program", description(view, recent, all)).set("source", program->source);
+  text.set("program", description(services, view, recent, all)).set("source", program->source);
   const hosting::Numbers none{};
   const hosting::Numbers& numbers = view.known.numbers ? *view.known.numbers : none;
   const engine::Statistics streams{.streams = page->cut(numbers.engine.streams)};

@@ -1,4 +1,5 @@
 // Whether the server lives, and whether it takes work.
+#include "server/cluster/condition.h"
 #include "server/json_text.h"
 #include "server/openapi.h"
 #include "server/routes/handlers.h"
@@ -25,9 +26,17 @@ JsonObject json_of(const Trouble& trouble) {
 /// are away.
 void answer_health(const Services& services, const Call& call, const HealthReport& report) {
   const std::int64_t uptime = (services.clock.now() - services.started_at) / ns_per_s;
-  const Condition worst = std::max(report.worst(), services.is_disk_full() ? Condition::degraded : Condition::up);
+  Condition worst = std::max(report.worst(), services.is_disk_full() ? Condition::degraded : Condition::up);
   JsonObject text;
-  text.set("status", worst == Condition::up ? "healthy" : name(worst)).set("uptime_seconds", uptime).set("version", services.version);
+  if (services.cluster != nullptr) {
+    // One tenant's pipeline does not take a cluster down.
+    const Condition machines =
+        add_cluster_health(*services.cluster, text, call.is_administrator || services.is_for_this_machine);
+    worst = std::max(std::min(worst, Condition::degraded), machines);
+  }
+  text.set("status", worst == Condition::up && services.cluster == nullptr ? "healthy" : name(worst))
+      .set("uptime_seconds", uptime)
+      .set("version", services.version);
   text.set("components", JsonObject().set("pipelines", json_of(report.pipelines)).set("connectors", json_of(report.connectors)));
   if (call.is_administrator) {
     JsonList troubles;
@@ -44,12 +53,18 @@ void answer_readiness(const Services& services, const Call& call) {
     events += program.status.events;
     outputs += program.status.outputs;
   }
-  const bool is_open = services.is_ready, is_ready = is_open && !services.is_disk_full();
+  // Workers register through what `/ready` lets pass, so that one must not wait for them.
+  const bool lacks_workers = services.cluster != nullptr && call.route->path != "/ready" &&
+                             count_workers(services.cluster->coordinator().view()).ready == 0;
+  const bool is_full = services.cluster == nullptr && services.is_disk_full();
+  const bool is_open = services.is_ready, is_ready = is_open && !is_full && !lacks_workers;
   JsonObject text;
   text.set("status", is_ready ? "ready" : "not_ready").set("engine_loaded", is_open);
   if (!is_ready)
-    text.set("reason",
-             is_open ? "the disk of --state-dir is full" : "pipelines are still being opened, or the server stops");
+    text.set("reason", !is_open  ? "pipelines are still being opened, or the server stops"
+                       : is_full ? "the disk of --state-dir is full"
+                                 : "no ready workers");
+  if (services.cluster != nullptr) text.set("role", "coordinator");
   text.set("streams_count", streams).set("events_processed", events).set("output_events_emitted", outputs);
   call.answer(is_ready ? 200 : 503, text.text());
 }
@@ -87,6 +102,8 @@ void show_metrics(Services& services, const CallPtr& call) {
   call->client->answer(*call, {.status = 200, .body = telemetry::metrics_text(all.programs, all.process), .headers = call->headers, .content_type = "text/plain; version=0.0.4; charset=utf-8"});
 }
 
-void show_openapi(Services& services, const CallPtr& call) { call->answer(200, openapi(services.version)); }
+void show_openapi(Services& services, const CallPtr& call) {
+  call->answer(200, openapi(services.version, services.cluster != nullptr));
+}
 
 }  // namespace varpulis::server

@@ -1,6 +1,7 @@
 // `/api/v1/pipelines`: programs of a tenant.
 #include "net/credentials.h"
 #include "server/body.h"
+#include "server/cluster/condition.h"
 #include "server/list_answer.h"
 #include "server/routes/handlers.h"
 #include "server/services.h"
@@ -18,6 +19,7 @@ JsonObject description(const Services& services, const tenancy::Program& program
   const bool is_copy = tenancy::is_copy(program.id);
   text.set("scope_level", is_copy ? "global" : "own").set("read_only", is_copy);
   if (is_copy) text.set("global_template_id", GlobalPrograms::original_of(program.id));
+  if (services.cluster != nullptr) add_placement(*services.cluster, program.id, text);
   return text;
 }
 

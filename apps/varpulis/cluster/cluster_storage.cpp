@@ -1,0 +1,69 @@
+#include "apps/varpulis/cluster/cluster_storage.h"
+
+#include "apps/varpulis/backup/backup_store.h"
+#include "apps/varpulis/cluster/certificates.h"
+#include "apps/varpulis/cluster/small_objects.h"
+#include "apps/varpulis/server/server_parts.h"
+#include "cluster/transport/nats_client.h"
+
+namespace varpulis::app {
+
+ClusterStorage::ClusterStorage(net::Loop& loop, cluster::Scheduler& scheduler, std::vector<cluster::NatsServer> servers,
+                               const cluster::StorageAccess& access)
+    : stream_(loop, std::move(servers), random_digits(8)),
+      storage_{.stream = stream_,
+               .open_store =
+                   [place = access.checkpoints, s3_url = access.s3_url](const std::string& state) {
+                     return open_object_store(fmt::format("{}/{}", place, state), s3_url);
+                   },
+               .scheduler = scheduler} {}
+
+Result<std::unique_ptr<ClusterStorage>> ClusterStorage::open(net::Loop& loop, cluster::Scheduler& scheduler,
+                                                             const cluster::StorageAccess& access,
+                                                             const std::string& folder,
+                                                             const std::string& coordinator) {
+  if (!access.authority.empty()) {
+    const std::unique_ptr<ObjectStore> store = folder_store(folder);
+    VARPULIS_CHECK(write_object(*store, "nats-authority.pem", access.authority));
+    VARPULIS_CHECK(write_object(*store, "nats-client.pem", access.certificate + access.key));
+  }
+  std::vector<cluster::NatsServer> servers;
+  for (const std::string& url : access.servers) {
+    VARPULIS_TRY(cluster::NatsServer server, cluster::NatsServer::of(url));
+    if (server.address.host.empty()) server.address.host = coordinator;
+    if (!access.authority.empty()) {
+      server.address.tls = net::Tls{
+          .ca_file = folder + "/nats-authority.pem", .certificate_file = folder + "/nats-client.pem", .key_file = {}};
+      server.certified_as = nats_certified_name;
+    }
+    servers.push_back(std::move(server));
+  }
+  return std::unique_ptr<ClusterStorage>(new ClusterStorage(loop, scheduler, std::move(servers), access));
+}
+
+std::vector<Option> machine_tls_options() {
+  return {{.name = "cluster-ca-cert",
+           .kind = ValueKind::file,
+           .value_name = "FILE",
+           .environment = "VARPULIS_CLUSTER_CA_CERT",
+           .summary = "The authorities of the other machines' certificates (PEM); without it those of --tls-ca-cert, "
+                      "else the system's"},
+          {.name = "tls-client-cert",
+           .kind = ValueKind::file,
+           .value_name = "FILE",
+           .environment = "VARPULIS_TLS_CLIENT_CERT",
+           .summary = "What it shows to other machines that ask for a certificate (PEM)"},
+          {.name = "tls-client-key",
+           .kind = ValueKind::file,
+           .value_name = "FILE",
+           .environment = "VARPULIS_TLS_CLIENT_KEY",
+           .summary = "Its key (PEM)"}};
+}
+
+net::Tls machine_tls_of(const Invocation& invocation) {
+  return {.ca_file = invocation.text(invocation.has("cluster-ca-cert") ? "cluster-ca-cert" : "tls-ca-cert"),
+          .certificate_file = invocation.text("tls-client-cert"),
+          .key_file = invocation.text("tls-client-key")};
+}
+
+}  // namespace varpulis::app

@@ -1,0 +1,68 @@
+#pragma once
+// What `varpulis coordinator` runs in place of programs: the cluster, and JetStream for it.
+#include "apps/varpulis/cli/session.h"
+#include "apps/varpulis/cluster/cluster_storage.h"
+#include "apps/varpulis/cluster/nats_process.h"
+#include "cluster/threads.h"
+#include "cluster/transport/http_link.h"
+#include "server/cluster/cluster.h"
+#include "telemetry/log.h"
+
+namespace varpulis::app {
+
+/// In front of the id of a cluster whose coordinator keeps nothing.
+inline constexpr std::string_view transient_cluster = "in-memory-";
+
+/// On the main thread.
+class Coordination {
+ public:
+  /// All outlive it.
+  struct Parts {
+    const Invocation& invocation;
+    const catalog::Catalog& catalog;
+    Clock& clock;
+    net::Loop& loop;
+    telemetry::Log& log;
+    tenancy::Directory& directory;
+    const server::Compiler& compiler;
+    const server::TenantFiles& files;
+  };
+  [[nodiscard]] static Result<std::unique_ptr<Coordination>> open(const Parts& parts, const std::string& own_tenant,
+                                                                  catalog::PermissionsPtr permissions);
+  ~Coordination() { close(); }
+  Coordination(const Coordination&) = delete;
+  Coordination& operator=(const Coordination&) = delete;
+
+  [[nodiscard]] server::Cluster& cluster() { return *cluster_; }
+  /// Now and then.
+  void look_after();
+  /// All that is under way has failed when it returns.
+  void close();
+  /// For the greeting.
+  [[nodiscard]] std::string survival() const;
+
+ private:
+  explicit Coordination(const Parts& parts);
+
+  [[nodiscard]] Result<std::string> find_id();
+  [[nodiscard]] Result<cluster::StorageAccess> open_storage(const std::string& id);
+  [[nodiscard]] Result<void> await_stream();
+  [[nodiscard]] Result<cluster::JetStream::Fill> look_at_stream();
+  void watch_stream();
+  void tell(bool is_trouble, const std::string& sentence);
+
+  const Parts parts_;
+  const std::string folder_;  // empty: nothing is kept
+  cluster::Threads threads_;
+  cluster::HttpPool machines_, outside_;
+  cluster::HttpLink link_{machines_};
+  std::unique_ptr<NatsProcess> nats_;        // null: there is none, or another one's
+  std::unique_ptr<ClusterStorage> storage_;  // null: states stay on their machines
+  std::unique_ptr<server::Cluster> cluster_;
+  const std::shared_ptr<cluster::Signal> closed_ = threads_.signal();
+  bool is_set_up_ = false;  // of the thread that watches the stream
+  std::atomic<std::int64_t> nats_pid_ = 0;
+  std::atomic<std::uint64_t> nats_restarts_ = 0;
+};
+
+}  // namespace varpulis::app

@@ -1,0 +1,89 @@
+// `varpulis server --coordinator URL`: its options, and its folder.
+#include <filesystem>
+
+#include "apps/varpulis/cluster/worker_run.h"
+#include "apps/varpulis/server/server_parts.h"
+#include "apps/varpulis/server/server_sign_in.h"
+#include "cluster/protocol.h"
+
+namespace varpulis::app {
+namespace {
+
+/// A worker passes all that they are about on to its coordinator.
+std::optional<std::string_view> option_of_coordinators(const Invocation& invocation) {
+  for (const std::string_view name :
+       {"playground", "workdir", "cors-origins", "quotas", "rate-limit", "rate-limit-burst", "max-websockets",
+        "max-connections", "max-connections-per-key", "max-connections-per-address"}) {
+    if (invocation.gave(name)) return name;
+  }
+  for (const Option& option : sign_in_options()) {
+    if (invocation.gave(option.name)) return option.name;
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::vector<Option> worker_options() {
+  std::vector<Option> options{
+      {.name = "coordinator",
+       .kind = ValueKind::text,
+       .value_name = "URL",
+       .environment = "VARPULIS_COORDINATOR",
+       .summary =
+           "Be a worker of this cluster, with its --api-key: run what is placed here, and pass requests on to there"},
+      {.name = "worker-id",
+       .kind = ValueKind::text,
+       .value_name = "NAME",
+       .environment = "VARPULIS_WORKER_ID",
+       .summary = "What the worker is called; without it after its host, and as before with the same --state-dir"},
+      {.name = "advertise-address",
+       .kind = ValueKind::text,
+       .value_name = "URL",
+       .environment = "VARPULIS_ADVERTISE_ADDRESS",
+       .summary = "How the other machines reach it; without it by --bind, or by the name of its host"},
+      {.name = "max-pipelines",
+       .kind = ValueKind::integer,
+       .value_name = "N",
+       .default_value = "100",
+       .environment = "VARPULIS_MAX_PIPELINES",
+       .summary = "That are placed on it",
+       .minimum = 0,
+       .maximum = 1'000'000},
+      {.name = "labels",
+       .kind = ValueKind::text,
+       .value_name = "LIST",
+       .environment = "VARPULIS_LABELS",
+       .summary = "Such as zone=a,gpu=yes, for the `worker_affinity` of pipelines"}};
+  for (Option& each : machine_tls_options()) options.push_back(std::move(each));
+  return options;
+}
+
+int run_worker(const Invocation& invocation, Session& session) {
+  if (const std::optional<std::string_view> name = option_of_coordinators(invocation)) {
+    session.error.write(fmt::format("Error: --{} does nothing for a worker: give it to the coordinator\n", *name));
+    return exit_usage;
+  }
+  if (invocation.has("state-dir"))
+    return WorkerRun(invocation, session, invocation.text("state-dir"), {}).go().value_or(exit_failed);
+  // States move from disk to disk, so there has to be a folder.
+  for (std::string id;;) {
+    std::error_code error;
+    const std::filesystem::path folder =
+        std::filesystem::temp_directory_path(error) / ("varpulis-worker-" + random_digits(8));
+    if (!error && std::filesystem::create_directory(folder, error))
+      std::filesystem::permissions(folder, std::filesystem::perms::owner_all, error);
+    if (error)
+      return fail(session,
+                  Error(ErrorCode::io,
+                        fmt::format("cannot make a temporary folder: {}: name one by --state-dir", error.message())));
+    auto run = std::make_unique<WorkerRun>(invocation, session, folder, id);
+    const std::optional<int> code = run->go();
+    id = run->id();
+    run.reset();
+    std::filesystem::remove_all(folder, error);
+    if (code) return *code;
+  }
+}
+
+}  // namespace varpulis::app

@@ -1,0 +1,340 @@
+#include "apps/varpulis/cluster/worker_run.h"
+
+#include <cstdlib>
+#include <filesystem>
+
+#include <unistd.h>
+
+#include "apps/varpulis/backup/backup_store.h"
+#include "apps/varpulis/cli/version.h"
+#include "apps/varpulis/cluster/coordination.h"
+#include "apps/varpulis/cluster/small_objects.h"
+#include "apps/varpulis/server/server_limits.h"
+#include "apps/varpulis/server/server_parts.h"
+#include "base/text_file.h"
+#include "data/fingerprint.h"
+#include "hosting/crash_watch.h"
+#include "net/listener.h"
+
+namespace varpulis::app {
+namespace {
+
+constexpr std::int64_t worker_look_interval = 200 * ns_per_ms, enrol_pause_first = 100 * ns_per_ms,
+                       enrol_pause_max = 2 * ns_per_s;
+
+std::string host_name() {
+  std::array<char, 256> name{};
+  return ::gethostname(name.data(), name.size() - 1) == 0 ? name.data() : "localhost";
+}
+
+std::string url_of_coordinator(const Invocation& invocation) {
+  const std::string url = invocation.text("coordinator");
+  return url.substr(0, url.find_last_not_of('/') + 1);
+}
+
+}  // namespace
+
+WorkerRun::WorkerRun(const Invocation& invocation, Session& session, std::string folder, std::string id)
+    : invocation_(invocation),
+      session_(session),
+      folder_(std::move(folder)),
+      key_(invocation.text("api-key")),
+      token_(random_digits(16)),
+      id_(std::move(id)),
+      clock_(session.interrupted),
+      program_clock_(never_),
+      pool_(loop_, machine_tls_of(invocation)),
+      uplink_(pool_, url_of_coordinator(invocation), key_),
+      files_(folder_) {}
+
+WorkerRun::~WorkerRun() {
+  started_agent_ = nullptr;
+  probes_.reset();
+  front_.reset();
+  if (agent_) agent_->freeze();
+  if (relay_) relay_->follow({});
+  if (agent_) agent_->release();
+  pool_.close();
+  if (storage_) storage_->stream().close();
+  threads_.join();
+  // Programs call back into all that is declared behind them.
+  if (worker_) static_cast<void>(worker_->close(0));
+}
+
+std::optional<int> WorkerRun::go() {
+  Result<void> opened = open();
+  if (opened) {
+    greet();
+    opened = join();
+  }
+  if (!opened) {
+    if (telemetry_) telemetry_->flush();
+    return opened.error().code() == ErrorCode::cancelled ? exit_fine : fail(session_, opened.error());
+  }
+  do look_after();
+  while (!is_orphan_ && clock_.wait_until(clock_.now() + worker_look_interval));
+  if (is_orphan_)
+    tell(
+        "the coordinator has been started anew without a --state-dir, and has forgotten its pipelines: they end here, "
+        "too");
+  const int code = close();
+  return is_orphan_ ? std::nullopt : std::optional(code);
+}
+
+Result<void> WorkerRun::open() {
+  VARPULIS_TRY(coordinator_, net::HttpUrl::parse(url_of_coordinator(invocation_)));
+  if (coordinator_.target != "/")
+    return Error(ErrorCode::invalid_argument,
+                 "--coordinator is an address without a path, such as http://10.0.0.1:9100");
+  if (coordinator_.server.tls) coordinator_.server.tls = machine_tls_of(invocation_);
+  VARPULIS_TRY(telemetry_, ServerTelemetry::open(invocation_, session_, program_clock_, loop_, &fill_by_chance));
+  const std::string bind = invocation_.text("bind");
+  VARPULIS_TRY(const bool is_local, net::is_loopback(bind));
+  if (!is_local && key_.empty() && !invocation_.has("allow-anonymous")) {
+    return Error(ErrorCode::permission_denied,
+                 fmt::format("everybody who reaches {} could deploy programs: set the --api-key of the coordinator (or "
+                             "VARPULIS_API_KEY), listen on 127.0.0.1, or say --allow-anonymous",
+                             bind));
+  }
+  VARPULIS_CHECK(prepare_state_folder(folder_, Role::worker));
+  VARPULIS_CHECK(connection_limits_of(invocation_));  // lets it open enough files
+  // The host locks the folder.
+  VARPULIS_CHECK(open_host(is_local));
+  VARPULIS_CHECK(open_ledger());
+  settings_watch_.emplace(invocation_, session_);
+  return open_fronts();
+}
+
+Result<void> WorkerRun::open_host(bool is_local) {
+  VARPULIS_TRY(const catalog::PermissionsPtr permissions, permissions_of(invocation_, is_local && key_.empty()));
+  compiler_.emplace(session_.catalog, files_, permissions, profiles_of(session_, own_tenant_));
+  hosting::Host::Options options = host_options_of(invocation_, folder_, permissions);
+  options.allow = [this](const std::string& tenant, std::uint64_t events) {
+    return allowances_.allow(std::string(tenancy::family_of(tenant)), events, program_clock_.now());
+  };
+  options.stopped = [this](const std::string& id, const Error& cause) {
+    telemetry_->log().write(telemetry::LogLevel::warn, "programs",
+                            fmt::format("the pipeline {} has stopped here: {}", id, cause.message()),
+                            {{"pipeline_id", id}});
+    if (cluster::Agent* const agent = started_agent_) agent->wake();
+  };
+  VARPULIS_TRY(host_, hosting::Host::open(session_.catalog, program_clock_, std::move(options)));
+  hosting::watch_crashes();
+  const auto admit = [this](const std::string& tenant) -> Result<void> {
+    const hosting::Allowance allowance =
+        allowances_.allow(std::string(tenancy::family_of(tenant)), 1, program_clock_.now());
+    return allowance.wait_ns > 0 ? Error(ErrorCode::limit_exceeded, allowance.why) : Result<void>();
+  };
+  worker_ = std::make_unique<hosting::LocalWorker>(
+      *host_, program_clock_,
+      hosting::LocalWorker::Options{
+          .compile = [this](const hosting::Assignment& program) { return compiler_->plan_of(program); },
+          .admit = admit});
+  return {};
+}
+
+Result<void> WorkerRun::open_ledger() {
+  if (invocation_.has("worker-id")) id_ = invocation_.text("worker-id");
+  const std::string host = host_name(),
+                    drawn = fmt::format("{}-{}", host.substr(0, std::min<std::size_t>(host.find('.'), 40)),
+                                        random_digits(2));
+  VARPULIS_TRY(ledger_, cluster::Ledger::open(folder_store(fmt::format("{}/{}", folder_, worker_folder)),
+                                              {.machine = id_.empty() ? drawn : id_, .disk = random_digits(8)}));
+  const cluster::Ledger::Contents kept = ledger_->contents();
+  if (id_.empty() || id_ == kept.machine) return id_ = kept.machine, Result<void>();
+  if (kept.cluster.empty())
+    return ledger_->change([this](cluster::Ledger::Contents& contents) { contents.machine = id_; });
+  return Error(ErrorCode::invalid_argument,
+               fmt::format("{} is the --state-dir of the worker {}: keep that --worker-id, or take an empty folder",
+                           folder_, kept.machine));
+}
+
+Result<void> WorkerRun::open_fronts() {
+  // Without a certificate of its own, the authorities are only those of the other machines.
+  const bool calls_only = !invocation_.has("tls-cert") && !invocation_.has("tls-key");
+  VARPULIS_TRY(const std::optional<net::Tls> tls, calls_only ? std::optional<net::Tls>() : tls_of(invocation_));
+  VARPULIS_TRY(const server::Server::Settings settings, settings_of(invocation_));
+  server::WorkerFront::Options options{.address = {.host = invocation_.text("bind"),
+                                                   .port = static_cast<std::uint16_t>(invocation_.integer("port")),
+                                                   .tls = tls},
+                                       .coordinator = coordinator_.server,
+                                       .id = id_,
+                                       .version = std::string(version()),
+                                       .key = key_,
+                                       .token = token_,
+                                       .proxies = settings.proxies};
+  VARPULIS_TRY(front_, server::WorkerFront::open(loop_, program_clock_, *worker_, options));
+  front_->start();
+  if (!invocation_.has("metrics") && !invocation_.gave("metrics-port") && !invocation_.gave("metrics-bind")) return {};
+  options.address = {.host = invocation_.text("metrics-bind"),
+                     .port = static_cast<std::uint16_t>(invocation_.integer("metrics-port")),
+                     .tls = {}};
+  options.has_probes_alone = true;
+  VARPULIS_TRY(probes_, server::WorkerFront::open(loop_, program_clock_, *worker_, std::move(options)));
+  probes_->start();
+  return {};
+}
+
+std::string WorkerRun::advertised_url() const {
+  const std::string_view scheme = invocation_.has("tls-cert") ? "https" : "http";
+  if (const std::string given = invocation_.text("advertise-address"); !given.empty())
+    return given.find("://") == std::string::npos ? fmt::format("{}://{}", scheme, given) : given;
+  const std::string bind = invocation_.text("bind");
+  const std::string host = bind == "0.0.0.0" || bind == "::"     ? host_name()
+                           : bind.find(':') == std::string::npos ? bind
+                                                                 : fmt::format("[{}]", bind);
+  return fmt::format("{}://{}:{}", scheme, host, front_->port());
+}
+
+Result<cluster::Welcome> WorkerRun::enrol(const cluster::Registration& registration) {
+  std::string told;
+  for (std::int64_t pause = enrol_pause_first;; pause = std::min(2 * pause, enrol_pause_max)) {
+    Result<cluster::Welcome> welcome =
+        threads_.awaited<cluster::Welcome>([&](const auto& done) { uplink_.enrol(registration, done); });
+    if (welcome || (welcome.error().code() != ErrorCode::io && welcome.error().code() != ErrorCode::unavailable))
+      return welcome;
+    if (std::exchange(told, welcome.error().message()) != welcome.error().message())
+      tell(fmt::format("it waits for its coordinator: {}", told));
+    if (!clock_.wait_until(clock_.now() + pause)) return Error(ErrorCode::cancelled, "the worker stops");
+  }
+}
+
+Result<void> WorkerRun::open_storage(const cluster::Welcome& welcome) {
+  if (!welcome.storage) return {};
+  const cluster::StorageAccess& access = *welcome.storage;
+  VARPULIS_TRY(const std::unique_ptr<ObjectStore> store, open_object_store(access.checkpoints, access.s3_url));
+  if (const Result<std::string> owner = read_object(*store, std::string(store_marker));
+      !owner || *owner != welcome.cluster) {
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("{} is not the coordinator's --checkpoint-store on this machine ({}): mount the shared "
+                             "folder there, or give this worker the credentials of S3",
+                             access.checkpoints, owner ? "it belongs to another cluster" : owner.error().message()));
+  }
+  VARPULIS_TRY(storage_, ClusterStorage::open(loop_, threads_, access, fmt::format("{}/{}", folder_, worker_folder),
+                                              coordinator_.server.host));
+  // So that the first report has it.
+  for (const std::int64_t end = threads_.now() + ns_per_s; threads_.now() < end && !storage_->stream().is_reachable();)
+    threads_.pause(5 * ns_per_ms);
+  return {};
+}
+
+Result<void> WorkerRun::join() {
+  const cluster::Ledger::Contents kept = ledger_->contents();
+  const cluster::Registration registration{
+      .machine = id_,
+      .endpoint = {.url = advertised_url(), .token = token_},
+      .cores = std::max(std::thread::hardware_concurrency(), 1U),
+      .programs_max = static_cast<std::uint64_t>(invocation_.integer("max-pipelines")),
+      .disk = kept.disk,
+      .cluster = kept.cluster,
+      .release = std::string(version()),
+      .labels = fmt::format("{}", fmt::join(listed(invocation_, "labels"), ","))};
+  VARPULIS_TRY(const cluster::Welcome welcome, enrol(registration));
+  VARPULIS_CHECK(open_storage(welcome));
+  if (kept.cluster.empty())
+    VARPULIS_CHECK(
+        ledger_->change([&welcome](cluster::Ledger::Contents& contents) { contents.cluster = welcome.cluster; }));
+  own_tenant_ = welcome.own_tenant;
+  parts_.emplace(cluster::WorkerParts{.runner = *worker_,
+                                      .scheduler = threads_,
+                                      .link = link_,
+                                      .ledger = *ledger_,
+                                      .storage = storage_ ? &storage_->storage() : nullptr,
+                                      .process = fmt::format("{} {}", id_, random_digits(8)),
+                                      .prepare = [this](const cluster::Task& task) { return fetch_models(task); },
+                                      .tell = [this](std::string_view sentence) { tell(sentence); }});
+  relay_.emplace(*worker_, threads_,
+                 [this](const std::vector<cluster::RelayedResults>& results, cluster::Done<void> done) {
+                   uplink_.send_results(id_, results, std::move(done));
+                 });
+  const auto describe = [this](cluster::Report& report) {
+    const hosting::Shortage shortage = worker_->shortage();
+    report.is_short = shortage.disk || shortage.memory;
+    report.events = allowances_.events();
+  };
+  const bool may_begin_anew = welcome.cluster.starts_with(transient_cluster) && !invocation_.has("state-dir");
+  started_agent_ = &agent_.emplace(
+      *parts_, uplink_,
+      cluster::Agent::Options{
+          .registration = registration,
+          .welcome = welcome,
+          .describe = describe,
+          .take_shares =
+              [this](const std::vector<cluster::Share>& shares) { allowances_.set(shares, program_clock_.now()); },
+          .follow = [this](const std::vector<std::string>& owners) { relay_->follow(owners); },
+          .refused = [this, may_begin_anew] { is_orphan_ = may_begin_anew; }});
+  const cluster::CallService& calls =
+      calls_.emplace(cluster::CallService{.worker = *worker_, .agent = *agent_, .relay = *relay_});
+  for (server::WorkerFront* const front : {front_.get(), probes_.get()}) {
+    if (front != nullptr) front->serve(calls);
+  }
+  agent_->start();
+  tell(fmt::format("started: {} has registered as {}", registration.endpoint.url, id_), telemetry::LogLevel::info);
+  return {};
+}
+
+Result<void> WorkerRun::fetch_models(const cluster::Task& task) {
+  for (const cluster::ModelFile& model : task.models) {
+    VARPULIS_TRY(const std::string path, files_.place_of(task.owner, model.name));
+    if (const Result<std::string> here = read_file(path);
+        model.hash.empty() || (here && data::fingerprint(*here) == model.hash))
+      continue;
+    VARPULIS_TRY(const std::string bytes, threads_.awaited<std::string>([&](const auto& done) {
+      uplink_.fetch_model(id_, task.owner, model.name, done);
+    }));
+    VARPULIS_CHECK(write_file(path, bytes));
+  }
+  return {};
+}
+
+void WorkerRun::greet() {
+  session_.out.write(fmt::format("varpulis {} serves at {}://{}:{}\n", version(),
+                                 invocation_.has("tls-cert") ? "https" : "http", invocation_.text("bind"),
+                                 front_->port()));
+  session_.out.write(fmt::format("  worker: {} of {}\n", id_, url_of_coordinator(invocation_)));
+  session_.out.write(invocation_.has("state-dir")
+                         ? fmt::format("  state:  {}\n", folder_)
+                         : std::string("  state:  in a folder that is removed at the end: --state-dir keeps it\n"));
+  if (probes_)
+    session_.out.write(
+        fmt::format("  metrics: http://{}:{}/metrics\n", invocation_.text("metrics-bind"), probes_->port()));
+  session_.out.flush();
+}
+
+void WorkerRun::look_after() {
+  for (const std::string& news : host_->look_after()) tell(news);
+  for (const std::string& news : clock_news()) tell(news);
+  if (!settings_watch_->is_due()) return;
+  if (const Result<void> renewed = front_->renew_certificate(); !renewed)
+    tell("the certificate stays as before: " + renewed.error().message());
+  const Result<Invocation> again = read_again(invocation_);
+  if (const Result<void> changed = again ? telemetry_->change(*again) : again.error(); !changed)
+    tell("the log stays as before: " + changed.error().message());
+}
+
+int WorkerRun::close() {
+  front_->prepare_close();
+  if (probes_) probes_->prepare_close();
+  static_cast<void>(program_clock_.wait_until(program_clock_.now() + invocation_.duration_ns("drain-delay")));
+  tell("stopping: pipelines save their state; once more ends at once", telemetry::LogLevel::info);
+  agent_->freeze();
+  worker_->prepare_close();
+  const hosting::LocalWorker::Closed closed = worker_->close(invocation_.duration_ns("drain-timeout"));
+  for (const std::string& error : closed.errors) tell(error);
+  for (const std::string& rows : closed.undelivered) tell(rows);
+  agent_->leave();
+  if (!closed.is_done) {
+    // Whatever is taken apart while they run would wait for them.
+    tell("some pipelines took too long: they go on from an older checkpoint, and nothing that was accepted is lost");
+    telemetry_->finish();
+    std::_Exit(exit_failed);
+  }
+  tell(closed.errors.empty() ? "stopped" : "stopped, with the errors above", telemetry::LogLevel::info);
+  return closed.errors.empty() ? exit_fine : exit_failed;
+}
+
+void WorkerRun::tell(std::string_view text, telemetry::LogLevel level) {
+  telemetry_->log().write(level, "worker", text);
+}
+
+}  // namespace varpulis::app

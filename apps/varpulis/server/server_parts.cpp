@@ -1,0 +1,84 @@
+#include "apps/varpulis/server/server_parts.h"
+
+#include <filesystem>
+#include <random>
+#include <thread>
+
+#include "apps/varpulis/cli/version.h"
+#include "apps/varpulis/connectors/credentials.h"
+#include "apps/varpulis/server/server_limits.h"
+#include "apps/varpulis/server/server_settings.h"
+#include "library/allocator.h"
+#include "net/egress.h"
+
+namespace varpulis::app {
+
+void fill_by_chance(std::span<std::uint8_t> bytes) {
+  std::random_device chance;
+  for (std::uint8_t& byte : bytes) byte = static_cast<std::uint8_t>(chance());
+}
+
+std::string random_digits(std::size_t bytes) {
+  std::vector<std::uint8_t> drawn(bytes);
+  fill_by_chance(drawn);
+  return fmt::format("{:02x}", fmt::join(drawn, ""));
+}
+
+Result<catalog::PermissionsPtr> permissions_of(const Invocation& invocation, bool may_reach_this_machine) {
+  std::vector<std::string> networks = listed(invocation, "allow-network");
+  if (may_reach_this_machine) networks.insert(networks.end(), {"127.0.0.0/8", "::1"});
+  Result<net::Egress> egress = net::Egress::allowing(networks);
+  if (!egress) return Error(ErrorCode::invalid_argument, fmt::format("--allow-network: {}", egress.error().message()));
+  return std::make_shared<const catalog::Permissions>(catalog::Permissions{
+      .egress = std::make_shared<const net::Egress>(std::move(*egress)), .may_listen = invocation.has("allow-listen")});
+}
+
+server::Compiler::Profiles profiles_of(const Session& session, const std::string& own_tenant) {
+  return
+      [&session, &own_tenant](const std::string& tenant, const std::string& name) -> Result<sema::CredentialProfile> {
+        if (tenant == own_tenant) return credentials_of(name, session);
+        return Error(ErrorCode::permission_denied, "the profiles of the server are for its tenant `default` alone");
+      };
+}
+
+hosting::Host::Options host_options_of(const Invocation& invocation, std::string folder,
+                                       catalog::PermissionsPtr permissions) {
+  const hosting::MemoryLimits memory = memory_limits_of(invocation);
+  if (constexpr std::uint64_t plenty = std::uint64_t{4} << 30U; memory.server >= plenty) keep_large_freed_blocks();
+  return {.folder = std::move(folder),
+          .threads = std::thread::hardware_concurrency(),
+          .checkpoint_interval = invocation.duration_ns("checkpoint-interval"),
+          .memory = memory,
+          .tenant_of = [](const std::string& tenant) { return std::string(tenancy::family_of(tenant)); },
+          .permissions = std::move(permissions),
+          .release = std::string(version())};
+}
+
+Result<void> prepare_state_folder(const std::string& folder, Role role) {
+  constexpr std::array<std::string_view, 3> names{"a single server", "a coordinator", "a worker"};
+  std::error_code error;
+  const auto has = [&](std::string_view name) {
+    return std::filesystem::exists(std::filesystem::path(folder) / name, error);
+  };
+  const Role before = has(worker_folder)        ? Role::worker
+                      : has(coordinator_folder) ? Role::coordinator
+                      : has(directory_file)     ? Role::server
+                                                : role;
+  if (before != role) {
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("{} is the --state-dir of {}, and {} needs one of its own", folder,
+                             names[static_cast<std::size_t>(before)], names[static_cast<std::size_t>(role)]));
+  }
+  const std::filesystem::path own = std::filesystem::path(folder) / (role == Role::worker        ? worker_folder
+                                                                     : role == Role::coordinator ? coordinator_folder
+                                                                                                 : "");
+  std::filesystem::create_directories(own, error);
+  // It has the keys of JetStream.
+  if (!error && role != Role::server) std::filesystem::permissions(own, std::filesystem::perms::owner_all, error);
+  if (error)
+    return Error(ErrorCode::io, fmt::format("cannot make the folder {}: {}: choose another one for the state", folder,
+                                            error.message()));
+  return {};
+}
+
+}  // namespace varpulis::app

@@ -1,0 +1,31 @@
+#pragma once
+// What a server, a coordinator and a worker set up alike.
+#include <span>
+
+#include "apps/varpulis/cli/command_line.h"
+#include "apps/varpulis/cli/session.h"
+#include "hosting/host.h"
+#include "server/compiler.h"
+
+namespace varpulis::app {
+
+void fill_by_chance(std::span<std::uint8_t> bytes);
+/// So many bytes, in hexadecimal digits.
+[[nodiscard]] std::string random_digits(std::size_t bytes);
+
+/// Of the programs that are deployed.
+[[nodiscard]] Result<catalog::PermissionsPtr> permissions_of(const Invocation& invocation, bool may_reach_this_machine);
+/// The profiles of --credentials, which belong to the server's own tenant. Both outlive the result; the latter may be set later.
+[[nodiscard]] server::Compiler::Profiles profiles_of(const Session& session, const std::string& own_tenant);
+/// Without what is called back.
+[[nodiscard]] hosting::Host::Options host_options_of(const Invocation& invocation, std::string folder,
+                                                     catalog::PermissionsPtr permissions);
+
+enum class Role : std::uint8_t { server, coordinator, worker };
+/// In the folder of each.
+inline constexpr std::string_view directory_file = "tenancy.db", coordinator_folder = "coordinator",
+                                  worker_folder = "worker";
+/// Makes the folder. Errors: it cannot be made, or a process of another role has used it.
+[[nodiscard]] Result<void> prepare_state_folder(const std::string& folder, Role role);
+
+}  // namespace varpulis::app

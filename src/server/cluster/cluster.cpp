@@ -1,0 +1,64 @@
+#include "server/cluster/cluster.h"
+
+namespace varpulis::server {
+
+Cluster::Cluster(const Parts& parts, Options options)
+    : parts_(parts),
+      registry_(parts.directory),
+      coordinator_(registry_, parts.scheduler, std::move(options.coordinator)),
+      workers_(coordinator_, parts.link,
+               {.compile = [this](const hosting::Assignment& program) { return compile(program); },
+                .check_connectors = std::move(options.check_connectors),
+                .run = std::move(options.run)}),
+      scaling_(std::move(options.scaling), parts.outside, coordinator_.options().tell),
+      chat_(std::move(options.chat), parts.outside, parts.scheduler) {}
+
+void Cluster::start() {
+  coordinator_.start([this] { workers_.look_after(); });
+}
+
+void Cluster::prepare_close() {
+  ends_soon_ = true;
+  coordinator_.workloads().close();
+}
+
+void Cluster::close() {
+  ends_soon_ = true;
+  workers_.close();
+  coordinator_.stop();
+}
+
+void Cluster::look_after() {
+  // Until the workers have had the time to report, all of them look as if they were missing.
+  scaling_.look_after(coordinator_, coordinator_.options().policy.timeout);
+}
+
+std::optional<EngineStatus> Cluster::engine() const {
+  const MutexLock lock(mutex_);
+  return coordinator_.options().storage == nullptr ? std::nullopt : std::optional(engine_);
+}
+
+void Cluster::set_engine(EngineStatus status) {
+  const MutexLock lock(mutex_);
+  engine_ = std::move(status);
+}
+
+Result<cluster::RemoteWorkers::Compiled> Cluster::compile(const hosting::Assignment& program) const {
+  Compiler::Compiled compiled = parts_.compiler.compile(program.owner, program.name, program.source);
+  if (!compiled.plan) return Error(ErrorCode::invalid_data, std::move(compiled.mistakes.message));
+  for (const auto& model : records<tenancy::Model>(program.owner)) std::erase(compiled.files, model->file());
+  return cluster::RemoteWorkers::Compiled{.plan = std::move(compiled.plan), .local_files = std::move(compiled.files)};
+}
+
+std::string_view status_word(const cluster::MachineView& machine) {
+  return machine.is_silent ? "unhealthy" : machine.record->is_draining ? "draining" : "ready";
+}
+
+std::uint64_t events_of(const cluster::MachineView& machine) {
+  std::uint64_t events = 0;
+  if (!machine.report) return events;
+  for (const cluster::TaskReport& task : machine.report->tasks) events += task.status ? task.status->events : 0;
+  return events;
+}
+
+}  // namespace varpulis::server

@@ -1,0 +1,123 @@
+#pragma once
+// What a server has in addition when it is a coordinator.
+#include <atomic>
+
+#include "cluster/coordinator/remote_workers.h"
+#include "cluster/coordinator/shares.h"
+#include "server/cluster/chat.h"
+#include "server/cluster/scaling.h"
+#include "server/compiler.h"
+#include "tenancy/directory.h"
+
+namespace varpulis::server {
+
+class Services;
+
+/// The NATS server that has the journals, as the coordinator has last seen it.
+struct EngineStatus {
+  bool is_up = false;
+  std::string trouble = "it has not answered yet";
+  std::uint64_t bytes = 0, bytes_max = 0;
+  std::int64_t pid = 0;  // 0: the coordinator does not run it
+  std::uint64_t restarts = 0;
+};
+
+/// Any thread.
+class Cluster {
+ public:
+  struct Options {
+    cluster::Coordinator::Options coordinator;
+    std::function<Result<void>(const plan::Plan& plan)> check_connectors;
+    std::string run;  // as for cluster::Deliveries
+    ScalingPolicy scaling = {};
+    ChatSettings chat = {};
+  };
+  /// All outlive it. `outside` is for what is no machine of the cluster.
+  struct Parts {
+    tenancy::Directory& directory;
+    const Compiler& compiler;
+    const TenantFiles& files;
+    cluster::Scheduler& scheduler;
+    cluster::Link& link;
+    cluster::HttpPool& outside;
+  };
+  /// It outlives the threads of the scheduler.
+  Cluster(const Parts& parts, Options options);
+
+  void start();
+  /// Requests that wait for a workload or a drain are answered; those for programs go on.
+  void prepare_close();
+  [[nodiscard]] bool ends_soon() const { return ends_soon_; }
+  /// Ends the rounds, and every wait for a worker.
+  void close();
+  /// Now and then, on one thread.
+  void look_after();
+
+  /// None: the cluster has none.
+  [[nodiscard]] std::optional<EngineStatus> engine() const;
+  void set_engine(EngineStatus status);
+
+  [[nodiscard]] const Parts& parts() const { return parts_; }
+  [[nodiscard]] cluster::Coordinator& coordinator() { return coordinator_; }
+  [[nodiscard]] cluster::RemoteWorkers& workers() { return workers_; }
+  [[nodiscard]] cluster::Shares& shares() { return shares_; }
+  [[nodiscard]] const Scaling& scaling() const { return scaling_; }
+  [[nodiscard]] Chat& chat() { return chat_; }
+  /// For handlers that wait for workers or a language model, and so must not hold up the others.
+  [[nodiscard]] hosting::WorkQueue& waiting() { return waiting_; }
+
+  /// Of groups, connectors or models, the oldest first. An empty tenant: of all.
+  template <typename Record>
+  [[nodiscard]] std::vector<std::shared_ptr<const Record>> records(std::string_view tenant) const {
+    std::vector<std::shared_ptr<const Record>> all;
+    parts_.directory.read([&](const tenancy::Contents& contents) {
+      const auto& table = tenancy::Contents::table_of<Record>(contents);
+      all = tenant.empty() ? table.all() : table.of(tenant);
+    });
+    return all;
+  }
+  /// Null: there is none.
+  template <typename Record>
+  [[nodiscard]] std::shared_ptr<const Record> record(std::string_view id) const {
+    std::shared_ptr<const Record> found;
+    parts_.directory.read(
+        [&](const tenancy::Contents& contents) { found = tenancy::Contents::table_of<Record>(contents).find(id); });
+    return found;
+  }
+
+ private:
+  class Registry final : public cluster::Registry {
+   public:
+    explicit Registry(tenancy::Directory& directory) : directory_(directory) {}
+    void read(const std::function<void(const tenancy::Contents& contents)>& look) const override {
+      directory_.read(look);
+    }
+    void apply(tenancy::Command command, cluster::Done<void> done) override {
+      directory_.apply(std::move(command), std::move(done));
+    }
+
+   private:
+    tenancy::Directory& directory_;
+  };
+
+  [[nodiscard]] Result<cluster::RemoteWorkers::Compiled> compile(const hosting::Assignment& program) const;
+
+  const Parts parts_;
+  Registry registry_;
+  cluster::Coordinator coordinator_;
+  cluster::RemoteWorkers workers_;
+  cluster::Shares shares_;
+  Scaling scaling_;
+  Chat chat_;
+  std::atomic<bool> ends_soon_ = false;
+  mutable Mutex mutex_;
+  EngineStatus engine_ VARPULIS_GUARDED_BY(mutex_);
+  hosting::WorkQueue waiting_{8};
+};
+
+/// As existing clients call them.
+[[nodiscard]] std::string_view status_word(const cluster::MachineView& machine);
+/// Of the programs that a machine has reported.
+[[nodiscard]] std::uint64_t events_of(const cluster::MachineView& machine);
+
+}  // namespace varpulis::server

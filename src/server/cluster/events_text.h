@@ -1,0 +1,22 @@
+#pragma once
+// Events as a file has them, `.evt` or JSON Lines, for the pipelines of a group.
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+
+namespace varpulis::server {
+
+struct TextEvents {
+  struct Event {
+    std::string type;
+    std::string json;  // as in the body of a request
+  };
+  std::vector<Event> events;
+  std::vector<std::string> errors;  // of the first records that are none
+  std::uint64_t bad_records = 0;
+};
+/// Offsets (`BATCH 100`, `@1s`) count from `date`.
+[[nodiscard]] Result<TextEvents> events_in_text(std::string text, std::int64_t date);
+
+}  // namespace varpulis::server

@@ -1,0 +1,178 @@
+// The cluster as a whole.
+#include "server/cluster/condition.h"
+#include "server/cluster/handlers.h"
+#include "server/overview_json.h"
+#include "telemetry/metrics.h"
+
+namespace varpulis::server {
+namespace {
+
+JsonObject placement_json(const cluster::PlacementView& placement, const cluster::View& view) {
+  constexpr std::array<std::string_view, 4> states{"starting", "running", "stopped", "paused"};
+  const tenancy::Placement& record = *placement.record;
+  const hosting::Status status = cluster::status_of(placement, view.machine(record.machine));
+  JsonObject text;
+  text.set("id", record.program)
+      .set("name", placement.program->name)
+      .set("tenant_id", record.owner)
+      .set("worker_id", record.machine);
+  text.set("status",
+           placement.wish == cluster::Task::Wish::rest ? "stopped" : states[static_cast<std::size_t>(status.state)]);
+  text.set("survives", survival_of(record)).set("generation", record.generation).set("events_processed", status.events);
+  if (!record.target.empty()) text.set("moves_to", record.target);
+  if (const std::string trouble = status.failure + status.waits_for; !trouble.empty()) text.set("trouble", trouble);
+  return text;
+}
+
+JsonList connector_health(const hosting::Numbers& numbers, std::int64_t date) {
+  JsonList list;
+  for (const auto& source : numbers.input.connectors) {
+    const auto bound = std::ranges::find(numbers.plan->sources, source.name, &sema::BoundSource::connector);
+    if (bound == numbers.plan->sources.end()) continue;
+    JsonObject text;
+    text.set("connector_name", source.name)
+        .set("connector_type", bound->type)
+        .set("connected", source.is_connected.value_or(true));
+    list.add(
+        text.set("messages_received", source.messages)
+            .set("seconds_since_last_message", source.last_message > 0 ? (date - source.last_message) / ns_per_s : 0));
+  }
+  return list;
+}
+
+}  // namespace
+
+void show_cluster_status(Services& services, const CallPtr& call) {
+  const cluster::View view = services.cluster->coordinator().view();
+  JsonList workers, pipelines;
+  for (const cluster::MachineView& each : view.machines) workers.add(worker_json(each, view));
+  for (const cluster::PlacementView& each : view.placements) {
+    if (each.program) pipelines.add(placement_json(each, view));
+  }
+  JsonObject text;
+  text.set("id", services.cluster->coordinator().options().welcome.cluster)
+      .set_json("workers", workers.text())
+      .set_json("pipelines", pipelines.text());
+  if (const std::optional<EngineStatus> engine = services.cluster->engine()) {
+    JsonObject stream;
+    stream.set("up", engine->is_up)
+        .set("bytes", engine->bytes)
+        .set("max_bytes", engine->bytes_max)
+        .set("restarts", engine->restarts);
+    if (engine->pid != 0) stream.set("pid", engine->pid);
+    if (!engine->trouble.empty()) stream.set("trouble", engine->trouble);
+    text.set("jetstream", stream);
+  }
+  call->answer(200, text.text());
+}
+
+void show_summary(Services& services, const CallPtr& call) {
+  const cluster::View view = services.cluster->coordinator().view();
+  const WorkerCounts counts = count_workers(view);
+  const auto groups = services.cluster->records<tenancy::Group>({});
+  const auto is_active = [&services](const auto& group) {
+    return group_status(*services.cluster, GroupLayout::stored(group->layout)).ends_with("running");
+  };
+  std::uint64_t events = 0;
+  double rate = 0;
+  for (const cluster::MachineView& each : view.machines) events += events_of(each);
+  for (const auto& tenant : services.directory.tenants()) {
+    if (tenancy::family_of(tenant->id) == tenant->id)
+      rate += services.tenant_rates.rate(tenant->id, services.quotas.events_of_month(tenant->id), services.clock.now());
+  }
+  JsonObject text;
+  text.set("total_workers", view.machines.size())
+      .set("healthy_workers", counts.ready)
+      .set("unhealthy_workers", counts.unhealthy)
+      .set("draining_workers", counts.draining);
+  text.set("total_pipeline_groups", groups.size())
+      .set("active_pipeline_groups", std::ranges::count_if(groups, is_active));
+  call->answer(200, text.set("total_events_processed", events).set("events_per_second", rate).text());
+}
+
+/// The flat list of routes is that of routes between pipelines, of which none runs.
+void show_cluster_topology(Services& services, const CallPtr& call) {
+  std::map<std::string, JsonList> groups_on;  // by machine
+  JsonList groups, workers;
+  for (const auto& group : services.cluster->records<tenancy::Group>({})) {
+    const GroupLayout layout = GroupLayout::stored(group->layout);
+    JsonList pipelines, routes;
+    for (const GroupLayout::Member& each : layout.members) {
+      const std::optional<cluster::Coordinator::Located> located = services.cluster->coordinator().locate(each.program);
+      if (!located || !located->machine) continue;
+      pipelines.add(JsonObject()
+                        .set("name", each.name)
+                        .set("worker_id", located->machine->id())
+                        .set("worker_address", located->machine->record->address));
+      groups_on[located->machine->id()].add(group->name);
+    }
+    for (const GroupLayout::Route& each : layout.routes) {
+      JsonList types;
+      for (const std::string& type : each.event_types) types.add(type);
+      routes.add(JsonObject()
+                     .set("from_pipeline", each.from)
+                     .set("to_pipeline", each.to)
+                     .set_json("event_types", types.text()));
+    }
+    groups.add(JsonObject()
+                   .set("group_id", group->id)
+                   .set("group_name", group->name)
+                   .set_json("pipelines", pipelines.text())
+                   .set_json("routes", routes.text()));
+  }
+  for (const cluster::MachineView& each : services.cluster->coordinator().view().machines)
+    workers.add(JsonObject()
+                    .set("id", each.id())
+                    .set("address", each.record->address)
+                    .set("status", status_word(each))
+                    .set_json("pipeline_groups", groups_on[each.id()].text()));
+  call->answer(200, JsonObject()
+                        .set_json("workers", workers.text())
+                        .set_json("routes", "[]")
+                        .set_json("groups", groups.text())
+                        .text());
+}
+
+std::string pipeline_metrics_json(Services& services) {
+  const std::vector<std::shared_ptr<const tenancy::Program>> programs = services.directory.programs({});
+  const std::vector<KnownNumbers::Known> known = services.numbers.ask(programs);
+  JsonList list;
+  for (std::size_t i = 0; i < programs.size(); ++i) {
+    if (!known[i].status) continue;
+    JsonObject text;
+    text.set("pipeline_name", programs[i]->name)
+        .set("events_in", known[i].status->events)
+        .set("events_out", known[i].status->outputs);
+    add_placement(*services.cluster, programs[i]->id, text);
+    list.add(text.set_json("connector_health", known[i].numbers
+                                                   ? connector_health(*known[i].numbers, services.clock.date()).text()
+                                                   : "[]"));
+  }
+  return JsonObject().set_json("pipelines", list.text()).text();
+}
+
+void show_pipeline_metrics(Services& services, const CallPtr& call) {
+  call->answer(200, pipeline_metrics_json(services));
+}
+
+void show_prometheus(Services& services, const CallPtr& call) {
+  const telemetry::ProcessNumbers process{.version = services.version,
+                                          .now = {},
+                                          .usage = telemetry::process_usage(),
+                                          .cluster = measure_cluster(*services.cluster)};
+  call->client->answer(*call, {.status = 200,
+                               .body = telemetry::metrics_text({}, process),
+                               .headers = call->headers,
+                               .content_type = "text/plain; version=0.0.4; charset=utf-8"});
+}
+
+void show_scaling(Services& services, const CallPtr& call) {
+  call->answer(200, services.cluster->scaling().of(services.cluster->coordinator().view()).json(services.clock.date()));
+}
+
+void show_raft(Services& /*services*/, const CallPtr& call) {
+  call->answer(
+      200, R"({"enabled": false, "this_node_id": 0, "leader_id": null, "term": 0, "commit_index": 0, "nodes": []})");
+}
+
+}  // namespace varpulis::server

@@ -1,0 +1,100 @@
+// Events for a group: its routes say which pipeline gets each.
+#include "server/awaited.h"
+#include "server/cluster/events_text.h"
+#include "server/cluster/handlers.h"
+#include "server/cluster/json_members.h"
+#include "server/event_json.h"
+#include "server/output_events.h"
+
+namespace varpulis::server {
+namespace {
+
+void give_to(Services& services, const GroupLayout::Member& receiver, const EventList& list, std::string_view key,
+             hosting::Worker::Done<hosting::Taken> done) {
+  if (receiver.program.empty()) return done(Error(ErrorCode::unavailable, receiver.failure));
+  services.worker.take(receiver.program, list.events, {.request = key, .events = list.ids}, std::move(done), nullptr);
+}
+
+std::string outputs_json(std::string_view results) {
+  std::string text;
+  append_output_events(text, results);
+  return text;
+}
+
+std::string not_delivered(const std::string& name, const Error& cause) {
+  return fmt::format("{} has not taken it: {}", name, cause.message());
+}
+
+}  // namespace
+
+void inject_event(Services& services, const CallPtr& call) {
+  const auto group = group_of(services, *call);
+  if (!group) return;
+  const GroupLayout layout = GroupLayout::stored(group->layout);
+  const GroupLayout::Member& receiver = layout.receiver_of(text_member(json_in(call->body), "event_type"));
+  const Result<EventList> list = event_of_body(call->body);
+  if (!list) return call->refuse(list.error());
+  const std::optional<std::string> headers = services.quotas.take(*call, 1);
+  if (!headers) return;
+  give_to(services, receiver, *list, call->idempotency_key,
+          [&services, call, name = receiver.name, id = receiver.program, headers](const Result<hosting::Taken>& taken) {
+            if (!taken) return call->refuse(502, "routing_failed", not_delivered(name, taken.error()));
+            if (taken->is_conflict)
+              return call->refuse(422, "idempotency_conflict", "another request had this Idempotency-Key");
+            if (taken->bad_records > 0)
+              return call->refuse(400, "invalid_request",
+                                  "the event could not be read: it is among the dead letters of the pipeline");
+            const std::optional<cluster::Coordinator::Located> located = services.cluster->coordinator().locate(id);
+            JsonObject text;
+            text.set("routed_to", name).set("worker_id", located ? located->placement.record->machine : std::string());
+            call->answer(
+                200,
+                text.set("worker_response",
+                         JsonObject().set("accepted", true).set_json("output_events", outputs_json(taken->results)))
+                    .text(),
+                *headers);
+          });
+}
+
+void inject_events(Services& services, const CallPtr& call) {
+  answer_later(services, call, [&services, call] {
+    const auto group = group_of(services, *call);
+    if (!group) return;
+    const std::int64_t begun = services.clock.now();
+    Result<TextEvents> all = events_in_text(text_member(json_in(call->body), "events_text"), services.clock.date());
+    if (!all) return call->refuse(all.error());
+    const std::optional<std::string> headers = services.quotas.take(*call, all->events.size());
+    if (!headers) return;
+    const GroupLayout layout = GroupLayout::stored(group->layout);
+    std::map<const GroupLayout::Member*, JsonList> parts;
+    for (const TextEvents::Event& event : all->events) parts[&layout.receiver_of(event.type)].add_json(event.json);
+    std::string results;
+    std::uint64_t sent = 0;
+    for (const auto& part : parts) {
+      std::string body = JsonObject().set_json("events", part.second.text()).text();
+      const Result<EventList> list = events_of_body(body);
+      const auto taken = list ? awaited<Result<hosting::Taken>>(
+                                    [&](const auto& done) { give_to(services, *part.first, *list, {}, done); })
+                              : list.error();
+      if (!taken) {
+        all->errors.push_back(not_delivered(part.first->name, taken.error()));
+        continue;
+      }
+      all->errors.insert(all->errors.end(), list->errors.begin(), list->errors.end());
+      sent += list->events.size() - taken->bad_records;
+      results += taken->results;
+    }
+    JsonList errors;
+    for (const std::string& error : all->errors) errors.add(error);
+    JsonObject text;
+    text.set("events_sent", sent)
+        .set("events_failed", all->events.size() - sent + all->bad_records)
+        .set_json("output_events", outputs_json(results));
+    call->answer(
+        200,
+        text.set_json("errors", errors.text()).set("processing_time_us", (services.clock.now() - begun) / 1000).text(),
+        *headers);
+  });
+}
+
+}  // namespace varpulis::server

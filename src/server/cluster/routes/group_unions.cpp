@@ -1,0 +1,121 @@
+// What a pipeline has, for all of a group together: its graph, and its dead letters.
+#include "server/awaited.h"
+#include "server/cluster/handlers.h"
+#include "server/cluster/json_members.h"
+#include "telemetry/topology.h"
+
+namespace varpulis::server {
+namespace {
+
+constexpr std::size_t group_record_bytes = 4096;
+
+using Visit = std::function<Result<void>(const GroupLayout::Member& member)>;
+
+/// Calls `visit` for each pipeline of the group that is there. False: the call was refused.
+bool visit_members(Services& services, const Call& call, const Visit& visit) {
+  const auto group = group_of(services, call);
+  if (!group) return false;
+  for (const GroupLayout::Member& each : GroupLayout::stored(group->layout).members) {
+    const Result<void> visited = services.directory.program(each.program) ? visit(each) : Result<void>();
+    if (visited) continue;
+    call.refuse(503, "unavailable", fmt::format("{}: {}", each.name, visited.error().message()), "Retry-After: 1\r\n");
+    return false;
+  }
+  return true;
+}
+
+/// Its nodes get the numbers behind those that `all` has.
+void add_graph(Json& all, const Json& graph, const std::string& pipeline) {
+  const std::uint64_t first = all["nodes"].size();
+  for (Json node : list_member(graph, "nodes")) {
+    node["id"] = first + count_member(node, "id", 0);
+    node["pipeline_name"] = pipeline;
+    all["nodes"].push_back(std::move(node));
+  }
+  for (Json edge : list_member(graph, "edges")) {
+    for (const char* const end : {"from", "to"}) edge[end] = first + count_member(edge, end, 0);
+    all["edges"].push_back(std::move(edge));
+  }
+  for (const char* const kind : {"sources", "sinks"}) {
+    for (const Json& id : list_member(graph, kind)) all[kind].push_back(first + id.get<std::uint64_t>());
+  }
+}
+
+}  // namespace
+
+void show_group_topology(Services& services, const CallPtr& call) {
+  answer_later(services, call, [&services, call] {
+    Json all{{"nodes", Json::array()}, {"edges", Json::array()}, {"sources", Json::array()}, {"sinks", Json::array()}};
+    const Visit add = [&](const GroupLayout::Member& each) -> Result<void> {
+      VARPULIS_TRY(const hosting::Numbers numbers, awaited<Result<hosting::Numbers>>([&](const auto& done) {
+                     services.worker.numbers(each.program, done);
+                   }));
+      add_graph(all, json_in(telemetry::topology(*numbers.plan, numbers.engine).dump()), each.name);
+      return {};
+    };
+    if (visit_members(services, *call, add)) call->answer(200, json_text(all));
+  });
+}
+
+void list_group_letters(Services& services, const CallPtr& call) {
+  answer_later(services, call, [&services, call] {
+    const Result<Page> page = Page::of(*call);
+    if (!page) return call->refuse(400, "invalid_limit", page.error().message());
+    JsonList entries;
+    std::size_t total = 0, shown = 0;
+    const Visit add = [&](const GroupLayout::Member& each) -> Result<void> {
+      const auto read = [&](const auto& done) {
+        services.worker.read_letters(each.program, {}, page->offset - std::min(page->offset, total),
+                                     page->limit - shown, done);
+      };
+      VARPULIS_TRY(const letters::Letters::Page found, awaited<Result<letters::Letters::Page>>(read));
+      for (const letters::Letter& letter : found.letters)
+        entries.add_json(fmt::format(R"({{"pipeline_name": {}, {})", json_text(each.name),
+                                     letters::to_json(letter, group_record_bytes).substr(1)));
+      total += found.total;
+      shown += found.letters.size();
+      return {};
+    };
+    if (visit_members(services, *call, add))
+      call->answer(200, JsonObject()
+                            .set_json("entries", entries.text())
+                            .set("total", total)
+                            .set_json("pagination", page->text(total))
+                            .text());
+  });
+}
+
+void replay_group_letters(Services& services, const CallPtr& call) {
+  answer_later(services, call, [&services, call] {
+    letters::Replayed all;
+    const Visit replay = [&](const GroupLayout::Member& each) -> Result<void> {
+      VARPULIS_TRY(const letters::Replayed own, awaited<Result<letters::Replayed>>([&](const auto& done) {
+                     services.worker.replay_letters(each.program, {}, done);
+                   }));
+      all.accepted += own.accepted;
+      all.failed += own.failed;
+      all.left += own.left;
+      return {};
+    };
+    if (visit_members(services, *call, replay))
+      call->answer(200,
+                   JsonObject().set("replayed", all.accepted).set("failed", all.failed).set("left", all.left).text());
+  });
+}
+
+void clear_group_letters(Services& services, const CallPtr& call) {
+  answer_later(services, call, [&services, call] {
+    std::uint64_t removed = 0;
+    const Visit clear = [&](const GroupLayout::Member& each) -> Result<void> {
+      VARPULIS_TRY(const std::uint64_t own, awaited<Result<std::uint64_t>>([&](const auto& done) {
+                     services.worker.remove_letters(each.program, {}, done);
+                   }));
+      removed += own;
+      return {};
+    };
+    if (visit_members(services, *call, clear))
+      call->answer(200, JsonObject().set("cleared", true).set("removed", removed).text());
+  });
+}
+
+}  // namespace varpulis::server

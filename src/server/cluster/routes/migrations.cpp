@@ -1,0 +1,122 @@
+// Pipelines that change their machine: those that have, and asking for it.
+#include "net/credentials.h"
+#include "server/cluster/handlers.h"
+#include "server/cluster/json_members.h"
+
+namespace varpulis::server {
+namespace {
+
+JsonObject migration_json(const cluster::Migration& migration, const std::map<std::string, std::string>& groups,
+                          std::int64_t now) {
+  using State = cluster::Migration::State;
+  const std::string status = migration.state == State::copying     ? "restoring"
+                             : migration.state == State::switching ? "switching"
+                             : migration.state == State::completed ? "completed"
+                                                                   : "failed: " + migration.trouble;
+  JsonObject text;
+  text.set("id", migration.id).set("pipeline_name", migration.name).set("pipeline_id", migration.program);
+  text.set("group_id", groups.contains(migration.program) ? groups.at(migration.program) : "-");
+  text.set("source_worker", migration.source)
+      .set("target_worker", migration.target)
+      .set("status", status)
+      .set("reason", name(migration.reason));
+  return text.set("elapsed_ms", ((migration.is_over() ? migration.ended : now) - migration.begun) / ns_per_ms);
+}
+
+/// By its group and its name there; with the group `-` by its id, or its name among the caller's. Empty: the call was refused.
+std::string program_to_migrate(Services& services, const Call& call) {
+  const std::string& group_id = call.parameters.front();
+  const std::string name = net::without_escapes(call.parameters.back());
+  if (group_id == "-") {
+    const auto named = services.directory.programs_named(services.own_tenant, name);
+    if (services.directory.program(name)) return name;
+    if (named.size() == 1) return named.front()->id;
+  } else if (const auto group = services.cluster->record<tenancy::Group>(group_id)) {
+    const GroupLayout layout = GroupLayout::stored(group->layout);
+    const GroupLayout::Member* const found = layout.member_named(name);
+    if (found != nullptr && !found->program.empty()) return found->program;
+  } else {
+    call.refuse(404, "group_not_found", fmt::format("Pipeline group not found: {}", group_id));
+    return {};
+  }
+  call.refuse(404, "pipeline_not_found", fmt::format("pipeline not found, or not only one: {}", name));
+  return {};
+}
+
+/// Empty: it can go there.
+std::string why_not_to(const cluster::PlacementView& placement, const cluster::MachineView& target,
+                       const cluster::View& view) {
+  const tenancy::Placement& record = *placement.record;
+  const cluster::MachineView* const owner = view.machine(record.machine);
+  if (record.has_files) return "it uses local files, and stays where those are";
+  if (record.machine == target.id()) return "it is there already";
+  if (!record.target.empty()) return fmt::format("it is on its way to {}", record.target);
+  if (owner == nullptr || owner->is_silent) return "it has no worker that answers";
+  const std::string_view refusal = target.refusal(record.is_replicated);
+  return refusal.empty() ? std::string() : fmt::format("{} {}", target.id(), refusal);
+}
+
+}  // namespace
+
+void list_migrations(Services& services, const CallPtr& call) {
+  const Result<Page> page = Page::of(*call);
+  if (!page) return call->refuse(400, "invalid_limit", page.error().message());
+  const std::vector<cluster::Migration> all = services.cluster->coordinator().migrations().all();
+  const std::map<std::string, std::string> groups = groups_by_program(*services.cluster);
+  JsonList list;
+  for (const cluster::Migration& each : page->cut(all)) list.add(migration_json(each, groups, services.clock.now()));
+  call->answer(200, JsonObject()
+                        .set_json("migrations", list.text())
+                        .set("total", all.size())
+                        .set_json("pagination", page->text(all.size()))
+                        .text());
+}
+
+void show_migration(Services& services, const CallPtr& call) {
+  const std::vector<cluster::Migration> all = services.cluster->coordinator().migrations().all();
+  const auto found = std::ranges::find(all, call->parameters.front(), &cluster::Migration::id);
+  if (found == all.end())
+    return call->refuse(404, "migration_not_found", fmt::format("Migration not found: {}", call->parameters.front()));
+  call->answer(200, migration_json(*found, groups_by_program(*services.cluster), services.clock.now()).text());
+}
+
+void migrate_pipeline(Services& services, const CallPtr& call) {
+  const std::string id = program_to_migrate(services, *call);
+  if (id.empty()) return;
+  const std::string target_id = text_member(json_in(call->body), "target_worker_id");
+  const cluster::View view = services.cluster->coordinator().view();
+  const cluster::MachineView* const target = view.machine(target_id);
+  const cluster::PlacementView* const placement = view.placement_of(id);
+  if (target == nullptr) return refuse_unknown_worker(*call, target_id);
+  if (placement == nullptr) return call->refuse(404, "pipeline_not_found", "the pipeline has been removed");
+  if (const std::string why = why_not_to(*placement, *target, view); !why.empty())
+    return call->refuse(409, target->record->is_draining ? "worker_draining" : "migration_refused",
+                        fmt::format("{} cannot move: {}", placement->program->name, why));
+  const Result<std::string> migration =
+      services.cluster->coordinator().carry_out(cluster::relocation(*placement, target_id, cluster::Reason::manual));
+  if (!migration) return call->refuse(migration.error());
+  call->answer(202, JsonObject()
+                        .set("migration_id", *migration)
+                        .set("pipeline", placement->program->name)
+                        .set("group_id", call->parameters.front())
+                        .set("status", "started")
+                        .text());
+}
+
+void rebalance(Services& services, const CallPtr& call) {
+  cluster::Coordinator& coordinator = services.cluster->coordinator();
+  const cluster::View view = coordinator.view();
+  JsonList ids;
+  std::size_t begun = 0;
+  for (const cluster::Action& action : cluster::plan_rebalance(view)) {
+    const Result<std::string> migration = coordinator.carry_out(action);
+    // One that has been placed otherwise meanwhile is left to the next call.
+    if (!migration && migration.error().code() != ErrorCode::unavailable) return call->refuse(migration.error());
+    if (!migration) continue;
+    ids.add(*migration);
+    ++begun;
+  }
+  call->answer(200, JsonObject().set("migrations_started", begun).set_json("migration_ids", ids.text()).text());
+}
+
+}  // namespace varpulis::server

@@ -1,0 +1,189 @@
+// `/api/v1/cluster/workers`: the machines, and taking one out.
+#include "server/cluster/handlers.h"
+#include "server/cluster/json_members.h"
+#include "server/overview_json.h"
+
+namespace varpulis::server {
+namespace {
+
+constexpr std::uint64_t drain_seconds_default = 300;
+constexpr std::int64_t drain_look_interval = 50 * ns_per_ms;
+
+std::vector<const cluster::PlacementView*> placed_on(const cluster::View& view, const std::string& machine) {
+  std::vector<const cluster::PlacementView*> own;
+  for (const cluster::PlacementView& each : view.placements) {
+    if (each.program && each.record->machine == machine) own.push_back(&each);
+  }
+  return own;
+}
+
+/// Empty: it is on its way, or will be.
+std::string why_it_stays(const cluster::PlacementView& placement, const cluster::View& view) {
+  const tenancy::Placement& record = *placement.record;
+  if (!record.target.empty()) return {};
+  if (record.has_files) return "it uses local files";
+  const cluster::MachineView* const owner = view.machine(record.machine);
+  if (owner != nullptr && owner->is_silent && !record.is_replicated) return cluster::trouble_of(placement, owner);
+  const std::optional<Error> lack = cluster::lack_of_machines(view, record.is_replicated);
+  return lack ? lack->message() : std::string();
+}
+
+void await_drained(Services& services, const Call& call, std::size_t before, std::int64_t end) {
+  cluster::Coordinator& coordinator = services.cluster->coordinator();
+  const std::string& id = call.parameters.front();
+  for (;; coordinator.scheduler().pause(drain_look_interval)) {
+    const cluster::View view = coordinator.view();
+    const std::vector<const cluster::PlacementView*> left = placed_on(view, id);
+    const bool is_stuck =
+        std::ranges::none_of(left, [&view](const auto* each) { return why_it_stays(*each, view).empty(); });
+    std::vector<cluster::Migration> own = coordinator.migrations().all();
+    std::erase_if(own, [&id](const cluster::Migration& each) { return each.source != id; });
+    const bool is_settled = is_stuck && std::ranges::all_of(own, &cluster::Migration::is_over);
+    if (!is_settled && services.clock.now() < end && !services.cluster->ends_soon()) continue;
+    JsonList staying;
+    for (const cluster::PlacementView* const each : left) {
+      const std::string why = why_it_stays(*each, view);
+      staying.add(JsonObject()
+                      .set("pipeline_name", each->program->name)
+                      .set("reason", !why.empty()             ? why
+                                     : !each->trouble.empty() ? each->trouble
+                                                              : "it has not moved yet")
+                      .set("moves", why.empty()));
+    }
+    JsonObject text;
+    text.set("worker_id", id)
+        .set("pipelines_migrated", before - std::min(before, left.size()))
+        .set("status", left.empty() ? "drained" : "draining");
+    return call.answer(200, text.set_json("pipelines_left", staying.text()).text());
+  }
+}
+
+}  // namespace
+
+void refuse_unknown_worker(const Call& call, std::string_view id) {
+  call.refuse(404, "worker_not_found", fmt::format("Worker not found: {}", id));
+}
+
+JsonObject worker_json(const cluster::MachineView& machine, const cluster::View& view) {
+  const tenancy::Machine& record = *machine.record;
+  JsonList names;
+  std::size_t running = 0;
+  for (const cluster::PlacementView* const each : placed_on(view, record.id)) {
+    names.add(each->program->name);
+    running += each->runs() && !machine.is_silent ? 1U : 0U;
+  }
+  JsonObject text;
+  text.set("id", record.id)
+      .set("address", record.address)
+      .set("status", status_word(machine))
+      .set("pipelines_running", running);
+  text.set("max_pipelines", record.programs_max)
+      .set("cpu_cores", record.cores)
+      .set_json("assigned_pipelines", names.text());
+  text.set("events_processed", events_of(machine)).set("seconds_since_heartbeat", machine.silence / ns_per_s);
+  text.set("version", record.release).set("labels", record.labels).set("registered_at", date_text(record.created_at));
+  return text.set("takes_no_pipelines", machine.refusal(false));
+}
+
+void list_workers(Services& services, const CallPtr& call) {
+  const Result<Page> page = Page::of(*call);
+  if (!page) return call->refuse(400, "invalid_limit", page.error().message());
+  const cluster::View view = services.cluster->coordinator().view();
+  JsonList list;
+  for (const cluster::MachineView& each : page->cut(view.machines)) list.add(worker_json(each, view));
+  call->answer(200, JsonObject()
+                        .set_json("workers", list.text())
+                        .set("total", view.machines.size())
+                        .set_json("pagination", page->text(view.machines.size()))
+                        .text());
+}
+
+void show_worker(Services& services, const CallPtr& call) {
+  const cluster::View view = services.cluster->coordinator().view();
+  const cluster::MachineView* const machine = view.machine(call->parameters.front());
+  if (machine == nullptr) return refuse_unknown_worker(*call, call->parameters.front());
+  const std::map<std::string, std::string> groups = groups_by_program(*services.cluster);
+  JsonList pipelines;
+  std::uint64_t outputs = 0, errors = 0;
+  for (const cluster::PlacementView* const each : placed_on(view, machine->id())) {
+    const tenancy::Program& program = *each->program;
+    const hosting::Status status = cluster::status_of(*each, machine);
+    outputs += status.outputs;
+    errors += status.bad_records;
+    JsonObject text;
+    text.set("pipeline_id", program.id)
+        .set("pipeline_name", program.name)
+        .set("group_id", groups.contains(program.id) ? groups.at(program.id) : "-");
+    pipelines.add(
+        text.set("status", program_status(services, program)).set("started_at", date_text(program.created_at)));
+  }
+  JsonList types;
+  for (const catalog::ConnectorDescriptor* const type : services.cluster->parts().compiler.catalog().connectors())
+    types.add(type->name);
+  JsonObject text = worker_json(*machine, view);
+  text.set("last_heartbeat", date_text(services.clock.date() - machine->silence))
+      .set_json("pipelines", pipelines.text());
+  text.set("capabilities", JsonObject()
+                               .set("max_pipelines", machine->record->programs_max)
+                               .set("cpu_cores", machine->record->cores)
+                               .set_json("supported_connectors", types.text()));
+  text.set(
+      "metrics_snapshot",
+      JsonObject().set("events_processed", events_of(*machine)).set("events_emitted", outputs).set("errors", errors));
+  call->answer(200, text.text());
+}
+
+void forget_worker(Services& services, const CallPtr& call) {
+  const Result<void> forgotten = services.cluster->coordinator().forget(call->parameters.front());
+  if (forgotten) call->answer(200, R"({"deleted": true})");
+  else if (forgotten.error().code() == ErrorCode::not_found) refuse_unknown_worker(*call, call->parameters.front());
+  else if (forgotten.error().code() == ErrorCode::already_exists)
+    call->refuse(409, "worker_in_use", forgotten.error().message());
+  else call->refuse(forgotten.error());
+}
+
+void drain_worker(Services& services, const CallPtr& call) {
+  cluster::Coordinator& coordinator = services.cluster->coordinator();
+  const std::string& id = call->parameters.front();
+  const cluster::View view = coordinator.view();
+  if (view.machine(id) == nullptr) return refuse_unknown_worker(*call, id);
+  const auto seconds =
+      static_cast<std::int64_t>(count_member(json_in(call->body), "timeout_secs", drain_seconds_default));
+  coordinator.change(
+      tenancy::DrainMachine{.id = id}, [&services, call, before = placed_on(view, id).size(),
+                                        end = services.clock.now() + seconds * ns_per_s](const Result<void>& written) {
+        if (!written) return call->refuse(written.error());
+        answer_later(services, call, [&services, call, before, end] { await_drained(services, *call, before, end); });
+      });
+}
+
+void rescale(Services& services, const CallPtr& call) {
+  const std::size_t wanted = count_member(json_in(call->body), "target_workers", 0);
+  if (wanted == 0) return call->refuse(400, "invalid_request", "`target_workers` is 1 at least");
+  std::vector<cluster::MachineView> ready = services.cluster->coordinator().view().machines;
+  std::erase_if(ready, [](const cluster::MachineView& each) { return status_word(each) != "ready"; });
+  std::ranges::stable_sort(ready, std::greater(), &cluster::MachineView::programs);
+  std::vector<std::string_view> drained;
+  std::size_t moves = 0;
+  for (std::size_t i = wanted; i < ready.size(); ++i) {
+    if (const Result<void> written = services.directory.apply_and_wait(tenancy::DrainMachine{.id = ready[i].id()});
+        !written)
+      return call->refuse(written.error());
+    drained.emplace_back(ready[i].id());
+    moves += ready[i].programs;
+  }
+  const std::string message =
+      wanted > ready.size()
+          ? fmt::format("start {} more by `varpulis server --coordinator URL`, then `varpulis cluster rebalance`",
+                        wanted - ready.size())
+      : wanted < ready.size() ? fmt::format("being drained: {}", fmt::join(drained, ", "))
+                              : "so many are ready";
+  JsonObject text;
+  text.set("action", wanted > ready.size()   ? "scale_up"
+                     : wanted < ready.size() ? "scale_down"
+                                             : "none")
+      .set("previous_workers", ready.size());
+  call->answer(200, text.set("target_workers", wanted).set("migrations", moves).set("message", message).text());
+}
+
+}  // namespace varpulis::server

@@ -1,0 +1,186 @@
+#include "server/cluster/worker_front.h"
+
+#include <charconv>
+
+#include "cluster/transport/http_link.h"
+#include "net/credentials.h"
+#include "server/awaited.h"
+#include "server/json_text.h"
+#include "server/origin.h"
+#include "server/request_limits.h"
+#include "server/route.h"
+#include "telemetry/metrics.h"
+
+namespace varpulis::server {
+namespace {
+
+// Clients have not shown who they are, and must leave room for the other machines.
+constexpr std::size_t front_connections_max = 1024, passed_requests_max = 512;
+constexpr std::uint64_t passed_bytes_max = std::uint64_t{128} << 20U;
+
+bool is_own_probe(const net::HttpRequest& request) {
+  constexpr std::array<std::string_view, 6> paths{"/health",       "/health/live", "/health/started",
+                                                  "/health/ready", "/ready",       "/metrics"};
+  return (request.method == "GET" || request.method == "HEAD") && std::ranges::find(paths, request.path) != paths.end();
+}
+
+bool is_call(const net::HttpRequest& request) { return request.path.starts_with(cluster::calls_path); }
+
+bool shows_key(const net::HttpRequest& request, const std::string& key) {
+  return net::is_same_secret(request.headers["x-api-key"], key) ||
+         net::is_same_secret(request.headers["x-admin-key"], key) ||
+         net::is_same_secret(request.headers["Authorization"], "Bearer " + key);
+}
+
+}  // namespace
+
+Result<std::unique_ptr<WorkerFront>> WorkerFront::open(net::Loop& loop, Clock& clock, const hosting::Worker& worker,
+                                                       Options options) {
+  std::unique_ptr<WorkerFront> front(new WorkerFront(loop, clock, worker, std::move(options)));
+  const Options& own = front->options_;
+  VARPULIS_TRY(front->http_, net::HttpServer::open(loop,
+                                                   {.address = own.address,
+                                                    .connections_max = front_connections_max,
+                                                    .makes_room = true,
+                                                    .body_bytes_max = 2 * Route::state_body},
+                                                   *front));
+  *front->answering_ = front->http_.get();
+  front->proxy_ = std::make_unique<Proxy>(loop, *front->http_, own.coordinator, own.key);
+  return front;
+}
+
+WorkerFront::~WorkerFront() {
+  static_cast<void>(awaited<bool>([this](const auto& done) {
+    loop_.post([this, done] {
+      *answering_ = nullptr;
+      proxy_.reset();
+      // Behind the connections that the proxy has discarded.
+      loop_.post([done] { done(true); });
+    });
+  }));
+  http_.reset();
+}
+
+void WorkerFront::prepare_close() {
+  ends_soon_ = true;
+  loop_.post([this] { proxy_->end_all(); });
+}
+
+std::optional<net::HttpAnswer> WorkerFront::check(const net::HttpRequest& request) {
+  if (is_own_probe(request)) {
+    if (request.path != "/metrics" || options_.has_probes_alone || options_.key.empty() ||
+        shows_key(request, options_.key))
+      return std::nullopt;
+    return refusal(401, "invalid_api_key",
+                   "the metrics of a worker need the key of the cluster; those of pipelines are at the coordinator");
+  }
+  if (options_.has_probes_alone) return refusal(404, "not_found", "there is no such path");
+  if (!is_call(request)) return take_seat(request);
+  if (!net::is_same_secret(request.headers[cluster::token_header], options_.token))
+    return refusal(401, "invalid_token", "it is another process than the one that was meant");
+  *request.seat = load_;
+  return std::nullopt;
+}
+
+std::optional<net::HttpAnswer> WorkerFront::take_seat(const net::HttpRequest& request) {
+  const std::string_view length = request.headers["Content-Length"];
+  std::uint64_t bytes = request.headers["Transfer-Encoding"].empty() ? 0 : Route::large_body;
+  std::from_chars(length.data(), length.data() + length.size(), bytes);
+  bytes = std::min<std::uint64_t>(bytes, Route::large_body);
+  if (load_->requests >= passed_requests_max || load_->body_bytes + bytes > passed_bytes_max)
+    return refusal(503, "unavailable",
+                   "this worker passes on as many requests as it can: try again, or ask the coordinator",
+                   "Retry-After: 1\r\n");
+  ++load_->requests;
+  load_->body_bytes += bytes;
+  *request.seat = std::shared_ptr<void>(load_.get(), [load = load_, bytes](void* /*own*/) {
+    --load->requests;
+    load->body_bytes -= bytes;
+  });
+  return std::nullopt;
+}
+
+std::size_t WorkerFront::body_bytes_max(const net::HttpRequest& request) {
+  return is_call(request) ? SIZE_MAX : is_own_probe(request) ? 0 : Route::large_body;
+}
+
+void WorkerFront::handle(std::uint64_t number, net::HttpRequest&& request) {
+  if (is_own_probe(request)) return http_->answer(number, probe(request));
+  const cluster::CallService* const calls = calls_;
+  if (!proxy_ || (is_call(request) && calls == nullptr))
+    return http_->answer(number, refusal(503, "unavailable", "the worker starts, or stops", "Retry-After: 1\r\n"));
+  if (!is_call(request))
+    return proxy_->pass_on(number, request,
+                           client_address(request.peer, request.headers.all("X-Forwarded-For"), options_.proxies));
+  const auto reply = [&loop = loop_, answering = answering_, number](std::string bytes) {
+    loop.post([answering, number, bytes = std::move(bytes)]() mutable {
+      if (*answering != nullptr)
+        (*answering)
+            ->answer(number, {.body = std::move(bytes), .headers = {}, .content_type = "application/octet-stream"});
+    });
+  };
+  if (!calls->serve(request.path.substr(cluster::calls_path.size()), request.body, reply))
+    http_->answer(number, refusal(404, "not_found", fmt::format("the release {} has no such call", options_.version)));
+}
+
+void WorkerFront::drained(std::uint64_t number) {
+  if (proxy_) proxy_->drained(number);
+}
+
+void WorkerFront::gone(std::uint64_t number) {
+  if (proxy_) proxy_->gone(number);
+}
+
+void WorkerFront::message(std::uint64_t number, std::string_view text) {
+  if (proxy_) proxy_->message(number, text);
+}
+
+net::HttpAnswer WorkerFront::probe(const net::HttpRequest& request) const {
+  const auto answer = [](int status, const JsonObject& text) {
+    return net::HttpAnswer{.status = status, .body = text.text(), .headers = {}};
+  };
+  const cluster::CallService* const calls = calls_;
+  if (request.path == "/metrics") return metrics();
+  if (request.path == "/health/live") return answer(200, JsonObject().set("status", "ok"));
+  if (request.path == "/health/started")
+    return answer(calls != nullptr ? 200 : 503, JsonObject().set("status", calls != nullptr ? "started" : "starting"));
+  const bool is_full = worker_.shortage().disk.has_value();
+  JsonObject text;
+  if (request.path == "/health") {
+    const bool is_heard = calls != nullptr && calls->agent.trouble().empty();
+    text.set("status", is_heard && !is_full ? "healthy" : "degraded")
+        .set("role", "worker")
+        .set("worker_id", options_.id)
+        .set("version", options_.version);
+    return answer(200, text.set("uptime_seconds", (clock_.now() - started_at_) / ns_per_s)
+                           .set("reaches_coordinator", is_heard)
+                           .set("pipelines", worker_.report().size()));
+  }
+  const std::string_view reason = calls == nullptr ? "it has not registered yet"
+                                  : ends_soon_     ? "it stops"
+                                  : is_full        ? "the disk of --state-dir is full"
+                                                   : "";
+  text.set("status", reason.empty() ? "ready" : "not_ready");
+  return reason.empty() ? answer(200, text) : answer(503, text.set("reason", reason));
+}
+
+net::HttpAnswer WorkerFront::metrics() const {
+  const hosting::WorkerNumbers own = worker_.own_numbers();
+  telemetry::ProcessNumbers process{.version = options_.version,
+                                    .now = {},
+                                    .usage = telemetry::process_usage(),
+                                    .server = telemetry::ServerNumbers(),
+                                    .clock_jumps = clock_.jumps()};
+  if (own.journal)
+    process.journal = {
+        .statistics = *own.journal,
+        .sync_age = own.journal->syncs > 0 ? std::optional(clock_.now() - own.journal->last_sync_at) : std::nullopt};
+  if (own.disk) process.server->disk = {.free_bytes = own.disk->free_bytes, .is_full = own.disk->is_full};
+  process.server->memory = {
+      .used_bytes = own.memory_bytes, .limit_bytes = own.memory_bytes_max, .stopped_programs = own.stopped_for_memory};
+  return {.body = telemetry::metrics_text({}, process),
+          .headers = {},
+          .content_type = "text/plain; version=0.0.4; charset=utf-8"};
+}
+
+}  // namespace varpulis::server

@@ -1,0 +1,123 @@
+// Metrics of a coordinator. Existing consoles look some of them up by their exact text, labels included.
+#include "telemetry/metric.h"
+
+namespace varpulis::telemetry {
+namespace {
+
+constexpr std::string_view cluster_group = "A cluster, at its coordinator";
+
+template <void (*Add)(const ClusterNumbers& cluster, Samples& samples)>
+void of_cluster(const Everything& all, Samples& samples) {
+  if (all.process.cluster) Add(*all.process.cluster, samples);
+}
+
+void add_workers(const ClusterNumbers& cluster, Samples& samples) {
+  for (const std::string_view status : {"ready", "unhealthy", "draining"})
+    samples.add({{"status", status}},
+                static_cast<std::uint64_t>(std::ranges::count(cluster.workers, status, &WorkerNumbers::status)));
+}
+void add_silences(const ClusterNumbers& cluster, Samples& samples) {
+  for (const WorkerNumbers& each : cluster.workers) samples.add_seconds({{"worker", each.id}}, each.silence);
+}
+void add_worker_states(const ClusterNumbers& cluster, Samples& samples) {
+  for (const WorkerNumbers& each : cluster.workers)
+    samples.add({{"worker", each.id}}, each.status == "unhealthy" ? 0U : 1U);
+}
+template <std::uint64_t WorkerNumbers::* Member>
+void add_of_workers(const ClusterNumbers& cluster, Samples& samples) {
+  for (const WorkerNumbers& each : cluster.workers) samples.add({{"worker", each.id}}, each.*Member);
+}
+void add_stream_connections(const ClusterNumbers& cluster, Samples& samples) {
+  if (!cluster.stream) return;
+  for (const WorkerNumbers& each : cluster.workers) samples.add({{"worker", each.id}}, each.reaches_stream ? 1U : 0U);
+}
+template <std::uint64_t ClusterNumbers::* Member>
+void add_count(const ClusterNumbers& cluster, Samples& samples) {
+  samples.add({}, cluster.*Member);
+}
+void add_migrations(const ClusterNumbers& cluster, Samples& samples) {
+  samples.add({{"result", "success"}}, cluster.migrations.successes.count());
+  samples.add({{"result", "failure"}}, cluster.migrations.failures.count());
+}
+template <ClusterNumbers::Outcomes ClusterNumbers::* Member>
+void add_outcomes(const ClusterNumbers& cluster, Samples& samples) {
+  samples.add({{"result", "success"}}, (cluster.*Member).successes);
+  samples.add({{"result", "failure"}}, (cluster.*Member).failures);
+}
+void add_rounds(const ClusterNumbers& cluster, Samples& samples) { samples.add(cluster.rounds); }
+void add_stream_state(const ClusterNumbers& cluster, Samples& samples) {
+  if (cluster.stream) samples.add({}, cluster.stream->is_up ? 1U : 0U);
+}
+template <std::uint64_t StreamNumbers::* Member>
+void add_of_stream(const ClusterNumbers& cluster, Samples& samples) {
+  if (cluster.stream) samples.add({}, *cluster.stream.*Member);
+}
+template <std::uint64_t Value>
+void add_constant(const ClusterNumbers& /*cluster*/, Samples& samples) {
+  samples.add({}, Value);
+}
+
+template <void (*Add)(const ClusterNumbers& cluster, Samples& samples)>
+constexpr Metric cluster_metric(std::string_view name, MetricKind kind, std::string_view labels,
+                                std::string_view help) {
+  return {.group = cluster_group,
+          .name = name,
+          .kind = kind,
+          .labels = labels,
+          .help = help,
+          .of_process = &of_cluster<Add>};
+}
+
+constexpr Metric cluster_metric_table[] = {
+    cluster_metric<add_workers>("varpulis_cluster_workers_total", MetricKind::gauge, "status",
+                                "Workers that are `ready`, `unhealthy` (silent) or `draining`."),
+    cluster_metric<add_worker_states>("varpulis_cluster_worker_up", MetricKind::gauge, "worker",
+                                      "0: it is silent, or has stopped."),
+    cluster_metric<add_silences>("varpulis_cluster_worker_silence_seconds", MetricKind::gauge, "worker",
+                                 "Since its last report."),
+    cluster_metric<add_of_workers<&WorkerNumbers::pipelines>>("varpulis_cluster_worker_pipelines", MetricKind::gauge,
+                                                              "worker",
+                                                              "That are placed on it, or on their way to it."),
+    cluster_metric<add_of_workers<&WorkerNumbers::pipelines_max>>("varpulis_cluster_worker_max_pipelines",
+                                                                  MetricKind::gauge, "worker", "Its --max-pipelines."),
+    cluster_metric<add_stream_connections>("varpulis_cluster_worker_reaches_jetstream", MetricKind::gauge, "worker",
+                                           "0: it has no connection, or its journals wait."),
+    cluster_metric<add_count<&ClusterNumbers::groups>>("varpulis_cluster_pipeline_groups_total", MetricKind::gauge, "",
+                                                       "Groups of pipelines."),
+    cluster_metric<add_count<&ClusterNumbers::placements>>("varpulis_cluster_deployments_total", MetricKind::gauge, "",
+                                                           "Pipelines, wherever they are."),
+    cluster_metric<add_count<&ClusterNumbers::waiting>>(
+        "varpulis_cluster_pipelines_waiting", MetricKind::gauge, "",
+        "Those that should run and do not; `varpulis cluster status` says why."),
+    cluster_metric<add_count<&ClusterNumbers::unreplicated>>("varpulis_cluster_pipelines_unreplicated",
+                                                             MetricKind::gauge, "",
+                                                             "Those whose state is on their machine alone."),
+    cluster_metric<add_migrations>("varpulis_cluster_migrations_total", MetricKind::counter, "result",
+                                   "Moves and failovers: `success`, `failure`."),
+    cluster_metric<add_outcomes<&ClusterNumbers::migrations>>(
+        "varpulis_cluster_migration_duration_seconds", MetricKind::histogram, "result",
+        "From the decision until the pipeline runs at its target."),
+    cluster_metric<add_outcomes<&ClusterNumbers::deployments>>(
+        "varpulis_cluster_deploy_duration_seconds", MetricKind::histogram, "result", "Likewise, of first starts."),
+    cluster_metric<add_rounds>("varpulis_cluster_health_sweep_duration_seconds", MetricKind::histogram, "",
+                               "Of the rounds in which the coordinator looks at all and decides."),
+    cluster_metric<add_stream_state>("varpulis_cluster_jetstream_up", MetricKind::gauge, "",
+                                     "0: the stream of journals does not answer the coordinator."),
+    cluster_metric<add_of_stream<&StreamNumbers::bytes>>("varpulis_cluster_jetstream_bytes", MetricKind::gauge, "",
+                                                         "Its size."),
+    cluster_metric<add_of_stream<&StreamNumbers::bytes_max>>("varpulis_cluster_jetstream_max_bytes", MetricKind::gauge,
+                                                             "", "Its room; events stop at 80 % of it."),
+    cluster_metric<add_of_stream<&StreamNumbers::restarts>>(
+        "varpulis_cluster_jetstream_restarts_total", MetricKind::counter, "",
+        "How often the coordinator has had to start nats-server again."),
+    cluster_metric<add_constant<2>>("varpulis_cluster_raft_role", MetricKind::gauge, "",
+                                    "2, for the leader: there is one coordinator."),
+    cluster_metric<add_constant<0>>("varpulis_cluster_raft_term", MetricKind::gauge, "", "0: it elects nothing."),
+    cluster_metric<add_constant<0>>("varpulis_cluster_raft_commit_index", MetricKind::gauge, "", "0, likewise."),
+};
+
+}  // namespace
+
+std::span<const Metric> cluster_metrics() { return cluster_metric_table; }
+
+}  // namespace varpulis::telemetry
