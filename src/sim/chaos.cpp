@@ -1,0 +1,241 @@
+#include "sim/chaos.h"
+
+namespace varpulis::sim {
+namespace {
+
+class Chaos {
+ public:
+  explicit Chaos(Simulation& simulation)
+      : simulation_(simulation),
+        world_(simulation.world()),
+        network_(simulation.site().network),
+        // Some runs outlast the patience of journals, and the window of duplicates.
+        fault_time_max_(world_.one_in(30) ? 3 * ns_per_minute : 12 * ns_per_s) {}
+
+  void run() {
+    using Act = void (Chaos::*)();
+    constexpr Act all[] = {&Chaos::crash,     &Chaos::suspend,     &Chaos::part,       &Chaos::disturb,
+                           &Chaos::fill_disk, &Chaos::fill_stream, &Chaos::stop_sink,  &Chaos::restart,
+                           &Chaos::move,      &Chaos::move,        &Chaos::drain,      &Chaos::pause,
+                           &Chaos::reload,    &Chaos::crash,       &Chaos::lose_leader};
+    // With only some kinds in a run, each of them comes often enough to meet itself.
+    std::vector<Act> acts;
+    for (std::int64_t left = world_.about(3, 12); left > 0; --left) acts.push_back(all[world_.below(std::size(all))]);
+    for (const std::string& program : simulation_.programs())
+      simulation_.clients().send({.program = program, .requests = 5, .gap = 3 * ns_per_s});
+    simulation_.run_for(world_.about(5 * ns_per_ms, ns_per_s));
+    for (std::int64_t left = world_.about(6, 16); left > 0; --left) {
+      program_ = one_of(simulation_.programs());
+      if (!world_.one_in(4)) send_some();
+      simulation_.run_for(world_.about(ns_per_ms / 2, 20 * ns_per_ms));
+      (this->*acts[world_.below(acts.size())])();
+      simulation_.run_for(world_.one_in(3) ? world_.about(ns_per_ms, ns_per_s)
+                                           : world_.about(ns_per_s / 4, fault_time_max_ / 2));
+    }
+  }
+
+ private:
+  [[nodiscard]] const std::string& one_of(const std::vector<std::string>& all) { return all[world_.below(all.size())]; }
+  /// Mostly one that has to do with the program.
+  [[nodiscard]] std::string some_worker() {
+    const std::string& owner = simulation_.placement_of(program_)->machine;
+    return owner.empty() || world_.one_in(3) ? one_of(simulation_.workers()) : owner;
+  }
+  [[nodiscard]] std::string some_machine() { return world_.one_in(4) ? CoordinatorProcess::machine : some_worker(); }
+
+  void note(std::string_view what, std::string_view whom) {
+    world_.count(what);
+    world_.trace("chaos", "{}: {}", what, whom);
+  }
+  /// When the fault that begins now is over. Each other one outlasts the time-out of the coordinator.
+  void later(std::function<void()> work) {
+    const std::int64_t time = world_.about(world_.one_in(2) ? 6 * ns_per_s : 10 * ns_per_ms, fault_time_max_);
+    world_.timeline().after(time, [&simulation = simulation_, work = std::move(work)] {
+      if (!simulation.is_settling()) work();
+    });
+  }
+  /// At once, or in the middle of something that the machine does.
+  void strike(const std::string& machine, const std::function<void()>& fault) {
+    if (world_.one_in(3)) return fault();
+    const std::optional<Edge> edge =
+        world_.one_in(2) ? std::optional(static_cast<Edge>(world_.below(6))) : std::nullopt;
+    simulation_.process_of(machine).set_trap(edge, static_cast<std::uint64_t>(world_.about(1, edge ? 4 : 40)), fault);
+  }
+
+  void send_some() {
+    simulation_.clients().send({.program = program_,
+                                .requests = static_cast<std::size_t>(world_.about(1, 6)),
+                                .gap = world_.about(ns_per_ms, 2 * ns_per_s),
+                                .worker = world_.one_in(3) ? some_worker() : std::string()});
+  }
+
+  void crash() { crash(some_machine()); }
+  void crash(const std::string& machine) {
+    strike(machine, [this, machine] {
+      if (simulation_.process_of(machine).is_dead()) return;
+      const bool is_worker = machine != CoordinatorProcess::machine, loses_power = is_worker && world_.one_in(2);
+      note(!is_worker    ? "faults: coordinator crashes"
+           : loses_power ? "faults: worker loses power"
+                         : "faults: worker crashes",
+           machine);
+      simulation_.crash(machine, loses_power);
+      later([this, machine] { simulation_.start(machine); });
+    });
+  }
+
+  void suspend() { suspend(some_machine()); }
+  void suspend(const std::string& machine) {
+    strike(machine, [this, machine] {
+      Process& process = simulation_.process_of(machine);
+      if (process.is_dead() || process.is_suspended()) return;
+      note("faults: process paused", machine);
+      process.suspend(world_.one_in(2));
+      later([this, &process] {
+        world_.trace(process.machine(), "goes on");
+        process.go_on();
+      });
+    });
+  }
+
+  void part() { part(some_worker()); }
+  void part(const std::string& worker) {
+    strike(worker, [this, worker] {
+      const std::uint64_t kinds = 1 + world_.below(15);
+      if ((kinds & 1U) != 0) cut("faults: partition worker-coordinator", worker, CoordinatorProcess::machine);
+      if ((kinds & 2U) != 0) cut("faults: partition worker-stream", worker, StreamServer::machine);
+      if ((kinds & 4U) != 0) cut("faults: partition worker-store", worker, Site::store_machine);
+      for (const std::string& other : simulation_.workers()) {
+        if ((kinds & 8U) != 0 && other != worker) cut("faults: partition worker-worker", worker, other);
+      }
+    });
+  }
+  /// Now and then only one way.
+  void cut(std::string_view kind, const std::string& one, const std::string& other) {
+    note(kind, one + " " + other);
+    const std::uint64_t spared = world_.below(6);
+    if (spared != 0) network_.cut(one, other);
+    if (spared != 1) network_.cut(other, one);
+    later([=, this] {
+      world_.trace("chaos", "{} and {} are joined", one, other);
+      if (spared != 0) network_.mend(one, other);
+      if (spared != 1) network_.mend(other, one);
+    });
+  }
+  void lose_leader() {
+    for (const std::string& worker : simulation_.workers())
+      cut("faults: partition worker-stream", worker, StreamServer::machine);
+  }
+
+  void disturb() {
+    const std::string machine = world_.one_in(3) ? StreamServer::machine : some_machine();
+    note("faults: delays and losses", machine);
+    network_.disturb(machine, world_.timeline().now() + world_.about(ns_per_s, 16 * ns_per_s));
+  }
+
+  void fill_disk() { fill_disk(some_worker()); }
+  void fill_disk(const std::string& worker) {
+    strike(worker, [this, worker] {
+      note("faults: full disk", worker);
+      simulation_.set_disk_full(worker, true);
+      later([this, worker] { simulation_.set_disk_full(worker, false); });
+    });
+  }
+
+  void fill_stream() {
+    const bool is_quite_full = world_.one_in(3);
+    note(is_quite_full ? "faults: stream full" : "faults: stream at 80 %", StreamServer::machine);
+    simulation_.set_stream_nearly_full(true);
+    simulation_.site().stream.set_room(!is_quite_full);
+    later([this] {
+      world_.trace("chaos", "the stream has room");
+      simulation_.site().stream.set_room(true);
+      simulation_.set_stream_nearly_full(false);
+    });
+  }
+
+  void stop_sink() {
+    note("faults: sink down", program_);
+    Receiver& receiver = simulation_.receiver_of(program_);
+    receiver.is_down = true;
+    later([&receiver] { receiver.is_down = false; });
+  }
+
+  void restart() {
+    const std::string worker = some_worker();
+    note("asked: stop of a worker", worker);
+    simulation_.site().workers.at(worker)->stop();
+    later([this, worker] { simulation_.start(worker); });
+  }
+
+  /// Operations are short, so faults are aimed at them.
+  void endanger(const std::string& other) {
+    if (world_.one_in(2)) return;
+    const std::string worker = world_.one_in(2) ? other : some_worker();
+    const std::string machine = world_.one_in(4) ? CoordinatorProcess::machine : worker;
+    const std::uint64_t kind = world_.below(6);
+    if (kind < 3) crash(machine);
+    else if (kind == 3) suspend(machine);
+    else if (kind == 4) part(worker);
+    else fill_disk(worker);
+  }
+
+  void move() {
+    const std::string target = one_of(simulation_.workers());
+    const bool spreads = world_.one_in(8);
+    note(spreads ? "asked: rebalance" : "asked: move", program_ + " to " + target);
+    simulation_.operate([=, program = program_](CoordinatorProcess& coordinator) {
+      spreads ? coordinator.rebalance() : coordinator.move(program, target);
+    });
+    simulation_.clients().send({.program = program_, .requests = 4, .gap = 20 * ns_per_ms});
+    simulation_.run_for(world_.about(5 * ns_per_ms, 60 * ns_per_ms));
+    endanger(target);
+  }
+
+  void drain() {
+    const std::string worker = some_worker();
+    note("asked: drain", worker);
+    simulation_.write(tenancy::DrainMachine{.id = worker});
+    later([this, worker] { simulation_.write(tenancy::DrainMachine{.id = worker, .is_draining = false}); });
+    endanger(one_of(simulation_.workers()));
+  }
+
+  void pause() {
+    note("asked: pause", program_);
+    simulation_.set_paused(program_, true);
+    later([this, program = program_] { simulation_.set_paused(program, false); });
+    endanger(some_worker());
+  }
+
+  void reload() {
+    note("asked: reload", program_);
+    simulation_.operate([program = program_, version = ++version_](CoordinatorProcess& coordinator) {
+      coordinator.reload(program, source_of(version));
+    });
+    endanger(some_worker());
+  }
+
+  Simulation& simulation_;
+  World& world_;
+  Network& network_;
+  const std::int64_t fault_time_max_;
+  std::string program_;  // at which the next act is aimed
+  std::int64_t version_ = 1;
+};
+
+}  // namespace
+
+Outcome run_by_chance(const World::Options& options, Plans& plans) {
+  World world(options);
+  const Simulation::Options shape{.workers = 2 + world.below(2), .has_storage = !world.one_in(6)};
+  Simulation simulation(world, plans, shape);
+  for (std::uint64_t left = 1 + world.below(2); left > 0; --left) {
+    simulation.deploy({.program = fmt::format("p{}", left),
+                       .is_replicated = shape.has_storage && !world.one_in(5),
+                       .writes_to_table = world.one_in(2)});
+  }
+  Chaos chaos(simulation);
+  chaos.run();
+  return simulation.finish();
+}
+
+}  // namespace varpulis::sim

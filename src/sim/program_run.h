@@ -1,0 +1,95 @@
+#pragma once
+// A live::Instance on a fiber of its own. It stands for hosting::Program, which needs threads and files.
+#include <deque>
+
+#include "hosting/forwarded_request.h"
+#include "hosting/runner.h"
+#include "journal/shared_journal.h"
+#include "live/instance.h"
+#include "sim/programs.h"
+#include "sim/state_folder.h"
+
+namespace varpulis::sim {
+
+/// What the programs of a worker use. All of it outlives them.
+struct Premises {
+  Process& process;
+  StateFolder& folder;
+  journal::Journal& journal;
+  journal::SharedJournal& shared;
+  Plans& plans;
+};
+
+/// The entry with which a start from that checkpoint, as a StateFolder has it, begins.
+[[nodiscard]] std::uint64_t first_entry_of(std::string_view checkpoint);
+
+class ProgramRun final : public std::enable_shared_from_this<ProgramRun> {
+ public:
+  template <typename T>
+  using Done = cluster::Done<T>;
+
+  [[nodiscard]] static std::shared_ptr<ProgramRun> start(const Premises& premises, hosting::Assignment program,
+                                                         bool is_standby);
+  ~ProgramRun();
+
+  [[nodiscard]] const hosting::Status& status() const { return status_; }
+  [[nodiscard]] const hosting::Assignment& program() const { return program_; }
+  /// That its sink lacks. It runs.
+  [[nodiscard]] bool holds_rows() const { return instance_->is_held_up(); }
+  void wake() { woken_->raise(); }
+  void take(const hosting::ForwardedRequest& request, Done<hosting::Taken> done);
+  void when_started(Done<hosting::Recovery> started);
+  void reload(const std::string& source, hosting::Runner::Keep keep, Done<void> done);
+  /// Of a standby.
+  void follow(std::uint64_t position);
+  [[nodiscard]] bool has_followed() const { return !to_follow_; }
+
+  // These wait.
+  /// With a last checkpoint.
+  void pause();
+  void end();
+  [[nodiscard]] Result<void> begin_move();
+  [[nodiscard]] Result<std::uint64_t> position();
+  [[nodiscard]] Result<live::Handover> hand_over();
+  [[nodiscard]] Result<void> take_over(const live::Handover& handover);
+
+ private:
+  using State = hosting::Status::State;
+  class Checkpoints;
+  class NoResults;
+  struct Request {
+    std::uint64_t last = 0;  // as Intake::take() gives it
+    Done<hosting::Taken> done;
+  };
+
+  ProgramRun(const Premises& premises, hosting::Assignment program, bool is_standby);
+  void live();
+  [[nodiscard]] Result<void> open();
+  /// Gives the moment of the next one; none: when it is woken.
+  [[nodiscard]] Result<std::optional<std::int64_t>> step();
+  void between_steps(std::function<void()> work);
+  template <typename T, typename Work>
+  [[nodiscard]] Result<T> ask(const Work& work);
+  [[nodiscard]] Result<void> check_running() const;
+  [[nodiscard]] Result<void> change_to(const std::string& source, const hosting::Runner::Keep& keep);
+  void await_answers(std::int64_t time);
+  void answer_up_to(std::uint64_t read);
+  void stop(const Error& cause);
+
+  const Premises premises_;
+  Process& process_;
+  hosting::Assignment program_;
+  const std::shared_ptr<cluster::Signal> woken_;
+  hosting::Status status_;
+  bool takes_requests_, ends_ = false, has_ended_ = false;
+  std::optional<std::uint64_t> to_follow_;
+  std::deque<std::function<void()>> asked_;
+  std::deque<Request> requests_;
+  Done<hosting::Recovery> started_;
+  std::unique_ptr<journal::ProgramJournal> journal_;
+  std::unique_ptr<Checkpoints> checkpoints_;
+  std::unique_ptr<NoResults> results_;
+  std::unique_ptr<live::Instance> instance_;
+};
+
+}  // namespace varpulis::sim

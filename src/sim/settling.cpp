@@ -1,0 +1,113 @@
+// The end of a run: the faults stop, and the cluster has to come to rest by itself.
+#include "sim/simulation.h"
+#include "sim/verdict.h"
+
+namespace varpulis::sim {
+namespace {
+
+constexpr std::int64_t look_interval = 250 * ns_per_ms;
+/// Two failures in a row may each take a minute to be noticed.
+constexpr std::int64_t settling_time = 3 * ns_per_minute;
+
+}  // namespace
+
+Outcome Simulation::finish() {
+  end_faults();
+  // The events behind the faults show what the state has kept.
+  bool has_settled = settle();
+  for (const std::string& program : programs_) clients_.send({.program = program, .requests = 3});
+  has_settled = has_settled && settle();
+  for (const std::string& program : programs_) {
+    const Record record{.sent = clients_.sent_to(program), .rows = receiver_of(program).rows, .others = others_};
+    if (const std::string wrong = verdict_on(record); !wrong.empty()) world().violate(program + ": " + wrong);
+    world().count("rows compared", record.rows.size());
+  }
+  if (has_settled && world().one_in(4)) remove_programs();
+  end_processes();
+  return {.violations = world().violations(), .counts = world().counts(), .trace = world().traced()};
+}
+
+void Simulation::end_faults() {
+  world().trace("operator", "all faults end");
+  is_settling_ = true;
+  site_.network.mend_all();
+  site_.stream.set_room(true);
+  set_stream_nearly_full(false);
+  for (const std::string& program : programs_) receiver_of(program).is_down = false;
+  std::vector<std::string> machines = workers_;
+  machines.emplace_back(CoordinatorProcess::machine);
+  for (const std::string& machine : machines) {
+    process_of(machine).remove_trap();
+    process_of(machine).go_on();
+    if (folders_.contains(machine)) set_disk_full(machine, false);
+    start(machine);
+  }
+  // Behind what operators have asked for before.
+  run_for(look_interval);
+  for (const std::string& worker : workers_) write(tenancy::DrainMachine{.id = worker, .is_draining = false});
+  for (const std::string& program : programs_) set_paused(program, false);
+}
+
+std::string Simulation::unrest_of(const std::string& program) const {
+  const std::optional<cluster::Coordinator::Located> located = site_.coordinator->coordinator().locate(program);
+  const tenancy::Placement& record = *located->placement.record;
+  if (!record.target.empty()) return "its move does not end";
+  if (!located->placement.runs() || !runs_on(program, record.machine))
+    return "it does not run again: " + cluster::trouble_of(located->placement, located->owner());
+  const hosting::Assignment& running = site_.workers.at(record.machine)->runner()->find(program)->program();
+  if (running.generation != record.generation) return "an older generation runs";
+  if (running.source != located->placement.program->source) return "another version runs than is stored";
+  for (const auto& [machine, worker] : site_.workers) {
+    if (machine == record.machine) continue;
+    if (runs_on(program, machine)) return "it runs on two machines";
+    if (worker->ledger() == nullptr || worker->ledger()->contents().programs.contains(program) ||
+        folders_.at(machine).checkpoints.contains(program))
+      return fmt::format("{} keeps a copy of its state", machine);
+  }
+  // Rows that were held while the sink was down leave with its next attempt.
+  return site_.workers.at(record.machine)->runner()->find(program)->holds_rows() ? "its rows do not leave" : "";
+}
+
+bool Simulation::settle() {
+  std::string unrest;
+  for (std::int64_t time = 0; time < settling_time; time += look_interval) {
+    run_for(look_interval);
+    unrest = clients_.are_done() ? "" : "events are not acknowledged";
+    for (const std::string& program : programs_) {
+      if (const std::string own = unrest_of(program); !own.empty()) unrest = fmt::format("{}: {}", program, own);
+    }
+    if (unrest.empty()) return true;
+  }
+  world().violate(unrest);
+  return false;
+}
+
+void Simulation::remove_programs() {
+  std::vector<std::string> states;
+  for (const std::string& program : programs_) {
+    states.push_back(placement_of(program)->id);
+    write(tenancy::RemoveProgram{.id = program});
+  }
+  const auto is_stored = [this](const std::string& state) {
+    return directory_.placements.find(state) || !site_.checkpoints[state].bytes.empty() ||
+           site_.stream.messages_of(cluster::entries_subject(state)) > 0;
+  };
+  const auto keeps = [this](const std::string& worker) {
+    return !site_.workers.at(worker)->ledger()->contents().programs.empty() || !folders_.at(worker).checkpoints.empty();
+  };
+  for (std::int64_t time = 0; time < settling_time; time += look_interval) {
+    run_for(look_interval);
+    if (std::ranges::none_of(states, is_stored) && std::ranges::none_of(workers_, keeps))
+      return world().count("programs removed", states.size());
+  }
+  world().violate("something is left of a program that was removed");
+}
+
+void Simulation::end_processes() {
+  clients_.end();
+  site_.coordinator->crash();
+  for (const auto& [machine, worker] : site_.workers) worker->crash(false);
+  if (!run_until([this] { return world().timeline().fibers() == 0; })) world().violate("a thread never ends");
+}
+
+}  // namespace varpulis::sim

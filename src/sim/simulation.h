@@ -1,0 +1,88 @@
+#pragma once
+// A whole cluster, with all that can be done to it. Scenarios and chaos.h drive it.
+#include "sim/clients.h"
+#include "sim/coordinator_process.h"
+#include "sim/other_sides.h"
+#include "sim/worker_process.h"
+
+namespace varpulis::sim {
+
+struct Outcome {
+  std::vector<std::string> violations;
+  Counts counts;
+  std::string trace;  // empty unless it was asked for
+};
+
+/// One at a time. Nothing of it is called on a fiber, but for the faults, which a trap may call.
+class Simulation {
+ public:
+  struct Options {
+    std::size_t workers = 3;  // w1, w2, ...
+    bool has_storage = true;
+  };
+  /// All machines start. `world` and `plans` outlive it.
+  Simulation(World& world, Plans& plans, const Options& options);
+
+  struct Deployment {
+    std::string program;
+    bool is_replicated = true;
+    bool writes_to_table = true;  // as in Receiver
+  };
+  void deploy(const Deployment& deployment);
+  /// Has `work` done on a thread of the coordinator, unless that is dead.
+  void operate(std::function<void(CoordinatorProcess& coordinator)> work);
+  void write(tenancy::Command command);
+  void set_paused(const std::string& program, bool is_paused);
+
+  // Of workers and the coordinator.
+  /// Unless it runs. One that is stopping is killed first.
+  void start(const std::string& machine);
+  void crash(const std::string& machine, bool loses_power);
+  [[nodiscard]] Process& process_of(const std::string& machine) const;
+  /// Both ways.
+  void part(const std::string& one, const std::string& other);
+  void set_disk_full(const std::string& worker, bool is_full);
+  /// At 80 %: the coordinator tells the workers.
+  void set_stream_nearly_full(bool is_full);
+
+  void run_for(std::int64_t time);
+  /// False: it has not come about within some minutes.
+  bool run_until(const std::function<bool()>& is_done);
+  /// Ends all faults, lets all settle, checks what has come out, and ends all processes. It must be called.
+  [[nodiscard]] Outcome finish();
+
+  [[nodiscard]] World& world() const { return site_.world; }
+  [[nodiscard]] Site& site() { return site_; }
+  [[nodiscard]] Clients& clients() { return clients_; }
+  [[nodiscard]] Receiver& receiver_of(const std::string& program);
+  [[nodiscard]] const std::vector<std::string>& workers() const { return workers_; }
+  [[nodiscard]] const std::vector<std::string>& programs() const { return programs_; }
+  [[nodiscard]] std::shared_ptr<const tenancy::Placement> placement_of(const std::string& program) const;
+  /// Whether it takes events on that machine.
+  [[nodiscard]] bool runs_on(const std::string& program, const std::string& worker) const;
+  /// finish() has begun, and no fault is to strike any more.
+  [[nodiscard]] bool is_settling() const { return is_settling_; }
+
+ private:
+  void write_at_once(const tenancy::Command& command);
+  // settling.cpp
+  void end_faults();
+  /// Empty: it runs where the directory says, and no other machine has anything of it.
+  [[nodiscard]] std::string unrest_of(const std::string& program) const;
+  [[nodiscard]] bool settle();
+  void remove_programs();
+  void end_processes();
+
+  Site site_;
+  const bool has_storage_;
+  OtherSides others_;
+  tenancy::Contents directory_;
+  std::map<std::string, StateFolder> folders_;
+  std::vector<std::string> workers_, programs_;
+  std::vector<std::unique_ptr<CoordinatorProcess>> coordinators_;  // all that have been started
+  std::vector<std::unique_ptr<WorkerProcess>> worker_processes_;   // likewise
+  Clients clients_;
+  bool is_stream_nearly_full_ = false, is_settling_ = false;
+};
+
+}  // namespace varpulis::sim

@@ -1,0 +1,46 @@
+#pragma once
+// What the processes of a cluster find around them.
+#include "cluster/link.h"
+#include "cluster/storage/storage.h"
+#include "sim/objects.h"
+#include "sim/programs.h"
+#include "sim/stream_server.h"
+
+namespace varpulis::sim {
+
+class CoordinatorProcess;
+class WorkerProcess;
+
+struct Site {
+  static constexpr const char* store_machine = "store";
+
+  World& world;
+  Plans& plans;
+  Network network{world};
+  StreamServer stream{world, network};
+  std::map<std::string, Objects> checkpoints = {};  // by state
+  // The last process that was started at each address; it may be dead.
+  CoordinatorProcess* coordinator = nullptr;
+  std::map<std::string, WorkerProcess*> workers = {};
+  std::map<std::string, std::uint64_t> acknowledging = {};  // by program: the highest generation that has taken events
+};
+
+/// The ways of one process to workers, stream and store.
+class Connections final : public cluster::Link {
+ public:
+  Connections(Site& site, Process& process);
+
+  void send(const cluster::Endpoint& worker, std::string_view name, std::string bytes,
+            cluster::Done<std::string> done) override;
+  [[nodiscard]] const cluster::Storage& storage() const { return storage_; }
+
+ private:
+  [[nodiscard]] Result<void> reach_store(bool writes);
+
+  Site& site_;
+  Process& process_;
+  const std::unique_ptr<cluster::Stream> stream_;
+  const cluster::Storage storage_;
+};
+
+}  // namespace varpulis::sim

@@ -1,0 +1,19 @@
+#pragma once
+#include "functions/register.h"
+#include "ops/register.h"
+#include "sim/programs.h"
+
+namespace varpulis::sim::testing {
+
+[[nodiscard]] inline Plans& plans() {
+  static Plans all([] {
+    catalog::Catalog everything;
+    ops::register_operators(everything);
+    functions::register_functions(everything);
+    functions::register_aggregates(everything);
+    return everything;
+  }());
+  return all;
+}
+
+}  // namespace varpulis::sim::testing

@@ -1,0 +1,173 @@
+#include "sim/worker_process.h"
+
+#include "sim/coordinator_process.h"
+
+namespace varpulis::sim {
+
+WorkerProcess::WorkerProcess(Site& site, const std::string& machine, StateFolder& folder, std::string token)
+    : site_(site),
+      folder_(folder),
+      process_(site.world, machine),
+      endpoint_{.url = machine, .token = std::move(token)},
+      ending_(process_.signal()),
+      connections_(site, process_),
+      disk_(disk_of(folder, process_)) {
+  process_.spawn([this] { live(); });
+}
+
+void WorkerProcess::crash(bool loses_power) {
+  if (process_.is_dead()) return;
+  process_.die();
+  loses_power ? folder_.journal.lose_power() : folder_.journal.end_process();
+  stop();
+}
+
+void WorkerProcess::stop() {
+  ends_ = true;
+  ending_->raise();
+}
+
+void WorkerProcess::live() {
+  while (!ends_ && !(open_folder() && start_agent())) ending_->wait(ns_per_s);
+  while (!ends_) ending_->wait(ns_per_hour);
+  if (agent_) {
+    agent_->freeze();
+    // A ghost has nothing to save, so nothing of it is to wait for a journal.
+    if (process_.is_dead()) agent_->release();
+    runner_->close(!process_.is_dead());
+    agent_->leave();
+    agent_->release();
+  }
+  crash(false);
+}
+
+Result<void> WorkerProcess::open_folder() {
+  if (!journal_) {
+    // Small files, so that a full disk is felt, and old ones are used again.
+    Result<std::unique_ptr<journal::Journal>> opened =
+        journal::Journal::open(*disk_, "journal", {.segment_bytes = 4096, .left_free_bytes = 4096, .now = nullptr});
+    if (!opened && !process_.is_dead() && !folder_.is_full)
+      site_.world.violate(fmt::format("{} cannot open its journal: {}", process_.machine(), opened.error().message()));
+    VARPULIS_TRY(journal_, std::move(opened));
+    runner_.emplace(Premises{.process = process_,
+                             .folder = folder_,
+                             .journal = *journal_,
+                             .shared = shared_.emplace(*journal_),
+                             .plans = site_.plans});
+  }
+  auto store =
+      store_over(site_.world, folder_.ledger, [this](bool writes) { return reach(folder_, process_, writes); });
+  VARPULIS_TRY(ledger_,
+               cluster::Ledger::open(std::move(store), {.machine = process_.machine(), .disk = endpoint_.token}));
+  return {};
+}
+
+Result<void> WorkerProcess::start_agent() {
+  const cluster::Registration registration{
+      .machine = process_.machine(), .endpoint = endpoint_, .disk = ledger_->contents().disk};
+  VARPULIS_TRY(cluster::Welcome welcome,
+               process_.awaited<cluster::Welcome>([&](const auto& done) { enrol(registration, done); }));
+  parts_.emplace(cluster::WorkerParts{.runner = *runner_,
+                                      .scheduler = process_,
+                                      .link = connections_,
+                                      .ledger = *ledger_,
+                                      .storage = welcome.storage ? &connections_.storage() : nullptr,
+                                      .process = process_.machine() + " " + endpoint_.token,
+                                      .tell = [this](std::string_view sentence) {
+                                        if (!process_.is_dead()) site_.world.trace(process_.machine(), "{}", sentence);
+                                      }});
+  agent_.emplace(
+      *parts_, static_cast<Uplink&>(*this),
+      cluster::Agent::Options{.registration = registration,
+                              .welcome = std::move(welcome),
+                              .describe = [this](cluster::Report& report) { report.is_short = folder_.is_full; }});
+  agent_->start();
+  return {};
+}
+
+/// `serve` gets the coordinator and a Done, whose answer comes back as bytes.
+template <typename T, typename Serve>
+void WorkerProcess::ask_coordinator(Serve serve, cluster::Done<T> done) {
+  CoordinatorProcess* const to = site_.coordinator;
+  site_.network.ask<std::string>(
+      {.from = process_, .to = &to->process()},
+      [to, serve = std::move(serve)](const cluster::Done<std::string>& reply) {
+        serve(to->coordinator(), [reply](const Result<T>& answer) {
+          reply(answer ? Result<std::string>(cluster::wire_bytes(*answer)) : answer.error());
+        });
+      },
+      [done = std::move(done)](const Result<std::string>& bytes) {
+        done(bytes ? cluster::wire_value<T>(*bytes) : bytes.error());
+      });
+}
+
+void WorkerProcess::enrol(const cluster::Registration& registration, cluster::Done<cluster::Welcome> done) {
+  ask_coordinator<cluster::Welcome>(
+      [registration](cluster::Coordinator& coordinator, const auto& reply) { coordinator.enrol(registration, reply); },
+      std::move(done));
+}
+
+void WorkerProcess::report(const std::string& machine, const cluster::Report& report,
+                           cluster::Done<std::vector<cluster::Share>> done) {
+  using Shares = std::vector<cluster::Share>;
+  ask_coordinator<Shares>(
+      [machine, bytes = cluster::wire_bytes(report)](cluster::Coordinator& coordinator, const auto& reply) {
+        const auto heard = coordinator.hear(
+            machine, std::make_shared<const cluster::Report>(cluster::wire_value<cluster::Report>(bytes).value()));
+        reply(heard ? Result<Shares>(Shares()) : heard.error());
+      },
+      std::move(done));
+}
+
+void WorkerProcess::await_workload(const std::string& machine, const std::string& known,
+                                   cluster::Done<std::optional<cluster::Workload>> done) {
+  ask_coordinator<std::optional<cluster::Workload>>(
+      [machine, known](cluster::Coordinator& coordinator, const auto& reply) {
+        coordinator.await_workload(machine, known, reply);
+      },
+      [this, done = std::move(done)](Result<std::optional<cluster::Workload>> workload) {
+        if (workload && *workload && site_.world.lacks(Rule::failover_needs_stream)) {
+          for (cluster::Task& task : (*workload)->tasks) task.is_replicated = false;
+        }
+        done(std::move(workload));
+      });
+}
+
+void WorkerProcess::serve(std::string_view name, std::string_view bytes, const cluster::Done<std::string>& reply) {
+  if (!agent_ || !process_.touch(Edge::network)) return;
+  const auto answer = [this, reply](std::string outcome) {
+    if (process_.touch(Edge::network)) process_.post([reply, outcome = std::move(outcome)] { reply(outcome); });
+  };
+  if (name == cluster::PullCall::name) {
+    cluster::serve_call<cluster::PullCall>(
+        bytes, answer, [this](cluster::PullCall call, const auto& done) { agent_->pull(std::move(call), done); });
+  } else {
+    cluster::serve_call<cluster::TakeCall>(
+        bytes, answer, [this](const cluster::TakeCall& call, const auto& done) { take(call, done); });
+  }
+}
+
+/// As cluster::CallService, which needs all of a hosting::Worker.
+void WorkerProcess::take(const cluster::TakeCall& call, const cluster::Done<cluster::TakeCall::Answer>& done) {
+  const std::shared_ptr<ProgramRun> run = runner_->find(call.program);
+  if (!agent_->takes_events(call.program) || !run)
+    return done(Error(ErrorCode::unavailable, "it is on its way to another worker"));
+  const auto answers = std::make_shared<cluster::TakeCall::Answer>(call.requests.size());
+  const auto left = std::make_shared<std::size_t>(answers->size());
+  const std::uint64_t generation = run->program().generation, before = site_.acknowledging[call.program];
+  for (std::size_t i = 0; i < call.requests.size(); ++i) {
+    run->take(call.requests[i], [=, this, program = call.program](Result<hosting::Taken> taken) {
+      if (taken && !process_.is_dead()) {
+        site_.acknowledging[program] = std::max(site_.acknowledging[program], generation);
+        if (generation < before) {
+          site_.world.violate(fmt::format("{} runs twice: generation {} acknowledges what came after {} had taken over",
+                                          program, generation, before));
+        }
+      }
+      (*answers)[i] = cluster::Outcome<hosting::Taken>::of(std::move(taken));
+      if (--*left == 0) done(std::move(*answers));
+    });
+  }
+}
+
+}  // namespace varpulis::sim

@@ -1,0 +1,58 @@
+#pragma once
+// One start of a worker: the real agent and ledger, over a simulated runner.
+#include "cluster/calls.h"
+#include "cluster/worker/agent.h"
+#include "sim/runner.h"
+#include "sim/site.h"
+
+namespace varpulis::sim {
+
+class WorkerProcess final : cluster::Uplink {
+ public:
+  /// `token`: one that no other process has had.
+  WorkerProcess(Site& site, const std::string& machine, StateFolder& folder, std::string token);
+
+  /// `loses_power`: and with it what was not synced.
+  void crash(bool loses_power);
+  /// As on SIGTERM. It is dead a little later.
+  void stop();
+  void serve(std::string_view name, std::string_view bytes, const cluster::Done<std::string>& reply);
+
+  [[nodiscard]] Process& process() { return process_; }
+  [[nodiscard]] const cluster::Endpoint& endpoint() const { return endpoint_; }
+  [[nodiscard]] bool ends() const { return ends_; }
+  /// Null: it has not come so far.
+  [[nodiscard]] Runner* runner() { return runner_ ? &*runner_ : nullptr; }
+  [[nodiscard]] const cluster::Ledger* ledger() const { return ledger_.get(); }
+
+ private:
+  void enrol(const cluster::Registration& registration, cluster::Done<cluster::Welcome> done) override;
+  void report(const std::string& machine, const cluster::Report& report,
+              cluster::Done<std::vector<cluster::Share>> done) override;
+  void await_workload(const std::string& machine, const std::string& known,
+                      cluster::Done<std::optional<cluster::Workload>> done) override;
+  template <typename T, typename Serve>
+  void ask_coordinator(Serve serve, cluster::Done<T> done);
+
+  void live();
+  [[nodiscard]] Result<void> open_folder();
+  [[nodiscard]] Result<void> start_agent();
+  void take(const cluster::TakeCall& call, const cluster::Done<cluster::TakeCall::Answer>& done);
+
+  Site& site_;
+  StateFolder& folder_;
+  Process process_;
+  const cluster::Endpoint endpoint_;
+  const std::shared_ptr<cluster::Signal> ending_;
+  bool ends_ = false;
+  Connections connections_;
+  const std::unique_ptr<journal::Disk> disk_;
+  std::unique_ptr<journal::Journal> journal_;
+  std::optional<journal::SharedJournal> shared_;
+  std::unique_ptr<cluster::Ledger> ledger_;
+  std::optional<Runner> runner_;
+  std::optional<cluster::WorkerParts> parts_;
+  std::optional<cluster::Agent> agent_;
+};
+
+}  // namespace varpulis::sim

@@ -1,0 +1,9 @@
+# usage: ./dev sim [N | --seed S]
+# simulate a cluster with faults for 10,000 seeds, or N; --seed: that one, with its trace
+case ${1:-} in
+  --seed) options=("--seed=${2:?./dev sim --seed needs a number}" --seeds=1 --trace) ;;
+  *) options=("--seeds=${1:-10000}") ;;
+esac
+require build test
+build dev varpulis_sim_test
+exec build/dev/src/sim/varpulis_sim_test --gtest_filter=Chaos.violates_nothing "${options[@]}"
