@@ -453,14 +453,14 @@ Result<void> Deployment::end(const codec::EventReader& reader, bool ends_input) 
   return {};
 }
 
-Result<bool> Deployment::close() {
+Result<bool> Deployment::close(bool keeps_places) {
   if (!last_) return true;
   if (surroundings_.outlets != nullptr) {
     VARPULIS_TRY(const bool is_read, surroundings_.outlets->secure(engine().next_position()));
     if (!is_read) return false;
   }
   // Behind a program that was stopped in good order there is nothing to take back, and its files may be moved away.
-  VARPULIS_CHECK(add_outputs(*last_, last_->has_ended));
+  VARPULIS_CHECK(add_outputs(*last_, last_->has_ended || keeps_places));
   VARPULIS_CHECK(surroundings_.checkpoints->save(*last_));
   last_.reset();
   return true;

@@ -97,7 +97,8 @@ class Deployment {
   /// After the last step. `ends_input`: nothing will ever follow, so what is open is closed; else it stays open in the checkpoint.
   [[nodiscard]] Result<void> end(const codec::EventReader& reader, bool ends_input);
   /// Saves the last checkpoint, once its owner has written all that is to be out before it. False as for Outlets::secure(): nothing is saved.
-  [[nodiscard]] Result<bool> close();
+  /// `keeps_places`: an earlier run may have written more than this one has made again.
+  [[nodiscard]] Result<bool> close(bool keeps_places = false);
 
   /// Before anything is written a checkpoint says where outputs end, so that what a killed run wrote can be taken back.
   /// step() sees to it; so does a driver that copies the newest checkpoint.

@@ -250,6 +250,19 @@ TEST_F(Lives, go_on_in_a_standby_or_in_themselves_behind_a_handover_at_any_epoch
   expect_each_row_once();
 }
 
+TEST_F(Lives, keep_the_numbers_of_their_rows_when_they_are_stopped_within_their_recovery) {
+  start(by_answers);
+  give(12);
+  settle();
+  start(by_answers);
+  ASSERT_TRUE(instance->step());
+  ASSERT_TRUE(instance->stop());
+  start(by_answers);
+  give(3);
+  settle();
+  expect_each_row_once();
+}
+
 TEST_F(Lives, let_a_row_leave_only_when_its_answer_is_durable) {
   start(by_answers);
   sides.on_row = [this] { EXPECT_EQ(entries->durable_up_to(), entries->next_number() - 1); };

@@ -124,6 +124,8 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   void use(const plan::Plan& plan);
   /// Whether what an earlier run had taken was read, and the sources give what is new.
   [[nodiscard]] bool has_started() const { return has_started_; }
+  /// Whether some of that may be left.
+  [[nodiscard]] bool is_taking_up() const { return journalled_ != nullptr; }
   /// Whether two programs ask their sources for the same. If not, another Intake takes over.
   [[nodiscard]] static bool asks_the_same(const plan::Plan& one, const plan::Plan& other);
   /// Closes the sources, so that their addresses are free, and keeps all that came in the journal or in places(), for the Intake that takes over.
