@@ -123,8 +123,11 @@ Result<bool> Holding::step_as_owner(const Task& task) {
     return false;
   }
   const bool has_proposal = task.proposal != 0 && task.proposal != last_proposal_;
-  if (has_proposal || task.source != held_->source) return reload(task), true;
-  return false;
+  if (!has_proposal && task.source == held_->source) return false;
+  // The rows of what the journal has may have left. Another version would give others under the same ids.
+  const std::optional<hosting::Status> status = parts_.runner.status(program_);
+  if (status && status->state == hosting::Status::State::starting) return false;
+  return reload(task), true;
 }
 
 bool Holding::is_wanted(const Task& task) const {
@@ -273,6 +276,9 @@ void Holding::open(const Task& task) {
     own->note([&](TaskReport& report) {
       if (recovery && report.generation == generation) report.recovery = *recovery;
     });
+    // A reload may wait for this.
+    const MutexLock waking(own->mutex_);
+    if (!own->is_frozen_) own->wake();
   };
   is_with_runner_ = true;
   held_->source = task.source;
