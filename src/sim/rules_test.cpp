@@ -1,0 +1,181 @@
+// Each rule of the cluster has a story that ends well, and does not when the rule is taken away.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "sim/simulation.h"
+#include "sim/testing/plans.h"
+
+namespace varpulis::sim {
+namespace {
+
+using ::testing::Contains;
+using ::testing::ContainsRegex;
+using ::testing::IsEmpty;
+
+struct Scenario {
+  Rule rule;
+  bool is_replicated = true, writes_to_table = true;
+  const char* violation = "";  // without the rule; a regular expression
+};
+
+/// One program on two workers.
+class Story {
+ public:
+  Story(const World::Options& options, const Scenario& scenario)
+      : world(options), cluster(world, testing::plans(), {.workers = 2}) {
+    cluster.run_for(ns_per_s);
+    // A directory that is wrong about where the state lies is what the first rule is about.
+    const bool is_replicated = scenario.is_replicated || world.lacks(Rule::failover_needs_stream);
+    cluster.deploy({.program = "p", .is_replicated = is_replicated, .writes_to_table = scenario.writes_to_table});
+    until([this] { return !cluster.placement_of("p")->machine.empty(); });
+    first = cluster.placement_of("p")->machine;
+    second = first == "w1" ? "w2" : "w1";
+  }
+
+  void until(const std::function<bool()>& is_done) { EXPECT_TRUE(cluster.run_until(is_done)) << "the story is stuck"; }
+  void until_it_runs_on(const std::string& worker) {
+    until([&] { return cluster.runs_on("p", worker); });
+  }
+  void begin_to_send(std::size_t requests, const std::string& worker = {}) {
+    cluster.clients().send({.program = "p", .requests = requests, .worker = worker});
+  }
+  void send(std::size_t requests, const std::string& worker = {}) {
+    begin_to_send(requests, worker);
+    until([this] { return cluster.clients().are_done(); });
+  }
+  /// The first worker stands still at its next use of that edge, and the second one takes over.
+  void fall_asleep_at(Edge edge, const std::function<void()>& cause) {
+    Process& process = cluster.process_of(first);
+    process.set_trap(edge, 1, [&process] { process.suspend(true); });
+    cause();
+    until([&] { return process.is_suspended(); });
+    until_it_runs_on(second);
+  }
+  /// It does not hear that the program is another one's.
+  void wake_up_unaware() {
+    cluster.part(first, CoordinatorProcess::machine);
+    cluster.process_of(first).go_on();
+  }
+
+  World world;
+  Simulation cluster;
+  std::string first, second;  // the worker that gets the program, and the other one
+};
+
+/// With several seeds, so that neither end hangs on the luck of one.
+void expect_rule_to_matter(const Scenario& scenario, const std::function<void(Story& story)>& tell) {
+  const auto violations = [&](const World::Options& options) {
+    Story story(options, scenario);
+    tell(story);
+    return story.cluster.finish().violations;
+  };
+  for (std::uint64_t seed = 1; seed <= 5; ++seed) {
+    EXPECT_THAT(violations({.seed = seed}), IsEmpty()) << "seed " << seed;
+    const std::vector<std::string> without = violations({.seed = seed, .without = scenario.rule});
+    EXPECT_THAT(without, Contains(ContainsRegex(scenario.violation))) << "seed " << seed;
+    if (seed == 1 && !without.empty()) fmt::print("without the rule: {}\n", without.front());
+  }
+}
+
+TEST(Rules, programs_fail_over_only_with_jetstream) {
+  const Scenario scenario{.rule = Rule::failover_needs_stream,
+                          .is_replicated = false,
+                          .violation = "where a server that never crashed gives"};
+  expect_rule_to_matter(scenario, [](Story& story) {
+    story.send(10);
+    // The window is not empty then.
+    while (story.cluster.clients().sent_to("p").size() % 3 == 0) story.send(1);
+    story.cluster.crash(story.first, true);
+    story.cluster.run_for(4 * CoordinatorProcess::timeout);
+  });
+}
+
+TEST(Rules, an_owners_record_is_written_only_over_a_lower_generation) {
+  const Scenario scenario{.rule = Rule::owner_over_lower_only, .writes_to_table = false, .violation = "runs twice"};
+  expect_rule_to_matter(scenario, [](Story& story) {
+    story.fall_asleep_at(Edge::stream, [] {});
+    story.send(3);
+    // Else the coordinator would hear of the theft, and raise the generation once more.
+    story.cluster.part(story.second, CoordinatorProcess::machine);
+    story.wake_up_unaware();
+    story.cluster.run_for(3 * ns_per_s);
+    story.begin_to_send(1, story.first);
+    story.cluster.run_for(ns_per_s);
+  });
+}
+
+TEST(Rules, the_journal_fences_what_comes_in) {
+  const Scenario scenario{.rule = Rule::journal_fences_input, .writes_to_table = false, .violation = "runs twice"};
+  expect_rule_to_matter(scenario, [](Story& story) {
+    story.send(3);
+    story.cluster.part(story.first, CoordinatorProcess::machine);
+    story.until_it_runs_on(story.second);
+    story.send(3);
+    story.send(3, story.first);
+  });
+}
+
+TEST(Rules, sinks_fence_what_goes_out) {
+  expect_rule_to_matter({.rule = Rule::sinks_fence_output, .violation = "counts twice"}, [](Story& story) {
+    story.send(3);
+    story.fall_asleep_at(Edge::sink, [&] { story.begin_to_send(1); });
+    story.send(3);
+    story.wake_up_unaware();
+    story.cluster.run_for(ns_per_s);
+  });
+}
+
+TEST(Rules, the_state_remembers_idempotency_keys) {
+  const Scenario scenario{.rule = Rule::state_remembers_keys, .is_replicated = false, .violation = "counts twice"};
+  expect_rule_to_matter(scenario, [](Story& story) {
+    story.send(3);
+    // The source takes the request, its answer is lost, and the client asks again behind the move.
+    story.cluster.site().network.cut(story.first, Clients::machine);
+    story.begin_to_send(1, story.first);
+    story.cluster.run_for(ns_per_s);
+    story.cluster.operate([&](CoordinatorProcess& coordinator) { coordinator.move("p", story.second); });
+    story.until_it_runs_on(story.second);
+    EXPECT_FALSE(story.cluster.clients().are_done());
+  });
+}
+
+TEST(Rules, the_target_syncs_before_the_directory_is_written) {
+  const Scenario scenario{.rule = Rule::target_syncs_first,
+                          .is_replicated = false,
+                          .violation = "does not run again|two contents|is missing"};
+  expect_rule_to_matter(scenario, [](Story& story) {
+    // So many that not all of them reach the disk by themselves.
+    story.send(16);
+    story.cluster.operate([&](CoordinatorProcess& coordinator) { coordinator.move("p", story.second); });
+    story.until([&] { return story.cluster.placement_of("p")->machine == story.second; });
+    story.cluster.crash(story.second, true);
+  });
+}
+
+TEST(Rules, the_answers_of_lookups_are_entries) {
+  expect_rule_to_matter({.rule = Rule::answers_are_entries, .violation = "two contents"}, [](Story& story) {
+    story.send(10);
+    story.cluster.crash(story.first, true);
+    story.until_it_runs_on(story.second);
+  });
+}
+
+TEST(Rules, a_checkpoint_counts_only_when_a_record_names_it) {
+  const Scenario scenario{.rule = Rule::named_checkpoints_only, .violation = "does not run again"};
+  expect_rule_to_matter(scenario, [](Story& story) {
+    story.send(3);
+    story.fall_asleep_at(Edge::store, [] {});
+    for (int checkpoints = 0; checkpoints < 3; ++checkpoints) {
+      story.send(3);
+      story.cluster.run_for(30 * ns_per_s);
+    }
+    // The old owner's checkpoint reaches the store behind those of the new one.
+    story.cluster.process_of(story.first).go_on();
+    story.cluster.run_for(3 * ns_per_s);
+    story.cluster.crash(story.second, true);
+    story.cluster.run_for(4 * CoordinatorProcess::timeout);
+  });
+}
+
+}  // namespace
+}  // namespace varpulis::sim
