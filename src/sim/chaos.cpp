@@ -14,10 +14,11 @@ class Chaos {
 
   void run() {
     using Act = void (Chaos::*)();
-    constexpr Act all[] = {&Chaos::crash,     &Chaos::suspend,     &Chaos::part,       &Chaos::disturb,
-                           &Chaos::fill_disk, &Chaos::fill_stream, &Chaos::stop_sink,  &Chaos::restart,
-                           &Chaos::move,      &Chaos::move,        &Chaos::drain,      &Chaos::pause,
-                           &Chaos::reload,    &Chaos::crash,       &Chaos::lose_leader};
+    constexpr Act all[] = {&Chaos::crash,     &Chaos::suspend,     &Chaos::part,        &Chaos::disturb,
+                           &Chaos::fill_disk, &Chaos::fill_stream, &Chaos::stop_sink,   &Chaos::restart,
+                           &Chaos::move,      &Chaos::move,        &Chaos::drain,       &Chaos::pause,
+                           &Chaos::reload,    &Chaos::crash,       &Chaos::lose_leader, &Chaos::sleep_long,
+                           &Chaos::suspend};
     // With only some kinds in a run, each of them comes often enough to meet itself.
     std::vector<Act> acts;
     for (std::int64_t left = world_.about(3, 12); left > 0; --left) acts.push_back(all[world_.below(std::size(all))]);
@@ -95,6 +96,21 @@ class Chaos {
         process.go_on();
       });
     });
+  }
+
+  /// As virtual machines on a host that sleeps. Nobody takes over, and the stream forgets the ids of their messages.
+  void sleep_long() {
+    const std::string worker = some_worker();
+    cut("faults: partition worker-stream", worker, StreamServer::machine);
+    send_some();
+    simulation_.run_for(world_.about(ns_per_ms, 100 * ns_per_ms));
+    note("faults: all sleep for minutes", worker);
+    std::vector<Process*> asleep{&simulation_.clients().process(),
+                                 &simulation_.process_of(CoordinatorProcess::machine)};
+    for (const std::string& each : simulation_.workers()) asleep.push_back(&simulation_.process_of(each));
+    for (Process* const process : asleep) process->suspend(!world_.one_in(4));
+    simulation_.run_for(cluster::Stream::duplicate_window + ns_per_s);
+    for (Process* const process : asleep) process->go_on();
   }
 
   void part() { part(some_worker()); }

@@ -26,7 +26,7 @@ class Clients {
   /// One more client begins to send.
   void send(Series series);
   [[nodiscard]] bool are_done() const { return sending_ == 0; }
-  void end() { process_.die(); }
+  [[nodiscard]] Process& process() { return process_; }
   /// By the numbers of the events.
   [[nodiscard]] const std::map<std::int64_t, Sent>& sent_to(const std::string& program) { return sent_[program]; }
 

@@ -2,8 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "sim/simulation.h"
-#include "sim/testing/plans.h"
+#include "sim/testing/story.h"
 
 namespace varpulis::sim {
 namespace {
@@ -11,6 +10,7 @@ namespace {
 using ::testing::Contains;
 using ::testing::ContainsRegex;
 using ::testing::IsEmpty;
+using testing::Story;
 
 struct Scenario {
   Rule rule;
@@ -18,54 +18,12 @@ struct Scenario {
   const char* violation = "";  // without the rule; a regular expression
 };
 
-/// One program on two workers.
-class Story {
- public:
-  Story(const World::Options& options, const Scenario& scenario)
-      : world(options), cluster(world, testing::plans(), {.workers = 2}) {
-    cluster.run_for(ns_per_s);
-    // A directory that is wrong about where the state lies is what the first rule is about.
-    const bool is_replicated = scenario.is_replicated || world.lacks(Rule::failover_needs_stream);
-    cluster.deploy({.program = "p", .is_replicated = is_replicated, .writes_to_table = scenario.writes_to_table});
-    until([this] { return !cluster.placement_of("p")->machine.empty(); });
-    first = cluster.placement_of("p")->machine;
-    second = first == "w1" ? "w2" : "w1";
-  }
-
-  void until(const std::function<bool()>& is_done) { EXPECT_TRUE(cluster.run_until(is_done)) << "the story is stuck"; }
-  void until_it_runs_on(const std::string& worker) {
-    until([&] { return cluster.runs_on("p", worker); });
-  }
-  void begin_to_send(std::size_t requests, const std::string& worker = {}) {
-    cluster.clients().send({.program = "p", .requests = requests, .worker = worker});
-  }
-  void send(std::size_t requests, const std::string& worker = {}) {
-    begin_to_send(requests, worker);
-    until([this] { return cluster.clients().are_done(); });
-  }
-  /// The first worker stands still at its next use of that edge, and the second one takes over.
-  void fall_asleep_at(Edge edge, const std::function<void()>& cause) {
-    Process& process = cluster.process_of(first);
-    process.set_trap(edge, 1, [&process] { process.suspend(true); });
-    cause();
-    until([&] { return process.is_suspended(); });
-    until_it_runs_on(second);
-  }
-  /// It does not hear that the program is another one's.
-  void wake_up_unaware() {
-    cluster.part(first, CoordinatorProcess::machine);
-    cluster.process_of(first).go_on();
-  }
-
-  World world;
-  Simulation cluster;
-  std::string first, second;  // the worker that gets the program, and the other one
-};
-
 /// With several seeds, so that neither end hangs on the luck of one.
 void expect_rule_to_matter(const Scenario& scenario, const std::function<void(Story& story)>& tell) {
   const auto violations = [&](const World::Options& options) {
-    Story story(options, scenario);
+    // A directory that is wrong about where the state lies is what the first rule is about.
+    const bool is_replicated = scenario.is_replicated || options.without == Rule::failover_needs_stream;
+    Story story(options, is_replicated, scenario.writes_to_table);
     tell(story);
     return story.cluster.finish().violations;
   };

@@ -104,7 +104,7 @@ void Simulation::remove_programs() {
 }
 
 void Simulation::end_processes() {
-  clients_.end();
+  clients_.process().die();
   site_.coordinator->crash();
   for (const auto& [machine, worker] : site_.workers) worker->crash(false);
   if (!run_until([this] { return world().timeline().fibers() == 0; })) world().violate("a thread never ends");

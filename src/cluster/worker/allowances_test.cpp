@@ -1,0 +1,42 @@
+#include "cluster/worker/allowances.h"
+
+#include <gtest/gtest.h>
+
+namespace varpulis::cluster {
+namespace {
+
+TEST(Allowances, only_count_the_events_of_a_tenant_without_a_share) {
+  Allowances allowances;
+  EXPECT_EQ(allowances.allow("t", 1'000'000, 0).wait_ns, 0);
+  EXPECT_EQ(allowances.allow("t", 1, 0).events_max, SIZE_MAX);
+  EXPECT_EQ(allowances.events().at("t"), 1'000'001U);
+}
+
+TEST(Allowances, let_a_tenant_wait_until_its_debt_is_paid_also_over_new_shares) {
+  Allowances allowances;
+  const std::vector<Share> shares{{.tenant = "t", .events_per_second = 100}};
+  allowances.set(shares, 0);
+  EXPECT_EQ(allowances.allow("t", 50, 0).wait_ns, ns_per_s / 2);
+  allowances.set(shares, ns_per_s / 4);
+  EXPECT_EQ(allowances.allow("t", 0, ns_per_s / 4).wait_ns, ns_per_s / 4);
+  EXPECT_EQ(allowances.allow("t", 0, ns_per_s / 2).wait_ns, 0);
+}
+
+TEST(Allowances, save_up_one_second_at_most) {
+  Allowances allowances;
+  allowances.set({{.tenant = "t", .events_per_second = 100}}, 0);
+  EXPECT_EQ(allowances.allow("t", 100, ns_per_hour).wait_ns, 0);
+  EXPECT_GT(allowances.allow("t", 1, ns_per_hour).wait_ns, 0);
+}
+
+TEST(Allowances, say_why_a_tenant_may_take_nothing_until_that_is_lifted) {
+  Allowances allowances;
+  allowances.set({{.tenant = "t", .why_none = "the month is used up"}}, 0);
+  EXPECT_EQ(allowances.allow("t", 0, 0).why, "the month is used up");
+  EXPECT_GT(allowances.allow("t", 0, 0).wait_ns, 0);
+  allowances.set({}, 0);
+  EXPECT_EQ(allowances.allow("t", 0, 0).wait_ns, 0);
+}
+
+}  // namespace
+}  // namespace varpulis::cluster
