@@ -13,8 +13,10 @@ using ::testing::ElementsAre;
 using ::testing::Pair;
 
 constexpr std::string_view owner_record_1 = "0800000001ac020477312078";
-constexpr std::string_view journal_message_1 = "200000000105020400000003020704040000000000010109010700000009020100026162";
-constexpr std::string_view checkpoint_object_1 = "020200000027d9a86f34320305000000e8e09df673746174650703000000aa836e317b7d0a0a00000000d36fd79c";
+constexpr std::string_view journal_message_1 =
+    "200000000105020400000003020704040000000000010109010700000009020100026162";
+constexpr std::string_view checkpoint_object_1 =
+    "020200000027d9a86f34320305000000e8e09df673746174650703000000aa836e317b7d0a0a00000000d36fd79c";
 constexpr std::string_view ledger_1 = "1400000001027731016401630101700500000003702d3106";
 
 std::string bytes_of(std::string_view digits) {
@@ -65,7 +67,8 @@ TEST(StoredForms, of_a_journal_message_open) {
   EXPECT_EQ(message.newest, (NamedCheckpoint{.generation = 3, .count = 2, .first_entry = 7, .sequence = 4}));
   EXPECT_TRUE(message.before.is_none());
   const Fragment& part = message.fragments.at(0);
-  EXPECT_EQ(std::tuple(part.entry, part.kind, part.is_first, part.is_last, part.bytes), std::tuple(9U, 2, true, false, "ab"));
+  EXPECT_EQ(std::tuple(part.entry, part.kind, part.is_first, part.is_last, part.bytes),
+            std::tuple(9U, 2, true, false, "ab"));
   EXPECT_EQ(entries_subject("p-1"), "journal.p-1.e");
 }
 

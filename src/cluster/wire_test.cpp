@@ -79,7 +79,8 @@ TEST(Wire, lets_a_newer_reader_keep_the_defaults_of_missing_members) {
 
 TEST(Wire, refuses_bytes_that_were_cut_anywhere) {
   const std::string bytes = wire_bytes(some_report());
-  for (std::size_t size = 0; size < bytes.size(); ++size) EXPECT_FALSE(wire_value<Report>(bytes.substr(0, size))) << size;
+  for (std::size_t size = 0; size < bytes.size(); ++size)
+    EXPECT_FALSE(wire_value<Report>(bytes.substr(0, size))) << size;
 }
 
 TEST(Wire, makes_no_room_for_what_a_size_only_promises) {

@@ -14,8 +14,9 @@ class Planning : public ::testing::Test {
  public:
   Planning() {
     for (const char* const id : {"a", "b", "c"}) {
-      view.machines.push_back({.record = std::make_shared<const tenancy::Machine>(tenancy::Machine{.id = id, .programs_max = 10}),
-                               .report = std::make_shared<const Report>(Report{.token = id, .reaches_stream = true})});
+      view.machines.push_back(
+          {.record = std::make_shared<const tenancy::Machine>(tenancy::Machine{.id = id, .programs_max = 10}),
+           .report = std::make_shared<const Report>(Report{.token = id, .reaches_stream = true})});
     }
   }
 
@@ -53,7 +54,8 @@ class Planning : public ::testing::Test {
       std::string what = "is removed";
       if (const auto* const place = std::get_if<tenancy::Place>(&each.command)) what = "starts on " + place->machine;
       if (const auto* const begin = std::get_if<tenancy::BeginMove>(&each.command)) what = "moves to " + begin->target;
-      if (const auto* const end = std::get_if<tenancy::EndMove>(&each.command)) what = end->has_moved ? "has moved" : "stays";
+      if (const auto* const end = std::get_if<tenancy::EndMove>(&each.command))
+        what = end->has_moved ? "has moved" : "stays";
       lines.push_back(each.placement->record->id + " " + what);
     }
     return lines;
