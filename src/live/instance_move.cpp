@@ -13,6 +13,8 @@ Result<bool> Instance::follow(std::uint64_t position) {
   VARPULIS_TRY(const bool has_fed, deployment_->follow(input_, position));
   if (!has_fed) return Error(ErrorCode::invalid_data, "the journal lacks events that the program has taken");
   VARPULIS_CHECK(answers_->check());
+  // The program had no room for these answers. The standby has asked again, and its state may be another one.
+  if (answers_->has_unsafe()) return Error(ErrorCode::unavailable, "the journal lacks answers: try again");
   answers_->forget_before(engine().next_position() - 1);
   return engine().next_position() >= position;
 }

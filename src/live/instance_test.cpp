@@ -288,6 +288,20 @@ TEST_F(Lives, put_rows_into_a_checkpoint_first_where_the_journal_has_no_room_for
   expect_each_row_once();
 }
 
+TEST_F(Lives, do_not_go_on_in_a_standby_that_lacks_answers) {
+  journal_options = {.segment_bytes = 4096, .room_bytes = 16384};
+  start(by_answers);
+  give(12);
+  ASSERT_TRUE(instance->step());
+  const std::unique_ptr<journal::ProgramJournal> copy = journal::SharedJournal(*journal).take(1);
+  const std::unique_ptr<Instance> standby = open(by_answers, 12, *copy, true);
+  while (journal->append(2, messages_entry, {}).value()) {}
+  ASSERT_TRUE(instance->step());
+  const Result<bool> followed = standby->follow(instance->engine().next_position());
+  ASSERT_FALSE(followed.ok());
+  EXPECT_THAT(followed.error().message(), ::testing::HasSubstr("lacks answers"));
+}
+
 TEST_F(Lives, wait_for_no_sink_that_is_down) {
   constexpr std::string_view first = "stream S = T .emit(v: v, version: 1) .to(O)";
   constexpr std::string_view second = "stream S = T .emit(v: v, version: 2) .to(O)";
