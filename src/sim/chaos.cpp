@@ -188,11 +188,13 @@ class Chaos {
     if (world_.one_in(2)) return;
     const std::string worker = world_.one_in(2) ? other : some_worker();
     const std::string machine = world_.one_in(4) ? CoordinatorProcess::machine : worker;
-    const std::uint64_t kind = world_.below(6);
+    const std::uint64_t kind = world_.below(9);
     if (kind < 3) crash(machine);
     else if (kind == 3) suspend(machine);
     else if (kind == 4) part(worker);
-    else fill_disk(worker);
+    else if (kind == 5) fill_disk(worker);
+    else if (kind == 6) stop_sink();
+    else strike(worker, [this] { fill_stream(); });
   }
 
   void move() {

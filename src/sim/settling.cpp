@@ -83,6 +83,9 @@ bool Simulation::settle() {
 }
 
 void Simulation::remove_programs() {
+  // A worker may still wait for a request that was lost. One that is silent at the removal can leave a checkpoint in
+  // the store, which nothing takes away.
+  run_for(3 * CoordinatorProcess::timeout);
   std::vector<std::string> states;
   for (const std::string& program : programs_) {
     states.push_back(placement_of(program)->id);
