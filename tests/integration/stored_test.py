@@ -10,6 +10,7 @@ import time
 import unittest
 
 from api import Api
+from clusters import Cluster, Member
 from program import Program
 from receiver import Receiver
 
@@ -163,6 +164,19 @@ class StoredServers(Program):
                     self.assertTrue(api.call("POST", "/api/v1/pipelines/rules/events", event, **headers).json["repeated"])
             self.assertEqual([row["sum"] for row in api.inject("rules", "T", v=4)], [7])
             self.assertEqual(len(api.call("GET", "/api/v1/pipelines/rules/versions").json["versions"]), 2)
+
+    def test_a_cluster_goes_on_from_its_directory_its_stream_and_the_disks_of_its_workers(self) -> None:
+        """Each pipeline has taken 1 and 2: one is in a checkpoint, the other in the journal alone. `local` is on w2."""
+        (example,) = STORED.glob("*/cluster.tar.gz")
+        unpack(example, self.folder.name)
+        shutil.rmtree(self.path("w1"))
+        cluster = Cluster(self, workers=0)
+        cluster.workers["w2"] = Member(self, "w2", "server", "--coordinator", cluster.url)
+        for name in ("rules", "local"):
+            cluster.wait_until_running(name)
+            self.assertEqual(cluster.sums(4, pipeline=name), [7])
+        kept = [cluster.ask("GET", kind).json[kind.replace("-", "_")][0]["name"] for kind in ("pipeline-groups", "connectors", "models")]
+        self.assertEqual(kept, ["plant", "Hook", "line"])
 
 
 if __name__ == "__main__":
