@@ -1,5 +1,5 @@
 # What `cmake --install` puts where. Component `program`: for people who run rules; `development`: for programs that embed the engine
-# (apps/library). cmake/package.cmake makes packages of them.
+# (apps/library); `cluster`: install_cluster.cmake. cmake/package.cmake makes packages of them.
 include(GNUInstallDirs)
 
 # Libraries that are linked in, or compiled in from their headers, ask that their notices go along.
@@ -45,6 +45,7 @@ varpulis_strip(program lib/varpulis/varpulis_*.so)
 install(FILES README.md ${VARPULIS_GENERATED}/copyright DESTINATION ${documents} COMPONENT program)
 install(DIRECTORY docs examples DESTINATION ${documents} COMPONENT program)
 install(FILES cmake/varpulis@.service cmake/varpulis-server.service DESTINATION lib/systemd/system COMPONENT program)
+include(cmake/install_cluster.cmake)
 
 # varpulis_printed(<folder> <file> <argument>...): what the program itself prints is installed as this file.
 function(varpulis_printed folder file)

@@ -1,4 +1,5 @@
-# The packages that cpack makes of what is installed: .deb and .tar.gz of the program (`varpulis`) and of the library (`libvarpulis-dev`).
+# The packages that cpack makes of what is installed: .deb and .tar.gz of the program (`varpulis`), of the library (`libvarpulis-dev`)
+# and of what a cluster needs besides (`varpulis-cluster`).
 # They are made for the distribution of this machine, whose name is in theirs: 0.2.0-1~deb12.
 set(distribution linux)
 if(EXISTS /etc/os-release)
@@ -16,9 +17,14 @@ set(CPACK_COMPONENT_PROGRAM_DESCRIPTION "Rules in a small language describe sequ
 pipes, and emits what they find, with the events that it was made of.")
 set(CPACK_COMPONENT_DEVELOPMENT_DESCRIPTION
   "The engine as a C++ library, to be linked into other programs: a header, a static archive and a CMake package.")
+set(CPACK_COMPONENT_CLUSTER_DESCRIPTION
+  "For pipelines that survive their machine: the nats-server that a coordinator runs, and services for a coordinator and a worker.")
 set(CPACK_RESOURCE_FILE_LICENSE ${PROJECT_SOURCE_DIR}/LICENSE)
 set(CPACK_STRIP_FILES ON)
 set(CPACK_COMPONENTS_ALL program development)
+if(VARPULIS_PROGRAM)
+  list(APPEND CPACK_COMPONENTS_ALL cluster)
+endif()
 set(CPACK_INSTALL_DEFAULT_DIRECTORY_PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE GROUP_READ GROUP_EXECUTE WORLD_READ WORLD_EXECUTE)
 set(CPACK_PROJECT_CONFIG_FILE ${PROJECT_SOURCE_DIR}/cmake/package_formats.cmake)
 set(CPACK_VARPULIS_PROGRAM_FOLDER ${PROJECT_BINARY_DIR}/apps/varpulis)
@@ -27,6 +33,7 @@ set(CPACK_PACKAGE_FILE_NAME varpulis-${PROJECT_VERSION}-${distribution}-${CMAKE_
 set(CPACK_ARCHIVE_COMPONENT_INSTALL ON)
 set(CPACK_ARCHIVE_PROGRAM_FILE_NAME ${CPACK_PACKAGE_FILE_NAME})
 set(CPACK_ARCHIVE_DEVELOPMENT_FILE_NAME lib${CPACK_PACKAGE_FILE_NAME})
+string(REPLACE "varpulis-" "varpulis-cluster-" CPACK_ARCHIVE_CLUSTER_FILE_NAME ${CPACK_PACKAGE_FILE_NAME})
 
 set(CPACK_DEB_COMPONENT_INSTALL ON)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
@@ -37,4 +44,7 @@ set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_NAME libvarpulis-dev)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SECTION libdevel)
 # pkg-config tells which libraries RE2 needs.
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "libre2-dev, zlib1g-dev, libzstd-dev, libssl-dev, pkg-config")
+set(CPACK_DEBIAN_CLUSTER_PACKAGE_NAME varpulis-cluster)
+set(CPACK_DEBIAN_CLUSTER_PACKAGE_SECTION net)
+set(CPACK_DEBIAN_CLUSTER_PACKAGE_DEPENDS "varpulis (= ${PROJECT_VERSION}-${CPACK_DEBIAN_PACKAGE_RELEASE})")
 include(CPack)

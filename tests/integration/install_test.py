@@ -4,8 +4,11 @@ import shutil
 import sqlite3
 import subprocess
 
+from clusters import NATS_SERVER
 from program import Program, main
 from sources import installed
+
+from server import free_port
 
 
 class Install(Program):
@@ -35,15 +38,29 @@ class Install(Program):
         done = subprocess.run([self.prefix / "bin" / "varpulis-lsp", "--stdio"], input=messages, capture_output=True, text=True, timeout=60, check=True)
         self.assertIn('"name":"varpulis-lsp"', done.stdout)
 
-    def test_systemd_understands_the_service(self) -> None:
-        unit = (self.prefix / "lib/systemd/system/varpulis@.service").read_text()
+    def verify_service(self, file: str, name: str) -> None:
+        unit = (self.prefix / "lib/systemd/system" / file).read_text()
         verify = shutil.which("systemd-analyze")
         if verify is None:
             self.skipTest("systemd is not installed")
         # Here the program is not where systemd looks for it.
-        path = self.path("varpulis@plant.service", unit.replace("ExecStart=varpulis", f'ExecStart="{self.program}"'))
+        path = self.path(name, unit.replace("ExecStart=varpulis", f'ExecStart="{self.program}"'))
         told = subprocess.run([verify, "verify", "--man=no", path], capture_output=True, text=True, timeout=60, check=False)
         self.assertEqual((told.returncode, told.stderr), (0, ""))
+
+    def test_systemd_understands_the_service(self) -> None:
+        self.verify_service("varpulis@.service", "varpulis@plant.service")
+
+    def test_the_cluster_finds_its_engine_and_has_services(self) -> None:
+        if not NATS_SERVER.with_suffix(".copyright").exists():
+            self.skipTest("nats-server is missing")
+        build = pathlib.Path(Program.program).parents[2]
+        subprocess.run(["cmake", "--install", build, "--prefix", self.prefix, "--component", "cluster"], stdout=subprocess.DEVNULL, check=True)
+        script = pathlib.Path(__file__).resolve().parents[1] / "packages/try_cluster.sh"
+        done = subprocess.run([script, self.prefix, str(free_port()), str(free_port())], capture_output=True, text=True, timeout=120, check=False)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        for name in ("varpulis-coordinator.service", "varpulis-worker.service"):
+            self.verify_service(name, name)
 
     def test_no_debug_information(self) -> None:
         for file in (self.program, *(self.prefix / "lib" / "varpulis").glob("*.so")):

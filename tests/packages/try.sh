@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# On a fresh Debian system without a compiler, with the packages in /packages: installs the program, uses it, removes it and compares the
-# files before and after; then builds the example with the library.
+# On a fresh Debian system without a compiler, with the packages in /packages: installs the program and the cluster, uses them, removes them and
+# compares the files before and after; then builds the example with the library.
 set -euo pipefail
 cd /packages
 
@@ -30,14 +30,21 @@ for file in bash-completion/completions/varpulis zsh/vendor-completions/_varpuli
   test -s "/usr/share/$file"
 done
 mkdir /tmp/archive
-tar -xf varpulis-*.tar.gz -C /tmp/archive
+tar -xf varpulis-[0-9]*.tar.gz -C /tmp/archive
 (PATH=/bin && try /tmp/archive/varpulis-*/bin/varpulis /tmp/archive/varpulis-*/share/doc/varpulis/examples)
+tar -xf varpulis-cluster-*.tar.gz -C /tmp/archive
+./try_cluster.sh /tmp/archive/varpulis-*
 rm -rf /tmp/archive
 
+apt-get install -y ./varpulis-cluster_*.deb >/tmp/install.log 2>&1 || { cat /tmp/install.log; exit 1; }
+[ "$(dpkg-query -W -f '${Depends}' varpulis-cluster)" = "varpulis (= $(dpkg-query -W -f '${Version}' varpulis))" ]
+if compgen -G '/etc/systemd/system/*/varpulis*'; then echo "a service is enabled by itself"; exit 1; fi
+./try_cluster.sh /usr
+
 # What the C library recommends, and others suggest, came with us and would stay for their sake.
-apt-get purge -y --auto-remove -o APT::AutoRemove::RecommendsImportant=false -o APT::AutoRemove::SuggestsImportant=false varpulis >/tmp/purge.log 2>&1 || { cat /tmp/purge.log; exit 1; }
+apt-get purge -y --auto-remove -o APT::AutoRemove::RecommendsImportant=false -o APT::AutoRemove::SuggestsImportant=false varpulis varpulis-cluster >/tmp/purge.log 2>&1 || { cat /tmp/purge.log; exit 1; }
 files | diff /tmp/before - || { echo "these files have stayed"; exit 1; }
-echo "the program: installed, used, removed without a trace"
+echo "the program and the cluster: installed, used, removed without a trace"
 
 apt-get install -y --no-install-recommends ./libvarpulis-dev_*.deb g++ cmake ninja-build >/tmp/install.log 2>&1 || { cat /tmp/install.log; exit 1; }
 cmake -G Ninja -S embedding -B /tmp/example >/dev/null

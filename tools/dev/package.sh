@@ -1,9 +1,12 @@
 # usage: ./dev package [--test]
 # packages for this distribution in build/package/; --test: for Debian 12 and 13, tried on fresh systems (root, half an hour)
 
+. tools/dev/shared/nats_server.sh
+
 # What cpack makes of the release build, beside packages of other distributions that are there.
 make_packages() {
   require build clients package
+  nats_server || fail "nats-server could not be built, which the package varpulis-cluster has"
   ./dev build --release
   cpack --config build/release/CPackConfig.cmake -G "DEB;TGZ" -B build/package >build/release/cpack.log 2>&1 ||
     { cat build/release/cpack.log >&2; fail "cpack failed"; }
@@ -17,6 +20,9 @@ make_packages_on() {
   say "making the packages on Debian $1"
   mkdir -p "$root/varpulis" "$cache" build/package
   git ls-files -z --cached --others --exclude-standard | tar --null --ignore-failed-read -cf - -T - | tar -xf - -C "$root/varpulis"
+  # It needs no library, so that one serves all distributions.
+  nats_server || fail "nats-server could not be built, which the package varpulis-cluster has"
+  install -D -t "$root/varpulis/build/engines" build/engines/nats-server{,.copyright}
   mv "$cache" "$root/ccache"
   in_root "$root" bash -c 'cd /varpulis && CCACHE_DIR=/ccache ./dev package' || { mv "$root/ccache" "$cache"; fail "see $root"; }
   mv "$root/ccache" "$cache"
@@ -30,7 +36,7 @@ try_packages_on() {
   root=$(fresh_root "$1")
   say "trying the packages on Debian $1"
   mkdir -p "$root/packages"
-  cp build/package/*"deb$2"* tests/packages/try.sh "$root/packages/"
+  cp build/package/*"deb$2"* tests/packages/try{,_cluster}.sh "$root/packages/"
   cp -r examples/embedding "$root/packages/"
   python3 -c 'import sqlite3, sys
 base = sqlite3.connect(sys.argv[1])
