@@ -109,10 +109,102 @@ groups:
           runbook: docs/runbook/alerts.md#varpulislargestate
 
   - name: varpulis_cluster
-    rules: [] # Its rules come with the cluster: no process has these metrics yet.
+    rules:
+      - alert: VarpulisCoordinatorDown
+        expr: up{job="varpulis",role="coordinator"} == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The coordinator of a cluster does not answer
+          description: "{{ $labels.instance }}: events over HTTP are refused, and nothing fails over."
+          runbook: docs/runbook/alerts.md#varpuliscoordinatordown
+
+      - alert: VarpulisWorkerSilent
+        expr: varpulis_cluster_worker_up == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: A worker is silent
+          description: "{{ $labels.instance }} {{ $labels.worker }}: pipelines whose state is only there wait for it."
+          runbook: docs/runbook/alerts.md#varpulisworkersilent
+
+      - alert: VarpulisNoWorkers
+        expr: varpulis_cluster_workers_total{status="ready"} == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: No worker is ready
+          description: "{{ $labels.instance }}: no pipeline can be deployed or fail over."
+          runbook: docs/runbook/alerts.md#varpulisnoworkers
+
+      - alert: VarpulisPipelinesWaiting
+        expr: varpulis_cluster_pipelines_waiting > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: Pipelines should run and do not
+          description: "{{ $labels.instance }}: {{ $value }} of them."
+          runbook: docs/runbook/alerts.md#varpulispipelineswaiting
+
+      - alert: VarpulisWorkersNearlyFull
+        expr: |
+          sum by (job, instance) (varpulis_cluster_deployments_total)
+            / (sum by (job, instance) (varpulis_cluster_worker_max_pipelines * varpulis_cluster_worker_up) > 0) > 0.8
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The workers have little room for pipelines
+          description: "{{ $labels.instance }}: {{ $value | humanizePercentage }} of their --max-pipelines is taken."
+          runbook: docs/runbook/alerts.md#varpulisworkersnearlyfull
+
+      - alert: VarpulisMigrationsFail
+        expr: increase(varpulis_cluster_migrations_total{result="failure"}[15m]) > 2.5
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: Moves and failovers fail
+          description: "{{ $labels.instance }}: {{ $value | humanize }} in a quarter of an hour."
+          runbook: docs/runbook/alerts.md#varpulismigrationsfail
+
+      - alert: VarpulisJetStreamDown
+        expr: varpulis_cluster_jetstream_up == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: JetStream does not answer
+          description: "{{ $labels.instance }}: pipelines that survive their machine take no events."
+          runbook: docs/runbook/alerts.md#varpulisjetstreamdown
+
+      - alert: VarpulisJetStreamNearlyFull
+        expr: varpulis_cluster_jetstream_bytes / (varpulis_cluster_jetstream_max_bytes > 0) > 0.6
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The journals will soon fill JetStream
+          description: "{{ $labels.instance }}: {{ $value | humanizePercentage }} of --journal-size is taken; events wait from 80 % on."
+          runbook: docs/runbook/alerts.md#varpulisjetstreamnearlyfull
+
+      - alert: VarpulisJetStreamRestarting
+        expr: increase(varpulis_cluster_jetstream_restarts_total[15m]) > 1.5
+        labels: {severity: warning}
+        annotations:
+          summary: nats-server ends again and again
+          description: "{{ $labels.instance }}: it was started {{ $value | humanize }} times in a quarter of an hour."
+          runbook: docs/runbook/alerts.md#varpulisjetstreamrestarting
+
+      - alert: VarpulisWorkerCutOffFromJetStream
+        expr: |
+          varpulis_cluster_worker_reaches_jetstream == 0 and varpulis_cluster_worker_up == 1
+            and on (job, instance) varpulis_cluster_jetstream_up == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: A worker does not reach JetStream
+          description: "{{ $labels.instance }} {{ $labels.worker }}: it cannot run pipelines that survive their machine."
+          runbook: docs/runbook/alerts.md#varpulisworkercutofffromjetstream
 
   - name: varpulis_raft
-    rules: [] # Likewise.
+    rules: [] # There is one coordinator, which elects nothing.
 
   - name: varpulis_connectors
     rules:
@@ -195,7 +287,7 @@ groups:
   - name: varpulis_infrastructure
     rules:
       - alert: VarpulisDown
-        expr: up{job="varpulis"} == 0
+        expr: up{job="varpulis",role!="coordinator"} == 0
         for: 2m
         labels: {severity: critical}
         annotations:

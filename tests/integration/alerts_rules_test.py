@@ -11,12 +11,16 @@ import urllib.request
 from typing import Any
 
 import yaml
+from clusters import Cluster
+from connectors import wait_until
+from machines import SUMS
 from program import Program, main
 
-from server import Server
+from server import Server, free_port
 
 DEPLOY = pathlib.Path(__file__).resolve().parents[2] / "deploy"
 DASHBOARD = DEPLOY / "grafana/varpulis-overview.json"
+CLUSTER_DASHBOARD = DEPLOY / "grafana/varpulis-cluster.json"
 RULES = [DEPLOY / "prometheus/alerts.yml", DEPLOY / "prometheus/slo.yml"]
 RUNBOOK = DEPLOY.parent / "docs/runbook/alerts.md"
 PROMTOOL = shutil.which("promtool")
@@ -41,6 +45,18 @@ def steps(metric: str, fast: float, slow: float) -> Series:
             f'{metric}_bucket{{le="60"}}': grows(fast + slow), f'{metric}_bucket{{le="+Inf"}}': grows(fast + slow), f"{metric}_count": grows(fast + slow)}
 
 
+def of_cluster(name: str, worker: str = "") -> str:
+    return f"varpulis_cluster_{name}" + (f'{{worker="{worker}"}}' if worker else "")
+
+
+COORDINATOR, READY, FAILURES = 'up{role="coordinator"}', of_cluster('workers_total{status="ready"}'), of_cluster('migrations_total{result="failure"}')
+HEALTHY_CLUSTER: Series = {
+    COORDINATOR: stays(1), READY: stays(2), of_cluster("deployments_total"): stays(70), of_cluster("pipelines_waiting"): stays(0),
+    of_cluster("jetstream_up"): stays(1), of_cluster("jetstream_bytes"): stays(1e9), of_cluster("jetstream_max_bytes"): stays(4e9),
+    # One restart and two failures, shortly before the rules are asked.
+    of_cluster("jetstream_restarts_total"): "0+0x44 1+0x15", FAILURES: "0+0x44 2+0x15",
+    **{of_cluster(name, worker): stays(value) for worker in ("w1", "w2") for name, value in (("worker_up", 1), ("worker_reaches_jetstream", 1), ("worker_max_pipelines", 100))},
+}
 HEALTHY: Series = {
     "up": stays(1), 'varpulis_events_total{event_type="Order"}': grows(60_000), 'varpulis_events_processed_total{stream="Large"}': grows(60_000),
     'varpulis_events_errors_total{pipeline="rules",stage="input"}': grows(3), "varpulis_dlq_events_total": grows(3),
@@ -85,6 +101,17 @@ TROUBLE: list[tuple[Series, set[str]]] = [
     ({"varpulis_disk_free_bytes": stays(5e7), "varpulis_disk_full": stays(0)}, {"DiskLow"}),
     ({"varpulis_disk_free_bytes": stays(0), "varpulis_disk_full": stays(1)}, {"DiskLow", "DiskFull"}),
     ({'varpulis_connections_refused_total{limit="key"}': grows(5)}, {"ConnectionsRefused"}),
+    ({COORDINATOR: stays(0)}, {"CoordinatorDown"}),
+    ({of_cluster("worker_up", "w1"): stays(0), of_cluster("worker_reaches_jetstream", "w1"): stays(0), READY: stays(1)}, {"WorkerSilent"}),
+    ({READY: stays(0)}, {"NoWorkers"}),
+    ({of_cluster("pipelines_waiting"): stays(1)}, {"PipelinesWaiting"}),
+    ({of_cluster("deployments_total"): stays(170)}, {"WorkersNearlyFull"}),
+    ({of_cluster("deployments_total"): stays(90), of_cluster("worker_up", "w1"): stays(0)}, {"WorkerSilent", "WorkersNearlyFull"}),
+    ({FAILURES: "0+0x44 3+0x15"}, {"MigrationsFail"}),
+    ({of_cluster("jetstream_up"): stays(0), of_cluster("worker_reaches_jetstream", "w1"): stays(0)}, {"JetStreamDown"}),
+    ({of_cluster("jetstream_bytes"): stays(3e9)}, {"JetStreamNearlyFull"}),
+    ({of_cluster("jetstream_restarts_total"): "0+0x44 2+0x15"}, {"JetStreamRestarting"}),
+    ({of_cluster("worker_reaches_jetstream", "w1"): stays(0)}, {"WorkerCutOffFromJetStream"}),
 ]
 # Objectives: what burns the budget of each more than 14.4 times too fast.
 BURNING: dict[str, Series] = {
@@ -109,15 +136,19 @@ def rules() -> list[dict[str, Any]]:
     return [rule for file in RULES for group in yaml.safe_load(file.read_text())["groups"] for rule in group["rules"]]
 
 
-def queries() -> list[str]:
-    return [target["expr"] for panel in json.loads(DASHBOARD.read_text())["panels"] for target in panel["targets"]]
+def queries(dashboard: pathlib.Path) -> list[str]:
+    return [target["expr"] for panel in json.loads(dashboard.read_text())["panels"] for target in panel["targets"]]
+
+
+def filled_in(dashboard: pathlib.Path) -> set[str]:
+    return {re.sub(r"\$instance|\$tenant_id", ".*", query).replace("$__rate_interval", "1m") for query in queries(dashboard)}
 
 
 class Files(Program):
     def test_there_are_no_other_metrics_than_those_of_the_program(self) -> None:
         page = self.run_program("manual", "--format", "metrics").stdout
         known = set(re.findall(r"^\| `(\w+)` \|", page, re.MULTILINE)) | {"up"}
-        for query in [*queries(), *(rule["expr"] for rule in rules())]:
+        for query in [*queries(DASHBOARD), *queries(CLUSTER_DASHBOARD), *(rule["expr"] for rule in rules())]:
             named = set(re.findall(r"(?<![\w:])(?:varpulis|process)_\w+|\bup\b", query))
             self.assertLessEqual({re.sub(r"_(bucket|count|sum)$", "", name) if name not in known else name for name in named}, known, query)
 
@@ -142,14 +173,15 @@ class Rules(Program):
         self.promtool("test", "rules", self.path("tests.yml", json.dumps({"rule_files": [str(file)], "evaluation_interval": "1m", "tests": tests})))
 
     def test_prometheus_takes_them(self) -> None:
-        self.promtool("check", "config", str(DEPLOY / "prometheus/prometheus.yml"))
+        for name in ("prometheus.yml", "cluster.yml"):
+            self.promtool("check", "config", str(DEPLOY / "prometheus" / name))
 
     def test_each_alert_fires_for_its_trouble_alone(self) -> None:
         fired: set[str] = set()
         tests = []
         for different, alerts in [({}, set[str]()), *TROUBLE]:
             fired |= alerts
-            tests.append({"interval": "1m", "name": str(alerts), "input_series": of_instance(HEALTHY | different),
+            tests.append({"interval": "1m", "name": str(alerts), "input_series": of_instance(HEALTHY | HEALTHY_CLUSTER | different),
                           "promql_expr_test": [firing("alertname", "50m", {f'alertname="Varpulis{alert}"' for alert in alerts})]})
         self.assertEqual({f"Varpulis{alert}" for alert in fired}, {rule["alert"] for rule in rules() if "alert" in rule and "Budget" not in rule["alert"]})
         self.check_tests(RULES[0], tests)
@@ -175,17 +207,19 @@ class Rules(Program):
 
 
 class Prometheus(Server):
-    """With the configuration of deploy/, which looks at `target` and does so each second."""
+    """With a configuration of deploy/, which looks each second, and at other targets: `targets` has them by those of the file."""
     ready = "Server is ready to receive web requests"
     program = shutil.which("prometheus")
 
-    def __init__(self, target: str) -> None:
-        self.target = target
+    def __init__(self, file: str, targets: dict[str, str]) -> None:
+        self.file, self.targets = file, targets
         super().__init__()
 
     def prepare(self) -> None:
-        text = (DEPLOY / "prometheus/prometheus.yml").read_text()
-        for before, now in (("127.0.0.1:9090\"]", f'{self.target}"]'), ("interval: 15s", "interval: 1s"), ("interval: 30s", "interval: 1s")):
+        text = (DEPLOY / "prometheus" / self.file).read_text()
+        listed = {each for job in yaml.safe_load(text)["scrape_configs"] for group in job["static_configs"] for each in group["targets"]}
+        assert listed == set(self.targets), listed
+        for before, now in (*((f'"{before}"', f'"{now}"') for before, now in self.targets.items()), ("interval: 15s", "interval: 1s"), ("interval: 30s", "interval: 1s")):
             assert before in text, before
             text = text.replace(before, now)
         pathlib.Path(self.home.name, "prometheus.yml").write_text(text)
@@ -210,9 +244,9 @@ class Scraped(Program):
         assert run.stdin is not None and run.stderr is not None
         said = run.stderr.readline()
         self.assertIn("metrics are at", said)
-        prometheus = Prometheus(said.split("//")[1].split("/")[0])
+        prometheus = Prometheus("prometheus.yml", {"127.0.0.1:9090": said.split("//")[1].split("/")[0]})
         self.addCleanup(prometheus.close)
-        wanted = {re.sub(r"\$instance|\$tenant_id", ".*", query).replace("$__rate_interval", "1m") for query in queries()}
+        wanted = filled_in(DASHBOARD)
         end = time.monotonic() + 15
         while wanted and time.monotonic() < end:
             run.stdin.write('{"type": "Order", "id": 1, "total": 15}\n')
@@ -222,6 +256,27 @@ class Scraped(Program):
         self.assertEqual(wanted, set(), "they find nothing")
         told = [rule for group in prometheus.ask("rules")["groups"] for rule in group["rules"]]
         self.assertEqual([rule for rule in told if rule["health"] == "err" or rule.get("state") == "firing"], [])
+
+    def test_prometheus_finds_what_the_dashboard_of_a_cluster_asks_for_and_sees_a_worker_die(self) -> None:
+        ports = [str(free_port()) for _ in range(3)]
+        cluster = Cluster(self, "--metrics", "--metrics-port", ports[0], workers=0)
+        for port in ports[1:]:
+            cluster.add_worker("--metrics", "--metrics-port", port)
+        cluster.deploy(SUMS)
+        prometheus = Prometheus("cluster.yml", {listed: f"127.0.0.1:{port}" for listed, port in zip(("10.0.0.1:9090", "10.0.0.1:9092", "10.0.0.2:9092"), ports, strict=True)})
+        self.addCleanup(prometheus.close)
+        wait_until(lambda: all(prometheus.ask("query", query=query)["result"] for query in filled_in(CLUSTER_DASHBOARD)), "an answer to each query")
+
+        def alerts() -> set[str]:
+            """Those that wait for their time, too."""
+            return {each["labels"]["alertname"] for each in prometheus.ask("alerts")["alerts"]} - {"VarpulisNoEventsReceived"}
+
+        self.assertEqual(alerts(), set())
+        cluster.owner().kill()
+        wait_until(lambda: "VarpulisWorkerSilent" in alerts(), "the alert")
+        self.assertEqual([rule for group in prometheus.ask("rules")["groups"] for rule in group["rules"] if rule["health"] == "err"], [])
+        cluster.kill()
+        wait_until(lambda: "VarpulisCoordinatorDown" in alerts(), "the alert")
 
 
 if __name__ == "__main__":

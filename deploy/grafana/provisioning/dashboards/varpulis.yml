@@ -4,4 +4,4 @@ providers:
     folder: Varpulis
     type: file
     options:
-      path: /var/lib/grafana/dashboards/varpulis # put varpulis-overview.json there
+      path: /var/lib/grafana/dashboards/varpulis # put varpulis-overview.json and varpulis-cluster.json there
