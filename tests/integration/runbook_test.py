@@ -1,4 +1,4 @@
-"""The commands of the pages in docs/runbook do what the pages say, at a real server.
+"""The commands of the pages in docs/runbook do what the pages say, at a real server or cluster.
 
 usage: runbook_test.py PROGRAM
 """
@@ -6,17 +6,39 @@ import json
 import os
 import pathlib
 import re
+import shutil
 import subprocess
 
 from api import Api
+from clusters import Cluster
+from connectors import wait_until
 from crowded import KEY, Crowded, Tenant
-from program import main
+from machines import SUMS
+from program import Program, main
 
 RUNBOOK = pathlib.Path(__file__).resolve().parents[2] / "docs" / "runbook"
 SUM = "stream Sum = T .window(3) .aggregate(sum: sum(v)) .emit(sum: sum)"
 
 
-class Runbook(Crowded):
+class Pages(Program):
+    def variables(self) -> dict[str, str]:
+        return {}
+
+    def blocks(self, page: str, count: int) -> list[str]:
+        """A page that gets a further block fails here until its test runs that, too."""
+        found = re.findall(r"^```sh\n(.*?)^```", (RUNBOOK / f"{page}.md").read_text(encoding="utf-8"), re.DOTALL | re.MULTILINE)
+        self.assertEqual(len(found), count, page)
+        return found
+
+    def shell(self, block: str, **variables: str) -> str:
+        environment = os.environ | variables | self.variables() | {"no_proxy": "127.0.0.1", "PATH": f"{pathlib.Path(self.program).parent}:{os.environ['PATH']}"}
+        done = subprocess.run(["bash", "-e", "-c", block], env=environment, cwd=self.folder.name, stdin=subprocess.DEVNULL, capture_output=True, text=True,
+                              timeout=60, check=False)
+        self.assertEqual(done.returncode, 0, (block, done.stdout, done.stderr))
+        return done.stdout
+
+
+class Runbook(Pages, Crowded):
     def setUp(self) -> None:
         super().setUp()
         self.api = Api(self, "--state-dir", "state", "--checkpoint-interval", "100ms", "--admin-password", "first password here", key=KEY)
@@ -29,20 +51,8 @@ class Runbook(Crowded):
         self.assertEqual(answer.status, 200, answer)
         return [row["fields"]["sum"] for row in answer.json["output_events"]]
 
-    def blocks(self, page: str, count: int) -> list[str]:
-        """A page that gets a further block fails here until its test runs that, too."""
-        found = re.findall(r"^```sh\n(.*?)^```", (RUNBOOK / f"{page}.md").read_text(encoding="utf-8"), re.DOTALL | re.MULTILINE)
-        self.assertEqual(len(found), count, page)
-        return found
-
-    def shell(self, block: str, **variables: str) -> str:
-        environment = os.environ | variables | {
-            "URL": self.api.url, "STATE": self.path("state"), "KEY": KEY, "TENANT": self.tenant.id, "TENANT_KEY": self.tenant.key, "ID": self.tenant.program,
-            "no_proxy": "127.0.0.1", "PATH": f"{pathlib.Path(self.program).parent}:{os.environ['PATH']}"}
-        done = subprocess.run(["bash", "-e", "-c", block], env=environment, cwd=self.folder.name, stdin=subprocess.DEVNULL, capture_output=True, text=True,
-                              timeout=60, check=False)
-        self.assertEqual(done.returncode, 0, (block, done.stdout, done.stderr))
-        return done.stdout
+    def variables(self) -> dict[str, str]:
+        return {"URL": self.api.url, "STATE": self.path("state"), "KEY": KEY, "TENANT": self.tenant.id, "TENANT_KEY": self.tenant.key, "ID": self.tenant.program}
 
     def test_backup_and_a_way_back(self) -> None:
         of_running, check, of_stopped = self.blocks("backup", 3)
@@ -96,6 +106,85 @@ class Runbook(Crowded):
         user = self.api.call("POST", "/auth/users", {"username": "ada", "password": "correct horse", "role": "viewer"}, x_admin_key=KEY).json
         self.shell(password, USER_ID=user["id"])
         self.assertEqual(self.api.call("POST", "/auth/login", {"username": "ada", "password": "a new and long one"}).status, 200)
+
+
+class OfCluster(Pages):
+    def setUp(self) -> None:
+        super().setUp()
+        self.see, self.rebalance, self.forget, self.drain, self.copy, self.go_back, self.engine, self.give_up, self.resume = self.blocks("cluster", 9)
+        self.cluster = Cluster(self, key=KEY, worker_options=("--checkpoint-interval", "100ms"))
+        self.cluster.deploy(SUMS)
+        self.cluster.sums(1, 2)
+
+    def variables(self) -> dict[str, str]:
+        return {"URL": self.cluster.url, "STATE": self.path("coordinator"), "STORE": self.path("store"), "KEY": KEY, "ID": "rules"}
+
+    def sees(self, text: str) -> None:
+        wait_until(lambda: text in self.shell(self.see), text)
+
+    def test_workers_and_the_engine_fail(self) -> None:
+        cluster = self.cluster
+        dead = cluster.owner()
+        dead.kill()
+        self.sees(f"! {dead.name} has been silent")
+        cluster.wait_until_running(away_from=dead)
+        dead.start()
+        self.sees("2 of 2 workers are ready")
+        self.shell(self.rebalance)
+        drained = cluster.owner()
+        self.shell(self.drain, WORKER=drained.name)
+        drained.kill()
+        self.shell(self.forget, WORKER=drained.name)
+        cluster.kill_engine()
+        self.assertIn("JetStream", self.shell(self.engine))
+        self.assertIn("nats-server was ended by signal", cluster.said())
+        self.assertEqual(cluster.sums(3), [6])
+
+    def test_a_copy_and_the_way_back_to_it(self) -> None:
+        cluster = self.cluster
+        cluster.stop()
+        self.shell(self.copy)
+        cluster.start()
+        self.assertEqual(cluster.sums(3, 100), [6])
+        machines = [*cluster.workers.values(), cluster]
+        for each in machines:
+            each.stop()
+        self.shell(self.go_back)
+        for each in reversed(machines):
+            each.start()
+        cluster.wait_until_running()
+        self.assertEqual(cluster.sums(7), [10])
+
+    def test_the_stream_has_lost_its_data(self) -> None:
+        self.cluster.stop()
+        shutil.rmtree(self.path("coordinator/coordinator/nats/data"))
+        self.cluster.start()
+        self.sees("! JetStream: it has lost the stream with the journals")
+        self.shell(self.give_up)
+        self.sees("JetStream is up")
+        self.cluster.wait_until_running()
+        self.assertEqual(self.cluster.sums(10, 20, 30), [60])
+
+    def test_damaged_checkpoints_are_put_back(self) -> None:
+        def checkpoints() -> set[pathlib.Path]:
+            return set(pathlib.Path(self.path("store")).glob("*/*[0-9]"))
+
+        # So many that the journal no longer goes back to the beginning.
+        for _ in range(3):
+            before = checkpoints()
+            self.cluster.sums(0, 0, 0)
+            wait_until(lambda before=before: bool(checkpoints() - before), "a checkpoint")  # type: ignore[misc]
+        self.cluster.sums(0, 4, 5)
+        self.cluster.owner().kill()
+        whole = {file: file.read_bytes() for file in checkpoints()}
+        for file, content in whole.items():
+            file.write_bytes(content[:-5])
+        self.sees("cannot be read")
+        for file, content in whole.items():
+            file.write_bytes(content)
+        self.shell(self.resume)
+        self.cluster.wait_until_running()
+        self.assertEqual(self.cluster.sums(6), [15])
 
 
 if __name__ == "__main__":
