@@ -37,7 +37,6 @@ echo 'stream Hot = Reading .where(celsius > 90) .emit(celsius: celsius)' >hot.vp
 "$varpulis" deploy hot.vpl >>log
 await 'hot +running +first +its machine'
 "$varpulis" server --coordinator "$VARPULIS_SERVER" --port 0 --state-dir second --worker-id second >>log 2>&1 &
-kill -KILL "$first"
-wait "$first" 2>>log || true
+{ kill -KILL "$first"; wait "$first" || true; } 2>>log
 await 'hot +running +second +its machine'
 echo "the cluster in $prefix: a pipeline has survived its machine"
