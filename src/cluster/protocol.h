@@ -117,6 +117,7 @@ struct Report {
   bool reaches_stream = false;
   bool is_short = false;    // of disk or memory
   bool is_leaving = false;  // it has closed its programs, and ends
+  bool lacks_disk = false;  // of the two
 };
 
 /// What a tenant with a limit may take in from connectors on one machine.
@@ -163,7 +164,8 @@ auto members(Wire /*wire*/, A<TaskReport> auto& of) {
                   of.owner_generation, of.journal_wait, of.prepared, of.concluded, of.reload_failure);
 }
 auto members(Wire /*wire*/, A<Report> auto& of) {
-  return std::tie(of.token, of.sequence, of.tasks, of.events, of.reaches_stream, of.is_short, of.is_leaving);
+  return std::tie(of.token, of.sequence, of.tasks, of.events, of.reaches_stream, of.is_short, of.is_leaving,
+                  of.lacks_disk);
 }
 auto members(Wire /*wire*/, A<Share> auto& of) { return std::tie(of.tenant, of.events_per_second, of.why_none); }
 

@@ -150,7 +150,7 @@ const std::vector<NamedShape>& named_shapes() {
        "why. One of the administration, which runs for all tenants, has the scope `global`. In a cluster `waits_for` "
        "says why it takes no events at the moment."},
       {"Worker",
-       R"({id: text, address: text, status: "ready" | "unhealthy" | "draining", pipelines_running: int, max_pipelines: int, cpu_cores: int, assigned_pipelines: [text], events_processed: int, seconds_since_heartbeat: int, version: text, labels: text, registered_at: time, takes_no_pipelines: text})",
+       R"({id: text, address: text, status: "ready" | "unhealthy" | "draining", pipelines_running: int, max_pipelines: int, cpu_cores: int, assigned_pipelines: [text], events_processed: int, seconds_since_heartbeat: int, version: text, labels: text, registered_at: time, takes_no_pipelines: text, trouble?: text})",
        "A machine of a cluster. `unhealthy`: it is silent. `takes_no_pipelines` says why it gets no further one, or is "
        "empty."},
       {"Group",

@@ -78,9 +78,10 @@ Result<void> WorkerProcess::start_agent() {
                                       }});
   agent_.emplace(
       *parts_, static_cast<Uplink&>(*this),
-      cluster::Agent::Options{.registration = registration,
-                              .welcome = std::move(welcome),
-                              .describe = [this](cluster::Report& report) { report.is_short = folder_.is_full; }});
+      cluster::Agent::Options{
+          .registration = registration, .welcome = std::move(welcome), .describe = [this](cluster::Report& report) {
+            report.is_short = report.lacks_disk = folder_.is_full;
+          }});
   agent_->start();
   return {};
 }

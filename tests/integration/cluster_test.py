@@ -16,6 +16,7 @@ from clusters import NATS_SERVER, PAIRS, Cluster, Member
 from connectors import wait_until
 from machines import SUMS, Machine
 from program import Program, main
+from small_machine import SmallDisk
 
 from server import free_port
 
@@ -115,6 +116,33 @@ class Failover(Program):
         owner.start()
         wait_until(lambda: not list(pathlib.Path(self.path(owner.name)).glob("programs/*")), "its copy to go")
         self.assertIsNot(cluster.owner(), owner)
+
+    def test_pipelines_leave_a_worker_whose_disk_is_full(self) -> None:
+        cluster = Cluster(self, workers=1)
+        disk = SmallDisk(self, 200)
+        small = cluster.add_worker("--state-dir", disk.state)
+        cluster.deploy(SUMS)
+        cluster.command("cluster", "move", "rules", small.name)
+        cluster.wait_until_running(away_from=cluster.workers["w1"])
+        cluster.sums(1, 2)
+        disk.fill(left=1 << 20)
+        cluster.wait_until_running(away_from=small)
+        self.assertEqual(cluster.sums(3), [6])
+        self.assertIn("! w2: its disk is full", cluster.command("cluster", "status", code=3).stdout)
+
+    def test_no_checkpoint_counts_that_went_to_a_folder_that_is_not_mounted(self) -> None:
+        cluster = Cluster(self, worker_options=("--checkpoint-interval", "100ms"))
+        cluster.deploy(SUMS)
+        cluster.sums(1)
+        os.rename(self.path("store"), self.path("away"))
+        os.mkdir(self.path("store"))
+        cluster.post("events", {"event_type": "T", "v": 2}, Idempotency_Key="second")
+        wait_until(lambda: "mount the shared folder" in cluster.placement().get("trouble", ""), "the trouble")
+        self.assertEqual(os.listdir(self.path("store")), [])
+        os.rename(self.path("away"), self.path("store"))
+        cluster.wait_until_running().kill()
+        self.assertEqual(cluster.post("events", {"event_type": "T", "v": 2}, Idempotency_Key="second").status, 200)
+        self.assertEqual(cluster.sums(3), [6])
 
     def test_a_stream_that_has_lost_its_data_is_not_made_anew_without_a_word(self) -> None:
         cluster = Cluster(self, workers=1)

@@ -8,19 +8,30 @@
 
 namespace varpulis::app {
 
+Result<void> check_store(const cluster::StorageAccess& access, const std::string& cluster_id) {
+  VARPULIS_TRY(const std::unique_ptr<ObjectStore> store, open_object_store(access.checkpoints, access.s3_url));
+  const Result<std::string> owner = read_object(*store, std::string(store_marker));
+  if (owner && *owner == cluster_id) return {};
+  return Error(ErrorCode::unavailable,
+               fmt::format("{} is not the coordinator's --checkpoint-store on this machine ({}): mount the shared "
+                           "folder there, or give this worker the credentials of S3",
+                           access.checkpoints, owner ? "it belongs to another cluster" : owner.error().message()));
+}
+
 ClusterStorage::ClusterStorage(net::Loop& loop, cluster::Scheduler& scheduler, std::vector<cluster::NatsServer> servers,
-                               const cluster::StorageAccess& access)
+                               const cluster::StorageAccess& access, const std::string& cluster_id)
     : stream_(loop, std::move(servers), random_digits(8)),
       storage_{.stream = stream_,
-               .open_store =
-                   [place = access.checkpoints, s3_url = access.s3_url](const std::string& state) {
-                     return open_object_store(fmt::format("{}/{}", place, state), s3_url);
-                   },
+               // Each time: where a folder is not mounted, checkpoints would count that no other machine has.
+               .open_store = [access, cluster_id](const std::string& state) -> Result<std::unique_ptr<ObjectStore>> {
+                 VARPULIS_CHECK(check_store(access, cluster_id));
+                 return open_object_store(fmt::format("{}/{}", access.checkpoints, state), access.s3_url);
+               },
                .scheduler = scheduler} {}
 
 Result<std::unique_ptr<ClusterStorage>> ClusterStorage::open(net::Loop& loop, cluster::Scheduler& scheduler,
                                                              const cluster::StorageAccess& access,
-                                                             const std::string& folder,
+                                                             const std::string& cluster_id, const std::string& folder,
                                                              const std::string& coordinator) {
   if (!access.authority.empty()) {
     const std::unique_ptr<ObjectStore> store = folder_store(folder);
@@ -38,7 +49,7 @@ Result<std::unique_ptr<ClusterStorage>> ClusterStorage::open(net::Loop& loop, cl
     }
     servers.push_back(std::move(server));
   }
-  return std::unique_ptr<ClusterStorage>(new ClusterStorage(loop, scheduler, std::move(servers), access));
+  return std::unique_ptr<ClusterStorage>(new ClusterStorage(loop, scheduler, std::move(servers), access, cluster_id));
 }
 
 std::vector<Option> machine_tls_options() {

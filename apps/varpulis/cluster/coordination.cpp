@@ -159,7 +159,7 @@ Result<cluster::StorageAccess> Coordination::open_storage(const std::string& id)
   }
   access.checkpoints = place;
   access.s3_url = invocation.text("s3-url");
-  VARPULIS_TRY(storage_, ClusterStorage::open(parts_.loop, threads_, access, folder_,
+  VARPULIS_TRY(storage_, ClusterStorage::open(parts_.loop, threads_, access, id, folder_,
                                               bind == "0.0.0.0" || bind == "::" ? "127.0.0.1" : bind));
   return access;
 }

@@ -8,7 +8,6 @@
 #include "apps/varpulis/backup/backup_store.h"
 #include "apps/varpulis/cli/version.h"
 #include "apps/varpulis/cluster/coordination.h"
-#include "apps/varpulis/cluster/small_objects.h"
 #include "apps/varpulis/server/server_limits.h"
 #include "apps/varpulis/server/server_parts.h"
 #include "base/text_file.h"
@@ -82,8 +81,9 @@ std::optional<int> WorkerRun::go() {
 }
 
 Result<void> WorkerRun::open() {
-  VARPULIS_TRY(coordinator_, net::HttpUrl::parse(url_of_coordinator(invocation_)));
-  if (coordinator_.target != "/")
+  const Result<net::HttpUrl> url = net::HttpUrl::parse(url_of_coordinator(invocation_));
+  if (url) coordinator_ = *url;
+  if (!url || coordinator_.target != "/")
     return Error(ErrorCode::invalid_argument,
                  "--coordinator is an address without a path, such as http://10.0.0.1:9100");
   if (coordinator_.server.tls) coordinator_.server.tls = machine_tls_of(invocation_);
@@ -202,16 +202,9 @@ Result<cluster::Welcome> WorkerRun::enrol(const cluster::Registration& registrat
 Result<void> WorkerRun::open_storage(const cluster::Welcome& welcome) {
   if (!welcome.storage) return {};
   const cluster::StorageAccess& access = *welcome.storage;
-  VARPULIS_TRY(const std::unique_ptr<ObjectStore> store, open_object_store(access.checkpoints, access.s3_url));
-  if (const Result<std::string> owner = read_object(*store, std::string(store_marker));
-      !owner || *owner != welcome.cluster) {
-    return Error(ErrorCode::invalid_argument,
-                 fmt::format("{} is not the coordinator's --checkpoint-store on this machine ({}): mount the shared "
-                             "folder there, or give this worker the credentials of S3",
-                             access.checkpoints, owner ? "it belongs to another cluster" : owner.error().message()));
-  }
-  VARPULIS_TRY(storage_, ClusterStorage::open(loop_, threads_, access, fmt::format("{}/{}", folder_, worker_folder),
-                                              coordinator_.server.host));
+  VARPULIS_CHECK(check_store(access, welcome.cluster));
+  VARPULIS_TRY(storage_, ClusterStorage::open(loop_, threads_, access, welcome.cluster,
+                                              fmt::format("{}/{}", folder_, worker_folder), coordinator_.server.host));
   // So that the first report has it.
   for (const std::int64_t end = threads_.now() + ns_per_s; threads_.now() < end && !storage_->stream().is_reachable();)
     threads_.pause(5 * ns_per_ms);
@@ -250,6 +243,7 @@ Result<void> WorkerRun::join() {
   const auto describe = [this](cluster::Report& report) {
     const hosting::Shortage shortage = worker_->shortage();
     report.is_short = shortage.disk || shortage.memory;
+    report.lacks_disk = shortage.disk.has_value();
     report.events = allowances_.events();
   };
   const bool may_begin_anew = welcome.cluster.starts_with(transient_cluster) && !invocation_.has("state-dir");

@@ -41,6 +41,8 @@ std::vector<std::string> troubles_in(const data::Map& status) {
       stream && !text_member(*stream, "trouble").empty())
     troubles.push_back("JetStream: " + text_member(*stream, "trouble"));
   for (const data::Map& each : workers) {
+    if (!text_member(each, "trouble").empty())
+      troubles.push_back(fmt::format("{}: {}", text_member(each, "id"), text_member(each, "trouble")));
     if (text_member(each, "status") == "unhealthy")
       troubles.push_back(fmt::format("{0} has been silent for {1} s: start it again, or `varpulis cluster forget {0}`",
                                      text_member(each, "id"), number_member(each, "seconds_since_heartbeat")));

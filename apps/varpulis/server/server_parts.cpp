@@ -8,9 +8,9 @@
 #include "apps/varpulis/connectors/credentials.h"
 #include "apps/varpulis/server/server_limits.h"
 #include "apps/varpulis/server/server_settings.h"
+#include "base/text_file.h"
 #include "library/allocator.h"
 #include "net/egress.h"
-#include "base/text_file.h"
 
 namespace varpulis::app {
 
@@ -57,20 +57,33 @@ hosting::Host::Options host_options_of(const Invocation& invocation, std::string
 
 Result<void> prepare_state_folder(const std::string& folder, Role role) {
   constexpr std::array<std::string_view, 3> names{"a single server", "a coordinator", "a worker"};
-  const auto own_folder = [&folder](Role of) { return std::filesystem::path(folder) / (of == Role::worker ? worker_folder : of == Role::coordinator ? coordinator_folder : ""); };
+  const auto own_folder = [&folder](Role of) {
+    return std::filesystem::path(folder) / (of == Role::worker        ? worker_folder
+                                            : of == Role::coordinator ? coordinator_folder
+                                                                      : "");
+  };
   // A single server may have been given a folder in which there are others of these names.
-  const auto mark_of = [&own_folder](Role of) { return own_folder(of) / (of == Role::server ? directory_file : "varpulis-role"); };
+  const auto mark_of = [&own_folder](Role of) {
+    return own_folder(of) / (of == Role::server ? directory_file : "varpulis-role");
+  };
   std::error_code error;
   for (const Role before : {Role::worker, Role::coordinator, Role::server}) {
     if (!std::filesystem::exists(mark_of(before), error)) continue;
     if (before == role) return {};
-    return Error(ErrorCode::invalid_argument, fmt::format("{} is the --state-dir of {}, and {} needs one of its own", folder, names[static_cast<std::size_t>(before)], names[static_cast<std::size_t>(role)]));
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("{} is the --state-dir of {}, and {} needs one of its own", folder,
+                             names[static_cast<std::size_t>(before)], names[static_cast<std::size_t>(role)]));
   }
   std::filesystem::create_directories(own_folder(role), error);
   // It has the keys of JetStream.
-  if (!error && role != Role::server) std::filesystem::permissions(own_folder(role), std::filesystem::perms::owner_all, error);
-  if (error) return Error(ErrorCode::io, fmt::format("cannot make the folder {}: {}: choose another one for the state", folder, error.message()));
-  return role == Role::server ? Result<void>() : write_file(mark_of(role), fmt::format("This is the state of {}.\n", names[static_cast<std::size_t>(role)]));
+  if (!error && role != Role::server)
+    std::filesystem::permissions(own_folder(role), std::filesystem::perms::owner_all, error);
+  if (error)
+    return Error(ErrorCode::io, fmt::format("cannot make the folder {}: {}: choose another one for the state", folder,
+                                            error.message()));
+  return role == Role::server ? Result<void>()
+                              : write_file(mark_of(role), fmt::format("This is the state of {}.\n",
+                                                                      names[static_cast<std::size_t>(role)]));
 }
 
 }  // namespace varpulis::app

@@ -20,6 +20,7 @@ Coordinator::Coordinator(Registry& registry, Scheduler& scheduler, Options optio
       roster_(scheduler.now(), options_.policy.timeout) {}
 
 void Coordinator::start(std::function<void()> looked) {
+  roster_.excuse(scheduler_.now());
   scheduler_.spawn([this, looked = std::move(looked)] { keep_looking(looked); });
 }
 

@@ -38,6 +38,7 @@ std::string trouble_of(const PlacementView& placement, const MachineView* owner)
   const TaskReport* const report = placement.at_owner.get();
   if (report != nullptr && report->failure) return report->failure->message;
   if (report != nullptr && report->status && !report->status->failure.empty()) return report->status->failure;
+  if (owner->lacks_disk()) return fmt::format("the disk of its machine {} is full", owner->id());
   if (report != nullptr && report->journal_wait > ns_per_s)
     return fmt::format("JetStream has taken nothing of its journal for {} s", report->journal_wait / ns_per_s);
   return placement.runs() ? std::string() : placement.trouble;

@@ -20,6 +20,7 @@ struct MachineView {
   std::size_t programs = 0;  // that are placed on it, or on their way to it
 
   [[nodiscard]] const std::string& id() const { return record->id; }
+  [[nodiscard]] bool lacks_disk() const { return report && report->lacks_disk; }
   /// Why it gets no further program; empty: it can.
   [[nodiscard]] std::string_view refusal(bool is_replicated) const;
 };

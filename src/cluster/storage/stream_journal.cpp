@@ -235,12 +235,13 @@ Result<void> StreamJournal::keep(const hosting::KeptCheckpoint& checkpoint) {
   return check();
 }
 
-Result<void> StreamJournal::write_object(journal::ObjectStore& store, const NamedCheckpoint& name,
-                                         const hosting::KeptCheckpoint& checkpoint) {
+Result<std::unique_ptr<journal::ObjectStore>> StreamJournal::write_object(const NamedCheckpoint& name,
+                                                                          const hosting::KeptCheckpoint& checkpoint) {
   for (const std::int64_t end = storage_.scheduler.now() + store_patience;; storage_.scheduler.pause(ns_per_s / 2)) {
     VARPULIS_CHECK(check());
-    Result<void> written = write_checkpoint(store, name, checkpoint);
-    if (written) return {};
+    Result<std::unique_ptr<journal::ObjectStore>> store = storage_.open_store(state_);
+    Result<void> written = store ? write_checkpoint(**store, name, checkpoint) : store.error();
+    if (written) return store;
     if (storage_.scheduler.now() >= end)
       return std::move(written).error().during("saving a checkpoint for other machines");
   }
@@ -253,8 +254,7 @@ Result<void> StreamJournal::keep_or_fail(const hosting::KeptCheckpoint& checkpoi
     name.generation = claim_.generation;
     name.count = ++checkpoints_;
   }
-  VARPULIS_TRY(const std::unique_ptr<journal::ObjectStore> store, storage_.open_store(state_));
-  VARPULIS_CHECK(write_object(*store, name, checkpoint));
+  VARPULIS_TRY(const std::unique_ptr<journal::ObjectStore> store, write_object(name, checkpoint));
   // The checkpoint may point at entries that wait, such as receipts.
   VARPULIS_CHECK(sync());
   NamedCheckpoint before;

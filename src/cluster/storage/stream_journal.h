@@ -57,8 +57,9 @@ class StreamJournal final : public hosting::Replica, public std::enable_shared_f
   void take_answer(const Result<std::uint64_t>& sequence);
   void note_stored(std::uint64_t sequence) VARPULIS_REQUIRES(mutex_);
   void tell_waiters(bool wakes_program);
-  [[nodiscard]] Result<void> write_object(journal::ObjectStore& store, const NamedCheckpoint& name,
-                                          const hosting::KeptCheckpoint& checkpoint);
+  /// Gives the store that has it.
+  [[nodiscard]] Result<std::unique_ptr<journal::ObjectStore>> write_object(const NamedCheckpoint& name,
+                                                                           const hosting::KeptCheckpoint& checkpoint);
   [[nodiscard]] Result<void> keep_or_fail(const hosting::KeptCheckpoint& checkpoint);
 
   const Storage& storage_;

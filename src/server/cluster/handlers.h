@@ -29,7 +29,8 @@ void show_worker(Services& services, const CallPtr& call);
 void forget_worker(Services& services, const CallPtr& call);
 void drain_worker(Services& services, const CallPtr& call);
 void rescale(Services& services, const CallPtr& call);
-[[nodiscard]] JsonObject worker_json(const cluster::MachineView& machine, const cluster::View& view);
+[[nodiscard]] JsonObject worker_json(const Cluster& cluster, const cluster::MachineView& machine,
+                                     const cluster::View& view);
 void refuse_unknown_worker(const Call& call, std::string_view id);
 
 // routes/groups.cpp

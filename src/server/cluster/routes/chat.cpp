@@ -19,7 +19,7 @@ std::vector<ChatTool> tools_for(Services& services, const std::string& tenant) {
   const auto workers = [&cluster](const std::string& /*none*/) {
     const cluster::View view = cluster.coordinator().view();
     JsonList list;
-    for (const cluster::MachineView& each : view.machines) list.add(worker_json(each, view));
+    for (const cluster::MachineView& each : view.machines) list.add(worker_json(cluster, each, view));
     return list.text();
   };
   const auto pipelines = [&services, tenant](const std::string& /*none*/) {

@@ -45,7 +45,7 @@ JsonList connector_health(const hosting::Numbers& numbers, std::int64_t date) {
 void show_cluster_status(Services& services, const CallPtr& call) {
   const cluster::View view = services.cluster->coordinator().view();
   JsonList workers, pipelines;
-  for (const cluster::MachineView& each : view.machines) workers.add(worker_json(each, view));
+  for (const cluster::MachineView& each : view.machines) workers.add(worker_json(*services.cluster, each, view));
   for (const cluster::PlacementView& each : view.placements) {
     if (each.program) pipelines.add(placement_json(each, view));
   }

@@ -64,7 +64,7 @@ void refuse_unknown_worker(const Call& call, std::string_view id) {
   call.refuse(404, "worker_not_found", fmt::format("Worker not found: {}", id));
 }
 
-JsonObject worker_json(const cluster::MachineView& machine, const cluster::View& view) {
+JsonObject worker_json(const Cluster& cluster, const cluster::MachineView& machine, const cluster::View& view) {
   const tenancy::Machine& record = *machine.record;
   JsonList names;
   std::size_t running = 0;
@@ -82,7 +82,10 @@ JsonObject worker_json(const cluster::MachineView& machine, const cluster::View&
       .set_json("assigned_pipelines", names.text());
   text.set("events_processed", events_of(machine)).set("seconds_since_heartbeat", machine.silence / ns_per_s);
   text.set("version", record.release).set("labels", record.labels).set("registered_at", date_text(record.created_at));
-  return text.set("takes_no_pipelines", machine.refusal(false));
+  const bool has_stream = cluster.engine().has_value();
+  if (!machine.is_silent && (machine.lacks_disk() || (has_stream && machine.is_cut_off)))
+    text.set("trouble", machine.lacks_disk() ? "its disk is full" : "it does not reach JetStream");
+  return text.set("takes_no_pipelines", machine.refusal(has_stream));
 }
 
 void list_workers(Services& services, const CallPtr& call) {
@@ -90,7 +93,8 @@ void list_workers(Services& services, const CallPtr& call) {
   if (!page) return call->refuse(400, "invalid_limit", page.error().message());
   const cluster::View view = services.cluster->coordinator().view();
   JsonList list;
-  for (const cluster::MachineView& each : page->cut(view.machines)) list.add(worker_json(each, view));
+  for (const cluster::MachineView& each : page->cut(view.machines))
+    list.add(worker_json(*services.cluster, each, view));
   call->answer(200, JsonObject()
                         .set_json("workers", list.text())
                         .set("total", view.machines.size())
@@ -120,7 +124,7 @@ void show_worker(Services& services, const CallPtr& call) {
   JsonList types;
   for (const catalog::ConnectorDescriptor* const type : services.cluster->parts().compiler.catalog().connectors())
     types.add(type->name);
-  JsonObject text = worker_json(*machine, view);
+  JsonObject text = worker_json(*services.cluster, *machine, view);
   text.set("last_heartbeat", date_text(services.clock.date() - machine->silence))
       .set_json("pipelines", pipelines.text());
   text.set("capabilities", JsonObject()
