@@ -1,5 +1,7 @@
 #include "server/cluster/chat.h"
 
+#include <nlohmann/json.hpp>
+
 #include "server/cluster/json_members.h"
 
 namespace varpulis::server {

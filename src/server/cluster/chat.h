@@ -3,7 +3,7 @@
 #include <span>
 #include <vector>
 
-#include <nlohmann/json.hpp>
+#include <nlohmann/json_fwd.hpp>
 
 #include "base/mutex.h"
 #include "cluster/transport/http_pool.h"

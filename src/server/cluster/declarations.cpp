@@ -2,6 +2,8 @@
 
 #include <set>
 
+#include <nlohmann/json.hpp>
+
 #include "catalog/secret.h"
 #include "server/cluster/json_members.h"
 #include "vpl/literals.h"

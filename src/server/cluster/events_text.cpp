@@ -1,5 +1,7 @@
 #include "server/cluster/events_text.h"
 
+#include <nlohmann/json.hpp>
+
 #include "codec/reader.h"
 #include "codec/writer.h"
 #include "data/epoch_builder.h"

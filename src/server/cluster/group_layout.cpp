@@ -1,5 +1,7 @@
 #include "server/cluster/group_layout.h"
 
+#include <nlohmann/json.hpp>
+
 #include "server/cluster/json_members.h"
 
 namespace varpulis::server {

@@ -1,4 +1,6 @@
 // `/api/v1/cluster/chat`: questions in words.
+#include <nlohmann/json.hpp>
+
 #include "net/http_client.h"
 #include "server/cluster/handlers.h"
 #include "server/cluster/json_members.h"

@@ -1,4 +1,6 @@
 // `/api/v1/cluster/connectors`: declarations for the groups of a tenant.
+#include <nlohmann/json.hpp>
+
 #include "server/cluster/declarations.h"
 #include "server/cluster/handlers.h"
 #include "server/cluster/json_members.h"

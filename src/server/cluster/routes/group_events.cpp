@@ -1,4 +1,6 @@
 // Events for a group: its routes say which pipeline gets each.
+#include <nlohmann/json.hpp>
+
 #include "server/awaited.h"
 #include "server/cluster/events_text.h"
 #include "server/cluster/handlers.h"

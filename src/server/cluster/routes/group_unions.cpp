@@ -1,4 +1,6 @@
 // What a pipeline has, for all of a group together: its graph, and its dead letters.
+#include <nlohmann/json.hpp>
+
 #include "server/awaited.h"
 #include "server/cluster/handlers.h"
 #include "server/cluster/json_members.h"

@@ -1,4 +1,6 @@
 // `/api/v1/cluster/pipeline-groups`: pipelines that are deployed and removed together.
+#include <nlohmann/json.hpp>
+
 #include "server/awaited.h"
 #include "server/cluster/declarations.h"
 #include "server/cluster/handlers.h"

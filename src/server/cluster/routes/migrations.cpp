@@ -1,4 +1,6 @@
 // Pipelines that change their machine: those that have, and asking for it.
+#include <nlohmann/json.hpp>
+
 #include "net/credentials.h"
 #include "server/cluster/handlers.h"
 #include "server/cluster/json_members.h"

@@ -1,6 +1,8 @@
 // `/api/v1/cluster/models`: files for `.score`. They lie among the tenant's files at the coordinator, and workers fetch them.
 #include <filesystem>
 
+#include <nlohmann/json.hpp>
+
 #include "base/base64.h"
 #include "base/text_file.h"
 #include "data/fingerprint.h"

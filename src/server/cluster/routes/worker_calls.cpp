@@ -1,4 +1,6 @@
 // What workers ask their coordinator. The other end is cluster/transport/http_link.h.
+#include <nlohmann/json.hpp>
+
 #include "base/base64.h"
 #include "net/http_client.h"
 #include "server/cluster/handlers.h"

@@ -1,4 +1,6 @@
 // `/api/v1/cluster/workers`: the machines, and taking one out.
+#include <nlohmann/json.hpp>
+
 #include "server/cluster/handlers.h"
 #include "server/cluster/json_members.h"
 #include "server/overview_json.h"
