@@ -19,7 +19,8 @@ Outcome Simulation::finish() {
   has_settled = has_settled && settle();
   for (const std::string& program : programs_) {
     const Record record{.sent = clients_.sent_to(program), .rows = receiver_of(program).rows, .others = others_};
-    if (const std::string wrong = verdict_on(record); !wrong.empty()) world().violate(program + ": " + wrong);
+    if (const std::string wrong = verdict_on(record); !wrong.empty())
+      world().violate(fmt::format("{}: {}", program, wrong));
     world().count("rows compared", record.rows.size());
   }
   if (has_settled && world().one_in(4)) remove_programs();

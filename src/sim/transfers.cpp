@@ -83,6 +83,7 @@ class Runner::Import final : public hosting::StateImport {
  public:
   Import(Runner& runner, hosting::Assignment program)
       : runner_(runner), premises_(runner.premises_), world_(premises_.process.world()), program_(std::move(program)) {}
+  // NOLINTNEXTLINE(bugprone-exception-escape): end() waits until its answer is there, and only then reads it.
   ~Import() override {
     if (standby_) standby_->end();
   }
