@@ -5,6 +5,7 @@
 #include "server/routes/handlers.h"
 #include "server/services.h"
 #include "telemetry/metrics.h"
+#include "server/route.h"
 
 namespace varpulis::server {
 
