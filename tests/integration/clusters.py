@@ -28,7 +28,7 @@ class Member(Machine):
         self.test, self.name, self.key, self.tls, self.variables = test, name, key, tls, variables or {}
         self.port = free_port()
         self.url = f"{'https' if tls else 'http'}://127.0.0.1:{self.port}"
-        self.arguments = [command, "--port", str(self.port), *(["--state-dir", name] if keeps_state else []),
+        self.arguments = [command, "--port", str(self.port), *(["--state-dir", name] if keeps_state and "--state-dir" not in options else []),
                           *(["--api-key", key] if key else []), *options]
         self.log = pathlib.Path(test.path(f"{name}.log"))
         self.launch()
