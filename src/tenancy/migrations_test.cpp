@@ -2,6 +2,7 @@
 
 #include <fstream>
 
+#include "tenancy/contents.h"
 #include "tenancy/directory.h"
 #include "tenancy/testing/samples.h"
 
@@ -9,7 +10,7 @@ namespace varpulis::tenancy {
 namespace {
 
 // What a file of each schema holds, beginning with 1, as statements that fill one of its own.
-constexpr std::array<std::string_view, 3> rows_of_schema{
+constexpr std::array<std::string_view, 4> rows_of_schema{
     "INSERT INTO tenants VALUES ('plant', 'Plant', 'pro', 20, 50000, 100, 10000000, 1, 5, 9);"
     "INSERT INTO keys VALUES ('key', 'plant', 'gate', 'vpl_01234567', 3, 6, 0, 0, "
     "'2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b');"
@@ -19,7 +20,12 @@ constexpr std::array<std::string_view, 3> rows_of_schema{
     "INSERT INTO usage VALUES ('plant', 674, 17);",
     "INSERT INTO versions VALUES ('heat', 4, 'stream A = C', 7);"
     "INSERT INTO moves VALUES ('move', 'plant', 10, 3, 4, 'https://second:9000', 'ticket', 1, 'gone', 'plant', 'Gone', "
-    "'', 7, 8, 40, 0, '');"};
+    "'', 7, 8, 40, 0, '');",
+    "INSERT INTO machines VALUES ('w1', 11, 'http://w1:9000', 'disk', '0.2.0', 'zone=a', 4, 100, 1);"
+    "INSERT INTO placements VALUES ('heat-41', 7, 'heat', 'plant', 2, 1, 0, 'zone=a', 'w1', 5, 39, '', 0);"
+    "INSERT INTO pipeline_groups VALUES ('group', 'plant', 'Ovens', 12, '{}');"
+    "INSERT INTO connectors VALUES ('plant/Bus', 'plant', 'Bus', 13, 'mqtt', '{}', '');"
+    "INSERT INTO models VALUES ('plant/wear', 'plant', 'wear', 14, 15, 'onnx', '[]', '[]', '', 3, 'hash');"};
 
 TEST(Migrations, bring_every_older_schema_to_the_newest_with_all_that_it_holds) {
   ASSERT_EQ(rows_of_schema.size(), migrations().size());
@@ -49,6 +55,33 @@ TEST(Migrations, bring_every_older_schema_to_the_newest_with_all_that_it_holds) 
     EXPECT_EQ((*directory)->versions("heat").back().number, schema >= 3 ? 5U : 1U);
     const std::shared_ptr<const Move> move = (*directory)->departure("plant", "Gone");
     EXPECT_EQ(move ? move->target : "", schema >= 3 ? "https://second:9000" : "");
+    (*directory)->read([schema](const Contents& contents) {
+      const std::size_t each = schema >= 4 ? 1 : 0;
+      EXPECT_EQ(contents.groups.of("plant").size() + contents.connectors.of("plant").size() +
+                    contents.models.of("plant").size(),
+                3 * each);
+      ASSERT_EQ(contents.machines.all().size() + contents.placements.all().size(), 2 * each);
+      if (each == 0) return;
+      EXPECT_EQ(*contents.machines.find("w1"), (Machine{.id = "w1",
+                                                        .created_at = 11,
+                                                        .address = "http://w1:9000",
+                                                        .disk = "disk",
+                                                        .release = "0.2.0",
+                                                        .labels = "zone=a",
+                                                        .cores = 4,
+                                                        .programs_max = 100,
+                                                        .is_draining = true}));
+      EXPECT_EQ(*contents.placements.find("heat-41"), (Placement{.id = "heat-41",
+                                                                 .created_at = 7,
+                                                                 .program = "heat",
+                                                                 .owner = "plant",
+                                                                 .turn = 2,
+                                                                 .is_replicated = true,
+                                                                 .affinity = "zone=a",
+                                                                 .machine = "w1",
+                                                                 .generation = 5,
+                                                                 .number = 39}));
+    });
     ASSERT_TRUE((*directory)->apply_and_wait(AddProgram{{.id = "cold", .tenant = "plant", .name = "Cold"}}));
     EXPECT_EQ((*directory)->program("cold")->number, 42U);
   }

@@ -4,6 +4,7 @@ usage: cluster_kill_test.py PROGRAM [--kills N] [--seed N] [--timeout SECONDS] [
 """
 import argparse
 import collections
+import itertools
 import random
 import signal
 import statistics
@@ -39,7 +40,7 @@ class ClusterStorm(Load):
         except TimeoutError as error:
             raise AssertionError(f"{error}: {self.cluster.status()}\n{self.cluster.logs()}") from None
         times = self.answered_at[first:]
-        return max(later - earlier for earlier, later in zip(times, times[1:], strict=False))
+        return max(later - earlier for earlier, later in itertools.pairwise(times))
 
     def tell(self, pauses: dict[str, list[float]]) -> str:
         return "; ".join(f"{len(each)} {what}: pause median {statistics.median(each):.2f} s, worst {max(each):.2f} s" for what, each in sorted(pauses.items()))

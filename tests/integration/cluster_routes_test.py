@@ -27,7 +27,7 @@ from sources import installed
 from tenants_test import Tenant
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "mqtt"))
-from certificates import Authority
+from certificates import Authority  # type: ignore[import-not-found]
 
 HOT = "stream Hot = Temperature .where(value > 30) .emit(value: value)"
 WET = "stream Wet = HumidityReading .where(value > 80) .emit(value: value)"

@@ -48,7 +48,7 @@ class Failover(Program):
         for value in (1, 2, 3, 4):
             cluster.sums(value)
             wait_until(lambda: bool({each for each in objects.glob("*/*") if each.suffix != ".part"} - seen), "a checkpoint")
-            seen |= set(objects.glob("*/*"))
+            seen.update(objects.glob("*/*"))
         cluster.sums(5)
         dead = cluster.owner()
         dead.kill()
@@ -156,7 +156,7 @@ class Failover(Program):
     def test_events_stop_while_the_stream_is_full_and_go_on_by_themselves(self) -> None:
         cluster = Cluster(self, "--journal-size", "8", workers=1, worker_options=("--checkpoint-interval", "1h"))
         cluster.deploy("stream Count = T .window(400) .aggregate(n: count()) .emit(n: n)")
-        results = []
+        results: list[list[dict[str, int]]] = []
         for _ in range(400):
             def is_taken() -> bool:
                 answer = cluster.post("events", {"event_type": "T", "fields": {"text": os.urandom(30_000).hex()}}, Idempotency_Key=str(len(results)))

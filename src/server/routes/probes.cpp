@@ -2,10 +2,10 @@
 #include "server/cluster/condition.h"
 #include "server/json_text.h"
 #include "server/openapi.h"
+#include "server/route.h"
 #include "server/routes/handlers.h"
 #include "server/services.h"
 #include "telemetry/metrics.h"
-#include "server/route.h"
 
 namespace varpulis::server {
 
