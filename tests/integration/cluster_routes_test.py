@@ -155,7 +155,8 @@ class Groups(Program):
             self.assertEqual(cluster.post("events", BAD_EVENT, name).status, 400)
         page = cluster.ask("GET", f"{own}/dlq?offset=1").json
         self.assertEqual(([each["pipeline_name"] for each in page["entries"]], page["total"]), (["hot", "wet"], 3))
-        self.assertEqual(cluster.ask("POST", f"{own}/dlq/replay").json["failed"], 3)
+        # They have the form of events, so the pipelines take them, and find their times as wrong as before.
+        self.assertEqual(cluster.ask("POST", f"{own}/dlq/replay").json, {"replayed": 3, "failed": 0, "left": 0})
         self.assertEqual(cluster.ask("DELETE", f"{own}/dlq").json, {"cleared": True, "removed": 3})
         self.assertEqual([cluster.ask("POST", "rescale", {"target_workers": count}).json["action"] for count in (2, 3, 1)], ["none", "scale_up", "scale_down"])
         wait_until(lambda: [each["pipelines_running"] for each in cluster.status()["workers"]] == [2, 0], "one empty worker")

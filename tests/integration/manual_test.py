@@ -6,6 +6,7 @@ import shutil
 import subprocess
 
 from api import Api
+from clusters import Cluster, Member
 from program import Program, main
 
 PAGE = pathlib.Path(__file__).resolve().parents[2] / "docs" / "guide" / "cli.md"
@@ -19,6 +20,7 @@ NOT_RUN = {
     "/usr/local": "writes into the system",
     "--from 2026": "names the time of a recording",
     "varpulis server": "goes on until it is stopped",
+    "varpulis coordinator": "goes on until it is stopped",
     "varpulis logs": "goes on until it is stopped",
     "mcp --http": "goes on until it is stopped",
     "--tenant acme": "needs a tenant",
@@ -98,6 +100,8 @@ class Commands(Program):
     def test_examples_run(self) -> None:
         server = Api(self, "--state-dir", "server")
         second = Api(self, "--state-dir", "second")
+        cluster = Cluster(self, workers=0, survives=False, timeout=None)
+        Member(self, "worker-1", "server", "--coordinator", cluster.url, "--worker-id", "worker-1")
         environment = os.environ | {"HOME": self.folder.name, "PATH": f"{pathlib.Path(self.program).parent}:{os.environ['PATH']}",
                                     "VARPULIS_SERVER": server.url}
         self.prepare()
@@ -117,6 +121,7 @@ class Commands(Program):
                     server.call("POST", "/api/v1/pipelines/rules/reload", {"source": f"{RULES}# {ran}\n"})
                 second.call("DELETE", "/api/v1/pipelines/rules")
                 line = command.replace("https://second:9000", second.url) + (f" --server {second.url}" if "varpulis restore" in command else "")
+                line += f" --server {cluster.url}" if "varpulis cluster" in command else ""
                 done = subprocess.run(["bash", "-o", "pipefail", "-c", line], cwd=self.folder.name, env=environment, stdin=subprocess.DEVNULL,
                                       capture_output=True, encoding="utf-8", timeout=60, check=False)
                 self.assertEqual(done.returncode, 0, done.stdout[-500:] + done.stderr[-900:])

@@ -29,7 +29,7 @@ std::string table_of(
     TableColumn& column = table.emplace_back(TableColumn{.heading = std::string(heading), .cells = {}});
     for (const data::Map& row : rows) column.cells.push_back(one_line(cell_of(row)));
   }
-  return rows.empty() ? std::string() : "\n" + text_table(std::move(table));
+  return rows.empty() ? std::string() : "\n" + text_table(table);
 }
 
 std::vector<std::string> troubles_in(const data::Map& status) {

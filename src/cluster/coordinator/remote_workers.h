@@ -100,7 +100,7 @@ class RemoteWorkers final : public hosting::Worker {
   /// Gives the generation below that of the start.
   [[nodiscard]] Result<std::uint64_t> ask_for_start(const hosting::Assignment& program, Start how);
   void await_start(const std::string& id, std::uint64_t generation, Done<void> opened, Done<hosting::Recovery> started);
-  void await_reload(const hosting::Assignment& version, Keep keep, Done<void> done);
+  void await_reload(const hosting::Assignment& version, Keep keep, const Done<void>& done);
   /// Until its machine has closed it, or is silent.
   void await_end(const std::string& placement, std::function<void(std::vector<std::string> notes)> done);
 

@@ -112,7 +112,7 @@ void RemoteWorkers::reload(hosting::Assignment program, Keep keep, Done<void> do
   });
 }
 
-void RemoteWorkers::await_reload(const hosting::Assignment& version, Keep keep, Done<void> done) {
+void RemoteWorkers::await_reload(const hosting::Assignment& version, Keep keep, const Done<void>& done) {
   std::uint64_t proposal = 0;
   {
     // A worker may remember one of an earlier start of the coordinator.

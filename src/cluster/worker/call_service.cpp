@@ -54,7 +54,9 @@ void answer_call(const CallService& service, PullCall call, const Done<PullCall:
 template <typename... Calls>
 bool serve_one_of(const CallService& service, std::string_view name, std::string_view bytes,
                   const std::function<void(std::string)>& reply) {
-  const auto answer = [&service](auto call, const auto& done) { answer_call(service, std::move(call), done); };
+  const auto answer = [&service](auto&& call, const auto& done) {
+    answer_call(service, std::forward<decltype(call)>(call), done);
+  };
   return ((name == Calls::name && (serve_call<Calls>(bytes, reply, answer), true)) || ...);
 }
 

@@ -28,7 +28,7 @@ JsonObject migration_json(const cluster::Migration& migration, const std::map<st
 /// By its group and its name there; with the group `-` by its id, or its name among the caller's. Empty: the call was refused.
 std::string program_to_migrate(Services& services, const Call& call) {
   const std::string& group_id = call.parameters.front();
-  const std::string name = net::without_escapes(call.parameters.back());
+  std::string name = net::without_escapes(call.parameters.back());
   if (group_id == "-") {
     const auto named = services.directory.programs_named(services.own_tenant, name);
     if (services.directory.program(name)) return name;
