@@ -12,7 +12,7 @@ import sys
 import time
 from collections.abc import Callable
 
-from clusters import Cluster, seconds_since
+from clusters import DEFAULT_TIMEOUT, Cluster, seconds_since
 from connectors import wait_until
 from loads import Load
 from program import main
@@ -21,9 +21,8 @@ from program import main
 class ClusterStorm(Load):
     kills, timeout, sleep = 50, 1.0, 5.0
 
-    def setUp(self) -> None:
-        super().setUp()
-        self.cluster = Cluster(self, workers=0, timeout=self.timeout)
+    def begin(self, timeout: float) -> None:
+        self.cluster = Cluster(self, workers=0, timeout=timeout)
         # Checkpoints fall into takeovers at the one, and the other has long journals.
         for interval in ("200ms", "1h", "2s"):
             self.cluster.add_worker("--checkpoint-interval", interval)
@@ -68,6 +67,7 @@ class ClusterStorm(Load):
         return self.tell(pauses)
 
     def test_kills_lose_nothing_and_the_table_has_each_row_once(self) -> None:
+        self.begin(self.timeout)
         self.repeats_under(self.kill_about)
 
     def test_draining_loses_nothing_and_repeats_nothing(self) -> None:
@@ -83,6 +83,7 @@ class ClusterStorm(Load):
                 owner.start()
             return self.tell({"drained": pauses})
 
+        self.begin(DEFAULT_TIMEOUT)
         self.assertEqual(self.repeats_under(drain_about), 0)
 
     def test_a_worker_that_wakes_up_late_takes_nothing_back(self) -> None:
@@ -100,6 +101,7 @@ class ClusterStorm(Load):
             self.assertEqual((now["worker_id"], now["generation"], now["status"]), (successor["worker_id"], successor["generation"], "running"), self.cluster.logs())
             return f"asleep for {self.sleep} s: pause {pause:.2f} s"
 
+        self.begin(max(self.timeout, 4))
         self.repeats_under(sleep_and_wake)
 
 

@@ -45,7 +45,7 @@ def refusal(answer: Answer) -> tuple[int, str]:
 
 class Workers(Program):
     def test_a_script_registers_reports_and_is_removed(self) -> None:
-        cluster = Cluster(self, workers=0, survives=False, key="secret")
+        cluster = Cluster(self, workers=0, survives=False, timeout=4, key="secret")
         self.assertEqual((cluster.call("GET", "/health").json["status"], cluster.call("GET", "/health/ready").status, cluster.call("GET", "/ready").status), ("down", 503, 200))
         self.assertEqual(refusal(cluster.ask("POST", "pipeline-groups", {"name": "g", "pipelines": [{"name": "p", "source": HOT}]})), (503, "no_workers_available"))
         beat = {"events_processed": 0, "pipelines_running": 0}

@@ -23,7 +23,7 @@ from server import Server
 
 class OldOwner(Program):
     def check(self, server: Server, declaration: str, destination: str, received: Callable[[], list[int]]) -> None:
-        cluster = Cluster(self, timeout=1)
+        cluster = Cluster(self)
         cluster.deploy(f"connector C = {declaration}\nstream Alert = Order .emit(id: id) .to(C, {destination})")
         sent: list[int] = []
 

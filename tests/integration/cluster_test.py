@@ -94,7 +94,7 @@ class Failover(Program):
         self.assertEqual(cluster.sums(5, 6), [15])
 
     def test_without_jetstream_a_pipeline_waits_for_its_machine_or_for_a_person(self) -> None:
-        cluster = Cluster(self, survives=False)
+        cluster = Cluster(self, survives=False, timeout=3)
         cluster.deploy(SUMS)
         cluster.sums(1, 2)
         self.assertEqual(cluster.call("GET", "/api/v1/pipelines/rules").json["survives"], "its process")
@@ -154,7 +154,7 @@ class Failover(Program):
         self.assertEqual(cluster.call("GET", "/health").json["status"], "down")
 
     def test_events_stop_while_the_stream_is_full_and_go_on_by_themselves(self) -> None:
-        cluster = Cluster(self, "--journal-size", "8", workers=1, worker_options=("--checkpoint-interval", "1h"))
+        cluster = Cluster(self, "--journal-size", "8", workers=1, timeout=60, worker_options=("--checkpoint-interval", "1h"))
         cluster.deploy("stream Count = T .window(400) .aggregate(n: count()) .emit(n: n)")
         results: list[list[dict[str, int]]] = []
         for _ in range(400):
@@ -176,7 +176,7 @@ class Life(Program):
         for survives in (True, False):
             with self.subTest(survives=survives):
                 self.setUp()
-                cluster = Cluster(self, survives=survives)
+                cluster = Cluster(self, survives=survives, timeout=60)
                 cluster.deploy(SUMS)
                 cluster.sums(1)
                 self.assertEqual(cluster.post("reload", {"source": SUMS + "stream Big = T .where(v > 100) .emit(v: v)\n"}).status, 200)

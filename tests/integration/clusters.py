@@ -17,6 +17,7 @@ from program import Program
 from server import free_port
 
 NATS_SERVER = pathlib.Path(__file__).resolve().parents[2] / "build/engines/nats-server"
+DEFAULT_TIMEOUT = 15
 PAIRS = "stream Pairs = Open as a -> Close where id == a.id as b .within(1h) .emit(id: a.id, took: b.at - a.at)\n"
 
 
@@ -65,7 +66,7 @@ class Member(Machine):
 class Cluster(Member):
     """The coordinator, with workers called w1, w2 and so on."""
 
-    def __init__(self, test: Program, *options: str, workers: int = 2, survives: bool = True, timeout: float | None = 2, key: str = "",
+    def __init__(self, test: Program, *options: str, workers: int = 2, survives: bool = True, timeout: float | None = None, key: str = "",
                  keeps_state: bool = True, worker_options: tuple[str, ...] = (), variables: dict[str, str] | None = None,
                  tls: ssl.SSLContext | None = None) -> None:
         if survives and not NATS_SERVER.exists():
@@ -74,7 +75,9 @@ class Cluster(Member):
         storage = ["--nats-server", str(NATS_SERVER), "--nats-port", str(self.nats_port)] if survives else []
         if survives and "--checkpoint-store" not in options:
             storage += ["--checkpoint-store", "store"]
-        times = [] if timeout is None else ["--heartbeat-interval", f"{timeout / 4}s", "--heartbeat-timeout", f"{timeout}s"]
+        # Long enough that a busy machine does not look dead.
+        timeout = timeout or (3 if survives else 20)
+        times = ["--heartbeat-interval", f"{min(timeout / 4, 1)}s", "--heartbeat-timeout", f"{timeout}s"] if timeout != DEFAULT_TIMEOUT else []
         super().__init__(test, "coordinator", "coordinator", *storage, *times, *options, key=key, keeps_state=keeps_state, variables=variables, tls=tls)
         self.keeps_state, self.worker_options = keeps_state, worker_options
         self.workers: dict[str, Member] = {}

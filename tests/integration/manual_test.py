@@ -100,7 +100,7 @@ class Commands(Program):
     def test_examples_run(self) -> None:
         server = Api(self, "--state-dir", "server")
         second = Api(self, "--state-dir", "second")
-        cluster = Cluster(self, workers=0, survives=False, timeout=None)
+        cluster = Cluster(self, workers=0, survives=False)
         Member(self, "worker-1", "server", "--coordinator", cluster.url, "--worker-id", "worker-1")
         environment = os.environ | {"HOME": self.folder.name, "PATH": f"{pathlib.Path(self.program).parent}:{os.environ['PATH']}",
                                     "VARPULIS_SERVER": server.url}

@@ -14,6 +14,9 @@ namespace {
 
 constexpr std::int64_t stream_look_interval = 250 * ns_per_ms, stream_start_patience = 5 * ns_per_s;
 constexpr double stream_full_from = 0.8, stream_free_from = 0.7;
+/// Beyond --journal-size, for what workers append until they hear that it is full. A stream without any room could not take the
+/// message that names a checkpoint, which alone makes room.
+constexpr std::uint64_t stream_reserve = std::uint64_t{256} << 20U;
 constexpr std::string_view stream_marker = "stream-was-made";
 
 Error misused(std::string message) { return {ErrorCode::invalid_argument, std::move(message)}; }
@@ -191,7 +194,7 @@ Result<cluster::JetStream::Fill> Coordination::look_at_stream() {
                                                    store->place_of(std::string(stream_marker))));
   }
   const cluster::JetStream::Settings settings{
-      .bytes_max = journal_bytes_of(parts_.invocation),
+      .bytes_max = journal_bytes_of(parts_.invocation) + stream_reserve,
       .replicas = static_cast<std::uint64_t>(parts_.invocation.integer("nats-replicas"))};
   VARPULIS_CHECK(threads_.awaited<void>([&](const auto& done) { stream.set_up(settings, done); }));
   VARPULIS_CHECK(write_object(*store, std::string(stream_marker), "The journals of this cluster are in JetStream.\n"));
@@ -201,7 +204,7 @@ Result<cluster::JetStream::Fill> Coordination::look_at_stream() {
 
 void Coordination::watch_stream() {
   cluster::Workloads& workloads = cluster_->coordinator().workloads();
-  server::EngineStatus status;
+  server::EngineStatus status{.bytes_max = journal_bytes_of(parts_.invocation)};
   bool has_told = false;
   do {
     const Result<cluster::JetStream::Fill> fill = look_at_stream();
@@ -213,11 +216,10 @@ void Coordination::watch_stream() {
     status.trouble = fill ? std::string() : fill.error().message();
     status.pid = nats_pid_;
     status.restarts = nats_restarts_;
-    if (fill) std::tie(status.bytes, status.bytes_max) = std::tie(fill->bytes, fill->bytes_max);
+    if (fill) status.bytes = fill->bytes;
     const bool was_full = workloads.is_stream_full();
-    const bool is_full = status.bytes_max > 0 &&
-                         static_cast<double>(status.bytes) >=
-                             (was_full ? stream_free_from : stream_full_from) * static_cast<double>(status.bytes_max);
+    const bool is_full = static_cast<double>(status.bytes) >=
+                         (was_full ? stream_free_from : stream_full_from) * static_cast<double>(status.bytes_max);
     if (is_full && fill)
       status.trouble = "it is nearly full: events wait until checkpoints have made room; --journal-size gives more";
     if (is_full != was_full) {
