@@ -15,6 +15,7 @@
 #include "apps/varpulis/remote/answer_members.h"
 #include "base/display_width.h"
 #include "base/text_file.h"
+#include "cluster/protocol.h"
 
 namespace varpulis::app {
 namespace {
