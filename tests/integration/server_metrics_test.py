@@ -138,7 +138,7 @@ class ServerMetrics(Program):
     @unittest.skipIf(Prometheus.program is None, "prometheus is not installed")
     def test_prometheus_reads_them(self) -> None:
         api = Api(self, "--metrics", "--metrics-port", "0")
-        prometheus = Prometheus(self.metrics_url(api).removeprefix("http://"))
+        prometheus = Prometheus("prometheus.yml", {"127.0.0.1:9090": self.metrics_url(api).removeprefix("http://")})
         self.addCleanup(prometheus.close)
         program = api.deploy(RULES)
         api.inject(program, "T", v=20)
