@@ -377,7 +377,7 @@ void LocalWorker::snapshot(std::string_view id, Done<Snapshot> done) {
 void LocalWorker::restore(std::string_view id, std::string snapshot, Done<std::uint64_t> done) {
   const Result<Run> run = unpaused(id);
   if (!run) return done(run.error());
-  run->program->between_steps([own = run->program.get(), snapshot = std::move(snapshot), done = std::move(done)] {
+  run->program->when_changeable([own = run->program.get(), snapshot = std::move(snapshot), done = std::move(done)] {
     if (const Result<void> restored = own->restore(snapshot); !restored) return done(restored.error());
     done(own->numbers().engine.events);
   });

@@ -54,6 +54,7 @@ void Program::end() {
   }
   // Listeners to its results keep this object alive, while its successor needs the memory and the files.
   abandon_reload();
+  static_cast<void>(release_changes());
   drop_state();
   instance_.reset();
   journal_.reset();
@@ -206,7 +207,8 @@ Program::Next Program::run() {
     const MutexLock lock(mutex_);
     if (is_closing_) return {};
   }
-  return step_or_stop();
+  const Next due = step_or_stop(), change = release_changes();
+  return due && (!change || *due < *change) ? due : change;
 }
 
 Program::Next Program::step_or_stop() {

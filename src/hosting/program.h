@@ -106,6 +106,8 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   void when_started(std::function<void(const Result<void>&)> done);
   /// Calls `work` between two steps, on the thread of the program; once that has ended, here.
   void between_steps(std::function<void()> work);
+  /// The same for another version or another state, which wait as live::Instance::change_waits_until() says.
+  void when_changeable(std::function<void()> change);
   /// Stores a version, and calls what it is given when that is done or has failed, on any thread.
   using Keep = std::function<void(std::function<void(Result<void>)> kept)>;
   using Reloaded = std::function<void(Result<std::vector<plan::StreamChange>>)>;
@@ -171,6 +173,8 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   static constexpr std::size_t requests_max = 10'000;
 
   class Sink;
+  /// Gives until when the others wait.
+  [[nodiscard]] Next release_changes();
   struct Stored;
   /// A reload that waits for the store.
   struct Reload {
@@ -260,7 +264,8 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   std::unique_ptr<live::Instance> instance_;      // null: likewise
   std::optional<live::CrashNote> crash_note_;
   std::optional<Reload> reload_;
-  engine::Statistics last_statistics_;  // before its state was dropped
+  std::vector<std::function<void()>> changes_;  // of when_changeable(), that wait
+  engine::Statistics last_statistics_;          // before its state was dropped
   StateScale scale_{surroundings_.clock, surroundings_.memory.noticed_bytes(), surroundings_.memory.used()};
   bool has_claim_for_request_ = false;
   std::int64_t asks_to_save_at_ = INT64_MIN;      // not before

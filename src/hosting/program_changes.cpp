@@ -11,8 +11,23 @@ struct Program::Stored {
   std::optional<Result<void>> result VARPULIS_GUARDED_BY(mutex);
 };
 
+void Program::when_changeable(std::function<void()> change) {
+  between_steps([this, change = std::move(change)] {
+    if (state_ == State::starting && instance_->change_waits_until()) changes_.push_back(change);
+    else change();
+  });
+}
+
+Program::Next Program::release_changes() {
+  if (changes_.empty()) return {};
+  if (const Next until = state_ == State::starting ? instance_->change_waits_until() : Next()) return until;
+  const MutexLock lock(mutex_);
+  for (std::function<void()>& change : std::exchange(changes_, {})) asked_.push_back(std::move(change));
+  return Next(Task::at_once);
+}
+
 void Program::reload(std::shared_ptr<const plan::Plan> plan, Keep keep, Reloaded done) {
-  between_steps([this, plan = std::move(plan), keep = std::move(keep), done = std::move(done)] {
+  when_changeable([this, plan = std::move(plan), keep = std::move(keep), done = std::move(done)] {
     if (const Result<void> prepared = prepare_reload(plan); !prepared) return done(prepared.error());
     const auto stored = std::make_shared<Stored>();
     {

@@ -84,6 +84,10 @@ class Instance {
   [[nodiscard]] Result<void> save();
 
   // instance_changes.cpp: between two steps, once resume() is true.
+  /// What the journal has belongs to the version that took it: its rows may have left, and another version would give others
+  /// under the same ids. So a change waits while that is taken up. Gives when to ask again; none: it need not wait, or the
+  /// program has not got on for so long that only a change can help it. Also before resume() is true.
+  [[nodiscard]] std::optional<std::int64_t> change_waits_until();
   /// A reload is a transaction. This opens all that the other version needs, gives it the state, and saves a checkpoint;
   /// then the driver stores the version, and calls commit() or roll_back() before anything else. On error this version
   /// goes on, unless check() fails.
@@ -184,7 +188,8 @@ class Instance {
   std::unique_ptr<Exit> exit_;
   std::optional<Deployment> deployment_;
   std::optional<Successor> successor_;
-  std::uint64_t followed_to_ = 0;  // the last position that follow() was given
+  std::optional<std::pair<std::uint64_t, std::int64_t>> taken_up_;  // a position, and since when a change has seen it
+  std::uint64_t followed_to_ = 0;                                   // the last position that follow() was given
   bool has_handed_over_ = false;
   std::optional<Error> failure_;
 };

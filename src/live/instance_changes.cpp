@@ -6,6 +6,16 @@ namespace varpulis::live {
 
 bool Instance::changes_sources(const plan::Plan& plan) const { return intake_ && !Intake::asks_the_same(*plan_, plan); }
 
+std::optional<std::int64_t> Instance::change_waits_until() {
+  constexpr std::int64_t standstill_max = 5 * ns_per_s;
+  if (!intake_ || intake_->has_started() || !has_state()) return std::nullopt;
+  const std::uint64_t position = engine().next_position();
+  const std::int64_t now = surroundings_.clock->now();
+  if (!taken_up_ || taken_up_->first != position) taken_up_.emplace(position, now);
+  const std::int64_t end = taken_up_->second + standstill_max;
+  return now < end ? std::optional(end) : std::nullopt;
+}
+
 Result<void> Instance::prepare(std::shared_ptr<const plan::Plan> plan) {
   VARPULIS_ASSERT(!successor_);
   VARPULIS_CHECK(pass_on());

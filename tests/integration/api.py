@@ -29,8 +29,8 @@ class Api:
         test.addCleanup(self.kill)
         self.start()
 
-    def start(self) -> None:
-        """Again with the same options, once it has ended."""
+    def start(self, until: str = "/health/started") -> None:
+        """Again with the same options, once it has ended. Waits for that probe."""
         key = ["--api-key", self.key] if self.key else []
         port = [] if self.port is None else ["--port", str(self.port)]
         self.process = subprocess.Popen([self.test.program, "server", *without_taken_away([*port, *key, *self.options])], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
@@ -40,7 +40,7 @@ class Api:
         match = re.search(r"serves at (https?://\S+)", greeting)
         assert match, greeting + ("" if greeting else self.process.communicate(timeout=60)[1])
         self.url = match[1]
-        while self.call("GET", "/health/started").status != 200:
+        while self.call("GET", until).status != 200:
             time.sleep(0.01)
 
     def kill(self) -> None:

@@ -41,18 +41,18 @@ class Member(Machine):
             self.process = subprocess.Popen([self.test.program, *without_taken_away(self.arguments)], stdin=subprocess.DEVNULL, stdout=log, stderr=log, text=True,
                                             cwd=self.test.folder.name, env=os.environ | {"TMPDIR": self.test.folder.name} | self.variables)
 
-    def wait_for_start(self) -> None:
+    def wait_for_start(self, until: str = "/health/started") -> None:
         def has_started() -> bool:
             self.test.assertIsNone(self.process.poll(), self.said())
             with contextlib.suppress(OSError):
-                return self.call("GET", "/health/started").status == 200
+                return self.call("GET", until).status == 200
             return False
 
         wait_until(has_started, f"the start of {self.name}")
 
-    def start(self) -> None:
+    def start(self, until: str = "/health/started") -> None:
         self.launch()
-        self.wait_for_start()
+        self.wait_for_start(until)
 
     def stop(self) -> str:
         self.process.send_signal(signal.SIGTERM)

@@ -32,6 +32,20 @@ class Server(Program):
         api.start()
         self.assertEqual(api.call("GET", "/api/v1/pipelines").json["pipelines"], [])
 
+    def test_a_reload_waits_for_the_events_that_the_version_before_had_taken(self) -> None:
+        api = Api(self, "--state-dir", "state", "--checkpoint-interval", "1h", "--log-level", "warn")
+        rules = "stream V = T .where(v % 100000 == 99999) .emit(version: {})"
+        api.deploy(rules.format(1))
+        for first in range(0, 400_000, 20_000):
+            events = [{"event_type": "T", "v": v} for v in range(first, first + 20_000)]
+            self.assertEqual(api.call("POST", "/api/v1/pipelines/rules/events-batch", {"events": events}).status, 200)
+        api.kill()
+        api.start(until="/ready")
+        self.assertEqual(api.call("POST", "/api/v1/pipelines/rules/reload", {"source": rules.format(2)}).status, 200)
+        api.inject("rules", "T", v=499_999)
+        results = api.call("GET", "/api/v1/overview/rules").json["program"]["results"]
+        self.assertEqual([each["data"]["version"] for each in reversed(results)], [1, 1, 1, 1, 2])
+
     def test_many_events_at_once(self) -> None:
         api = Api(self)
         program = api.deploy(COUNTS)

@@ -7,6 +7,7 @@
 namespace varpulis::app {
 
 Result<void> ProgramRun::take_over_changes() {
+  if (instance_->change_waits_until()) return {};
   const bool is_asked = hung_up_ != nullptr && hung_up_->exchange(false);
   if (!(watch_ && watch_->has_changed()) && !is_asked) return {};
   const Result<ProgramText> next = program_of(invocation_);
