@@ -1,6 +1,8 @@
 // Which route a request means.
 #include "server/route.h"
 
+#include "server/route_tables/route_tables.h"
+
 namespace varpulis::server {
 namespace {
 
@@ -22,22 +24,26 @@ bool matches(std::string_view pattern, std::string_view path, std::vector<std::s
   return true;
 }
 
-}  // namespace
-
-std::vector<const Route*> all_routes(bool is_coordinator) {
+std::vector<const Route*> joined_tables(bool is_coordinator) {
   std::vector<const Route*> all;
   for (const std::span<const Route> table :
-       {server_routes(), is_coordinator ? cluster_routes() : std::span<const Route>()}) {
+       {route_tables::program_routes(), route_tables::transfer_routes(), route_tables::user_routes(),
+        route_tables::tenant_routes(), route_tables::visitor_routes(),
+        is_coordinator ? route_tables::cluster_routes() : std::span<const Route>()}) {
     for (const Route& route : table) all.push_back(&route);
   }
   return all;
 }
 
+}  // namespace
+
+const std::vector<const Route*>& all_routes(bool is_coordinator) {
+  static const std::vector<const Route*> of_server = joined_tables(false), of_coordinator = joined_tables(true);
+  return is_coordinator ? of_coordinator : of_server;
+}
+
 bool transfers_state(const Route& route) {
-  constexpr std::array<std::string_view, 6> paths{
-      "/api/v1/arrivals", "/api/v1/backups", "/api/v1/departures", "/api/v1/moves", "/api/v1/pipelines/{id}/move",
-      "/api/v1/restores"};
-  return std::ranges::any_of(paths, [&route](std::string_view path) { return route.path.starts_with(path); });
+  return std::ranges::any_of(route_tables::transfer_routes(), [&route](const Route& each) { return &each == &route; });
 }
 
 FoundRoute find_route(std::string_view method, std::string_view path, bool is_coordinator) {
@@ -45,8 +51,8 @@ FoundRoute find_route(std::string_view method, std::string_view path, bool is_co
   if (path.size() > 1 && path.ends_with('/')) path.remove_suffix(1);
   if (method == "HEAD") method = "GET";
   std::vector<std::string> parameters;
-  for (const Route& route :
-       is_coordinator&& path.starts_with("/api/v1/cluster/") ? cluster_routes() : server_routes()) {
+  for (const Route* const each : all_routes(is_coordinator)) {
+    const Route& route = *each;
     if (!matches(route.path.substr(1), path.substr(path.starts_with('/') ? 1 : 0), parameters)) continue;
     if (route.method == method) return {.route = &route, .parameters = std::move(parameters), .allowed = {}};
     found.allowed += fmt::format("{}{}", found.allowed.empty() ? "" : ", ", route.method);

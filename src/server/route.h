@@ -46,10 +46,7 @@ struct Route {
 };
 
 /// In the order of the reference.
-[[nodiscard]] std::span<const Route> server_routes();
-[[nodiscard]] std::span<const Route> cluster_routes();
-/// Of a coordinator: both.
-[[nodiscard]] std::vector<const Route*> all_routes(bool is_coordinator);
+[[nodiscard]] const std::vector<const Route*>& all_routes(bool is_coordinator);
 /// Backups, restores and moves between servers, which a cluster does not have yet.
 [[nodiscard]] bool transfers_state(const Route& route);
 

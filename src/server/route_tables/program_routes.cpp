@@ -1,0 +1,221 @@
+// Probes, and the pipelines of a tenant.
+#include "server/route_tables/route_tables.h"
+#include "server/routes/handlers.h"
+
+namespace varpulis::server::route_tables {
+namespace {
+
+constexpr Route program_table[] = {
+    {.method = "GET",
+     .path = "/health",
+     .access = Access::open,
+     .pace = Pace::quick,
+     .summary = "Whether the server lives, and how its pipelines and their connectors are: the worst one counts. At "
+                "the port of --metrics with their names. A coordinator says `up` for `healthy`, and `down` without "
+                "workers or JetStream.",
+     .gives =
+         R"({status: "healthy" | "up" | "degraded" | "down", uptime_seconds: int, version: text, components: any, troubles?: [any], role?: text, workers?: [any], workers_summary?: any})",
+     .handle = &show_health},
+    {.method = "GET",
+     .path = "/ready",
+     .access = Access::open,
+     .pace = Pace::quick,
+     .summary = "Whether it takes work: its pipelines are open, its disk has room, and it does not stop yet. No "
+                "backlog or failure of a pipeline counts.",
+     .gives =
+         R"({status: "ready" | "not_ready", engine_loaded: bool, reason?: text, streams_count: int, events_processed: int, output_events_emitted: int})",
+     .handle = &show_readiness},
+    {.method = "GET",
+     .path = "/metrics",
+     .access = Access::either,
+     .summary = "Numbers for Prometheus: of the pipelines of the tenant, and with the key of the server of all tenants "
+                "and the server itself.",
+     .gives_type = "text/plain; version=0.0.4; charset=utf-8",
+     .handle = &show_metrics},
+
+    {.method = "GET",
+     .path = "/health/live",
+     .access = Access::open,
+     .pace = Pace::quick,
+     .summary = "Whether the server answers.",
+     .gives = R"({status: "ok"})",
+     .handle = &show_life},
+    {.method = "GET",
+     .path = "/health/ready",
+     .access = Access::open,
+     .pace = Pace::quick,
+     .summary = "The same as `/ready`; a coordinator also needs a worker that is ready.",
+     .gives =
+         R"({status: "ready" | "not_ready", engine_loaded: bool, reason?: text, streams_count: int, events_processed: int, output_events_emitted: int})",
+     .handle = &show_readiness},
+    {.method = "GET",
+     .path = "/health/started",
+     .access = Access::open,
+     .pace = Pace::quick,
+     .summary = "Whether what ran before the start has been taken up.",
+     .gives = R"({status: "started" | "starting"})",
+     .handle = &show_start},
+
+    {.method = "POST",
+     .path = "/api/v1/pipelines",
+     .right = Right::deploy,
+     .summary = "Deploy a program: it runs as a pipeline with this name.",
+     .takes = "{name: text, source: text}",
+     .status = 201,
+     .gives = R"({id: text, name: text, status: "running"})",
+     .handle = &deploy_program,
+     .action = "pipeline_deploy"},
+    {.method = "GET",
+     .path = "/api/v1/pipelines",
+     .summary = "The pipelines of the tenant, the oldest first.",
+     .query = paged,
+     .gives = "{pipelines: [Pipeline], total: int, pagination: Pagination}",
+     .handle = &list_programs},
+    {.method = "GET",
+     .path = "/api/v1/pipelines/{id}",
+     .summary = "One pipeline.",
+     .gives = "Pipeline",
+     .handle = &show_program},
+    {.method = "DELETE",
+     .path = "/api/v1/pipelines/{id}",
+     .right = Right::deploy,
+     .summary = "End a pipeline and remove all that it has kept.",
+     .gives = "{deleted: bool}",
+     .handle = &remove_program,
+     .action = "pipeline_delete"},
+    {.method = "POST",
+     .path = "/api/v1/pipelines/{id}/reload",
+     .right = Right::deploy,
+     .summary = "Another version takes over, with all of the state that still has a meaning.",
+     .takes = "{source: text}",
+     .gives = "{reloaded: bool}",
+     .handle = &reload_program,
+     .action = "pipeline_update"},
+    {.method = "GET",
+     .path = "/api/v1/pipelines/{id}/versions",
+     .summary = "Its last ten versions, the oldest first.",
+     .gives = "{pipeline_id: text, versions: [{version: int, created_at: time, current: bool, source: text}]}",
+     .handle = &list_versions},
+    {.method = "POST",
+     .path = "/api/v1/pipelines/{id}/rollback",
+     .right = Right::deploy,
+     .summary = "The text of an earlier version, by default the one before, takes over as a new one. `changes` says "
+                "what becomes of the state, with `dry_run` beforehand. With `from_version` it is refused if another "
+                "one runs.",
+     .takes = "{version?: count, from_version?: count, dry_run?: bool}",
+     .gives = "{rolled_back: bool, version: int, from_version: int, changes: [{stream: text, state: text, reasons: "
+              "[text]}]}",
+     .handle = &roll_program_back,
+     .action = "pipeline_rollback"},
+    {.method = "POST",
+     .path = "/api/v1/pipelines/{id}/pause",
+     .right = Right::deploy,
+     .summary =
+         "It saves a checkpoint and closes its connectors, and stays paused over restarts of the server. What needs "
+         "it to run is refused meanwhile, with 409 `pipeline_paused`. Only with --state-dir.",
+     .gives = R"({id: text, name: text, status: "paused"})",
+     .handle = &pause_program,
+     .action = "pipeline_pause",
+     .makes_room = true},
+    {.method = "POST",
+     .path = "/api/v1/pipelines/{id}/resume",
+     .right = Right::deploy,
+     .summary = "A pipeline that is paused, or has stopped with an error, goes on from its state.",
+     .gives = R"({id: text, name: text, status: "running"})",
+     .handle = &resume_program,
+     .action = "pipeline_resume"},
+    {.method = "POST",
+     .path = "/api/v1/pipelines/{id}/events",
+     .right = Right::inject,
+     .pace = Pace::pipelined,
+     .summary =
+         "Hand an event over. It is safe when the answer comes, which has what came of it at once. A request that "
+         "comes again with the same header `Idempotency-Key` counts once, and is `repeated`.",
+     .takes = "Event",
+     .gives = "{accepted: bool, repeated?: bool, output_events: [OutputEvent]}",
+     .handle = &take_event},
+    {.method = "POST",
+     .path = "/api/v1/pipelines/{id}/events-batch",
+     .right = Right::inject,
+     .pace = Pace::pipelined,
+     .body_bytes_max = Route::large_body,
+     .summary = "Hand many events over. `repeated` of the accepted ones were known, by the `Idempotency-Key` or by "
+                "their `id`.",
+     .takes = "{events: [Event]}",
+     .gives = "{accepted: int, rejected: int, errors: [text], output_events: [OutputEvent], repeated?: int, "
+              "processing_time_us: int}",
+     .handle = &take_events},
+    {.method = "GET",
+     .path = "/api/v1/pipelines/{id}/logs",
+     .pace = Pace::quick,
+     .summary = "What the pipeline gives out from now on, as Server-Sent Events: `{event_type, timestamp, data}`, and "
+                "alerts as `event: alert`.",
+     .gives_type = "text/event-stream",
+     .handle = &follow_results},
+
+    {.method = "POST",
+     .path = "/api/v1/pipelines/{id}/checkpoint",
+     .summary = "The state of the pipeline, as a document for `restore`.",
+     .gives = "{pipeline_id: text, checkpoint: Checkpoint, events_processed: int}",
+     .handle = &save_program},
+    {.method = "POST",
+     .path = "/api/v1/pipelines/{id}/restore",
+     .right = Right::deploy,
+     .body_bytes_max = Route::state_body,
+     .summary = "The state becomes that of the document. Streams that it does not know begin anew.",
+     .takes = "{checkpoint: Checkpoint}",
+     .gives = "{pipeline_id: text, restored: bool, events_restored: int}",
+     .handle = &restore_program,
+     .action = "pipeline_update"},
+    {.method = "GET",
+     .path = "/api/v1/pipelines/{id}/metrics",
+     .summary = "How many events the pipeline has taken, and how many results it has given.",
+     .gives = "{pipeline_id: text, events_processed: int, output_events_emitted: int}",
+     .handle = &show_numbers},
+    {.method = "GET",
+     .path = "/api/v1/pipelines/{id}/topology",
+     .summary = "Its streams, what they read and where they write, as a graph.",
+     .gives = "{nodes: [any], edges: [any], sources: [int], sinks: [int]}",
+     .handle = &show_topology},
+    {.method = "GET",
+     .path = "/api/v1/pipelines/{id}/dlq",
+     .summary = "Its dead letters, the oldest first: records that were no events, and rows that a connector refused. "
+                "`id` names some, with commas between them, and of a single one "
+                "the whole record is shown; `connector` is also a source, `cause` a part of the error, `from` and "
+                "`until` are when they were kept.",
+     .query =
+         "{limit?: count(1000), offset?: count, id?: text, connector?: text, cause?: text, from?: time, until?: time}",
+     .gives = "{entries: [DeadLetter], total: int, kept: bool, pagination: Pagination}",
+     .handle = &list_letters},
+    {.method = "POST",
+     .path = "/api/v1/pipelines/{id}/dlq/replay",
+     .right = Right::deploy,
+     .summary = "Give them away once more: rows to the connector that had refused them, or with `to=input` to the "
+                "pipeline as events; records to the pipeline. What is accepted is no "
+                "dead letter any more. `errors` says why others failed, of the first 100. It ends after 20 seconds: "
+                "`left` were not tried.",
+     .query = R"({to?: "input", id?: text, connector?: text, cause?: text, from?: time, until?: time})",
+     .gives = "{replayed: int, failed: int, left: int, errors: [{id: text, error: text}]}",
+     .handle = &replay_letters,
+     .action = "dlq_replay"},
+    {.method = "DELETE",
+     .path = "/api/v1/pipelines/{id}/dlq",
+     .right = Right::deploy,
+     .summary = "Remove them: all, or those that the query names.",
+     .query = "{id?: text, connector?: text, cause?: text, from?: time, until?: time}",
+     .gives = "{cleared: bool, removed: int}",
+     .handle = &clear_letters,
+     .action = "dlq_clear"},
+    {.method = "GET",
+     .path = "/api/v1/usage",
+     .summary = "What the tenant uses, and what it may.",
+     .gives = "{tenant_id: text, events_processed: int, output_events_emitted: int, active_pipelines: int, "
+              "paused_pipelines?: int, events_this_month: int, quota: Quota}",
+     .handle = &show_usage},
+};
+
+}  // namespace
+
+std::span<const Route> program_routes() { return program_table; }
+
+}  // namespace varpulis::server::route_tables
