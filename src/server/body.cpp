@@ -10,19 +10,6 @@ namespace {
 /// Values are written as text by functions that call themselves for each level.
 constexpr std::size_t depth_max = 100;
 
-bool is_too_deep(std::string_view json) {
-  std::size_t depth = 0;
-  bool is_in_text = false;
-  for (std::size_t i = 0; i < json.size(); ++i) {
-    const char c = json[i];
-    if (c == '"') is_in_text = !is_in_text;
-    else if (is_in_text) i += c == '\\' ? 1 : 0;
-    else if ((c == '{' || c == '[') && ++depth > depth_max) return true;
-    else if ((c == '}' || c == ']') && depth > 0) --depth;
-  }
-  return false;
-}
-
 std::string_view words(Shape::Kind kind) {
   switch (kind) {
     case Shape::Kind::text: return "a text";
@@ -82,6 +69,19 @@ Result<void> check_value(const nlohmann::json& value, const Shape& shape, const 
 }
 
 }  // namespace
+
+bool is_too_deep(std::string_view json) {
+  std::size_t depth = 0;
+  bool is_in_text = false;
+  for (std::size_t i = 0; i < json.size(); ++i) {
+    const char c = json[i];
+    if (c == '"') is_in_text = !is_in_text;
+    else if (is_in_text) i += c == '\\' ? 1 : 0;
+    else if ((c == '{' || c == '[') && ++depth > depth_max) return true;
+    else if ((c == '}' || c == ']') && depth > 0) --depth;
+  }
+  return false;
+}
 
 struct Body::Document {
   nlohmann::json json;

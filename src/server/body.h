@@ -10,6 +10,9 @@
 
 namespace varpulis::server {
 
+/// Whether it has more objects and lists within each other than the server reads.
+[[nodiscard]] bool is_too_deep(std::string_view json);
+
 /// The body of a request, a JSON object. Errors name the member, and say what is expected.
 class Body {
  public:

@@ -14,7 +14,7 @@ namespace {
 constexpr std::string_view socket_key = "varpulis-auth.";
 
 /// What a request shows as credentials.
-struct Shown {
+struct ShownCredential {
   std::string text;  // a key, or a token of ours; empty: nothing
   bool is_cookie = false;  // browsers send it by themselves, whichever page makes them call
 
@@ -34,7 +34,7 @@ std::string shown_by_socket(const net::HttpRequest& request) {
 }
 
 /// Wherever the client has put it. An explicit key or token goes before the cookie.
-Shown shown_by(const net::HttpRequest& request) {
+ShownCredential shown_by(const net::HttpRequest& request) {
   if (const std::string_view key = request.headers["x-api-key"]; !key.empty()) return {.text = std::string(key)};
   std::string_view authorization = request.headers["Authorization"];
   for (const std::string_view scheme : {"Bearer ", "bearer ", "ApiKey ", "apikey "}) {
@@ -126,7 +126,7 @@ std::optional<net::HttpAnswer> check_caller(const Services& services, std::strin
   const std::string_view shown_to_administration = request.headers["x-admin-key"];
   const bool is_for_administrators = route.access != Access::person && route.access != Access::tenant;
   if (is_for_administrators && !shown_to_administration.empty()) return check_administrator_key(administrator_key, shown_to_administration, call);
-  Shown shown = shown_by(request);
+  ShownCredential shown = shown_by(request);
   if (shown.is_token()) {
     const Result<SignIn::Known> known = services.sign_in->use(shown.text);
     if (known) return admit(services, *known, shown.is_cookie, route, request, call);

@@ -77,15 +77,18 @@ telemetry::TenantNumbers measure_tenant(Services& services, const std::string& i
   return numbers;
 }
 
-std::optional<telemetry::JournalNumbers> measure_journal(const Services& services,
-                                                         const hosting::WorkerNumbers& worker) {
-  if (!worker.journal) return std::nullopt;
-  telemetry::JournalNumbers numbers{.statistics = *worker.journal, .sync_age = {}};
-  if (numbers.statistics.syncs > 0) numbers.sync_age = services.clock.now() - numbers.statistics.last_sync_at;
-  return numbers;
-}
-
 }  // namespace
+
+void add_machine(telemetry::ProcessNumbers& process, const hosting::WorkerNumbers& worker, std::int64_t now) {
+  if (worker.journal) {
+    process.journal = {.statistics = *worker.journal, .sync_age = {}};
+    if (worker.journal->syncs > 0) process.journal->sync_age = now - worker.journal->last_sync_at;
+  }
+  if (worker.disk) process.server->disk = {.free_bytes = worker.disk->free_bytes, .is_full = worker.disk->is_full};
+  process.server->memory = {.used_bytes = worker.memory_bytes,
+                            .limit_bytes = worker.memory_bytes_max,
+                            .stopped_programs = worker.stopped_for_memory};
+}
 
 double TenantRates::rate(const std::string& tenant, std::uint64_t events, std::int64_t now) {
   const MutexLock lock(mutex_);
@@ -111,18 +114,12 @@ Measurements measure(Services& services, std::string_view tenant) {
     all.process.server->tenants.push_back(measure_tenant(services, std::string(tenant), active));
     return all;
   }
-  const hosting::WorkerNumbers worker = services.worker.own_numbers();
-  all.process.journal = measure_journal(services, worker);
   for (const std::shared_ptr<const tenancy::Tenant>& each : services.directory.tenants()) all.process.server->tenants.push_back(measure_tenant(services, each->id, active));
   all.process.server->requests = services.reports.counts();
   all.process.server->websocket_connections = services.sockets;
   all.process.server->connections = services.connections.numbers();
-  if (worker.disk) all.process.server->disk = {.free_bytes = worker.disk->free_bytes, .is_full = worker.disk->is_full};
   if (services.cluster != nullptr) all.process.cluster = measure_cluster(*services.cluster);
-  else
-    all.process.server->memory = {.used_bytes = worker.memory_bytes,
-                                  .limit_bytes = worker.memory_bytes_max,
-                                  .stopped_programs = worker.stopped_for_memory};
+  else add_machine(all.process, services.worker.own_numbers(), services.clock.now());
   if (services.exports) all.process.exports = services.exports();
   return all;
 }

@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "base/mutex.h"
+#include "hosting/worker_values.h"
 #include "telemetry/process_numbers.h"
 #include "telemetry/program_numbers.h"
 
@@ -20,6 +21,9 @@ struct Measurements {
 };
 /// `tenant`: whose programs; empty: all, and what the server has beside them. Waits for programs as KnownNumbers does.
 [[nodiscard]] Measurements measure(Services& services, std::string_view tenant);
+
+/// Journal, disk and memory of a process that runs programs, which has its `server`.
+void add_machine(telemetry::ProcessNumbers& process, const hosting::WorkerNumbers& worker, std::int64_t now);
 
 /// How many events tenants take in a second, by what was counted at an earlier call. Any thread.
 class TenantRates {

@@ -42,9 +42,8 @@ TEST(Chaos, violates_nothing) {
   fmt::print("{} seeds from {} on, {} with a violation\n", seeds, first_seed, failed);
 }
 
-/// The scenarios know where to look. This shows that chance gets there, too. It takes half a minute, so it is for
-/// those who change the faults: --gtest_also_run_disabled_tests.
-TEST(Chaos, DISABLED_finds_that_a_rule_is_missing) {
+/// The scenarios know where to look. This shows that chance gets there, too.
+TEST(Chaos, finds_that_a_rule_is_missing) {
   constexpr std::uint64_t seeds_max = 10'000;
   for (const Rule rule : {Rule::failover_needs_stream, Rule::owner_over_lower_only, Rule::journal_fences_input,
                           Rule::sinks_fence_output, Rule::state_remembers_keys, Rule::target_syncs_first,

@@ -12,7 +12,7 @@ import sys
 import time
 from collections.abc import Callable
 
-from clusters import DEFAULT_TIMEOUT, Cluster, seconds_since
+from clusters import DEFAULT_TIMEOUT, Cluster, Member, seconds_since
 from connectors import wait_until
 from loads import Load
 from program import main
@@ -44,6 +44,10 @@ class ClusterStorm(Load):
     def tell(self, pauses: dict[str, list[float]]) -> str:
         return "; ".join(f"{len(each)} {what}: pause median {statistics.median(each):.2f} s, worst {max(each):.2f} s" for what, each in sorted(pauses.items()))
 
+    def begin_move(self, target: Member) -> None:
+        """A worker that has just been started takes a pipeline once it has reported."""
+        wait_until(lambda: self.cluster.ask("POST", "pipelines/-/rules/migrate", {"target_worker_id": target.name}).status == 202 or self.cluster.owner() is target, "the move")
+
     def kill_about(self) -> str:
         cluster, pauses = self.cluster, collections.defaultdict[str, list[float]](list)
         wait_until(lambda: bool(self.answered_at), "the first answer")
@@ -60,7 +64,7 @@ class ClusterStorm(Load):
             else:
                 target = self.chance.choice([each for each in cluster.workers.values() if each is not owner])
                 victim = self.chance.choice([owner, target])
-                cluster.ask("POST", "pipelines/-/rules/migrate", {"target_worker_id": target.name})
+                self.begin_move(target)
                 time.sleep(self.chance.uniform(0, 0.15))
                 pauses["killed in a move"].append(self.longest_pause(victim.kill))
                 victim.start()

@@ -7,6 +7,7 @@ import importlib.util
 import json
 import os
 import pathlib
+import re
 import ssl
 import sys
 import time
@@ -25,6 +26,8 @@ from score_test import linear_model
 from socket_api_test import Talk
 from sources import installed
 from tenants_test import Tenant
+
+from server import free_port
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "mqtt"))
 from certificates import Authority  # type: ignore[import-not-found]
@@ -91,6 +94,15 @@ class Workers(Program):
                           worker_options=(*shown, "--cluster-ca-cert", authority.certificate))
         cluster.deploy(SUMS)
         self.assertEqual(cluster.workers["w1"].sums(1, 2, 3), [6])
+
+    def test_placement_by_load_and_by_tenant(self) -> None:
+        for placement, expected in (("round-robin", "w2"), ("least-loaded", "w1"), ("spread", "w2")):
+            with self.subTest(placement):
+                cluster = Cluster(self, "--placement", placement, survives=False, keeps_state=False, key="secret")
+                tenant = Tenant(cluster, "other")
+                group(cluster, *({"name": name, "source": HOT, "worker_affinity": "w2"} for name in "ab"))
+                group(cluster, {"name": "c", "source": HOT, "worker_affinity": "w1"}, x_api_key=tenant.key)
+                self.assertEqual(group(cluster, {"name": "fourth", "source": HOT}, x_api_key=tenant.key)["placements"][0]["worker_id"], expected)
 
     def test_a_recommendation_goes_to_the_webhook(self) -> None:
         hook = Receiver()
@@ -209,6 +221,35 @@ class Groups(Program):
         self.assertEqual(cluster.ask("PUT", "connectors/Hook", connector | {"description": "new"}).json["description"], "new")
         self.assertEqual(cluster.ask("DELETE", "connectors/Hook").json, {"deleted": True})
         self.assertEqual(refusal(cluster.ask("GET", "connectors/Hook")), (404, "connector_not_found"))
+
+    def test_pipelines_get_client_ids_of_their_own(self) -> None:
+        cluster = Cluster(self, workers=1, survives=False)
+        params = {"host": "127.0.0.1", "port": str(free_port()), "client_id": "gate", "client_id_mode": "append_pipeline"}
+        self.assertEqual(cluster.ask("POST", "connectors", {"name": "Bus", "connector_type": "mqtt", "params": params | {"client_id_mode": "any"}}).status, 400)
+        cluster.ask("POST", "connectors", {"name": "Bus", "connector_type": "mqtt", "params": params})
+        group(cluster, *({"name": name, "source": 'stream S = T.from(Bus, topic: "t")'} for name in "ab"))
+        sources = [each["source"] for each in cluster.call("GET", "/api/v1/pipelines").json["pipelines"]]
+        self.assertEqual([re.findall(r'client_id: "(.*?)"', each) for each in sources], [["gate-a"], ["gate-b"]])
+
+    def test_events_for_a_group_count_once_with_their_key(self) -> None:
+        cluster = Cluster(self, workers=1, survives=False)
+        path = f"pipeline-groups/{group(cluster, {'name': 'rules', 'source': SUMS})['id']}/inject-batch"
+        for _ in range(2):
+            self.assertEqual(cluster.ask("POST", path, {"events_text": "T { v: 1 }\nT { v: 2 }\n"}, Idempotency_Key="k").json["events_failed"], 0)
+        self.assertIn("another request had", cluster.ask("POST", path, {"events_text": "T { v: 9 }\n"}, Idempotency_Key="k").json["errors"][0])
+        self.assertIn("offsets count from now", cluster.ask("POST", path, {"events_text": "@1s T { v: 9 }\n"}, Idempotency_Key="l").json["error"])
+        self.assertEqual(cluster.sums(4), [7])
+
+    def test_the_file_of_a_model_follows_its_pipeline(self) -> None:
+        """Read as events, so that it needs no ONNX Runtime."""
+        cluster, content = Cluster(self), b'{"v": 1}\n'
+        cluster.ask("POST", "models", {"name": "line", "inputs": [], "outputs": [], "data_base64": base64.b64encode(content).decode()})
+        cluster.deploy('connector In = file(path: "models/line.onnx", format: "json")\nstream S = T.from(In)')
+        first = cluster.owner()
+        first.kill()
+        successor = cluster.wait_until_running(away_from=first)
+        self.assertEqual([each.read_bytes() for each in pathlib.Path(self.path(successor.name)).glob("tenants/*/files/models/*")], [content])
+        self.assertEqual(refusal(cluster.ask("DELETE", "models/line")), (409, "model_in_use"))
 
     def test_a_model_reaches_every_worker_that_needs_it(self) -> None:
         if not installed("onnx"):

@@ -11,11 +11,13 @@ import socket
 import ssl
 import subprocess
 import unittest
+import urllib.request
 
 from clusters import NATS_SERVER, PAIRS, Cluster, Member
 from connectors import wait_until
 from machines import SUMS, Machine
 from program import Program, main
+from receiver import Receiver
 from small_machine import SmallDisk
 
 from server import free_port
@@ -235,6 +237,8 @@ class Life(Program):
         owner.kill()
         other.inject("rules", "T", v=2)
         self.assertIn('"v": 2', logs.output.readline())
+        logs.process.terminate()
+        self.assertIn("skipped 1 events", logs.end())
 
 
 class SettingUp(Program):
@@ -294,7 +298,7 @@ class SettingUp(Program):
             self.addCleanup(engines[-1].wait)
             self.addCleanup(engines[-1].kill)
         cluster = Cluster(self, "--checkpoint-store", "store", "--nats", ",".join(f"nats://127.0.0.1:{port}" for port, _ in ports), "--nats-replicas", "3",
-                          survives=False, timeout=4)
+                          "--allow-listen", survives=False, timeout=4, worker_options=("--allow-listen",))
         wait_until(lambda: cluster.status()["jetstream"]["up"], "the stream")
         cluster.deploy(SUMS)
         cluster.sums(1, 2)
@@ -302,6 +306,16 @@ class SettingUp(Program):
         cluster.owner().kill()
         wait_until(lambda: cluster.post("events", {"event_type": "T", "v": 3}, Idempotency_Key="third").status == 200, "the successor")
         self.assertEqual(cluster.sums(4, 5, 6), [15])
+        # With these servers a pipeline goes on without the coordinator.
+        port = free_port()
+        hook = Receiver()
+        self.addCleanup(hook.server_close)
+        self.addCleanup(hook.shutdown)
+        cluster.deploy(f'connector In = http(port: {port})\nconnector Out = http(url: "http://127.0.0.1:{hook.server_address[1]}/")\nstream S = T.from(In) .emit(v: v) .to(Out)', "direct")
+        self.assertEqual(cluster.placement("direct")["survives"], "its machine")
+        cluster.kill()
+        urllib.request.urlopen(urllib.request.Request(f"http://127.0.0.1:{port}/events", b'{"v": 7}', {"Content-Type": "application/json"}), timeout=30).close()
+        self.assertEqual(json.loads(hook.wait_for(1)[0][1])["v"], 7)
 
     def test_a_worker_waits_for_its_coordinator(self) -> None:
         cluster = Cluster(self, workers=1, survives=False)

@@ -181,10 +181,9 @@ Result<void> Coordination::await_stream() {
   return {};
 }
 
-Result<cluster::JetStream::Fill> Coordination::look_at_stream() {
-  using Fill = cluster::JetStream::Fill;
+Result<std::uint64_t> Coordination::look_at_stream() {
   cluster::JetStream& stream = storage_->stream();
-  Result<Fill> fill = threads_.awaited<Fill>([&](const auto& done) { stream.measure(done); });
+  Result<std::uint64_t> fill = threads_.awaited<std::uint64_t>([&](const auto& done) { stream.measure(done); });
   if (fill ? is_set_up_ : fill.error().code() != ErrorCode::not_found) return fill;
   // In an empty stream all pipelines would begin anew, without a word.
   const std::unique_ptr<ObjectStore> store = folder_store(folder_);
@@ -199,7 +198,7 @@ Result<cluster::JetStream::Fill> Coordination::look_at_stream() {
   VARPULIS_CHECK(threads_.awaited<void>([&](const auto& done) { stream.set_up(settings, done); }));
   VARPULIS_CHECK(write_object(*store, std::string(stream_marker), "The journals of this cluster are in JetStream.\n"));
   is_set_up_ = true;
-  return threads_.awaited<Fill>([&](const auto& done) { stream.measure(done); });
+  return threads_.awaited<std::uint64_t>([&](const auto& done) { stream.measure(done); });
 }
 
 void Coordination::watch_stream() {
@@ -207,7 +206,7 @@ void Coordination::watch_stream() {
   server::EngineStatus status{.bytes_max = journal_bytes_of(parts_.invocation)};
   bool has_told = false;
   do {
-    const Result<cluster::JetStream::Fill> fill = look_at_stream();
+    const Result<std::uint64_t> fill = look_at_stream();
     if (cluster_->ends_soon()) return;
     if (std::exchange(has_told, !fill) != !fill)
       tell(!fill, fill ? "JetStream answers again"
@@ -216,7 +215,7 @@ void Coordination::watch_stream() {
     status.trouble = fill ? std::string() : fill.error().message();
     status.pid = nats_pid_;
     status.restarts = nats_restarts_;
-    if (fill) status.bytes = fill->bytes;
+    if (fill) status.bytes = *fill;
     const bool was_full = workloads.is_stream_full();
     const bool is_full = static_cast<double>(status.bytes) >=
                          (was_full ? stream_free_from : stream_full_from) * static_cast<double>(status.bytes_max);

@@ -47,7 +47,8 @@ class Coordination {
   [[nodiscard]] Result<std::string> find_id();
   [[nodiscard]] Result<cluster::StorageAccess> open_storage(const std::string& id);
   [[nodiscard]] Result<void> await_stream();
-  [[nodiscard]] Result<cluster::JetStream::Fill> look_at_stream();
+  /// Gives its bytes; sets it up first.
+  [[nodiscard]] Result<std::uint64_t> look_at_stream();
   void watch_stream();
   void tell(bool is_trouble, const std::string& sentence);
 

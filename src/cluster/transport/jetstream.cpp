@@ -205,14 +205,13 @@ void JetStream::set_up(const Settings& settings, Done<void> done) {
                    });
 }
 
-void JetStream::measure(Done<Fill> done) {
-  const auto read = [](const Said& said) -> Result<Fill> {
+void JetStream::measure(Done<std::uint64_t> done) {
+  const auto read = [](const Said& said) -> Result<std::uint64_t> {
     if (said.code != 0)
       return said.code == no_stream ? Error(ErrorCode::not_found, said.error().message()) : said.error();
-    return Fill{.bytes = count_in(member_of(said.json, "state"), "bytes"),
-                .bytes_max = count_in(member_of(said.json, "config"), "max_bytes")};
+    return count_in(member_of(said.json, "state"), "bytes");
   };
-  work_->ask<Fill>(api("STREAM.INFO"), {}, {}, read, std::move(done));
+  work_->ask<std::uint64_t>(api("STREAM.INFO"), {}, {}, read, std::move(done));
 }
 
 }  // namespace varpulis::cluster

@@ -29,11 +29,8 @@ class JetStream final : public Stream {
   };
   /// Makes the stream, or changes the one that is there.
   void set_up(const Settings& settings, Done<void> done);
-  struct Fill {
-    std::uint64_t bytes = 0, bytes_max = 0;
-  };
-  /// Further errors: `not_found`, there is no such stream.
-  void measure(Done<Fill> done);
+  /// Gives its bytes. Further errors: `not_found`, there is no such stream.
+  void measure(Done<std::uint64_t> done);
 
  private:
   struct Work;

@@ -11,7 +11,8 @@
 namespace varpulis::server {
 namespace {
 
-constexpr std::string_view id_mode = "client_id_mode";  // of existing clients: each pipeline has ids of its own anyway
+/// With `append_pipeline` each pipeline has a `client_id` of its own, without which a broker lets in only one of them.
+constexpr std::string_view id_mode = "client_id_mode";
 
 bool is_name_letter(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_';
@@ -55,9 +56,13 @@ bool stands_bare(const catalog::ConnectorDescriptor* type, const std::string& na
 
 }  // namespace
 
-std::string declaration_of(const tenancy::Connector& connector, const catalog::Catalog& catalog) {
+std::string declaration_of(const tenancy::Connector& connector, std::string_view pipeline,
+                           const catalog::Catalog& catalog) {
   const catalog::ConnectorDescriptor* const type = catalog.connector(connector.type);
-  const Json parameters = json_in(connector.parameters);
+  Json parameters = json_in(connector.parameters);
+  if (text_member(parameters, id_mode) == "append_pipeline")
+    parameters["client_id"] = fmt::format(
+        "{}-{}", parameters.contains("client_id") ? text_member(parameters, "client_id") : connector.name, pipeline);
   std::vector<std::string> arguments;
   for (const auto& [name, given] : parameters.items()) {
     const std::string value = text_member(parameters, name);
@@ -86,6 +91,9 @@ Result<void> check_declaration(const tenancy::Connector& connector, const catalo
                       "machine, and name its `profile` here",
                       name));
   }
+  if (const std::string mode = text_member(parameters, id_mode);
+      !mode.empty() && mode != "append_pipeline" && mode != "static")
+    return wrong("`client_id_mode` is `append_pipeline` or `static`");
   // A program may leave these out, for the broker on its own machine; in a cluster that would be another one at each.
   constexpr std::array<std::pair<std::string_view, std::string_view>, 4> addresses{
       {{"mqtt", "host"}, {"kafka", "brokers"}, {"nats", "servers"}, {"http", "url"}}};
@@ -97,7 +105,7 @@ Result<void> check_declaration(const tenancy::Connector& connector, const catalo
   return {};
 }
 
-DeclaredSource with_declarations(const std::string& source,
+DeclaredSource with_declarations(const std::string& source, std::string_view pipeline,
                                  const std::vector<std::shared_ptr<const tenancy::Connector>>& connectors,
                                  const catalog::Catalog& catalog) {
   std::set<std::string_view> used;
@@ -106,7 +114,7 @@ DeclaredSource with_declarations(const std::string& source,
   DeclaredSource whole;
   for (const auto& connector : connectors) {
     if (!used.contains(connector->name) || declared.contains(connector->name)) continue;
-    whole.text += declaration_of(*connector, catalog) + "\n";
+    whole.text += declaration_of(*connector, pipeline, catalog) + "\n";
     ++whole.added_lines;
   }
   whole.text += source;

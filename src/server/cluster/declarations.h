@@ -11,7 +11,8 @@
 namespace varpulis::server {
 
 /// `connector NAME = type(key: value, ...)`, on one line.
-[[nodiscard]] std::string declaration_of(const tenancy::Connector& connector, const catalog::Catalog& catalog);
+[[nodiscard]] std::string declaration_of(const tenancy::Connector& connector, std::string_view pipeline,
+                                         const catalog::Catalog& catalog);
 
 /// Errors: its name, type or parameters are none, or it has a secret in it.
 [[nodiscard]] Result<void> check_declaration(const tenancy::Connector& connector, const catalog::Catalog& catalog);
@@ -21,7 +22,7 @@ struct DeclaredSource {
   std::size_t added_lines = 0;  // in front
 };
 /// Declares those that `.from`, `.to` or `.enrich` name, unless the program does so itself.
-[[nodiscard]] DeclaredSource with_declarations(const std::string& source,
+[[nodiscard]] DeclaredSource with_declarations(const std::string& source, std::string_view pipeline,
                                                const std::vector<std::shared_ptr<const tenancy::Connector>>& connectors,
                                                const catalog::Catalog& catalog);
 

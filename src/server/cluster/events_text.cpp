@@ -53,7 +53,9 @@ Result<TextEvents> events_in_text(std::string text, std::int64_t date) {
   const bool has_times = std::ranges::any_of(times, [](EventTime time) { return time.ns != 0; });
   for (std::size_t i = 0; i < times.size(); ++i) {
     TextEvents::Event& event = all.events[i];
-    const EventTime time{times[i].ns >= 0 && times[i].ns < offset_max ? date + times[i].ns : times[i].ns};
+    const bool is_offset = times[i].ns >= 0 && times[i].ns < offset_max;
+    all.has_offsets = all.has_offsets || (has_times && is_offset);
+    const EventTime time{is_offset ? date + times[i].ns : times[i].ns};
     const std::string timestamp = has_times ? fmt::format(R"(, "timestamp": "{}")", format_time(time)) : std::string();
     event.json = fmt::format(R"({{"event_type": {}{}, "fields": {}}})", json_text(event.type), timestamp, event.json);
   }

@@ -15,6 +15,7 @@ struct TextEvents {
   std::vector<Event> events;
   std::vector<std::string> errors;  // of the first records that are none
   std::uint64_t bad_records = 0;
+  bool has_offsets = false;  // the times of some count from the date
 };
 /// Offsets (`BATCH 100`, `@1s`) count from `date`.
 [[nodiscard]] Result<TextEvents> events_in_text(std::string text, std::int64_t date);

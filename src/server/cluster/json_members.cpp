@@ -2,18 +2,13 @@
 
 #include <nlohmann/json.hpp>
 
+#include "server/body.h"
+
 namespace varpulis::server {
 
 Json json_in(std::string_view text) {
-  constexpr int depth_max = 64;
-  bool is_too_deep = false;
-  Json value = Json::parse(
-      text,
-      [&is_too_deep](int depth, Json::parse_event_t /*event*/, Json& /*parsed*/) {
-        return !(is_too_deep = is_too_deep || depth > depth_max);
-      },
-      false);
-  return value.is_discarded() || is_too_deep ? Json() : value;
+  Json value = is_too_deep(text) ? Json() : Json::parse(text, nullptr, false);
+  return value.is_discarded() ? Json() : std::move(value);
 }
 
 std::string json_text(const Json& value) { return value.dump(-1, ' ', false, Json::error_handler_t::replace); }

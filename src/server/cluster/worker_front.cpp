@@ -6,6 +6,7 @@
 #include "net/credentials.h"
 #include "server/awaited.h"
 #include "server/json_text.h"
+#include "server/measurements.h"
 #include "server/origin.h"
 #include "server/request_limits.h"
 #include "server/route.h"
@@ -165,19 +166,12 @@ net::HttpAnswer WorkerFront::probe(const net::HttpRequest& request) const {
 }
 
 net::HttpAnswer WorkerFront::metrics() const {
-  const hosting::WorkerNumbers own = worker_.own_numbers();
   telemetry::ProcessNumbers process{.version = options_.version,
                                     .now = {},
                                     .usage = telemetry::process_usage(),
                                     .server = telemetry::ServerNumbers(),
                                     .clock_jumps = clock_.jumps()};
-  if (own.journal)
-    process.journal = {
-        .statistics = *own.journal,
-        .sync_age = own.journal->syncs > 0 ? std::optional(clock_.now() - own.journal->last_sync_at) : std::nullopt};
-  if (own.disk) process.server->disk = {.free_bytes = own.disk->free_bytes, .is_full = own.disk->is_full};
-  process.server->memory = {
-      .used_bytes = own.memory_bytes, .limit_bytes = own.memory_bytes_max, .stopped_programs = own.stopped_for_memory};
+  add_machine(process, worker_.own_numbers(), clock_.now());
   return {.body = telemetry::metrics_text({}, process),
           .headers = {},
           .content_type = "text/plain; version=0.0.4; charset=utf-8"};

@@ -41,7 +41,15 @@ std::shared_ptr<const tenancy::Program> program_for_events(Services& services, c
   return program && services.detours.has(program->id) ? program : running_program(services, call);
 }
 
-/// They point into the call and the list.
+/// False: the call was refused.
+bool check_taken(const Call& call, const tenancy::Program& program, const Result<hosting::Taken>& answer) {
+  if (!answer) refuse_for(call, program, answer.error());
+  else if (answer->is_conflict) call.refuse(422, "idempotency_conflict", "another request had this Idempotency-Key");
+  return answer && !answer->is_conflict;
+}
+
+}  // namespace
+
 Result<live::RequestKeys> keys_of(const Call& call, EventList& list) {
   constexpr std::size_t key_bytes_max = 255;
   std::string_view key = call.idempotency_key;
@@ -55,15 +63,6 @@ Result<live::RequestKeys> keys_of(const Call& call, EventList& list) {
   }
   return live::RequestKeys{.request = key, .events = std::move(list.ids)};
 }
-
-/// False: the call was refused.
-bool check_taken(const Call& call, const tenancy::Program& program, const Result<hosting::Taken>& answer) {
-  if (!answer) refuse_for(call, program, answer.error());
-  else if (answer->is_conflict) call.refuse(422, "idempotency_conflict", "another request had this Idempotency-Key");
-  return answer && !answer->is_conflict;
-}
-
-}  // namespace
 
 std::shared_ptr<const tenancy::Program> running_program(Services& services, const Call& call) {
   std::shared_ptr<const tenancy::Program> program = program_of(services, call);

@@ -3,6 +3,7 @@
 #include <memory>
 
 #include "server/call.h"
+#include "server/event_json.h"
 #include "server/json_text.h"
 #include "server/programs.h"
 
@@ -76,6 +77,8 @@ void remove_global_program(Services& services, const CallPtr& call);
 // events.cpp
 /// As program_of(); null also where it is paused or the worker does not have it.
 [[nodiscard]] std::shared_ptr<const tenancy::Program> running_program(Services& services, const Call& call);
+/// The `Idempotency-Key` and the ids of the events. They point into the call and the list.
+[[nodiscard]] Result<live::RequestKeys> keys_of(const Call& call, EventList& list);
 void take_event(Services& services, const CallPtr& call);
 void take_events(Services& services, const CallPtr& call);
 void follow_results(Services& services, const CallPtr& call);

@@ -11,10 +11,13 @@
 namespace varpulis::server {
 namespace {
 
-void give_to(Services& services, const GroupLayout::Member& receiver, const EventList& list, std::string_view key,
+/// Each pipeline remembers the key of the request for its own part of it.
+void give_to(Services& services, const Call& call, const GroupLayout::Member& receiver, EventList& list,
              hosting::Worker::Done<hosting::Taken> done) {
   if (receiver.program.empty()) return done(Error(ErrorCode::unavailable, receiver.failure));
-  services.worker.take(receiver.program, list.events, {.request = key, .events = list.ids}, std::move(done), nullptr);
+  const Result<live::RequestKeys> keys = keys_of(call, list);
+  if (!keys) return done(keys.error());
+  services.worker.take(receiver.program, list.events, *keys, std::move(done), nullptr);
 }
 
 std::string outputs_json(std::string_view results) {
@@ -34,11 +37,11 @@ void inject_event(Services& services, const CallPtr& call) {
   if (!group) return;
   const GroupLayout layout = GroupLayout::stored(group->layout);
   const GroupLayout::Member& receiver = layout.receiver_of(text_member(json_in(call->body), "event_type"));
-  const Result<EventList> list = event_of_body(call->body);
+  Result<EventList> list = event_of_body(call->body);
   if (!list) return call->refuse(list.error());
   const std::optional<std::string> headers = services.quotas.take(*call, 1);
   if (!headers) return;
-  give_to(services, receiver, *list, call->idempotency_key,
+  give_to(services, *call, receiver, *list,
           [&services, call, name = receiver.name, id = receiver.program, headers](const Result<hosting::Taken>& taken) {
             if (!taken) return call->refuse(502, "routing_failed", not_delivered(name, taken.error()));
             if (taken->is_conflict)
@@ -65,6 +68,10 @@ void inject_events(Services& services, const CallPtr& call) {
     const std::int64_t begun = services.clock.now();
     Result<TextEvents> all = events_in_text(text_member(json_in(call->body), "events_text"), services.clock.date());
     if (!all) return call->refuse(all.error());
+    if (all->has_offsets && !call->idempotency_key.empty())
+      return call->refuse(400, "invalid_request",
+                          "offsets count from now, so these would be other events when they come again: give them "
+                          "timestamps, or send no Idempotency-Key");
     const std::optional<std::string> headers = services.quotas.take(*call, all->events.size());
     if (!headers) return;
     const GroupLayout layout = GroupLayout::stored(group->layout);
@@ -74,12 +81,14 @@ void inject_events(Services& services, const CallPtr& call) {
     std::uint64_t sent = 0;
     for (const auto& part : parts) {
       std::string body = JsonObject().set_json("events", part.second.text()).text();
-      const Result<EventList> list = events_of_body(body);
+      Result<EventList> list = events_of_body(body);
       const auto taken = list ? awaited<Result<hosting::Taken>>(
-                                    [&](const auto& done) { give_to(services, *part.first, *list, {}, done); })
+                                    [&](const auto& done) { give_to(services, *call, *part.first, *list, done); })
                               : list.error();
-      if (!taken) {
-        all->errors.push_back(not_delivered(part.first->name, taken.error()));
+      if (!taken || taken->is_conflict) {
+        all->errors.push_back(not_delivered(
+            part.first->name,
+            taken ? Error(ErrorCode::already_exists, "another request had this Idempotency-Key") : taken.error()));
         continue;
       }
       all->errors.insert(all->errors.end(), list->errors.begin(), list->errors.end());

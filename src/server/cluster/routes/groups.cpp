@@ -11,8 +11,10 @@
 namespace varpulis::server {
 namespace {
 
-DeclaredSource declared(const Cluster& cluster, const std::string& tenant, const std::string& source) {
-  return with_declarations(source, cluster.records<tenancy::Connector>(tenant), cluster.parts().compiler.catalog());
+DeclaredSource declared(const Cluster& cluster, const std::string& tenant, const std::string& source,
+                        std::string_view pipeline) {
+  return with_declarations(source, pipeline, cluster.records<tenancy::Connector>(tenant),
+                           cluster.parts().compiler.catalog());
 }
 
 struct MemberState {
@@ -55,7 +57,7 @@ Result<void> deploy_members(Services& services, tenancy::Group& group, GroupLayo
   VARPULIS_CHECK(store(true));
   if (!unsupported.empty()) return {};
   for (GroupLayout::Member& member : layout.members) {
-    const std::string source = declared(*services.cluster, group.tenant, member.source).text;
+    const std::string source = declared(*services.cluster, group.tenant, member.source, member.name).text;
     const auto deployed = awaited<Programs::Deployed>(
         [&](const auto& done) { services.programs.deploy(group.tenant, member.name, source, done, member.affinity); });
     member.program = deployed.program ? deployed.program->id : std::string();
@@ -161,7 +163,7 @@ void remove_group(Services& services, const CallPtr& call) {
 }
 
 std::string validation_json(const Cluster& cluster, const std::string& tenant, const std::string& source) {
-  const DeclaredSource whole = declared(cluster, tenant, source);
+  const DeclaredSource whole = declared(cluster, tenant, source, "pipeline");
   const Compiler::Compiled compiled = cluster.parts().compiler.compile(tenant, "pipeline", whole.text);
   JsonList diagnostics;
   for (const Json& each : json_in(compiled.findings)) {
