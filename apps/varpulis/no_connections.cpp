@@ -51,6 +51,7 @@ Error RemoteServer::stranger(std::string_view /*detail*/) const { return left_ou
 int serve_mcp_by_http(const Invocation& /*invocation*/, Session& session, McpServer& /*server*/) { return fail(session, left_out("a network")); }
 
 Result<std::string> routes_reference() { return left_out("a network"); }
+Result<std::string> openapi_reference() { return left_out("a network"); }
 
 Result<void> MetricsServer::check_address(std::string_view /*address*/) { return left_out("a network"); }
 Result<std::unique_ptr<MetricsServer>> MetricsServer::open(std::string_view /*address*/) { return left_out("a network"); }

@@ -84,7 +84,7 @@ auto members(Wire /*wire*/, A<hosting::Taken> auto& of) {
 }
 auto members(Wire /*wire*/, A<hosting::Snapshot> auto& of) { return std::tie(of.bytes, of.events); }
 auto members(Wire /*wire*/, A<hosting::Recent> auto& of) { return std::tie(of.results, of.alerts, of.notes); }
-auto members(Wire /*wire*/, A<hosting::Replay> auto& of) { return std::tie(of.filter, of.all_to_input); }
+auto members(Wire /*wire*/, A<hosting::Replay> auto& of) { return std::tie(of.filter, of.all_to_input, of.mended); }
 auto members(Wire /*wire*/, A<hosting::Results> auto& of) { return std::tie(of.kind, of.text, of.count, of.program); }
 
 auto members(Wire /*wire*/, A<letters::Filter> auto& of) {

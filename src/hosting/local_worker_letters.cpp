@@ -4,6 +4,7 @@
 #include "hosting/host.h"
 #include "hosting/local_worker.h"
 #include "letters/event.h"
+#include "letters/mended.h"
 #include "letters/sender.h"
 
 namespace varpulis::hosting {
@@ -108,7 +109,9 @@ Result<letters::Replayed> LocalWorker::replay_now(const std::string& id, const R
         fates->set(i, {.cause = admitted.error().message()});
         continue;
       }
-      const auto note = [i, fates](const Result<Taken>& taken) {
+      const auto note = [i, fates, is_mended = !replay.mended.empty()](const Result<Taken>& taken) {
+        if (is_mended && taken && taken->bad_records > 0)
+          return fates->set(i, {.cause = "it is still no event: a further dead letter says why"});
         // A bad record counts as accepted: it is among the dead letters once more, with what is wrong with it today.
         fates->set(i, {.is_accepted = taken.ok(), .cause = taken ? std::string() : taken.error().message()});
       };
@@ -128,8 +131,16 @@ Result<letters::Replayed> LocalWorker::replay_now(const std::string& id, const R
     }
     return fates;
   };
-  Result<letters::Replayed> replayed =
-      letters::replay(letters::Letters(host_.dead_letters_of(id)), replay.filter, give_away, may_go_on);
+  bool has_mended = false;
+  const auto give = [&](const std::vector<letters::Letter>& some) -> std::vector<letters::Fate> {
+    if (replay.mended.empty()) return give_away(some);
+    has_mended = true;
+    const Result<letters::Letter> letter = letters::mended(some.front(), replay.mended);
+    if (!letter) return {letters::Fate{.cause = letter.error().message()}};
+    return give_away({*letter});
+  };
+  Result<letters::Replayed> replayed = letters::replay(letters::Letters(host_.dead_letters_of(id)), replay.filter, give,
+                                                       [&] { return !has_mended && may_go_on(); });
   if (!replayed) return Error(ErrorCode::io, replayed.error().message());
   return replayed;
 }

@@ -101,6 +101,7 @@ struct Recent {
 struct Replay {
   letters::Filter filter;
   bool all_to_input = false;  // refused rows go to the program as events, too
+  std::string mended = {};    // a record in place of that of the first letter, which alone is given away; empty: none
 };
 
 /// What a worker says to clients while it takes no new work; none: it has enough of that.

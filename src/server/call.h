@@ -55,6 +55,7 @@ struct Call {
   std::string cookies, query_text;  // as they were sent
   std::string headers;     // of the answer, whatever it is
   bool is_upgrade = false;  // it asks for a WebSocket
+  bool takes_gzip = false;  // known for the files of the console alone
   std::string protocol;    // of ours, that the client of a WebSocket offered
   tenancy::Caller caller;  // empty for routes that need no key
   bool is_administrator = false;

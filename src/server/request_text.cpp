@@ -39,6 +39,13 @@ std::vector<std::string_view> words_of(std::string_view list) {
   return words;
 }
 
+bool takes_gzip(std::string_view header) {
+  const std::size_t at = header.find("gzip");
+  if (at == std::string_view::npos) return false;
+  const std::string_view entry = header.substr(at, header.find(',', at) - at);
+  return entry.find("q=") == std::string_view::npos || entry.find_first_of("123456789") != std::string_view::npos;
+}
+
 std::string_view cookie_of(std::string_view header, std::string_view name) {
   while (!header.empty()) {
     std::string_view value = without_spaces(take_part(header, ';'));

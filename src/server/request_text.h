@@ -12,6 +12,8 @@ namespace varpulis::server {
 [[nodiscard]] std::map<std::string, std::string, std::less<>> query_of(std::string_view text);
 /// The words of a header that is a list.
 [[nodiscard]] std::vector<std::string_view> words_of(std::string_view list);
+/// Whether the header `Accept-Encoding` names it, and not with the weight 0.
+[[nodiscard]] bool takes_gzip(std::string_view header);
 /// The value of a cookie in the header `Cookie`; empty: there is none.
 [[nodiscard]] std::string_view cookie_of(std::string_view header, std::string_view name);
 

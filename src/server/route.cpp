@@ -16,6 +16,10 @@ std::string_view next_part(std::string_view& path) {
 bool matches(std::string_view pattern, std::string_view path, std::vector<std::string>& parameters) {
   parameters.clear();
   while (!pattern.empty() || !path.empty()) {
+    if (pattern == "{rest}") {
+      parameters.emplace_back(path);
+      return true;
+    }
     if (pattern.empty() || path.empty()) return false;
     const std::string_view wanted = next_part(pattern), given = next_part(path);
     if (wanted.starts_with('{') && !given.empty()) parameters.emplace_back(given);
@@ -28,7 +32,7 @@ std::vector<const Route*> joined_tables(bool is_coordinator) {
   std::vector<const Route*> all;
   for (const std::span<const Route> table :
        {route_tables::program_routes(), route_tables::transfer_routes(), route_tables::user_routes(),
-        route_tables::tenant_routes(), route_tables::visitor_routes(),
+        route_tables::tenant_routes(), route_tables::visitor_routes(), route_tables::console_routes(),
         is_coordinator ? route_tables::cluster_routes() : std::span<const Route>()}) {
     for (const Route& route : table) all.push_back(&route);
   }

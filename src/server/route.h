@@ -45,6 +45,9 @@ struct Route {
   bool makes_room = false;       // so it is taken although disk or memory are short
 };
 
+/// A last part that is called `{rest}` stands for all that follows, also for nothing.
+inline constexpr std::string_view console_path = "/console/{rest}";
+
 /// In the order of the reference.
 [[nodiscard]] const std::vector<const Route*>& all_routes(bool is_coordinator);
 /// Backups, restores and moves between servers, which a cluster does not have yet.

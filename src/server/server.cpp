@@ -167,6 +167,13 @@ std::optional<net::HttpAnswer> Server::refuse(const net::HttpRequest& request, c
   if (Call worker; found.route != nullptr && found.route->access == Route::Access::worker && !check_page(request) &&
                    !authorize(*found.route, request, worker))
     return std::nullopt;
+  // One look at the console takes dozens of files, which are the same for everybody, whichever page asks.
+  if (found.route != nullptr && found.route->path == console_path) {
+    Call call;
+    call.peer = peer;
+    if (std::optional<net::HttpAnswer> refused = check_host(request)) return refused;
+    return take_seat(request, *found.route, call);
+  }
   const RequestLimits::Time now{std::chrono::nanoseconds(services_.clock.now())};
   const bool is_limited = found.route == nullptr || found.route->access != Route::Access::open || !is_probe(*found.route);
   if (is_limited) {
@@ -215,8 +222,13 @@ std::optional<net::HttpAnswer> Server::check_page(const net::HttpRequest& reques
   // Its own pages may, where people are told apart: a foreign host name that leads here has no cookie of ours.
   const bool is_own = services_.anonymous_tenant.empty() && is_own_page(origin, host, services_.public_url);
   if (!is_own && !options_.settings.origins.allows(origin)) return refusal(403, "forbidden_origin", fmt::format("pages of {} may not call this server: see --cors-origins", one_line(origin)));
-  // Where no key is asked for, a name that leads here must not open what is for this machine.
-  if (options_.is_for_this_machine && !is_local_host(host)) return refusal(403, "forbidden_origin", "without a key the server answers to localhost alone");
+  return check_host(request);
+}
+
+/// Where no key is asked for, a name that leads here must not open what is for this machine.
+std::optional<net::HttpAnswer> Server::check_host(const net::HttpRequest& request) const {
+  if (options_.is_for_this_machine && !is_local_host(request.headers["Host"]))
+    return refusal(403, "forbidden_origin", "without a key the server answers to localhost alone");
   return std::nullopt;
 }
 
@@ -247,6 +259,7 @@ void Server::handle(std::uint64_t number, net::HttpRequest&& request) {
   for (const std::string_view word : words_of(request.headers["Sec-WebSocket-Protocol"])) {
     if (word == socket_protocol) call->protocol = word;
   }
+  if (found.route->path == console_path) call->takes_gzip = takes_gzip(request.headers["Accept-Encoding"]);
   call->is_upgrade = net::HttpServer::is_upgrade(request);
   if (call->is_upgrade && services_.sockets >= options_.settings.sockets_max) {
     return call->refuse(503, "unavailable", fmt::format("too many WebSocket connections: {} are allowed", options_.settings.sockets_max), "Retry-After: 5\r\n");

@@ -77,6 +77,7 @@ class Server final : net::HttpHandler, Client {
   /// The log and metrics have it, and the answer the name of the request.
   void report_refusal(const net::HttpRequest* request, std::string_view peer, std::string_view route, net::HttpAnswer& answer);
   [[nodiscard]] std::optional<net::HttpAnswer> check_page(const net::HttpRequest& request) const;
+  [[nodiscard]] std::optional<net::HttpAnswer> check_host(const net::HttpRequest& request) const;
   void handle(std::uint64_t number, net::HttpRequest&& request) override;
   void gone(std::uint64_t number) override;
   void send_waiting(std::uint64_t number);

@@ -69,6 +69,7 @@ std::vector<std::string> Services::look_after() {
   arrivals.look_after();
   backups.look_after();
   restores.look_after();
+  live.look_after();
   const std::int64_t now = clock.now();
   if (now - looked_at_ < look_interval) return news;
   looked_at_ = now;

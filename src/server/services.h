@@ -9,6 +9,8 @@
 #include "server/backups/restores.h"
 #include "server/component_health.h"
 #include "server/connection_shares.h"
+#include "server/console/console_files.h"
+#include "server/console/live_overviews.h"
 #include "server/global_programs.h"
 #include "server/known_numbers.h"
 #include "server/measurements.h"
@@ -88,6 +90,8 @@ class Services {
   GlobalPrograms global_programs;
   KnownNumbers numbers{worker, clock};
   ComponentHealth health;
+  ConsoleFiles console;
+  LiveOverviews live{*this};
   RequestReports reports;
   PeerNetwork peers{clock};
   Detours detours{worker, peers, random_word(chance) + random_word(chance)};

@@ -202,6 +202,24 @@ const std::vector<NamedShape>& named_shapes() {
        "How a pipeline is, in a sentence and in numbers. `numbers_of` is old where it is busy. `event_time` is how far "
        "its time has come; `held_back` names the stream that is furthest "
        "behind, and which name it waits for. The latest alerts and results come first."},
+      {"StreamNumbers",
+       "{name: text, rows_in: int, rows_out: int, outputs: int, counters: any, taps?: any, state_keys: int, "
+       "state_rows: int, state_bytes: int, state_most_rows?: int, stream_time?: time, held_back_by?: text, "
+       "forecasts?: any, operators: [{operator: text, rows_in: int, rows_out: int, state_keys: int, state_rows: int, "
+       "state_bytes: int, state_most_rows?: int}]}",
+       "What a stream has done and what it keeps. `counters` and `taps` are numbers by name."},
+      {"SourceState",
+       R"({connector: text, state: "open" | "connected" | "waiting", since?: time, messages: int, waiting: int, last_message?: time})",
+       "A connector that a pipeline reads. `waiting`: the other side does not answer; `open`: it has no connection "
+       "that could be lost."},
+      {"SinkState",
+       R"({connector: text, state: "open" | "waiting", trouble?: text, rows_sent: int, rows_waiting: int, rows_refused: int, retries: int})",
+       "A connector that a pipeline writes to. `waiting`: the other side does not take rows at the moment."},
+      {"TopologyNode",
+       R"({id: int, name: text, node_type: "Source" | "Stream" | "Join" | "Merge" | "Timer" | "Sink", operation_count: int, operation_summary: text, metrics: {events_received: int, events_emitted: int, events_filtered: int, processing_time_ns: int}})",
+       "A type of events, a stream, or a connector that is written to. Only streams have numbers."},
+      {"TopologyEdge", R"({from: int, to: int, edge_type: "EventType" | "StreamOutput" | "MergeInput", label: text})",
+       "What a stream reads, by the ids of the nodes."},
       {"DeadLetter",
        R"({id: text, timestamp?: time, kind: "refused" | "unreadable", connector: text, from?: any, line?: int, offset?: int, error: text, event?: any, record?: text, record_base64?: text, truncated?: bool, record_bytes?: int})",
        "What a pipeline could not read, or a connector never takes. `from` says where a message came from, such as its "

@@ -22,6 +22,8 @@ UPGRADE = {"Connection": "Upgrade", "Upgrade": "websocket", "Sec-WebSocket-Versi
 WITHOUT_PROVIDER = {f"GET /auth/{provider}{path}": 503 for provider in ("oidc", "github") for path in ("", "/callback")}
 # Their bytes come from a server: move_test.py and backup_test.py send them.
 WITHOUT_CONTENT = {"POST /api/v1/arrivals": 400, "POST /api/v1/restores/{id}/apply": 400}
+# There is no such file, and no such dead letter: console_routes_test.py has both.
+WITHOUT_THE_THING = {"GET /console/{rest}": 404, "POST /api/v1/pipelines/{id}/dlq/mend": 404}
 NOBODY_HAS_IT = "00000000-0000-4000-8000-000000000000"
 MARK = "kestrel"  # stands in all that the first tenant has
 
@@ -95,6 +97,7 @@ NAMED: dict[str, Callable[[Tenant], str]] = {
     "/api/v1/admin/tenants/{id}": new_tenant,
     "/api/v1/admin/global-pipelines/{id}": new_global_program,
     "/api/v1/playground/examples/{id}": lambda _: "hot",
+    "/console/{rest}": lambda _: "assets/none.js",
 }
 
 
@@ -199,7 +202,7 @@ class Routes(Program):
                     status = caller.refusal(route)
                     reply = caller.call(route, *(refused if status else self.request(route, caller.tenant)))
                     hint = f"{reply}\nIf the request is wrong: values() and NAMED of routes_test.py say how to make one"
-                    self.assertEqual(reply.status, status or (WITHOUT_PROVIDER | WITHOUT_CONTENT).get(route.name, route.status), hint)
+                    self.assertEqual(reply.status, status or (WITHOUT_PROVIDER | WITHOUT_CONTENT | WITHOUT_THE_THING).get(route.name, route.status), hint)
                     shape = route.answer if reply.status == route.status else {"$ref": "#/components/schemas/Error"}
                     if shape:
                         self.assertEqual(list(self.reference.complaints(json.loads(reply.text), shape)), [], reply.text)

@@ -23,9 +23,10 @@ int run(const Invocation& invocation, Session& session) {
     session.out.write(telemetry::metrics_page());
     return exit_fine;
   }
-  if (invocation.text("format") == "routes") {
+  const bool is_openapi = invocation.text("format") == "openapi";
+  if (is_openapi || invocation.text("format") == "routes") {
     if (!invocation.positionals.empty()) return fail(session, "the page about the server's interface is about no command: leave it out");
-    const Result<std::string> page = routes_reference();
+    const Result<std::string> page = is_openapi ? openapi_reference() : routes_reference();
     if (!page) return fail(session, page.error());
     session.out.write(*page);
     return exit_fine;
@@ -62,22 +63,27 @@ int run(const Invocation& invocation, Session& session) {
 }  // namespace
 
 Command manual_command() {
-  return {.name = "manual",
-          .aliases = {"man"},
-          .summary = "Print a manual page",
-          .examples = {{"read the page of a command", "varpulis manual simulate | man -l -"},
-                       {"install the page of the program", "varpulis manual > /usr/local/share/man/man1/varpulis.1"}},
-          .positionals = {{.name = "COMMAND",
-                           .kind = ValueKind::text,
-                           .summary = "The command; without it, the page of the program. With `--format connector` the type"}},
-          .options = {{.name = "format",
-                       .kind = ValueKind::choice,
-                       .value_name = "FORMAT",
-                       .default_value = "man",
-                       .summary = "Manual page; or a Markdown page about all commands, the language, its operators with examples, the metrics of a run, the interface of the server, or a type of connector",
-                       .choices = {"man", "markdown", "language", "operators", "metrics", "routes", "connector"}}},
-          .failure = "there is no such command",
-          .run = &run};
+  return {
+      .name = "manual",
+      .aliases = {"man"},
+      .summary = "Print a manual page",
+      .examples = {{"read the page of a command", "varpulis manual simulate | man -l -"},
+                   {"install the page of the program", "varpulis manual > /usr/local/share/man/man1/varpulis.1"}},
+      .positionals = {{.name = "COMMAND",
+                       .kind = ValueKind::text,
+                       .summary =
+                           "The command; without it, the page of the program. With `--format connector` the type"}},
+      .options =
+          {{.name = "format",
+            .kind = ValueKind::choice,
+            .value_name = "FORMAT",
+            .default_value = "man",
+            .summary =
+                "Manual page; or a Markdown page about all commands, the language, its operators with examples, the "
+                "metrics of a run, the interface of the server, or a type of connector; or that interface as OpenAPI",
+            .choices = {"man", "markdown", "language", "operators", "metrics", "routes", "openapi", "connector"}}},
+      .failure = "there is no such command",
+      .run = &run};
 }
 
 }  // namespace varpulis::app

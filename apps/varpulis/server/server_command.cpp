@@ -73,6 +73,11 @@ Command server_command() {
             .value_name = "DIR",
             .summary = "The folder from which clients of the WebSocket may load programs; without it the current one, "
                        "for the tenant `default` alone"},
+           {.name = "console-dir",
+            .kind = ValueKind::directory,
+            .value_name = "DIR",
+            .summary = "Serve the files of this folder to everybody as the console, as they are at the start, in place "
+                       "of the one in the program"},
            {.name = "cors-origins",
             .kind = ValueKind::text,
             .value_name = "LIST",

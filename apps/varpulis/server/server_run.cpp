@@ -167,6 +167,8 @@ Result<void> ServerRun::open() {
   services_->own_tenant = own_tenant_;
   if (coordination_) services_->cluster = &coordination_->cluster();
   if (!folder.empty()) VARPULIS_CHECK(services_->audit.keep_in(folder + "/audit"));
+  VARPULIS_CHECK(invocation_.has("console-dir") ? services_->console.read_folder(invocation_.text("console-dir"))
+                                                : services_->console.read_archive(server::built_in_console()));
   services_->version = version();
   services_->executable = "/proc/self/exe";
   services_->peers.egress = egress;

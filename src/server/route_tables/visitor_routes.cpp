@@ -61,14 +61,14 @@ constexpr Route visitor_table[] = {
      .summary = "The same of one pipeline, with its streams as `--stats=json` has them (the page is one of these), its "
                 "connectors, and what it has told.",
      .query = paged,
-     .gives = "{program: ProgramOverview, source: text, streams: [any], pagination: Pagination, sources: [any], sinks: "
-              "[any], notes: [text]}",
+     .gives = "{program: ProgramOverview, source: text, streams: [StreamNumbers], pagination: Pagination, "
+              "sources: [SourceState], sinks: [SinkState], notes: [text]}",
      .handle = &show_program_overview},
     {.method = "GET",
      .path = "/",
      .access = Access::open,
      .pace = Pace::quick,
-     .summary = "A page that shows the overview to people.",
+     .summary = "Leads to the console (303). Where the program has none: a page that shows the overview to people.",
      .gives_type = "text/html",
      .handle = &show_page},
 

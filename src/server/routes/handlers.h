@@ -90,6 +90,7 @@ void restore_program(Services& services, const CallPtr& call);
 // letters.cpp
 void list_letters(Services& services, const CallPtr& call);
 void replay_letters(Services& services, const CallPtr& call);
+void mend_letter(Services& services, const CallPtr& call);
 void clear_letters(Services& services, const CallPtr& call);
 
 // numbers.cpp
@@ -160,6 +161,15 @@ void show_overview(Services& services, const CallPtr& call);
 void show_program_overview(Services& services, const CallPtr& call);
 void show_page(Services& services, const CallPtr& call);
 void go_to_page(Services& services, const CallPtr& call);
+/// The answers of the first two. They wait for pipelines.
+[[nodiscard]] std::string overview_text(Services& services, const std::string& tenant, const Page& page);
+[[nodiscard]] std::string program_overview_text(Services& services,
+                                                const std::shared_ptr<const tenancy::Program>& program,
+                                                const Page& page);
+
+// console.cpp
+void show_console(Services& services, const CallPtr& call);
+void follow_overview(Services& services, const CallPtr& call);
 
 // auth.cpp
 void sign_in(Services& services, const CallPtr& call);

@@ -1,4 +1,5 @@
 // `/api/v1/pipelines/{id}/dlq`: dead letters of a program.
+#include "server/body.h"
 #include "server/list_answer.h"
 #include "server/routes/handlers.h"
 #include "server/services.h"
@@ -27,13 +28,29 @@ std::optional<letters::Filter> filter_in(const Call& call) {
   return std::nullopt;
 }
 
+void refuse_replay(const Call& call, const tenancy::Program& program, const Error& error) {
+  if (error.code() == ErrorCode::io) return call.refuse(500, "dlq_read_error", error.message());
+  if (error.code() != ErrorCode::limit_exceeded) return refuse_for(call, program, error);
+  call.refuse(503, "unavailable", error.message(), "Retry-After: 5\r\n");
+}
+
+void refuse_unkept_letters(const Call& call) {
+  call.refuse(409, "not_kept", "this server keeps no dead letters: who runs it can give it a folder by --state-dir");
+}
+
+void answer_mended(const Call& call, const std::string& letter, const letters::Replayed& done) {
+  if (!done.failures.empty())
+    return call.refuse(422, "not_accepted", fmt::format("the dead letter stays: {}", done.failures.front().cause));
+  if (done.accepted == 0 && done.left > 0)
+    return call.refuse(503, "unavailable", "there was no time for it: try again", "Retry-After: 5\r\n");
+  if (done.accepted == 0)
+    return call.refuse(404, "letter_not_found", "the pipeline has no dead letter with this id, or not any more");
+  call.entry->detail = fmt::format("the dead letter {}", letter);
+  call.answer(200, JsonObject().set("replayed", done.accepted).text());
+}
+
 void answer_replay(const CallPtr& call, const tenancy::Program& program, const Result<letters::Replayed>& done) {
-  if (!done) {
-    const Error& error = done.error();
-    if (error.code() == ErrorCode::io) return call->refuse(500, "dlq_read_error", error.message());
-    if (error.code() != ErrorCode::limit_exceeded) return refuse_for(*call, program, error);
-    return call->refuse(503, "unavailable", error.message(), "Retry-After: 5\r\n");
-  }
+  if (!done) return refuse_replay(*call, program, done.error());
   JsonList failures;
   for (const letters::Replayed::Failure& each : done->failures) failures.add(JsonObject().set("id", each.id).set("error", each.cause));
   call->entry->detail = fmt::format("{} accepted, {} failed", done->accepted, done->failed);
@@ -74,12 +91,31 @@ void replay_letters(Services& services, const CallPtr& call) {
   if (!to.empty() && to != "input") return call->refuse(400, "invalid_request", "`to` is input; without it rows go to the connector that had refused them");
   const std::optional<letters::Filter> filter = filter_in(*call);
   if (!filter) return;
-  if (!services.worker.keeps_state())
-    return call->refuse(409, "not_kept",
-                        "this server keeps no dead letters: who runs it can give it a folder by --state-dir");
+  if (!services.worker.keeps_state()) return refuse_unkept_letters(*call);
   services.worker.replay_letters(
       running->id, {.filter = *filter, .all_to_input = !to.empty()},
       [call, running](const Result<letters::Replayed>& done) { answer_replay(call, *running, done); });
+}
+
+void mend_letter(Services& services, const CallPtr& call) {
+  // The connectors of a pipeline of the administration take no rows that a tenant has written.
+  if (!own_program_of(services, *call)) return;
+  const auto running = running_program(services, *call);
+  if (!running) return;
+  const Result<Body> body = Body::parse(call->body);
+  if (!body) return call->refuse(body.error());
+  const Result<std::string> letter = body->text("id"), record = body->text("record");
+  if (!letter) return call->refuse(letter.error());
+  if (!record) return call->refuse(record.error());
+  if (record->empty()) return call->refuse(400, "invalid_request", "`record` is empty: DELETE removes a dead letter");
+  if (!services.worker.keeps_state()) return refuse_unkept_letters(*call);
+  hosting::Replay replay{.filter = {}, .all_to_input = body->json("to") == R"("input")", .mended = *record};
+  replay.filter.ids = {*letter};
+  services.worker.replay_letters(running->id, std::move(replay),
+                                 [call, running, letter = *letter](const Result<letters::Replayed>& done) {
+                                   if (done) answer_mended(*call, letter, *done);
+                                   else refuse_replay(*call, *running, done.error());
+                                 });
 }
 
 void clear_letters(Services& services, const CallPtr& call) {

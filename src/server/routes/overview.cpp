@@ -84,10 +84,8 @@ JsonObject description(const Services& services, const View& view, const hosting
 
 }  // namespace
 
-void show_overview(Services& services, const CallPtr& call) {
-  const Result<Page> page = Page::of(*call);
-  if (!page) return call->refuse(400, "invalid_limit", page.error().message());
-  std::vector<View> views = look_at(services, services.directory.programs(call->caller.tenant));
+std::string overview_text(Services& services, const std::string& tenant, const Page& page) {
+  std::vector<View> views = look_at(services, services.directory.programs(tenant));
   std::ranges::stable_sort(views, {}, [](const View& view) { return view.judgement.health; });
   Sums sums;
   std::vector<JudgedProgram> judged;
@@ -96,17 +94,17 @@ void show_overview(Services& services, const CallPtr& call) {
     judged.push_back({.name = view.program->name, .judgement = view.judgement});
   }
   JsonList list;
-  for (const View& view : page->cut(views)) list.add(description(services, view, recent_of(services, view), {}));
+  for (const View& view : page.cut(views)) list.add(description(services, view, recent_of(services, view), {}));
   JsonObject text;
   text.set("summary", summary(judged)).set("time", date_text(services.clock.date())).set("sums", json_of(sums));
-  call->answer(200, text.set_json("programs", list.text()).set("total", views.size()).set_json("pagination", page->text(views.size())).text());
+  return text.set_json("programs", list.text())
+      .set("total", views.size())
+      .set_json("pagination", page.text(views.size()))
+      .text();
 }
 
-void show_program_overview(Services& services, const CallPtr& call) {
-  const Result<Page> page = Page::of(*call);
-  if (!page) return call->refuse(400, "invalid_limit", page.error().message());
-  const std::shared_ptr<const tenancy::Program> program = program_of(services, *call);
-  if (!program) return;
+std::string program_overview_text(Services& services, const std::shared_ptr<const tenancy::Program>& program,
+                                  const Page& page) {
   const View view = look_at(services, {program}).front();
   constexpr Shown all{.lines_max = hosting::ResultFeed::lines_kept_max, .bytes_max = hosting::ResultFeed::lines_kept_max * hosting::ResultFeed::line_bytes_max};
   JsonObject text;
@@ -114,18 +112,33 @@ void show_program_overview(Services& services, const CallPtr& call) {
   text.set("program", description(services, view, recent, all)).set("source", program->source);
   const hosting::Numbers none{};
   const hosting::Numbers& numbers = view.known.numbers ? *view.known.numbers : none;
-  const engine::Statistics streams{.streams = page->cut(numbers.engine.streams)};
-  text.set_json("streams", engine::streams_json(streams)).set_json("pagination", page->text(numbers.engine.streams.size()));
+  const engine::Statistics streams{.streams = page.cut(numbers.engine.streams)};
+  text.set_json("streams", engine::streams_json(streams))
+      .set_json("pagination", page.text(numbers.engine.streams.size()));
   text.set_json("sources", sources_json(numbers.input).text()).set_json("sinks", sinks_json(numbers.sinks).text());
   JsonList notes;
   for (const std::string& note : std::views::reverse(recent.notes)) notes.add(note);
-  call->answer(200, text.set_json("notes", notes.text()).text());
+  return text.set_json("notes", notes.text()).text();
+}
+
+void show_overview(Services& services, const CallPtr& call) {
+  const Result<Page> page = Page::of(*call);
+  if (!page) return call->refuse(400, "invalid_limit", page.error().message());
+  call->answer(200, overview_text(services, call->caller.tenant, *page));
+}
+
+void show_program_overview(Services& services, const CallPtr& call) {
+  const Result<Page> page = Page::of(*call);
+  if (!page) return call->refuse(400, "invalid_limit", page.error().message());
+  if (const auto program = program_of(services, *call))
+    call->answer(200, program_overview_text(services, program, *page));
 }
 
 /// The address is relative, as those of the page are: a proxy may serve it below a path.
 void go_to_page(Services& /*services*/, const CallPtr& call) { call->answer(303, "{}", "Location: ../\r\n"); }
 
 void show_page(Services& services, const CallPtr& call) {
+  if (!services.console.is_empty()) return call->answer(303, "{}", "Location: console/\r\n");
   Visitor visitor = Visitor::anybody;
   if (services.anonymous_tenant.empty()) visitor = services.sign_in->use(cookie_of(call->cookies, session_cookie)) ? Visitor::signed_in : Visitor::unknown;
   call->client->answer(*call, page_for_people(services.version, visitor));
