@@ -15,6 +15,10 @@ foreach(package IN ITEMS libre2-dev libabsl-dev zlib1g-dev libzstd-dev libssl-de
     string(APPEND notices "\n======== Contained: ${package}\n\n${text}\n")
   endif()
 endforeach()
+if(VARPULIS_CONSOLE AND EXISTS ${VARPULIS_CONSOLE_FOLDER}/licenses.txt)
+  file(READ ${VARPULIS_CONSOLE_FOLDER}/licenses.txt text)
+  string(APPEND notices "${text}")
+endif()
 set(VARPULIS_GENERATED ${PROJECT_BINARY_DIR}/generated)
 file(WRITE ${VARPULIS_GENERATED}/copyright "${notices}")
 

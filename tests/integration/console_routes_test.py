@@ -201,14 +201,14 @@ class Mending(Program):
 
     def test_a_record_that_was_no_event(self) -> None:
         api = Api(self, "--state-dir", "state")
-        program = api.deploy(f"event T:\n    v: int\n{ALL}")
-        self.assertEqual(api.call("POST", f"/api/v1/pipelines/{program}/events", {"event_type": "T", "fields": {"v": "seven"}}).status, 400)
+        program = api.deploy('connector In = file(path: "events.jsonl")\nstream All = T.from(In) .emit(v: v)\n')
+        self.path(f"state/tenants/{api.call('GET', '/api/v1/usage').json['tenant_id']}/files/events.jsonl", '{"v": seven}\n')
         (letter,) = self.letters(api, program, 1)
-        answer = self.mend(api, program, letter, letter["record"].replace("seven", "eight"))
+        answer = self.mend(api, program, letter, '{"v": eight}')
         self.assertEqual(answer.status, 422)
         self.assertIn("still no event", answer.json["error"])
         self.assertEqual(self.letters(api, program, 1), [letter])
-        self.assertEqual(self.mend(api, program, letter, letter["record"].replace('"seven"', "7")).status, 200)
+        self.assertEqual(self.mend(api, program, letter, '{"v": 7}').status, 200)
         self.letters(api, program, 0)
         self.assertEqual([each["data"] for each in api.call("GET", f"/api/v1/overview/{program}").json["program"]["results"]], [{"v": 7}])
 

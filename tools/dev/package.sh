@@ -7,7 +7,8 @@
 make_packages() {
   require build clients package
   nats_server || fail "nats-server could not be built, which the package varpulis-cluster has"
-  ./dev build --release
+  if [ -n "${VARPULIS_CONSOLE_BUILT:-}" ]; then ./dev build --release; else ./dev console --build; fi
+  [ -f build/console/licenses.txt ] || fail "build/console is not there, and packages have the console: ./dev console --build"
   cpack --config build/release/CPackConfig.cmake -G "DEB;TGZ" -B build/package >build/release/cpack.log 2>&1 ||
     { cat build/release/cpack.log >&2; fail "cpack failed"; }
   rm -rf build/package/_CPack_Packages
@@ -23,8 +24,11 @@ make_packages_on() {
   # It needs no library, so that one serves all distributions.
   nats_server || fail "nats-server could not be built, which the package varpulis-cluster has"
   install -D -t "$root/varpulis/build/engines" build/engines/nats-server{,.copyright}
+  # The console is the same for all, too, so that the fresh system needs no Node.
+  ./dev console --build
+  cp -r build/console "$root/varpulis/build/"
   mv "$cache" "$root/ccache"
-  in_root "$root" bash -c 'cd /varpulis && CCACHE_DIR=/ccache ./dev package' || { mv "$root/ccache" "$cache"; fail "see $root"; }
+  in_root "$root" bash -c 'cd /varpulis && CCACHE_DIR=/ccache VARPULIS_CONSOLE_BUILT=1 ./dev package' || { mv "$root/ccache" "$cache"; fail "see $root"; }
   mv "$root/ccache" "$cache"
   cp "$root"/varpulis/build/package/* build/package/
   rm -rf "$root"

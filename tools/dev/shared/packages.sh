@@ -15,8 +15,9 @@ packages_of() {
       echo "$(packages_of services)" git curl jq iproute2 libgtest-dev libgmock-dev python3-aiosmtpd python3-websocket python3-yaml prometheus neovim libfaketime
       # A machine has one log daemon: apt would remove the one that is there.
       if ! dpkg-query -W -f '${db:Status-Status} ${Provides}\n' 2>/dev/null | grep -q '^installed .*system-log-daemon'; then echo syslog-ng-core; fi
-      # A browser looks at the pages that we write. Ubuntu has no package of it.
-      if grep -qs '^ID=debian' /etc/os-release; then echo chromium; fi ;;
+      packages_of browser ;;
+    # It looks at the pages that we write. Ubuntu has no package of it.
+    browser) if grep -qs '^ID=debian' /etc/os-release; then echo chromium; fi ;;
     lint) echo git python3 "clang-format-$clang" ;;
     package) echo dpkg-dev file ;;
     go) echo golang-go ca-certificates ;;  # any Go can fetch the one that builds nats-server
