@@ -6,6 +6,7 @@
 #include "apps/varpulis/mcp/mcp_http.h"
 #include "apps/varpulis/remote/remote_server.h"
 #include "apps/varpulis/run/metrics_server.h"
+#include "apps/varpulis/server/trial.h"
 
 namespace varpulis::app {
 namespace {
@@ -29,6 +30,7 @@ Command restore_command() { return not_in_this_build("restore", "Bring it back; 
 std::optional<int> run_snapshot_process(std::span<const std::string> /*arguments*/, Session& /*session*/) {
   return std::nullopt;
 }
+int run_trial(Session& session) { return fail(session, left_out("a network")); }
 
 struct RemoteServer::Work {};
 Result<std::unique_ptr<RemoteServer>> RemoteServer::open(RemotePlace /*place*/, const std::atomic<bool>& /*interrupted*/) { return left_out("a network"); }

@@ -76,12 +76,26 @@ Json LanguageServer::initialize(const Json& parameters) {
 }
 
 void LanguageServer::change(const Json& parameters) {
-  Document* document = workspace_.edit(uri_in(parameters), version_in(parameters));
-  if (document == nullptr) return;
+  const std::string uri = uri_in(parameters);
   for (const Json& each : parameters.at("contentChanges")) {
+    Document* document = workspace_.edit(uri, version_in(parameters));
+    if (document == nullptr) return;
     if (each.contains("range")) document->replace(range_of(each["range"]), each.at("text").get<std::string>());
     else document->replace(each.at("text").get<std::string>());
+    keep_limits(uri);
   }
+}
+
+void LanguageServer::keep_limits(const std::string& uri) {
+  const bool is_one_too_many = workspace_.size() > host_.documents_max;
+  if (!is_one_too_many && workspace_.document(uri)->text().size() <= host_.document_bytes_max) return;
+  workspace_.close(uri);
+  const std::string why = is_one_too_many ? fmt::format("{} documents may be open: close one", host_.documents_max)
+                                          : fmt::format("a document may have {} bytes", host_.document_bytes_max);
+  constexpr int error = 1;
+  send_({{"jsonrpc", "2.0"},
+         {"method", "window/showMessage"},
+         {"params", {{"type", error}, {"message", fmt::format("{} is not looked at, since {}", uri, why)}}}});
 }
 
 /// `varpulis.explain`, `.run` and `.whynot` with the address of a program, the name of a stream, and a file of events.
@@ -133,6 +147,7 @@ void LanguageServer::take(std::string_view text) {
       answer(id, Json());
     } else if (method == "textDocument/didOpen") {
       workspace_.open(uri_in(parameters), parameters.at("textDocument").at("text").get<std::string>(), version_in(parameters));
+      keep_limits(uri_in(parameters));
     } else if (method == "textDocument/didChange") {
       change(parameters);
     } else if (method == "textDocument/didClose") {

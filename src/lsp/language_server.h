@@ -27,6 +27,8 @@ class LanguageServer {
   [[nodiscard]] static const std::vector<Method>& methods();
   [[nodiscard]] Json initialize(const Json& parameters);
   void change(const Json& parameters);
+  /// Closes a document that was opened or changed beyond the limits of the host.
+  void keep_limits(const std::string& uri);
   [[nodiscard]] Result<Json> execute(const Json& parameters);
   void answer(const Json& id, Result<Json> result);
   void refuse(const Json& id, int code, std::string_view message);

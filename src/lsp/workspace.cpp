@@ -96,6 +96,7 @@ engine::Compilation Workspace::compile(const std::string& path, std::string text
   engine::CompileOptions options;
   options.purpose = sema::Purpose::check;
   options.notes = &notes;
+  options.outside = host_.outside;
   options.read_file = [this](const std::string& imported) -> Result<std::string> {
     if (const Document* shown = document(uri_of_path(imported))) return with_plain_lines(shown->text());
     return host_.read_file(imported);

@@ -21,6 +21,9 @@ struct Host {
   std::function<std::string(const std::vector<std::string>& arguments)> run = nullptr;
   /// The file of events that belongs to a program, such as `rules.evt` beside `rules.vpl`; empty: there is none.
   std::function<std::string(const std::string& program)> events_of = nullptr;
+  sema::Outside outside = {};  // what programs may refer to
+  /// A document beyond them is not open, and the editor is told so.
+  std::size_t documents_max = SIZE_MAX, document_bytes_max = SIZE_MAX;
 };
 
 /// Everything that is known of a program as it stands in the editor.
@@ -51,6 +54,7 @@ class Workspace {
 
   void open(const std::string& uri, std::string text, std::int64_t version);
   void close(const std::string& uri);
+  [[nodiscard]] std::size_t size() const { return open_.size(); }
   /// Null: it is not open. `version` is what the editor calls the text after the change.
   [[nodiscard]] Document* edit(const std::string& uri, std::int64_t version);
   [[nodiscard]] std::int64_t version(const std::string& uri) const;

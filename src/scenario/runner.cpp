@@ -120,6 +120,7 @@ class ScenarioRun {
     engine::CompileOptions compile_options;
     compile_options.purpose = sema::Purpose::simulate;
     compile_options.read_file = options_.read_file;
+    compile_options.outside = options_.outside;
     compile_options.fast_paths = options_.configuration.fast_paths;
     if (file_.find("expect-error") != nullptr || file_.find("expect-warning") != nullptr)
       compile_options.purpose = sema::Purpose::check;

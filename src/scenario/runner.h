@@ -8,6 +8,7 @@
 #include "catalog/catalog.h"
 #include "scenario/configuration.h"
 #include "scenario/scenario_file.h"
+#include "sema/analyze.h"
 #include "vpl/source_map.h"
 
 namespace varpulis::scenario {
@@ -20,6 +21,7 @@ struct RunOptions {
   std::function<Result<std::string>(const std::string& path)> read_file;
   /// The text of diagnostics in sections `expect-error` and `expect-warning`.
   std::function<std::string(const Diagnostics& diagnostics, const vpl::SourceMap& sources)> render;
+  sema::Outside outside = {};  // what the program may refer to
 };
 
 struct Outcome {

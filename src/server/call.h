@@ -32,6 +32,8 @@ class Client {
   /// False: the client does not keep up, and this is left out.
   [[nodiscard]] virtual bool send(std::uint64_t number, std::string bytes) = 0;
   virtual void end(std::uint64_t number) = 0;
+  /// A WebSocket, with a code of RFC 6455. `why` is a literal.
+  virtual void end(std::uint64_t number, std::uint16_t code, std::string_view why) = 0;
   /// The request becomes a WebSocket. `heard` is called for each message and `gone` at the end, both on the network thread. send() is one message.
   virtual void open_socket(const Call& call, std::string headers, std::function<void(std::string_view text)> heard, std::function<void()> gone) = 0;
   /// What lends the calling thread to a program; null: this is not the network thread.

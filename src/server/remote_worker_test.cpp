@@ -173,6 +173,7 @@ class OneAnswer final : public Client {
   void begin(const Call& /*call*/, net::HttpAnswer /*head*/, std::function<void()> /*gone*/) override {}
   bool send(std::uint64_t /*number*/, std::string /*bytes*/) override { return false; }
   void end(std::uint64_t /*number*/) override {}
+  void end(std::uint64_t /*number*/, std::uint16_t /*code*/, std::string_view /*why*/) override {}
   void open_socket(const Call& /*call*/, std::string /*headers*/, std::function<void(std::string_view)> /*heard*/,
                    std::function<void()> /*gone*/) override {}
   hosting::Lend lend() override { return nullptr; }

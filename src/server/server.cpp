@@ -11,8 +11,9 @@
 #include "server/body.h"
 #include "server/callers.h"
 #include "server/cluster/proxy.h"
-#include "server/playground.h"
+#include "server/editors.h"
 #include "server/request_text.h"
+#include "server/trials.h"
 
 namespace varpulis::server {
 namespace {
@@ -87,7 +88,7 @@ Result<std::unique_ptr<Server>> Server::open(net::Loop& loop, Services& services
 
 Server::~Server() {
   services_.drain();
-  if (services_.playground != nullptr) services_.playground->close();
+  if (services_.trials != nullptr) services_.trials->close();
   services_.work.drain();  // for what those have left to the audit log
   std::vector<std::uint64_t> open;
   {
@@ -95,6 +96,7 @@ Server::~Server() {
     for (const auto& [number, stream] : streams_) open.push_back(number);
   }
   for (const std::uint64_t number : open) gone(number);
+  if (services_.editors != nullptr) services_.editors->drain();
   http_.reset();
 }
 

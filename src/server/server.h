@@ -96,7 +96,7 @@ class Server final : net::HttpHandler, Client {
   [[nodiscard]] bool send(std::uint64_t number, std::string bytes) override;
   [[nodiscard]] hosting::Lend lend() override;
   void end(std::uint64_t number) override;
-  void end(std::uint64_t number, std::uint16_t code, std::string_view why);
+  void end(std::uint64_t number, std::uint16_t code, std::string_view why) override;
   void open_socket(const Call& call, std::string headers, std::function<void(std::string_view text)> heard, std::function<void()> gone) override;
 
   net::Loop& loop_;

@@ -25,7 +25,8 @@
 namespace varpulis::server {
 
 class Cluster;
-class Playground;
+class Editors;
+class Trials;
 
 class Services {
  public:
@@ -110,8 +111,10 @@ class Services {
   bool files_are_shared = false;        // by all tenants; else the server's own one has them
   SignIn* sign_in = nullptr;            // set before the first request, like the next ones
   SignInProviders* providers = nullptr;
-  Cluster* cluster = nullptr;           // null: the server is no coordinator
-  Playground* playground = nullptr;     // null: there is none
+  Cluster* cluster = nullptr;  // null: the server is no coordinator
+  Trials* trials = nullptr;
+  Editors* editors = nullptr;
+  bool has_playground = false;          // clients without a key may try programs
   std::string public_url;               // how browsers reach the server, where that is known
   std::string own_url;                  // that, or else with the host that it listens at, or `localhost`
   std::string anonymous_tenant;         // of callers without a key; empty: they are refused

@@ -171,6 +171,26 @@ const std::vector<NamedShape>& named_shapes() {
        "{severity: text, message: text, hint?: text, code: text, start_line: int, start_col: int, end_line: int, "
        "end_col: int}",
        "What is wrong with a program, and where."},
+      {"TrialEvent", "{position: int, timestamp: time, event_type: text, fits: bool, step?: int, fields: any}",
+       "An event as a rule saw it. `fits`: the question is about it. `step` has taken it, counted from 0."},
+      {"Reason", "{condition: text, found?: text, left?: any, right?: any}",
+       "A condition or a bound that was not met, with the values that it found."},
+      {"RefusedEvent", "{event: TrialEvent, step: int, reasons: [Reason]}", "An event that a step did not take."},
+      {"StoppedEvents", "{stream: text, operator: text, events: int, example?: TrialEvent, reasons: [Reason]}",
+       "Events that an operator did not let through; `reasons` are those of the first one."},
+      {"WhyNot",
+       "{rule: text, hash?: text, where?: text, around?: time, span_ms?: int, pattern?: text, steps: [text], "
+       "events: any, types_not_read: [text], unknown_names: [text], stops: [StoppedEvents], went_into: any, "
+       "came_out?: int, matches_seen: int, matches: [{id: text, timestamp: time, positions: [int], came_out: bool, "
+       "stopped_by?: StoppedEvents}], runs_seen: int, runs: [{reached: text, "
+       R"(end: "completed" | "expired" | "cancelled" | "broken" | "replaced" | "superseded" | "evicted" | "open", )"
+       "ended_by?: TrialEvent, deadline?: time, waited_for: [text], events: [TrialEvent], events_left_out?: int, "
+       "refused: int, refusals: [RefusedEvent]}], other_runs: any, not_opened: [RefusedEvent], not_opened_count: int, "
+       "changes_tried: int, "
+       R"(changes: [{kind: "bound" | "condition" | "count" | "negation" | "policy" | "filter" | "operator", )"
+       "change: text, timestamp: time, positions: [int]}], notes: [text]}",
+       "What `varpulis whynot --json` prints. `runs` are the attempts that came nearest; each of `changes` would alone "
+       "have given a match. `events`, `went_into` and `other_runs` are numbers by name."},
       {"PlaygroundExample", "{id: text, name: text, description: text, category: text, vpl?: text, events?: text}",
        "A program to begin with."},
       {"Event", "{event_type: text, fields?: any, timestamp?: any, id?: any}",

@@ -11,7 +11,7 @@ from program import Program, main
 
 TOOLS = pathlib.Path(__file__).resolve().parents[2] / "build/schemathesis"
 # Streams have no end, and providers of accounts are not the server: other tests try both.
-LEFT_OUT = r"/logs$|/live$|^/ws$|^/auth/(oidc|github)"
+LEFT_OUT = r"/logs$|/live$|/lsp$|^/ws$|^/auth/(oidc|github)"
 CONFIGURATION = """
 seed = 1
 workers = 2

@@ -142,6 +142,9 @@ class Routes(Program):
         self.reference = Reference(self.api.url)
         document = self.api.call("POST", f"/api/v1/pipelines/{self.api.deploy(SOURCE)}/checkpoint").json["checkpoint"]
         self.bodies = {"POST /auth/login": {"username": "admin", "password": PASSWORD}, "POST /api/v1/pipelines/{id}/restore": {"checkpoint": document},
+                       "POST /api/v1/trials/run": {"source": SOURCE, "events": "T {v: 1}"},
+                       "POST /api/v1/trials/whynot": {"source": SOURCE, "events": "T {v: 1}", "rule": "S"},
+                       "POST /api/v1/trials/test": {"source": SOURCE, "scenario": "--- input\nT {v: 1}\n--- expect\n"},
                        "POST /api/v1/pipelines/{id}/move": {"to": Routes.target.url}}
 
     def request(self, route: Route, tenant: Tenant, **more: str) -> tuple[str, Any]:

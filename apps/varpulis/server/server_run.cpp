@@ -173,11 +173,9 @@ Result<void> ServerRun::open() {
   services_->executable = "/proc/self/exe";
   services_->peers.egress = egress;
   telemetry_->watch(*services_);
-  if (invocation_.has("playground")) {
-    playground_ =
-        std::make_unique<server::Playground>(services_->executable, std::string(trial_argument), program_clock_);
-    services_->playground = playground_.get();
-  }
+  services_->trials = &trials_.emplace(services_->executable, std::string(trial_argument), program_clock_);
+  services_->editors = &editors_.emplace(session_.catalog, services_->version);
+  services_->has_playground = invocation_.has("playground");
   services_->files = invocation_.has("workdir") ? invocation_.text("workdir") : ".";
   services_->files_are_shared = invocation_.has("workdir");
   if (!folder.empty()) services_->state = std::filesystem::canonical(folder);

@@ -14,8 +14,9 @@
 #include "hosting/local_worker.h"
 #include "library/run_clock.h"
 #include "net/loop.h"
-#include "server/playground.h"
+#include "server/editors.h"
 #include "server/server.h"
+#include "server/trials.h"
 #include "tenancy/directory.h"
 
 namespace varpulis::app {
@@ -76,7 +77,8 @@ class ServerRun {
   std::unique_ptr<Coordination> coordination_;
   std::unique_ptr<server::Services> services_;
   std::unique_ptr<server::SignIn> sign_in_;
-  std::unique_ptr<server::Playground> playground_;
+  std::optional<server::Trials> trials_;
+  std::optional<server::Editors> editors_;
   std::unique_ptr<server::SignInProviders> providers_;
   std::unique_ptr<server::Server> server_, probes_;  // the latter is null without --metrics
 };

@@ -11,23 +11,13 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include <nlohmann/json.hpp>
-
-#include "codec/reader.h"
-#include "codec/writer.h"
-#include "data/epoch_builder.h"
-#include "data/text.h"
-#include "engine/compile.h"
-#include "engine/engine.h"
-#include "engine/epoch_size.h"
-#include "live/input_declarations.h"
+#include "apps/varpulis/server/trials/trial_kinds.h"
+#include "server/body.h"
 
 namespace varpulis::app {
 namespace {
 
 constexpr rlim_t memory_bytes_max = rlim_t{1} << 30U, processor_seconds_max = 15, files_max = 16;
-constexpr std::uint64_t fuel = 1'000'000;  // instructions of one call of a user function
-constexpr std::size_t result_bytes_max = std::size_t{4} << 20U;
 
 /// No connections, no other programs, nothing written to a file, and not for long.
 bool give_up_everything() {
@@ -64,101 +54,33 @@ std::string whole_input(int descriptor) {
   }
 }
 
-Error not_here(std::string_view what) { return {ErrorCode::permission_denied, fmt::format("the playground has no {}", what)}; }
-
-engine::Compilation compile(const std::string& text, const catalog::Catalog& catalog) {
-  engine::CompileOptions options;
-  options.purpose = sema::Purpose::simulate;
-  options.outside.credential = [](std::string_view /*reference*/) -> Result<std::string> { return not_here("credentials"); };
-  options.outside.profile = [](const std::string& /*name*/) -> Result<sema::CredentialProfile> { return not_here("credentials"); };
-  options.outside.file = [](std::string_view /*path*/) -> Result<std::string> { return not_here("files"); };
-  return engine::compile("program.vpl", text, catalog, options);
-}
-
-std::string diagnostics_text(const engine::Compilation& compilation) {
-  nlohmann::json list = nlohmann::json::array();
-  for (const Diagnostic& each : compilation.diagnostics.all()) {
-    const vpl::Position begin = compilation.sources.position(each.at.file, each.at.begin), end = compilation.sources.position(each.at.file, each.at.end);
-    const std::string_view severity = each.severity == Severity::error ? "error" : each.severity == Severity::warning ? "warning" : "note";
-    nlohmann::json one = {{"severity", severity}, {"message", each.message}, {"code", each.code}, {"start_line", begin.line}, {"start_col", begin.column}, {"end_line", end.line}, {"end_col", end.column}};
-    if (!each.help.empty()) one["hint"] = each.help;
-    list.push_back(std::move(one));
-  }
-  return list.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
-}
-
-class Results final : public engine::OutputSink {
- public:
-  void output(const data::Rows& rows, std::size_t begin, std::size_t count) override {
-    rows_out += count;
-    if (text.size() < result_bytes_max) writer_->write(rows, begin, count, text);
-    else is_cut = true;
-  }
-  void print(std::string_view /*line*/) override {}
-  void log(catalog::LogLevel /*level*/, std::string_view /*stream*/, std::string_view /*line*/) override {}
-  void alert(std::string_view /*stream*/, std::string_view /*message*/, std::string_view /*webhook*/) override {}
-  void warning(std::string_view /*stream*/, std::string_view /*message*/) override {}
-  void write(std::size_t /*sink*/, const data::Rows& /*rows*/, std::size_t /*begin*/, std::size_t /*count*/) override {}
-
-  std::string text;
-  std::uint64_t rows_out = 0;
-  bool is_cut = false;
-
- private:
-  std::unique_ptr<codec::OutputWriter> writer_ = codec::make_nested_json_writer();
-};
-
-struct FirstCause final : codec::BadRecords {
-  void add(const codec::BadRecord& record) override {
-    if (text.empty()) text = fmt::format("line {} of the events is none: {}", record.line, record.cause);
-  }
-  std::string text;
-};
-
-/// The number of events that the program took.
-Result<std::uint64_t> run(const std::shared_ptr<const plan::Plan>& plan, std::string events, Results& results) {
-  if (!plan->lookups.empty()) return not_here("connectors, and `.enrich` asks one");
-  FirstCause cause;
-  codec::ReaderOptions input{.path = "events", .text = std::move(events), .format = codec::Format::evt, .bad_records = &cause};
-  live::use_declarations(input, *plan);
-  VARPULIS_TRY(const std::unique_ptr<codec::EventReader> reader, codec::open_reader(input));
-  engine::EngineOptions options;
-  options.function_limits.fuel = fuel;
-  engine::Engine engine(plan, options, results);
-  data::EpochBuilder builder(engine.projection());
-  constexpr std::size_t positions_max = 1024;
-  for (bool goes_on = true; goes_on;) {
-    VARPULIS_TRY(goes_on, reader->read(builder, std::min(positions_max, engine::epoch_events_max(*plan))));
-    if (builder.positions() > 0) engine.feed(builder.finish());
-  }
-  engine.finish();
-  if (!cause.text.empty()) return Error(ErrorCode::invalid_data, cause.text);
-  return engine.events();
+Result<TrialAnswer> answer_trial(const Session& session) {
+  if (!give_up_everything())
+    return Error(ErrorCode::unsupported, "this machine does not let the server isolate the program");
+  const std::string request = whole_input(session.input_descriptor);
+  const std::size_t line = std::min(request.find('\n'), request.size());
+  VARPULIS_TRY(const server::Body head, server::Body::parse(std::string_view(request).substr(0, line)));
+  VARPULIS_TRY(const server::Body body, server::Body::parse(std::string_view(request).substr(line)));
+  VARPULIS_TRY(const std::string kind, head.text("kind"));
+  VARPULIS_TRY(const std::string files, head.text("files"));
+  VARPULIS_TRY(const std::string source, body.text("source"));
+  const Trial trial{.catalog = session.catalog, .head = head, .body = body, .source = source, .files = files};
+  if (kind == "run") return try_run(trial);
+  if (kind == "whynot") return try_whynot(trial);
+  if (kind == "test") return try_scenario(trial);
+  if (kind == "plan") return try_plan(trial);
+  if (kind == "playground") return try_in_playground(trial);
+  return Error(ErrorCode::invalid_argument, fmt::format("there is no trial `{}`", kind));
 }
 
 }  // namespace
 
 int run_trial(Session& session) {
-  const auto answer = [&session](const std::string& head, std::string_view results) {
-    session.out.write(head + "\n");
-    session.out.write(results);
-    return session.out.flush() ? exit_fine : exit_failed;
-  };
-  if (!give_up_everything()) return answer(R"({"ok": false, "error": "this machine does not let the server isolate the program"})", {});
-  const nlohmann::json request = nlohmann::json::parse(whole_input(session.input_descriptor), nullptr, false);
-  if (!request.is_object() || !request.contains("vpl")) return exit_usage;
-  const engine::Compilation compilation = compile(request["vpl"].get<std::string>(), session.catalog);
-  std::string head = fmt::format("{{\"ok\": {}, \"diagnostics\": {}", compilation.plan != nullptr, diagnostics_text(compilation));
-  if (!compilation.plan || !request.contains("events")) return answer(head + "}", {});
-  Results results;
-  const Result<std::uint64_t> events = run(compilation.plan, request["events"].get<std::string>(), results);
-  if (!events) {
-    std::string cause;
-    data::append_json_text(cause, events.error().message());
-    return answer(fmt::format("{{\"ok\": false, \"diagnostics\": [], \"error\": {}}}", cause), {});
-  }
-  head += fmt::format(", \"events_processed\": {}, \"results\": {}, \"truncated\": {}}}", *events, results.rows_out, results.is_cut);
-  return answer(head, results.text);
+  const Result<TrialAnswer> answer = answer_trial(session);
+  session.out.write((answer ? answer->head : server::JsonObject().set("error", answer.error().message()).text()) +
+                    "\n");
+  if (answer) session.out.write(answer->rest);
+  return session.out.flush() ? exit_fine : exit_failed;
 }
 
 }  // namespace varpulis::app

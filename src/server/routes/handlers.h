@@ -191,6 +191,16 @@ void add_user(Services& services, const CallPtr& call);
 void change_user(Services& services, const CallPtr& call);
 [[nodiscard]] JsonObject user_object(const Services& services, const tenancy::User& user);
 
+// trials.cpp
+void try_program(Services& services, const CallPtr& call);
+void ask_why_not(Services& services, const CallPtr& call);
+void try_scenario(Services& services, const CallPtr& call);
+void plan_version(Services& services, const CallPtr& call);
+void open_editor(Services& services, const CallPtr& call);
+/// `done` gets the answer of the process, on another thread. Where there is none the call is refused.
+void ask_trial(Services& services, const CallPtr& call, std::string_view owner, std::string request,
+               std::function<void(const Body& head, std::string_view rest)> done);
+
 // playground.cpp
 void begin_playground(Services& services, const CallPtr& call);
 void run_playground(Services& services, const CallPtr& call);

@@ -10,10 +10,11 @@
 namespace varpulis::server {
 namespace {
 
-/// Null: there is none, and the call was refused.
-Playground* playground_of(const Services& services, const Call& call) {
-  if (services.playground == nullptr) call.refuse(404, "playground_disabled", "this server has no playground: who runs it can open one by --playground");
-  return services.playground;
+/// False: there is none, and the call was refused.
+bool has_playground(const Services& services, const Call& call) {
+  if (!services.has_playground)
+    call.refuse(404, "playground_disabled", "this server has no playground: who runs it can open one by --playground");
+  return services.has_playground;
 }
 
 std::size_t lines_in(std::string_view text) { return static_cast<std::size_t>(std::ranges::count(text, '\n')) + (text.empty() || text.ends_with('\n') ? 0 : 1); }
@@ -23,30 +24,27 @@ std::optional<std::string> request_in(const Call& call, bool has_events) {
   const Result<Body> body = Body::parse(call.body);
   const Result<std::string> vpl = body ? body->text("vpl") : Result<std::string>(body.error());
   if (!vpl) return call.refuse(vpl.error()), std::nullopt;
-  if (vpl->size() > Playground::program_bytes_max) return call.refuse(400, "vpl_too_large", fmt::format("a program may have {} bytes here", Playground::program_bytes_max)), std::nullopt;
+  if (vpl->size() > playground_program_bytes_max)
+    return call.refuse(400, "vpl_too_large",
+                       fmt::format("a program may have {} bytes here", playground_program_bytes_max)),
+           std::nullopt;
   JsonObject request;
-  request.set("vpl", *vpl);
+  request.set("source", *vpl);
   if (!has_events) return request.text();
   const Result<std::optional<std::string>> events = body->text_if_given("events");
   if (!events) return call.refuse(events.error()), std::nullopt;
   const std::string given = events->value_or("");
-  if (lines_in(given) > Playground::events_max) return call.refuse(400, "too_many_events", fmt::format("the events may have {} lines here", Playground::events_max)), std::nullopt;
+  if (lines_in(given) > playground_events_max)
+    return call.refuse(400, "too_many_events", fmt::format("the events may have {} lines here", playground_events_max)),
+           std::nullopt;
   return request.set("events", given).text();
 }
 
-/// The answer of the process to `request` goes to `done`: its first line, and the rest.
-void ask(Playground& playground, const CallPtr& call, std::string request, std::function<void(const Body& head, std::string_view results)> done) {
-  const bool is_asked = playground.ask(std::move(request), [call, done = std::move(done)](const Result<std::string>& answer) {
-    if (!answer && answer.error().code() == ErrorCode::cancelled) {
-      return call->refuse(408, "timeout", fmt::format("the program was ended after {} s: here it may take no longer", Playground::time_max / ns_per_s));
-    }
-    if (!answer) return call->refuse(400, "too_much", fmt::format("the program needs more than it may have here, such as memory: {}", answer.error().message()));
-    const std::string_view all = *answer;
-    const Result<Body> head = Body::parse(all.substr(0, all.find('\n')));
-    if (!head) return call->refuse(head.error());
-    done(*head, all.substr(std::min(all.size(), all.find('\n') + 1)));
-  });
-  if (!is_asked) call->refuse(429, "rate_limited", "too many programs wait for their turn: try again", "Retry-After: 5\r\n");
+/// All clients of the playground together have the turns of one tenant.
+void ask_for_visitor(Services& services, const CallPtr& call, const std::string& request,
+                     std::function<void(const Body& head, std::string_view results)> done) {
+  ask_trial(services, call, {}, JsonObject().set("kind", "playground").set("files", "").text() + "\n" + request,
+            std::move(done));
 }
 
 JsonObject description(const PlaygroundExample& example) {
@@ -57,7 +55,7 @@ JsonObject description(const PlaygroundExample& example) {
 }  // namespace
 
 void begin_playground(Services& services, const CallPtr& call) {
-  if (playground_of(services, *call) == nullptr) return;
+  if (!has_playground(services, *call)) return;
   // A name for the client's own use: nothing is kept between two runs.
   std::array<std::uint8_t, 16> bytes{};
   services.chance(bytes);
@@ -67,48 +65,48 @@ void begin_playground(Services& services, const CallPtr& call) {
 }
 
 void run_playground(Services& services, const CallPtr& call) {
-  Playground* const playground = playground_of(services, *call);
-  if (playground == nullptr) return;
-  std::optional<std::string> request = request_in(*call, true);
+  if (!has_playground(services, *call)) return;
+  const std::optional<std::string> request = request_in(*call, true);
   if (!request) return;
   const std::int64_t begun = services.clock.now();
-  ask(*playground, call, std::move(*request), [call, begun, &clock = services.clock](const Body& head, std::string_view results) {
-    const Result<std::optional<bool>> ok = head.truth_if_given("ok"), truncated = head.truth_if_given("truncated");
-    const Result<std::optional<std::int64_t>> events = head.number_if_given("events_processed");
-    const Result<std::optional<std::string>> error = head.text_if_given("error");
-    std::string outputs;
-    append_output_events(outputs, results);
-    JsonObject text;
-    text.set("ok", ok && ok->value_or(false))
-        .set("events_processed", events ? events->value_or(0) : 0)
-        .set_json("output_events", outputs);
-    text.set("latency_ms", (clock.now() - begun) / ns_per_ms).set_json("diagnostics", head.json("diagnostics").empty() ? "[]" : head.json("diagnostics"));
-    if (truncated && truncated->value_or(false)) text.set("truncated", true);
-    if (error && *error) text.set("error", **error);
-    call->answer(200, text.text());
-  });
+  ask_for_visitor(
+      services, call, *request, [call, begun, &clock = services.clock](const Body& head, std::string_view results) {
+        const Result<std::optional<bool>> ok = head.truth_if_given("ok"), truncated = head.truth_if_given("truncated");
+        const Result<std::optional<std::int64_t>> events = head.number_if_given("events_processed");
+        const Result<std::optional<std::string>> error = head.text_if_given("error");
+        std::string outputs;
+        append_output_events(outputs, results);
+        JsonObject text;
+        text.set("ok", ok && ok->value_or(false))
+            .set("events_processed", events ? events->value_or(0) : 0)
+            .set_json("output_events", outputs);
+        text.set("latency_ms", (clock.now() - begun) / ns_per_ms)
+            .set_json("diagnostics", head.json("diagnostics").empty() ? "[]" : head.json("diagnostics"));
+        if (truncated && truncated->value_or(false)) text.set("truncated", true);
+        if (error && *error) text.set("error", **error);
+        call->answer(200, text.text());
+      });
 }
 
 void validate_in_playground(Services& services, const CallPtr& call) {
-  Playground* const playground = playground_of(services, *call);
-  if (playground == nullptr) return;
-  std::optional<std::string> request = request_in(*call, false);
+  if (!has_playground(services, *call)) return;
+  const std::optional<std::string> request = request_in(*call, false);
   if (!request) return;
-  ask(*playground, call, std::move(*request), [call](const Body& head, std::string_view /*results*/) {
+  ask_for_visitor(services, call, *request, [call](const Body& head, std::string_view /*results*/) {
     const Result<std::optional<bool>> ok = head.truth_if_given("ok");
     call->answer(200, JsonObject().set("ok", ok && ok->value_or(false)).set_json("diagnostics", head.json("diagnostics").empty() ? "[]" : head.json("diagnostics")).text());
   });
 }
 
 void list_examples(Services& services, const CallPtr& call) {
-  if (playground_of(services, *call) == nullptr) return;
+  if (!has_playground(services, *call)) return;
   JsonList list;
   for (const PlaygroundExample& example : playground_examples()) list.add(description(example));
   call->answer(200, list.text());
 }
 
 void show_example(Services& services, const CallPtr& call) {
-  if (playground_of(services, *call) == nullptr) return;
+  if (!has_playground(services, *call)) return;
   const auto examples = playground_examples();
   const auto found = std::ranges::find(examples, std::string_view(call->parameters.front()), &PlaygroundExample::id);
   if (found == examples.end()) return call->refuse(404, "not_found", fmt::format("example not found: {}", call->parameters.front()));

@@ -1,0 +1,79 @@
+#include "apps/varpulis/input/absent_types.h"
+#include "apps/varpulis/server/trials/trial_kinds.h"
+#include "codec/ordering.h"
+#include "engine/loss_report.h"
+#include "server/output_events.h"
+#include "vpl/render_json.h"
+
+namespace varpulis::app {
+namespace {
+
+struct TriedRun {
+  TrialResults results;
+  TrialBadRecords bad_records = {};
+  engine::Statistics statistics = {};
+  std::vector<std::string> notes = {};
+};
+
+Result<void> run_tried(const Trial& trial, const std::shared_ptr<const plan::Plan>& plan, TriedRun& run) {
+  engine::Engine engine(plan, {}, run.results);
+  run.statistics = engine.statistics();
+  const codec::ReaderOptions input = trial.input(*plan, run.bad_records);
+  if (input.text.value_or("").empty()) return {};
+  VARPULIS_TRY(const std::unique_ptr<codec::EventReader> reader, codec::open_ordered_reader(input));
+  VARPULIS_TRY(const std::vector<std::string> occurred, run_through(engine, *plan, *reader));
+  run.statistics = engine.statistics();
+  for (const codec::Finding& finding : reader->findings()) run.notes.push_back(finding.text);
+  for (const auto& more :
+       {absent_types(engine.projection(), occurred), run.results.warnings, engine::loss_report(run.statistics)})
+    run.notes.insert(run.notes.end(), more.begin(), more.end());
+  return {};
+}
+
+std::string tried_streams(const engine::Statistics& statistics) {
+  server::JsonList streams;
+  for (const engine::StreamStatistics& each : statistics.streams) {
+    if (each.name.find('#') != std::string::npos) continue;  // a part of another one
+    server::JsonObject stream;
+    stream.set("name", each.name).set("rows_in", each.rows_in).set("rows_out", each.rows_out);
+    streams.add(stream.set("results", each.outputs));
+  }
+  return streams.text();
+}
+
+}  // namespace
+
+Result<TrialAnswer> try_run(const Trial& trial) {
+  constexpr std::int64_t listed_default = 1'000, listed_max = 10'000;
+  VARPULIS_TRY(const std::optional<std::int64_t> limit, trial.body.number_if_given("limit"));
+  if (limit.value_or(0) > listed_max)
+    return Error(ErrorCode::invalid_argument, fmt::format("`limit` may be {} at most", listed_max));
+  const engine::Compilation compilation = trial.compile_to_run();
+  TriedRun run{.results = TrialResults(static_cast<std::uint64_t>(limit.value_or(listed_default)))};
+  Result<void> done = compilation.plan ? check_triable(*compilation.plan) : Result<void>();
+  if (done && compilation.plan) done = run_tried(trial, compilation.plan, run);
+
+  std::string results;
+  server::append_output_events(results, run.results.lines);
+  server::JsonList bad_records, notes;
+  for (const auto& [line, cause] : run.bad_records.listed)
+    bad_records.add(server::JsonObject().set("line", line).set("cause", cause));
+  for (const std::string& note : run.notes) notes.add(note);
+  server::JsonObject answer;
+  answer.set("ok", compilation.plan != nullptr && done.ok());
+  answer.set_json("diagnostics", vpl::render_json(compilation.diagnostics, compilation.sources));
+  if (!done) answer.set("error", done.error().message());
+  answer.set("events", run.statistics.events)
+      .set_json("results", results)
+      .set("result_count", run.results.result_count)
+      .set_json("alerts", run.results.alerts.text())
+      .set("alert_count", run.results.alert_count)
+      .set_json("streams", tried_streams(run.statistics))
+      .set_json("bad_records", bad_records.text())
+      .set("bad_record_count", run.bad_records.count)
+      .set_json("notes", notes.text())
+      .set("truncated", run.results.is_cut);
+  return TrialAnswer{.rest = answer.text()};
+}
+
+}  // namespace varpulis::app

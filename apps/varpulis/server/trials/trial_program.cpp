@@ -1,0 +1,97 @@
+#include "apps/varpulis/server/trials/trial_program.h"
+
+#include "data/epoch_builder.h"
+#include "engine/epoch_size.h"
+#include "live/input_declarations.h"
+#include "server/trials.h"
+#include "vpl/render_json.h"
+#include "vpl/render_text.h"
+
+namespace varpulis::app {
+
+engine::Compilation Trial::compile(const std::string& text, sema::Purpose purpose) const {
+  return engine::compile(std::string(program_name), text, catalog,
+                         {.purpose = purpose, .read_file = &refuse_file, .outside = server::outside_of_trial(files)});
+}
+
+engine::Compilation Trial::compile_to_run() const {
+  engine::Compilation compilation = compile(source, sema::Purpose::simulate);
+  if (compilation.plan) return compilation;
+  engine::Compilation checked = compile(source, sema::Purpose::check);
+  if (checked.plan && !checked.plan->lookups.empty()) return checked;
+  return compilation;
+}
+
+std::string Trial::given(std::string_view name) const {
+  Result<std::string> text = body.text(name);
+  return text ? std::move(*text) : std::string();
+}
+
+codec::ReaderOptions Trial::input(const plan::Plan& plan, codec::BadRecords& bad_records) const {
+  codec::ReaderOptions options{.path = "events", .text = given("events"), .bad_records = &bad_records};
+  const std::string format = given("format");
+  if (format == "jsonl") options.format = codec::Format::json_lines;
+  else if (format == "csv") options.format = codec::Format::csv;
+  else if (format == "evt") options.format = codec::Format::evt;
+  options.decode.event_type = given("event_type");
+  live::use_declarations(options, plan);
+  return options;
+}
+
+TrialAnswer mistakes_of(const engine::Compilation& compilation) {
+  std::string diagnostics = vpl::render_json(compilation.diagnostics, compilation.sources);
+  std::erase(diagnostics, '\n');
+  const std::string text =
+      vpl::render_text(compilation.diagnostics, compilation.sources, {.layout = vpl::TextLayout::check_short});
+  return {.head = server::JsonObject().set("mistakes", text).set_json("diagnostics", diagnostics).text()};
+}
+
+Result<void> check_triable(const plan::Plan& plan) {
+  if (plan.lookups.empty()) return {};
+  return Error(ErrorCode::permission_denied,
+               "a trial has no connectors, and `.enrich` asks one: try the program without it, or deploy it");
+}
+
+Result<std::string> refuse_file(const std::string& /*path*/) {
+  return Error(ErrorCode::permission_denied, "a server takes one text: copy into it what it names");
+}
+
+void TrialBadRecords::add(const codec::BadRecord& record) {
+  if (++count <= listed_max) listed.emplace_back(record.line, record.cause);
+}
+
+void TrialResults::output(const data::Rows& rows, std::size_t begin, std::size_t count) {
+  std::size_t listed = 0;
+  for (; listed < count && result_count + listed < listed_max_ && lines.size() < bytes_max; ++listed)
+    writer_->write(rows, begin + listed, 1, lines);
+  if (listed < count) is_cut = true;
+  result_count += count;
+}
+
+void TrialResults::alert(std::string_view stream, std::string_view message, std::string_view /*webhook*/) {
+  alert_bytes_ += message.size();
+  if (++alert_count > listed_max_ || alert_bytes_ > bytes_max) {
+    is_cut = true;
+    return;
+  }
+  alerts.add(
+      server::JsonObject().set("stream", stream).set("timestamp", format_time(alert_time_)).set("message", message));
+}
+
+void TrialResults::warning(std::string_view stream, std::string_view message) {
+  warnings.push_back(fmt::format("{}: {}", stream, message));
+}
+
+Result<std::vector<std::string>> run_through(engine::Engine& engine, const plan::Plan& plan,
+                                             codec::EventReader& reader) {
+  constexpr std::size_t positions_max = 1024;
+  data::EpochBuilder builder(engine.projection());
+  for (bool goes_on = true; goes_on;) {
+    VARPULIS_TRY(goes_on, reader.read(builder, std::min(positions_max, engine::epoch_events_max(plan))));
+    if (builder.positions() > 0) engine.feed(builder.finish());
+  }
+  engine.finish();
+  return builder.types_occurred();
+}
+
+}  // namespace varpulis::app

@@ -1,0 +1,82 @@
+// `/api/v1/trials`, `/plan` and `/lsp`: what a tenant asks about a program that is not deployed.
+#include "server/trials.h"
+
+#include "server/body.h"
+#include "server/editors.h"
+#include "server/routes/handlers.h"
+#include "server/services.h"
+
+namespace varpulis::server {
+namespace {
+
+/// Empty: the server keeps none.
+std::string folder_of_caller(const Services& services, const Call& call) {
+  return services.state.empty() ? std::string() : services.backup_parts.files.files_of(call.caller.tenant);
+}
+
+/// The process gets the body as it came, behind what only the server may say, and writes the whole answer.
+void ask_for_tenant(Services& services, const CallPtr& call, JsonObject head) {
+  std::string request = head.set("files", folder_of_caller(services, *call)).text() + "\n";
+  request += std::exchange(call->body, {});
+  ask_trial(services, call, tenancy::family_of(call->caller.tenant), std::move(request),
+            [call](const Body& verdict, std::string_view answer) {
+              if (const Result<std::string> error = verdict.text("error"))
+                return call->refuse(Error(ErrorCode::invalid_argument, *error));
+              if (const Result<std::string> mistakes = verdict.text("mistakes"))
+                return refuse_mistakes(*call, {.message = *mistakes, .diagnostics = verdict.json("diagnostics")});
+              call->answer(200, std::string(answer));
+            });
+}
+
+}  // namespace
+
+void ask_trial(Services& services, const CallPtr& call, std::string_view owner, std::string request,
+               std::function<void(const Body& head, std::string_view rest)> done) {
+  const auto answered = [call, done = std::move(done)](const Result<std::string>& answer) {
+    if (!answer && answer.error().code() == ErrorCode::cancelled) {
+      return call->refuse(
+          408, "timeout",
+          fmt::format("the program was ended after {} s: here it may take no longer", Trials::time_max / ns_per_s));
+    }
+    if (!answer) {
+      return call->refuse(
+          400, "too_much",
+          fmt::format("the program needs more than it may have here, such as memory: {}", answer.error().message()));
+    }
+    const std::string_view all = *answer;
+    const Result<Body> head = Body::parse(all.substr(0, all.find('\n')));
+    if (!head) return call->refuse(head.error());
+    done(*head, all.substr(std::min(all.size(), all.find('\n') + 1)));
+  };
+  if (!services.trials->ask(std::string(owner), std::move(request), answered))
+    call->refuse(429, "rate_limited", "too many programs wait for their turn: try again", "Retry-After: 5\r\n");
+}
+
+void try_program(Services& services, const CallPtr& call) {
+  ask_for_tenant(services, call, JsonObject().set("kind", "run"));
+}
+
+void ask_why_not(Services& services, const CallPtr& call) {
+  ask_for_tenant(services, call, JsonObject().set("kind", "whynot"));
+}
+
+void try_scenario(Services& services, const CallPtr& call) {
+  ask_for_tenant(services, call, JsonObject().set("kind", "test"));
+}
+
+void plan_version(Services& services, const CallPtr& call) {
+  const auto program = program_of(services, *call);
+  if (!program) return;
+  const std::vector<tenancy::Version> versions = services.directory.versions(program->id);
+  JsonObject head;
+  head.set("kind", "plan").set("running", versions.empty() ? program->source : versions.back().source);
+  ask_for_tenant(services, call, head.set("version", versions.empty() ? 1 : versions.back().number));
+}
+
+void open_editor(Services& services, const CallPtr& call) {
+  if (!call->is_upgrade)
+    return call->refuse(426, "upgrade_required", "this is for WebSockets", "Upgrade: websocket\r\n");
+  services.editors->open(call, folder_of_caller(services, *call));
+}
+
+}  // namespace varpulis::server

@@ -1,0 +1,65 @@
+#include "server/trials.h"
+
+#include "server/child_process.h"
+#include "tenancy/confined.h"
+
+namespace varpulis::server {
+
+bool Trials::take_place(const std::string& owner, std::size_t bytes) {
+  const MutexLock lock(mutex_);
+  const auto known = waiting_.find(owner);
+  const Waiting own = known == waiting_.end() ? Waiting() : known->second;
+  if (own.requests >= waiting_max || own.bytes + bytes > owner_bytes_max || bytes_ + bytes > bytes_max) return false;
+  waiting_[owner] = {.requests = own.requests + 1, .bytes = own.bytes + bytes};
+  bytes_ += bytes;
+  return true;
+}
+
+void Trials::leave_place(const std::string& owner, std::size_t bytes) {
+  const MutexLock lock(mutex_);
+  Waiting& own = waiting_[owner];
+  own.bytes -= bytes;
+  bytes_ -= bytes;
+  if (--own.requests == 0) waiting_.erase(owner);
+}
+
+bool Trials::ask(const std::string& owner, std::string request, std::function<void(const Result<std::string>&)> done) {
+  if (!take_place(owner, request.size())) return false;
+  runs_.add(owner, [this, owner, request = std::move(request), done = std::move(done)] {
+    constexpr std::size_t answer_bytes_max = std::size_t{32} << 20U;
+    const std::int64_t end = clock_.now() + time_max;
+    const Result<std::string> answer = output_of({.program = program_,
+                                                  .arguments = {argument_},
+                                                  .input = request,
+                                                  .output_bytes_max = answer_bytes_max,
+                                                  .may_go_on = [&] { return clock_.now() < end && !ends_; }});
+    leave_place(owner, request.size());
+    done(answer);
+  });
+  return true;
+}
+
+void Trials::close() {
+  ends_ = true;
+  runs_.drain();
+}
+
+sema::Outside outside_of_trial(std::string files) {
+  const Error no_credentials(ErrorCode::permission_denied,
+                             "a trial has no credentials and asks no connector: deploy the program to see this work");
+  sema::Outside outside;
+  outside.credential = [no_credentials](std::string_view /*reference*/) -> Result<std::string> {
+    return no_credentials;
+  };
+  outside.profile = [no_credentials](const std::string& /*name*/) -> Result<sema::CredentialProfile> {
+    return no_credentials;
+  };
+  outside.file = [files = std::move(files)](std::string_view path) -> Result<std::string> {
+    if (!files.empty()) return tenancy::confined_path(files, path);
+    return Error(ErrorCode::permission_denied,
+                 "there are no files here: tenants have some where the server runs with --state-dir");
+  };
+  return outside;
+}
+
+}  // namespace varpulis::server
