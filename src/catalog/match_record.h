@@ -27,6 +27,7 @@ struct MatchRecord {
   data::Value partition;         // missing: there is none
   bool timed_out = false;        // `.on_timeout`: it is none
   std::vector<Event> events;     // in the order in which they were taken
+  std::uint64_t left_out = 0;    // events, by PatternDescription::recorded_events_max; then the match has no id
 };
 
 }  // namespace varpulis::catalog

@@ -175,6 +175,8 @@ struct PatternDescription {
   SourceSpan at;
   std::string rule;                       // hash of what the stream's definition means (sema/rule_hash.h)
   bool records_matches = false;           // each match is told of with its events (Effects::matched), which are kept whole for it
+  /// Of a longer match the record has the first event and the last one of each step, and costs no more than a short one.
+  std::uint32_t recorded_events_max = PatternStep::unlimited;
 };
 using PatternPtr = std::shared_ptr<PatternDescription>;
 

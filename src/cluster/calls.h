@@ -1,9 +1,11 @@
 #pragma once
 // What a coordinator asks the worker of a program: the functions of hosting::Worker that need the program itself.
 #include "cluster/protocol.h"
+#include "hosting/alerts.h"
 #include "hosting/forwarded_request.h"
 #include "hosting/results.h"
 #include "letters/replay.h"
+#include "live/recent_events.h"
 
 namespace varpulis::cluster {
 
@@ -32,6 +34,22 @@ struct NumbersCall {
 struct RecentCall {
   static constexpr std::string_view name = "recent";
   using Answer = hosting::Recent;
+  std::string program;
+};
+struct RecentEventsCall {
+  static constexpr std::string_view name = "recent-events";
+  using Answer = live::RecentEvents;
+  std::string program;
+  live::Stretch stretch;
+};
+struct SampleCall {
+  static constexpr std::string_view name = "sample";
+  using Answer = hosting::Sample;
+  std::string program, stream;
+};
+struct ListCheckpointsCall {
+  static constexpr std::string_view name = "list-checkpoints";
+  using Answer = std::vector<hosting::CheckpointFile>;
   std::string program;
 };
 struct CountLettersCall {
@@ -70,6 +88,9 @@ auto members(Wire /*wire*/, A<SnapshotCall> auto& of) { return std::tie(of.progr
 auto members(Wire /*wire*/, A<RestoreCall> auto& of) { return std::tie(of.program, of.snapshot); }
 auto members(Wire /*wire*/, A<NumbersCall> auto& of) { return std::tie(of.program); }
 auto members(Wire /*wire*/, A<RecentCall> auto& of) { return std::tie(of.program); }
+auto members(Wire /*wire*/, A<RecentEventsCall> auto& of) { return std::tie(of.program, of.stretch); }
+auto members(Wire /*wire*/, A<SampleCall> auto& of) { return std::tie(of.program, of.stream); }
+auto members(Wire /*wire*/, A<ListCheckpointsCall> auto& of) { return std::tie(of.program); }
 auto members(Wire /*wire*/, A<CountLettersCall> auto& of) { return std::tie(of.programs); }
 auto members(Wire /*wire*/, A<ReadLettersCall> auto& of) {
   return std::tie(of.program, of.filter, of.offset, of.letters_max);
@@ -86,6 +107,20 @@ auto members(Wire /*wire*/, A<hosting::Snapshot> auto& of) { return std::tie(of.
 auto members(Wire /*wire*/, A<hosting::Recent> auto& of) { return std::tie(of.results, of.alerts, of.notes); }
 auto members(Wire /*wire*/, A<hosting::Replay> auto& of) { return std::tie(of.filter, of.all_to_input, of.mended); }
 auto members(Wire /*wire*/, A<hosting::Results> auto& of) { return std::tie(of.kind, of.text, of.count, of.program); }
+auto members(Wire /*wire*/, A<hosting::Sample> auto& of) { return std::tie(of.rows, of.seen); }
+auto members(Wire /*wire*/, A<hosting::CheckpointFile> auto& of) { return std::tie(of.name, of.bytes, of.saved_at); }
+auto members(Wire /*wire*/, A<hosting::Alert> auto& of) {
+  return std::tie(of.rule, of.key, of.time, of.fingerprint, of.summary, of.details, of.values);
+}
+auto members(Wire /*wire*/, A<hosting::Alerts> auto& of) {
+  return std::tie(of.program, of.list, of.missed, of.may_be_repeated);
+}
+auto members(Wire /*wire*/, A<live::Stretch> auto& of) {
+  return std::tie(of.from, of.until, of.events_max, of.bytes_max);
+}
+auto members(Wire /*wire*/, A<live::RecentEvents> auto& of) {
+  return std::tie(of.lines, of.count, of.first, of.last, of.is_cut);
+}
 
 auto members(Wire /*wire*/, A<letters::Filter> auto& of) {
   return std::tie(of.ids, of.connector, of.cause, of.from, of.until);

@@ -94,8 +94,14 @@ class Loader {
 Compilation compile(std::string name, std::string text, const catalog::Catalog& catalog, const CompileOptions& options) {
   Compilation compilation;
   Loader(compilation, catalog, options).load(std::move(name), std::move(text));
-  sema::BoundProgram program =
-      sema::analyze(compilation.program, catalog, {.purpose = options.purpose, .records_matches = options.records_matches, .outside = options.outside, .explains = options.explains, .notes = options.notes}, compilation.diagnostics);
+  sema::BoundProgram program = sema::analyze(compilation.program, catalog,
+                                             {.purpose = options.purpose,
+                                              .records_matches = options.records_matches,
+                                              .recorded_events_max = options.recorded_events_max,
+                                              .outside = options.outside,
+                                              .explains = options.explains,
+                                              .notes = options.notes},
+                                             compilation.diagnostics);
   if (!compilation.diagnostics.has_errors()) {
     sema::check_outputs(compilation.program, catalog, compilation.diagnostics);
     compilation.plan = plan::make_plan(std::move(program), options.fast_paths);

@@ -22,6 +22,7 @@ struct CompileOptions {
   std::function<Result<std::string>(const std::string& path)> read_file;
   sema::Outside outside = {};
   bool records_matches = false;  // OutputSink::match is told of every match, for which patterns keep whole events
+  std::uint32_t recorded_events_max = catalog::PatternStep::unlimited;  // as in catalog::PatternDescription
   bool explains = false;         // sema::AnalysisOptions::explains; the program is known to be right
   sema::Notes* notes = nullptr;  // for editors: what the analysis has understood
   bool fast_paths = true;        // false: of several algorithms the general one, and each stream by itself; for tests, which compare the results

@@ -97,6 +97,8 @@ const data::Projection& Engine::projection() const { return implementation_->pla
 
 void Engine::feed(const data::Epoch& epoch) { implementation_->graph->run(epoch, *implementation_, implementation_->options.stage_observer); }
 
+void Engine::observe_stages(runtime::StageObserver* observer) { implementation_->options.stage_observer = observer; }
+
 std::uint64_t Engine::given_out() const { return implementation_->given_out; }
 
 void Engine::drain() const { implementation_->graph->drain(*implementation_); }

@@ -103,6 +103,8 @@ class Engine {
   /// Runs one epoch through all streams. Epochs must follow each other: first_position is the number of events fed so far.
   /// With several threads its outputs may come during a later call; drain() waits for them.
   void feed(const data::Epoch& epoch);
+  /// From the next epoch on, in place of EngineOptions::stage_observer. Of an engine with one thread.
+  void observe_stages(runtime::StageObserver* observer);
   /// Waits until everything that was fed has come out. Needed with several threads only; save(), statistics() and finish() imply it.
   void drain() const;
   /// What threads could not have, such as cores that this machine lacks.

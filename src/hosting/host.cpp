@@ -82,6 +82,10 @@ Result<std::shared_ptr<Program>> Host::start(const std::string& owner, std::stri
   const bool waits = live::asks_others(*plan);
   std::function<Allowance(std::uint64_t)> allow;
   if (options_.allow) allow = [this, owner](std::uint64_t events) { return options_.allow(owner, events); };
+  std::shared_ptr<live::RecentInput> recent_input;
+  if (options_.recent_input_bytes > 0)
+    recent_input = std::make_shared<live::RecentInput>(
+        std::min<std::size_t>(options_.recent_input_bytes, options_.memory.server / 16), recent_input_used_);
   const Surroundings surroundings{.catalog = catalog_,
                                   .clock = clock_,
                                   .executor = waits ? *waiting_executor_ : *executor_,
@@ -97,7 +101,9 @@ Result<std::shared_ptr<Program>> Host::start(const std::string& owner, std::stri
                                   .permissions = options_.permissions,
                                   .release = options_.release,
                                   .opening = opening,
-                                  .tenure = std::move(tenure)};
+                                  .tenure = std::move(tenure),
+                                  .alerts = options_.alerts,
+                                  .recent_input = std::move(recent_input)};
   VARPULIS_TRY(std::unique_ptr<Program> started,
                Program::start({.id = id,
                                .name = std::move(name),
@@ -129,8 +135,24 @@ std::vector<std::shared_ptr<Program>> Host::programs() const {
   return all;
 }
 
+/// Where the recent input of all programs is too much, those that have most give some up.
+void Host::share_recent_input() {
+  std::size_t left = options_.memory.server / 16;
+  if (recent_input_used_ <= left) return;
+  std::vector<std::pair<std::size_t, std::shared_ptr<live::RecentInput>>> inputs;
+  for (const std::shared_ptr<Program>& program : programs())
+    inputs.emplace_back(program->recent_input()->bytes(), program->recent_input());
+  std::ranges::sort(inputs, {}, [](const auto& each) { return each.first; });
+  for (std::size_t i = 0; i < inputs.size(); ++i) {
+    const std::size_t share = std::min(inputs[i].first, left / (inputs.size() - i));
+    inputs[i].second->shrink_to(share);
+    left -= share;
+  }
+}
+
 std::vector<std::string> Host::look_after() {
   std::vector<std::string> news;
+  share_recent_input();
   if (disk_room_ && disk_room_->look(news)) {
     for (const std::shared_ptr<Program>& program : programs()) program->wake();
   }

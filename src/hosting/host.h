@@ -27,6 +27,8 @@ class Host {
     std::function<Allowance(const std::string& owner, std::uint64_t events)> allow = nullptr;  // as that of Surroundings; outlives the host
     catalog::PermissionsPtr permissions = nullptr;  // of all programs
     std::string release = "none";                   // as that of Surroundings
+    AlertOutlet* alerts = nullptr;                  // likewise; outlives the host
+    std::size_t recent_input_bytes = 0;             // of each program; all together get a sixteenth of the memory
   };
   /// `catalog` and `clock` outlive the host. Errors: another process has the folder, or it cannot be used.
   [[nodiscard]] static Result<std::unique_ptr<Host>> open(const catalog::Catalog& catalog, Clock& clock, Options options);
@@ -78,6 +80,7 @@ class Host {
 
  private:
   Host(const catalog::Catalog& catalog, Clock& clock, Options options);
+  void share_recent_input();
 
   const catalog::Catalog& catalog_;
   Clock& clock_;
@@ -90,6 +93,7 @@ class Host {
   std::unique_ptr<MemoryWatch> memory_watch_;  // null: the process has no limit
   std::unique_ptr<MemoryBudget> memory_;
   bool was_short_of_memory_ = false;
+  std::atomic<std::size_t> recent_input_used_ = 0;
   // Programs that ask others for answers wait for them, with their thread.
   std::unique_ptr<Executor> executor_, waiting_executor_;
   struct Owner {

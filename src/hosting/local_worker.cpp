@@ -16,15 +16,15 @@ std::shared_ptr<const std::vector<std::string>> stream_names_of(const plan::Plan
   return names;
 }
 
-Error not_here(std::string_view id) {
-  return {ErrorCode::unavailable, fmt::format("the pipeline {} does not run", id)};
-}
-
 Error paused_error(const Program& program) {
   return {ErrorCode::cancelled, fmt::format("{} is paused", program.who().name)};
 }
 
 }  // namespace
+
+Error LocalWorker::not_here(std::string_view id) {
+  return {ErrorCode::unavailable, fmt::format("the pipeline {} does not run", id)};
+}
 
 /// Counts the requests that a program has not answered yet. A pause lets them finish: the journal may have their events
 /// already, so a client that was refused and sends them again would have them counted twice.

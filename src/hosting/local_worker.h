@@ -68,6 +68,11 @@ class LocalWorker final : public Worker {
                                                                   StateImport::Purpose purpose) override;
   [[nodiscard]] Result<void> renew_row_numbers(const std::string& id) override;
 
+  // local_worker_looks.cpp
+  void recent_events(std::string_view id, const live::Stretch& stretch, Done<live::RecentEvents> done) override;
+  void sample(std::string_view id, std::string name, Done<Sample> done) override;
+  void list_checkpoints(std::string_view id, Done<std::vector<CheckpointFile>> done) override;
+
   // local_worker_letters.cpp
   void count_letters(std::vector<std::string> ids, std::function<void(std::vector<std::uint64_t>)> done) override;
   void read_letters(const std::string& id, letters::Filter filter, std::size_t offset, std::size_t letters_max,
@@ -92,6 +97,7 @@ class LocalWorker final : public Worker {
     std::function<void(std::vector<std::string>)> pausing = nullptr;  // waits for the last checkpoint
   };
 
+  [[nodiscard]] static Error not_here(std::string_view id);
   [[nodiscard]] Run run_of(std::string_view id) const;
   /// Errors: it is not here, or is paused.
   [[nodiscard]] Result<Run> unpaused(std::string_view id) const;
@@ -125,7 +131,7 @@ class LocalWorker final : public Worker {
   std::uint64_t runs_ VARPULIS_GUARDED_BY(mutex_) = 0;
 
   WorkQueue chores_{2};   // two threads give each owner one, which keeps the order of its calls
-  WorkQueue replays_{2};  // they wait for other systems
+  WorkQueue replays_{2};  // of dead letters, which wait for other systems, and of recent input
 };
 
 }  // namespace varpulis::hosting

@@ -21,6 +21,7 @@ constexpr std::size_t unsafe_bytes_max = std::size_t{1} << 20U;  // on their way
 Program::Program(Identity who, std::shared_ptr<const plan::Plan> plan, const Surroundings& surroundings)
     : Task(*who.group), who_(std::move(who)), surroundings_(surroundings) {
   account_.emplace(surroundings_.memory, who_.tenant, [this] { wake(); });
+  if (surroundings_.alerts != nullptr) alerts_.emplace(who_.id, *surroundings_.alerts);
   use(std::move(plan));
   const MutexLock lock(mutex_);
   is_replaced_ = surroundings_.opening == Opening::as_standby;
@@ -28,6 +29,7 @@ Program::Program(Identity who, std::shared_ptr<const plan::Plan> plan, const Sur
 
 void Program::use(std::shared_ptr<const plan::Plan> plan) {
   plan_ = std::move(plan);
+  if (alerts_) alerts_->use(plan_);
   has_connectors_ = !plan_->sources.empty() || !plan_->sinks.empty() || live::asks_others(*plan_);
   const MutexLock lock(mutex_);
   stream_names_.clear();
@@ -127,12 +129,18 @@ live::Instance::Options Program::instance_options() {
       .is_live = true,
       .checkpoint_interval = surroundings_.checkpoint_interval,
       .writer = write_aside,
-      .before_epoch = [this](const data::Epoch& epoch) { meter_.look_at(epoch, plan_->projection); },
+      .before_epoch =
+          [this](const data::Epoch& epoch) {
+            meter_.look_at(epoch, plan_->projection);
+            samples_.look_at(epoch);
+            if (alerts_) alerts_->begin_epoch(epoch);
+          },
       .after_checkpoint = [this](std::int64_t ns) { meter_.add_checkpoint(ns); },
       .may_save = [this] { return may_save(); }};
   live::Intake::Options& intake = options.intake.emplace();
   intake.input.idle_wait_ms = 0;
   intake.takes_guests = true;
+  intake.recording = surroundings_.recent_input.get();
   intake.waiting_bytes_max =
       std::min<std::uint64_t>(intake.waiting_bytes_max, surroundings_.memory.limits().server / 32);
   intake.kept_bytes_max = unsafe_bytes_max;
@@ -256,6 +264,7 @@ Result<Program::Next> Program::step() {
   const std::uint64_t before = engine.next_position(), bad_before = intake.counts().bad_records,
                       events_before = engine.events();
   const std::int64_t begun = surroundings_.clock.now();
+  deployment.engine().observe_stages(samples_.is_wanted(begun) ? &samples_ : nullptr);
   const Result<live::Deployment::Step> step = instance_->step();
   is_held_up_ = step && *step == live::Deployment::Step::held_up;
   if (is_held_up_) return deployment.wakes_at();
@@ -372,6 +381,13 @@ Numbers Program::numbers() {
   numbers.read = intake->counts();
   numbers.input = intake->statistics();
   return numbers;
+}
+
+Result<Sample> Program::sample(const std::string& name) {
+  const auto is_stream = [&name](const plan::Stage& stage) { return stage.name == name; };
+  if (std::ranges::none_of(plan_->stages, is_stream) && plan_->projection.find(name) == nullptr)
+    return Error(ErrorCode::not_found, fmt::format("{} has no stream `{}`, and reads no such events", who_.name, name));
+  return samples_.ask(name, surroundings_.clock.now());
 }
 
 void Program::give(Results results) {

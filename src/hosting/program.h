@@ -12,6 +12,7 @@
 #include "base/mutex.h"
 #include "codec/dead_letter.h"
 #include "engine/engine.h"
+#include "hosting/alert_collector.h"
 #include "hosting/allowance.h"
 #include "hosting/disk_room.h"
 #include "hosting/executor.h"
@@ -22,11 +23,13 @@
 #include "hosting/results.h"
 #include "hosting/saver.h"
 #include "hosting/state_scale.h"
+#include "hosting/stream_samples.h"
 #include "hosting/worker_values.h"
 #include "journal/shared_journal.h"
 #include "live/checkpoints.h"
 #include "live/instance.h"
 #include "live/meter.h"
+#include "live/recent_input.h"
 #include "live/stop_notes.h"
 
 namespace varpulis::hosting {
@@ -70,6 +73,8 @@ struct Surroundings {
   std::string release = "none";  // of this program; after another one programs are tried again that had crashed
   Opening opening = Opening::plain;
   Tenure tenure = {};
+  AlertOutlet* alerts = nullptr;                              // null: they are not stored
+  std::shared_ptr<live::RecentInput> recent_input = nullptr;  // of this program; null: it is not kept
 };
 
 /// The names and places of a program, which never change.
@@ -121,6 +126,8 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   /// The state becomes that one. Streams that it does not know begin anew.
   [[nodiscard]] Result<void> restore(std::string_view snapshot);
   [[nodiscard]] Numbers numbers();
+  /// As Worker::sample().
+  [[nodiscard]] Result<Sample> sample(const std::string& name);
   /// What it could not read, or get rid of, so far is in its file of dead letters.
   void write_dead_letters();
   [[nodiscard]] std::shared_ptr<const plan::Plan> plan() const { return plan_; }
@@ -163,6 +170,7 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   [[nodiscard]] const Recovery& recovered() const { return recovered_; }
   /// Why it has stopped.
   [[nodiscard]] std::string failure() const;
+  [[nodiscard]] const std::shared_ptr<live::RecentInput>& recent_input() const { return surroundings_.recent_input; }
   [[nodiscard]] ResultFeed& results() { return results_; }
   [[nodiscard]] std::vector<std::string> stream_names() const;
   [[nodiscard]] std::uint64_t events() const { return events_; }
@@ -257,6 +265,8 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   std::unique_ptr<live::CheckpointFolder> checkpoints_;
   std::unique_ptr<live::CheckpointStore> replicated_;  // over these; null: there is no replica
   live::Meter meter_;
+  std::optional<AlertCollector> alerts_;  // none: they are not stored
+  StreamSamples samples_;
   std::unique_ptr<journal::ProgramJournal> journal_;  // null: nothing is kept
   std::unique_ptr<Sink> sink_;
   std::unique_ptr<Saver> saver_;

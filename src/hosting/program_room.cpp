@@ -57,6 +57,7 @@ bool Program::may_save() {
 
 /// On a thread of the savers.
 Result<void> Program::write_checkpoint(const std::function<Result<void>()>& write, std::uint64_t state_bytes) {
+  if (surroundings_.alerts != nullptr) surroundings_.alerts->secure();
   Result<void> written = write();
   account_->release();
   if (!written || who_.folder.empty()) return written;

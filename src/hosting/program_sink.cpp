@@ -19,6 +19,7 @@ Program::Sink::Stretch Program::Sink::stretch_at(std::size_t position) const {
 
 void Program::Sink::output(const data::Rows& rows, std::size_t begin, std::size_t count) {
   program_.meter_.add_outputs(rows, begin, count);
+  if (program_.alerts_) program_.alerts_->output(rows, begin, count);
   for (const std::size_t end = begin + count; begin < end;) {
     // Rows come in the order of their positions.
     const Stretch stretch = stretch_at(rows.position(begin));
@@ -37,7 +38,27 @@ void Program::Sink::log(catalog::LogLevel level, std::string_view stream, std::s
   program_.tell(fmt::format("[{}] {}: {}", catalog::name(level), stream, line));
 }
 
-void Program::Sink::alert(std::string_view stream, std::string_view message, std::string_view /*webhook*/) {
+void Program::Sink::write(std::size_t sink, const data::Rows& rows, std::size_t begin, std::size_t count) {
+  if (program_.alerts_) program_.alerts_->write(sink, rows, begin, count);
+}
+
+void Program::Sink::match(const catalog::MatchRecord& record) {
+  if (program_.alerts_) program_.alerts_->match(record);
+}
+
+void Program::Sink::end_epoch(const engine::HandedOut& /*so_far*/) {
+  if (!program_.alerts_) return;
+  const live::Intake* const intake = program_.instance_ ? program_.instance_->intake() : nullptr;
+  program_.alerts_->end_epoch(intake == nullptr || !intake->has_started());
+}
+
+void Program::Sink::alert_origin(std::uint64_t root, EventTime time) {
+  alert_root_ = root;
+  alert_time_ = time;
+}
+
+void Program::Sink::alert(std::string_view stream, std::string_view message, std::string_view webhook) {
+  if (program_.alerts_) program_.alerts_->alert(stream, alert_root_, alert_time_, message, !webhook.empty());
   Results alert{.kind = Results::Kind::alert, .text = "{\"stream\": "};
   data::append_json_text(alert.text, stream);
   alert.text += fmt::format(R"(, "timestamp": "{}", "message": )", format_time(alert_time_));

@@ -20,10 +20,12 @@ class Program::Sink final : public engine::OutputSink {
   void output(const data::Rows& rows, std::size_t begin, std::size_t count) override;
   void print(std::string_view line) override { program_.tell(line); }
   void log(catalog::LogLevel level, std::string_view stream, std::string_view line) override;
-  void alert_origin(std::uint64_t /*root*/, EventTime time) override { alert_time_ = time; }
+  void alert_origin(std::uint64_t root, EventTime time) override;
   void alert(std::string_view stream, std::string_view message, std::string_view webhook) override;
   void warning(std::string_view stream, std::string_view message) override;
-  void write(std::size_t /*sink*/, const data::Rows& /*rows*/, std::size_t /*begin*/, std::size_t /*count*/) override {}
+  void write(std::size_t sink, const data::Rows& rows, std::size_t begin, std::size_t count) override;
+  void match(const catalog::MatchRecord& record) override;
+  void end_epoch(const engine::HandedOut& so_far) override;
 
   /// What has come out since the last call, in its order.
   [[nodiscard]] std::vector<Piece> take() { return std::exchange(pieces_, {}); }
@@ -39,6 +41,7 @@ class Program::Sink final : public engine::OutputSink {
   Program& program_;
   std::unique_ptr<codec::OutputWriter> writer_ = codec::make_nested_json_writer();
   std::vector<Piece> pieces_;
+  std::uint64_t alert_root_ = 0;
   EventTime alert_time_;
 };
 

@@ -11,6 +11,7 @@
 #include "hosting/runner.h"
 #include "letters/letters.h"
 #include "letters/replay.h"
+#include "live/recent_events.h"
 
 namespace varpulis::hosting {
 
@@ -43,6 +44,12 @@ class Worker : public Runner {
   /// Answered between two steps: late where the program is busy with one.
   virtual void numbers(std::string_view id, Done<Numbers> done) = 0;
   virtual void recent(std::string_view id, Done<Recent> done) = 0;
+  /// Further errors: `unsupported` where the worker keeps none.
+  virtual void recent_events(std::string_view id, const live::Stretch& stretch, Done<live::RecentEvents> done) = 0;
+  /// Of a stream or a type of events, as StreamSamples::ask(). Further errors: `not_found`, it has no such name.
+  virtual void sample(std::string_view id, std::string name, Done<Sample> done) = 0;
+  /// The newest first.
+  virtual void list_checkpoints(std::string_view id, Done<std::vector<CheckpointFile>> done) = 0;
 
   // Any program, here or not yet.
 

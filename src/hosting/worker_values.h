@@ -97,6 +97,18 @@ struct Recent {
   std::deque<std::string> results, alerts, notes;
 };
 
+/// The last rows that have left a stream, the oldest first: `{"event_type", "timestamp", "fields"}`.
+struct Sample {
+  std::deque<std::string> rows = {};
+  std::uint64_t seen = 0;  // while the program looked on
+};
+
+struct CheckpointFile {
+  std::string name;
+  std::uint64_t bytes = 0;
+  std::int64_t saved_at = 0;  // ns since 1970
+};
+
 /// Which dead letters are given away once more.
 struct Replay {
   letters::Filter filter;

@@ -46,6 +46,7 @@ struct Outside {
 struct AnalysisOptions {
   Purpose purpose = Purpose::check;
   bool records_matches = false;  // catalog::PatternDescription::records_matches
+  std::uint32_t recorded_events_max = catalog::PatternStep::unlimited;  // likewise
   Outside outside = {};
   bool explains = false;         // conditions are also taken apart (catalog::Conjuncts): findings about them come several times
   Notes* notes = nullptr;        // for editors; null: not collected

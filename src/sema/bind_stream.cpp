@@ -163,6 +163,7 @@ class StreamBinding {
     if (!pattern || match == nullptr) return;
     if (runs()) pattern->rule = analysis_.rule_hashes.of(stream_.name.text);
     pattern->records_matches = analysis_.options.records_matches;
+    pattern->recorded_events_max = analysis_.options.recorded_events_max;
     catalog::BoundCall call{.name = std::string(match->name),
                             .at = has_trends_ ? trends->at : stream_.source.at,
                             .stream = stream_.name.text,

@@ -2,6 +2,7 @@
 
 #include <charconv>
 
+#include "base/time.h"
 #include "server/json_text.h"
 
 namespace varpulis::server {
@@ -41,6 +42,15 @@ Result<std::size_t> Call::query_number(std::string_view name, std::size_t otherw
   if (failure == std::errc::result_out_of_range && behind == end) return std::numeric_limits<std::size_t>::max();
   if (failure != std::errc() || behind != end) return Error(ErrorCode::invalid_argument, fmt::format("`{}` is a number from 0 on", name));
   return value;
+}
+
+Result<std::int64_t> Call::query_time(std::string_view name, std::int64_t otherwise) const {
+  const auto given = query.find(name);
+  if (given == query.end()) return otherwise;
+  const std::optional<EventTime> time = parse_time(given->second);
+  if (!time)
+    return Error(ErrorCode::invalid_argument, fmt::format("`{}` is a time such as 2026-03-02T09:00:00Z", name));
+  return time->ns;
 }
 
 tenancy::AuditEntry entry_of(const Call& call, std::string_view action, std::string_view target) {

@@ -70,6 +70,7 @@ struct Call {
   void answer_bytes(std::string bytes) const;
   /// Errors name the parameter.
   [[nodiscard]] Result<std::size_t> query_number(std::string_view name, std::size_t otherwise) const;
+  [[nodiscard]] Result<std::int64_t> query_time(std::string_view name, std::int64_t otherwise) const;
   /// `{"error": ..., "code": ...}`
   void refuse(int status, std::string_view code, std::string_view message, std::string_view further_headers = {}) const;
   /// The same for what went wrong in here.

@@ -1,6 +1,7 @@
 #include "server/compiler.h"
 
 #include "engine/compile.h"
+#include "hosting/alerts.h"
 #include "vpl/render_json.h"
 #include "vpl/render_text.h"
 
@@ -27,6 +28,8 @@ sema::Outside confined_to(const TenantFiles& files, const std::string& tenant, c
 Compiler::Compiled Compiler::compile(const std::string& tenant, const std::string& name,
                                      const std::string& source) const {
   engine::CompileOptions options;
+  options.records_matches = records_matches_;
+  options.recorded_events_max = hosting::alert_events_max;
   std::vector<std::string> files;
   options.outside = confined_to(files_, tenant, permissions_, files);
   if (profiles_)

@@ -26,6 +26,9 @@ class Compiler {
            Profiles profiles = nullptr)
       : catalog_(catalog), files_(files), permissions_(std::move(permissions)), profiles_(std::move(profiles)) {}
 
+  /// Before the first program: patterns tell of their matches with their events, for stored alerts.
+  void record_matches() { records_matches_ = true; }
+
   [[nodiscard]] const catalog::Catalog& catalog() const { return catalog_; }
 
   struct Compiled {
@@ -45,6 +48,7 @@ class Compiler {
   const TenantFiles& files_;
   const catalog::PermissionsPtr permissions_;
   const Profiles profiles_;
+  bool records_matches_ = false;
 };
 
 }  // namespace varpulis::server

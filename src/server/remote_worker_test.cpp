@@ -116,6 +116,16 @@ class FarWorker final : public hosting::Worker {
   void recent(std::string_view /*id*/, Done<hosting::Recent> done) override {
     later(done, hosting::Recent{.notes = {"from far away"}});
   }
+  void recent_events(std::string_view /*id*/, const live::Stretch& /*stretch*/,
+                     Done<live::RecentEvents> done) override {
+    later(done, live::RecentEvents());
+  }
+  void sample(std::string_view /*id*/, std::string /*name*/, Done<hosting::Sample> done) override {
+    later(done, hosting::Sample());
+  }
+  void list_checkpoints(std::string_view /*id*/, Done<std::vector<hosting::CheckpointFile>> done) override {
+    later(done, std::vector<hosting::CheckpointFile>());
+  }
   hosting::ResultFeed::Subscription follow(std::string_view /*owner*/, std::string /*id*/,
                                            hosting::ResultFeed::Listener listener) override {
     return feed_.listen(std::move(listener));

@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "base/text_file.h"
+#include "server/alerts/alert_store.h"
 #include "server/cluster/cluster.h"
 #include "tenancy/confined.h"
 
@@ -84,6 +85,8 @@ std::vector<std::string> Services::look_after() {
     connections_told_at_ = now;
     news.push_back(std::move(refused));
   }
+  if (std::string trouble = alerts == nullptr ? "" : alerts->look_after(); !trouble.empty())
+    news.push_back(std::move(trouble));
   if (std::string trouble = audit.take_trouble(); !trouble.empty()) news.push_back(std::move(trouble));
   for (std::string& trouble : programs.take_troubles()) news.push_back(std::move(trouble));
   return news;

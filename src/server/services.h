@@ -24,6 +24,7 @@
 
 namespace varpulis::server {
 
+class AlertStore;
 class Cluster;
 class Editors;
 class Trials;
@@ -111,6 +112,7 @@ class Services {
   bool files_are_shared = false;        // by all tenants; else the server's own one has them
   SignIn* sign_in = nullptr;            // set before the first request, like the next ones
   SignInProviders* providers = nullptr;
+  AlertStore* alerts = nullptr;
   Cluster* cluster = nullptr;  // null: the server is no coordinator
   Trials* trials = nullptr;
   Editors* editors = nullptr;

@@ -215,6 +215,13 @@ const std::vector<NamedShape>& named_shapes() {
        "events. `dead_letters` are those of both, also of earlier runs, that were not sent again or dropped since."},
       {"Alert", "{stream: text, timestamp: time, message: text, fields?: any}",
        "What `.alert` said, with the fields of the result that it tells of, where they are known."},
+      {"StoredAlert",
+       R"({id: text, pipeline_id: text, pipeline: text, version: int, rule: text, timestamp: time, stored_at: time, severity: "critical" | "high" | "medium" | "low" | "info", key?: text, message?: text, fields?: any, event_count: int})",
+       "What `.alert` said, or a match of which something came out. `version` is that of the pipeline, `key` the "
+       "partition, "
+       "`severity` what a result has in the field of this name, or medium; `fields` are those of its first result or "
+       "its event."},
+      {"PlainEvent", "{event_type: text, timestamp: time, fields: any}", "An event or a result."},
       {"ProgramOverview",
        R"({id: text, name: text, health: "failed" | "late" | "starting" | "silent" | "fine" | "paused" | "stopped", status: text, sums: Sums, numbers_of?: time, event_time?: time, )"
        "held_back?: {stream: text, by: text, time?: time}, worker_id?: text, survives?: text, alerts: [Alert], "

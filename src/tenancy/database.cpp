@@ -12,7 +12,7 @@ namespace {
 
 Error database_error(sqlite3* database, int code) {
   const char* const file = database != nullptr ? ::sqlite3_db_filename(database, "main") : nullptr;
-  const std::string name = file != nullptr && *file != '\0' ? file : "the database of tenants";
+  const std::string name = file != nullptr && *file != '\0' ? file : "the database in memory";
   const std::string text = database != nullptr ? ::sqlite3_errmsg(database) : ::sqlite3_errstr(code);
   switch (code & 0xff) {
     case SQLITE_BUSY:
@@ -21,7 +21,8 @@ Error database_error(sqlite3* database, int code) {
     case SQLITE_READONLY:
     case SQLITE_PERM: return {ErrorCode::permission_denied, fmt::format("{} may not be written: {}", name, text)};
     case SQLITE_CORRUPT:
-    case SQLITE_NOTADB: return {ErrorCode::invalid_data, fmt::format("{} is damaged, or no database of tenants: {}", name, text)};
+    case SQLITE_NOTADB:
+      return {ErrorCode::invalid_data, fmt::format("{} is damaged, or no database of a server: {}", name, text)};
     case SQLITE_CONSTRAINT:
     case SQLITE_ERROR: return {ErrorCode::internal, fmt::format("{}: {}", name, text)};
     default: return {ErrorCode::io, fmt::format("{} cannot be read or written: {}", name, text)};

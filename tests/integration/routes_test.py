@@ -24,6 +24,7 @@ WITHOUT_PROVIDER = {f"GET /auth/{provider}{path}": 503 for provider in ("oidc", 
 WITHOUT_CONTENT = {"POST /api/v1/arrivals": 400, "POST /api/v1/restores/{id}/apply": 400}
 # There is no such file, and no such dead letter: console_routes_test.py has both.
 WITHOUT_THE_THING = {"GET /console/{rest}": 404, "POST /api/v1/pipelines/{id}/dlq/mend": 404}
+QUERIES = {"GET /api/v1/pipelines/{id}/sample": "?stream=S"}
 NOBODY_HAS_IT = "00000000-0000-4000-8000-000000000000"
 MARK = "kestrel"  # stands in all that the first tenant has
 
@@ -47,6 +48,11 @@ def new_program(tenant: Tenant) -> str:
     program = tenant.deploy(SOURCE)
     tenant.call("POST", f"/pipelines/{program}/reload", {"source": f"{SOURCE}\n"})
     return program
+
+
+def new_alert(tenant: Tenant) -> str:
+    tenant.inject(tenant.api.deploy('stream S = T .alert(message: "{v}")', new_name(), x_api_key=tenant.key), v=tenant.name)
+    return str(tenant.call("GET", "/alerts").json["alerts"][0]["id"])
 
 
 def new_move(tenant: Tenant) -> str:
@@ -85,6 +91,7 @@ def new_global_program(tenant: Tenant) -> str:
 NAMED: dict[str, Callable[[Tenant], str]] = {
     "/api/v1/pipelines/{id}": new_program,
     "/api/v1/overview/{id}": new_program,
+    "/api/v1/alerts/{id}": new_alert,
     "/api/v1/moves/{id}": new_move,
     "/api/v1/backups/{id}": new_backup,
     "/api/v1/restores/{id}": lambda tenant: str(administer(tenant.api, "POST", "/api/v1/restores").json["id"]),
@@ -153,6 +160,7 @@ class Routes(Program):
         for parameter in route.parameters:
             self.assertIn(parameter, NAMED, f"{route.name}: say in NAMED of routes_test.py what {parameter} names")
             path = re.sub(r"\{\w+\}", NAMED[parameter](tenant), path, count=1)
+        path += QUERIES.get(route.name, "")
         if route.body is None:
             return path, None
         return path, self.bodies.get(route.name) or self.reference.example(route.body, values() | more, is_full=bool(more))

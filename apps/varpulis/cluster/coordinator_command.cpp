@@ -9,8 +9,8 @@ namespace {
 
 /// Those of a server, but for what is about running programs.
 std::vector<Option> server_options_of_coordinator() {
-  constexpr std::array<std::string_view, 4> of_programs{"checkpoint-interval", "max-memory", "max-tenant-memory",
-                                                        "max-program-memory"};
+  constexpr std::array<std::string_view, 5> of_programs{"checkpoint-interval", "max-recording", "max-memory",
+                                                        "max-tenant-memory", "max-program-memory"};
   const std::vector<Option> of_workers = worker_options();
   std::vector<Option> options = server_command().options;
   std::erase_if(options, [&](const Option& each) {

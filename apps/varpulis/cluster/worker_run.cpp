@@ -53,6 +53,7 @@ WorkerRun::~WorkerRun() {
   if (agent_) agent_->freeze();
   if (relay_) relay_->follow({});
   if (agent_) agent_->release();
+  alerts_.stop();
   pool_.close();
   if (storage_) storage_->stream().close();
   threads_.join();
@@ -118,6 +119,10 @@ Result<void> WorkerRun::open_host(bool is_local) {
                             {{"pipeline_id", id}});
     if (cluster::Agent* const agent = started_agent_) agent->wake();
   };
+  if (invocation_.integer("alert-days") > 0) {
+    compiler_->record_matches();
+    options.alerts = &alerts_;
+  }
   VARPULIS_TRY(host_, hosting::Host::open(session_.catalog, program_clock_, std::move(options)));
   hosting::watch_crashes();
   const auto admit = [this](const std::string& tenant) -> Result<void> {
@@ -240,6 +245,9 @@ Result<void> WorkerRun::join() {
                  [this](const std::vector<cluster::RelayedResults>& results, cluster::Done<void> done) {
                    uplink_.send_results(id_, results, std::move(done));
                  });
+  alerts_.start([this](const std::vector<hosting::Alerts>& alerts, cluster::Done<void> done) {
+    uplink_.send_alerts(id_, alerts, std::move(done));
+  });
   const auto describe = [this](cluster::Report& report) {
     const hosting::Shortage shortage = worker_->shortage();
     report.is_short = shortage.disk || shortage.memory;

@@ -5,6 +5,7 @@
 #include "apps/varpulis/server/server_telemetry.h"
 #include "cluster/threads.h"
 #include "cluster/transport/http_link.h"
+#include "cluster/worker/alert_relay.h"
 #include "cluster/worker/allowances.h"
 #include "hosting/host.h"
 #include "hosting/local_worker.h"
@@ -62,6 +63,7 @@ class WorkerRun {
   cluster::HttpPool pool_;
   cluster::HttpLink link_{pool_};
   cluster::HttpUplink uplink_;
+  cluster::AlertRelay alerts_{threads_};
   std::unique_ptr<ClusterStorage> storage_;
   std::unique_ptr<cluster::Ledger> ledger_;
   cluster::Allowances allowances_;

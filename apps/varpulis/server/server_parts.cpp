@@ -52,7 +52,8 @@ hosting::Host::Options host_options_of(const Invocation& invocation, std::string
           .memory = memory,
           .tenant_of = [](const std::string& tenant) { return std::string(tenancy::family_of(tenant)); },
           .permissions = std::move(permissions),
-          .release = std::string(version())};
+          .release = std::string(version()),
+          .recent_input_bytes = static_cast<std::size_t>(invocation.integer("max-recording")) << 20U};
 }
 
 Result<void> prepare_state_folder(const std::string& folder, Role role) {

@@ -145,6 +145,12 @@ Result<void> ServerRun::open() {
   const bool has_profiles = role_ == Role::coordinator || !session_.credentials.empty();
   compiler_.emplace(session_.catalog, *tenant_files_, permissions,
                     has_profiles ? profiles_of(session_, own_tenant_) : nullptr);
+  alerts_.emplace(
+      *directory_, program_clock_,
+      server::AlertStore::Options{.folder = folder,
+                                  .days = invocation_.integer("alert-days"),
+                                  .bytes_max = static_cast<std::uint64_t>(invocation_.integer("max-alerts")) << 20U});
+  if (alerts_->options().days > 0) compiler_->record_matches();
   const std::shared_ptr<const net::Egress> egress = permissions->egress;
   VARPULIS_CHECK(make_own_tenant());
   if (role_ == Role::coordinator) {
@@ -165,6 +171,7 @@ Result<void> ServerRun::open() {
   services_ = std::make_unique<server::Services>(*directory_, worker, *compiler_, *tenant_files_, program_clock_,
                                                  *quotas_, &fill_by_chance);
   services_->own_tenant = own_tenant_;
+  services_->alerts = &*alerts_;
   if (coordination_) services_->cluster = &coordination_->cluster();
   if (!folder.empty()) VARPULIS_CHECK(services_->audit.keep_in(folder + "/audit"));
   VARPULIS_CHECK(invocation_.has("console-dir") ? services_->console.read_folder(invocation_.text("console-dir"))
@@ -206,6 +213,7 @@ Result<void> ServerRun::open_host(const std::string& folder, catalog::Permission
   hosting::Host::Options options = host_options_of(invocation_, folder, std::move(permissions));
   options.stopped = [this](const std::string& id, const Error& cause) { tell_stop(id, cause); };
   options.allow = [this](const std::string& tenant, std::uint64_t events) { return quotas_->allow(tenant, events); };
+  if (alerts_->options().days > 0) options.alerts = &*alerts_;
   VARPULIS_TRY(host_, hosting::Host::open(session_.catalog, program_clock_, std::move(options)));
   if (!folder.empty()) hosting::watch_crashes();
   hosting::LocalWorker::Options local{

@@ -14,6 +14,7 @@
 #include "hosting/local_worker.h"
 #include "library/run_clock.h"
 #include "net/loop.h"
+#include "server/alerts/alert_store.h"
 #include "server/editors.h"
 #include "server/server.h"
 #include "server/trials.h"
@@ -69,6 +70,7 @@ class ServerRun {
   std::atomic<bool>* questioned_ = nullptr;  // null: SIGUSR1 is not watched
   std::unique_ptr<tenancy::Directory> directory_;
   std::unique_ptr<server::Quotas> quotas_;  // which programs ask as long as they run
+  std::optional<server::AlertStore> alerts_;  // likewise
   std::optional<server::TenantFiles> tenant_files_;
   std::optional<server::Compiler> compiler_;
   // A coordinator has the last one, and a server the two others.

@@ -141,6 +141,18 @@ void RemoteWorkers::recent(std::string_view id, Done<hosting::Recent> done) {
   });
 }
 
+void RemoteWorkers::recent_events(std::string_view id, const live::Stretch& stretch, Done<live::RecentEvents> done) {
+  ask(id, RecentEventsCall{.program = std::string(id), .stretch = stretch}, std::move(done));
+}
+
+void RemoteWorkers::sample(std::string_view id, std::string name, Done<hosting::Sample> done) {
+  ask(id, SampleCall{.program = std::string(id), .stream = std::move(name)}, std::move(done));
+}
+
+void RemoteWorkers::list_checkpoints(std::string_view id, Done<std::vector<hosting::CheckpointFile>> done) {
+  ask(id, ListCheckpointsCall{.program = std::string(id)}, std::move(done));
+}
+
 void RemoteWorkers::numbers(std::string_view id, Done<hosting::Numbers> done) {
   const std::optional<Located> located = coordinator_.locate(id);
   ask(id, NumbersCall{.program = std::string(id)},

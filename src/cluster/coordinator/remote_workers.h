@@ -55,6 +55,9 @@ class RemoteWorkers final : public hosting::Worker {
   void restore(std::string_view id, std::string snapshot, Done<std::uint64_t> done) override;
   void numbers(std::string_view id, Done<hosting::Numbers> done) override;
   void recent(std::string_view id, Done<hosting::Recent> done) override;
+  void recent_events(std::string_view id, const live::Stretch& stretch, Done<live::RecentEvents> done) override;
+  void sample(std::string_view id, std::string name, Done<hosting::Sample> done) override;
+  void list_checkpoints(std::string_view id, Done<std::vector<hosting::CheckpointFile>> done) override;
   [[nodiscard]] hosting::ResultFeed::Subscription follow(std::string_view owner, std::string id,
                                                          hosting::ResultFeed::Listener listener) override;
   void count_letters(std::vector<std::string> ids, std::function<void(std::vector<std::uint64_t>)> done) override;

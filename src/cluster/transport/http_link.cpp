@@ -113,6 +113,11 @@ void HttpUplink::send_results(const std::string& machine, const std::vector<Rela
       [done = std::move(done)](const Result<std::string>& answer) { done(answer ? Result<void>() : answer.error()); });
 }
 
+void HttpUplink::send_alerts(const std::string& machine, const std::vector<hosting::Alerts>& alerts, Done<void> done) {
+  ask(path_of(machine, "alerts"), wire_bytes(alerts), uplink_patience,
+      [done = std::move(done)](const Result<std::string>& answer) { done(answer ? Result<void>() : answer.error()); });
+}
+
 void HttpUplink::fetch_model(const std::string& machine, const std::string& tenant, const std::string& file,
                              Done<std::string> done) {
   ask(path_of(machine, "model"), wire_bytes(std::pair(tenant, file)), 6 * uplink_patience, std::move(done));

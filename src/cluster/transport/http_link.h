@@ -30,6 +30,7 @@ class HttpUplink final : public Uplink {
                       Done<std::optional<Workload>> done) override;
 
   void send_results(const std::string& machine, const std::vector<RelayedResults>& results, Done<void> done);
+  void send_alerts(const std::string& machine, const std::vector<hosting::Alerts>& alerts, Done<void> done);
   void fetch_model(const std::string& machine, const std::string& tenant, const std::string& file,
                    Done<std::string> done);
 

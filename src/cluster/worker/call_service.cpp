@@ -33,6 +33,16 @@ void answer_call(const CallService& service, const NumbersCall& call, const Done
 void answer_call(const CallService& service, const RecentCall& call, const Done<RecentCall::Answer>& done) {
   service.worker.recent(call.program, done);
 }
+void answer_call(const CallService& service, const RecentEventsCall& call, const Done<RecentEventsCall::Answer>& done) {
+  service.worker.recent_events(call.program, call.stretch, done);
+}
+void answer_call(const CallService& service, const SampleCall& call, const Done<SampleCall::Answer>& done) {
+  service.worker.sample(call.program, call.stream, done);
+}
+void answer_call(const CallService& service, const ListCheckpointsCall& call,
+                 const Done<ListCheckpointsCall::Answer>& done) {
+  service.worker.list_checkpoints(call.program, done);
+}
 void answer_call(const CallService& service, const CountLettersCall& call, const Done<CountLettersCall::Answer>& done) {
   service.worker.count_letters(call.programs, done);
 }
@@ -64,8 +74,9 @@ bool serve_one_of(const CallService& service, std::string_view name, std::string
 
 bool CallService::serve(std::string_view name, std::string_view bytes,
                         const std::function<void(std::string)>& reply) const {
-  return serve_one_of<TakeCall, SnapshotCall, RestoreCall, NumbersCall, RecentCall, CountLettersCall, ReadLettersCall,
-                      RemoveLettersCall, ReplayLettersCall, PullCall>(*this, name, bytes, reply);
+  return serve_one_of<TakeCall, SnapshotCall, RestoreCall, NumbersCall, RecentCall, RecentEventsCall, SampleCall,
+                      ListCheckpointsCall, CountLettersCall, ReadLettersCall, RemoveLettersCall, ReplayLettersCall,
+                      PullCall>(*this, name, bytes, reply);
 }
 
 }  // namespace varpulis::cluster

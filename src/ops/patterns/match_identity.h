@@ -14,6 +14,7 @@ struct MatchIdentity {
   std::string id;
   std::vector<catalog::MatchRecord::Event> events;
   std::vector<std::uint32_t> rows;  // their kept copies
+  std::uint64_t left_out = 0;       // as in catalog::MatchRecord
 
   /// As an array of integers.
   [[nodiscard]] data::Value positions() const;
@@ -27,6 +28,8 @@ class MatchIdentities {
   explicit MatchIdentities(const catalog::PatternDescription& pattern) : pattern_(pattern) {}
 
   [[nodiscard]] MatchIdentity of(const pattern::Match& match, const pattern::MatchElements& elements, const data::Value& partition);
+  /// Without an id, and of its events the first one and the last one of each step.
+  [[nodiscard]] MatchIdentity outline_of(const pattern::Match& match, const pattern::MatchElements& elements);
 
  private:
   const catalog::PatternDescription& pattern_;

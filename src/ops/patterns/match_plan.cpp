@@ -188,7 +188,8 @@ MatchPlan::MatchPlan(catalog::PatternPtr description_in, catalog::FieldUse of_ou
     programs.push_back(std::move(program));
   }
   // Subsets are told apart after their events were taken: by whatever the conditions read.
-  names_matches = from.records_matches || of_output.fields.contains(catalog::match_id) || of_output.fields.contains(catalog::match_positions);
+  shows_identity = of_output.fields.contains(catalog::match_id) || of_output.fields.contains(catalog::match_positions);
+  names_matches = from.records_matches || shows_identity;
   const bool is_plain = fast_paths && programs.size() == 1 && !from.forecast && !names_matches;
   is_chain = is_plain && !of_output.fields.contains(catalog::match_partition) && pattern::Chain::can_match(programs.front());
   has_one_run = is_plain && pattern::OneRunMatcher::can_match(programs.front());

@@ -25,6 +25,7 @@ struct MatchPlan {
   bool is_chain = false;                              // pattern::Chain can match it
   bool has_one_run = false;                           // pattern::OneRunMatcher can match it
   bool names_matches = false;                         // their ids and the positions of their events are read
+  bool shows_identity = false;                        // by the program, and not only for records
 
   [[nodiscard]] std::uint32_t items() const { return programs.front().items(); }
   [[nodiscard]] const catalog::StepCondition& condition(std::uint32_t item) const;

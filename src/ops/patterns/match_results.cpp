@@ -85,7 +85,9 @@ void MatchResults::add(const pattern::Match& match, bool timed_out) {
   if (plan_->names_matches) {
     Named named{.identity = {}, .partition = {}, .deadline = cause_.deadline, .timed_out = timed_out};
     if (plan_->description->partition) named.partition = elements_->key_of(match);
-    named.identity = naming_.of(match, *elements_, named.partition);
+    const bool is_outlined = match.events > plan_->description->recorded_events_max && !plan_->shows_identity;
+    named.identity =
+        is_outlined ? naming_.outline_of(match, *elements_) : naming_.of(match, *elements_, named.partition);
     for (std::size_t i = 0; plan_->description->records_matches && i < named.identity.events.size(); ++i) {
       named.identity.events[i].fields = whole_event(named.identity.rows[i]);
     }
@@ -153,7 +155,8 @@ void MatchResults::record(const data::Rows& results, catalog::OperatorContext& c
                                 .deadline = std::nullopt,
                                 .partition = std::move(named.partition),
                                 .timed_out = named.timed_out,
-                                .events = std::move(named.identity.events)};
+                                .events = std::move(named.identity.events),
+                                .left_out = named.identity.left_out};
     if (named.deadline != EventTime::max().ns) record.deadline = EventTime{named.deadline};
     context.effects.matched(results, i, std::move(record));
   }

@@ -20,6 +20,7 @@ inline void answer_later(Services& services, const CallPtr& call, std::function<
 void register_worker(Services& services, const CallPtr& call);
 void hear_worker(Services& services, const CallPtr& call);
 void give_workload(Services& services, const CallPtr& call);
+void take_alerts(Services& services, const CallPtr& call);
 void take_results(Services& services, const CallPtr& call);
 void give_model(Services& services, const CallPtr& call);
 

@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "base/mutex.h"
 #include "server/call.h"
+#include "base/time.h"
 
 namespace varpulis::server {
 

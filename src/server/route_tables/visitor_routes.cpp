@@ -53,8 +53,8 @@ constexpr Route visitor_table[] = {
      .path = "/api/v1/overview",
      .summary = "How the pipelines of the tenant are, in words and numbers; those in trouble first.",
      .query = paged,
-     .gives =
-         "{summary: text, time: time, sums: Sums, programs: [ProgramOverview], total: int, pagination: Pagination}",
+     .gives = "{summary: text, time: time, sums: Sums, newest_alert?: text, programs: [ProgramOverview], total: int, "
+              "pagination: Pagination}",
      .handle = &show_overview},
     {.method = "GET",
      .path = "/api/v1/overview/{id}",

@@ -151,6 +151,11 @@ void change_member(Services& services, const CallPtr& call);
 void remove_member(Services& services, const CallPtr& call);
 
 // audit.cpp
+void search_alerts(Services& services, const CallPtr& call);
+void show_alert(Services& services, const CallPtr& call);
+void show_recording(Services& services, const CallPtr& call);
+void show_sample(Services& services, const CallPtr& call);
+void list_checkpoints(Services& services, const CallPtr& call);
 void show_audit(Services& services, const CallPtr& call);
 
 // socket.cpp

@@ -3,6 +3,8 @@
 #include <ranges>
 
 #include "engine/statistics_json.h"
+#include "server/alerts/alert_id.h"
+#include "server/alerts/alert_store.h"
 #include "server/awaited.h"
 #include "server/cluster/condition.h"
 #include "server/overview.h"
@@ -97,6 +99,8 @@ std::string overview_text(Services& services, const std::string& tenant, const P
   for (const View& view : page.cut(views)) list.add(description(services, view, recent_of(services, view), {}));
   JsonObject text;
   text.set("summary", summary(judged)).set("time", date_text(services.clock.date())).set("sums", json_of(sums));
+  if (const std::int64_t newest = services.alerts->newest(tenant); newest > 0)
+    text.set("newest_alert", alert_id(tenant, newest));
   return text.set_json("programs", list.text())
       .set("total", views.size())
       .set_json("pagination", page.text(views.size()))

@@ -3,6 +3,7 @@
 
 #include "base/base64.h"
 #include "net/http_client.h"
+#include "server/alerts/alert_store.h"
 #include "server/cluster/handlers.h"
 #include "server/cluster/json_members.h"
 
@@ -102,6 +103,14 @@ void take_results(Services& services, const CallPtr& call) {
   auto results = cluster::wire_value<std::vector<cluster::RelayedResults>>(call->body);
   if (!results) return call->refuse(results.error());
   services.cluster->workers().give(std::move(*results));
+  call->answer(200, R"({"acknowledged": true})");
+}
+
+void take_alerts(Services& services, const CallPtr& call) {
+  auto all = cluster::wire_value<std::vector<hosting::Alerts>>(call->body);
+  if (!all) return call->refuse(all.error());
+  for (hosting::Alerts& alerts : *all) services.alerts->add(std::move(alerts));
+  services.alerts->write();
   call->answer(200, R"({"acknowledged": true})");
 }
 

@@ -1,0 +1,45 @@
+#pragma once
+// Alerts on their way from a worker to its coordinator, which stores them.
+#include <atomic>
+#include <deque>
+#include <map>
+
+#include "base/mutex.h"
+#include "cluster/scheduler.h"
+#include "hosting/alerts.h"
+
+namespace varpulis::cluster {
+
+/// While the coordinator is away they wait, up to a size; further ones are counted. Any thread.
+class AlertRelay final : public hosting::AlertOutlet {
+ public:
+  static constexpr std::size_t waiting_bytes_max = std::size_t{64} << 20U;
+  using Send = std::function<void(const std::vector<hosting::Alerts>& alerts, Done<void> done)>;
+
+  /// It outlives the threads of `scheduler`.
+  explicit AlertRelay(Scheduler& scheduler) : scheduler_(scheduler), came_(scheduler.signal()) {}
+
+  void start(Send send);
+  /// Its thread ends when `send` has answered.
+  void stop();
+
+  [[nodiscard]] bool has_room() const override { return bytes_ < waiting_bytes_max; }
+  void add(hosting::Alerts alerts) override;
+  /// Waits a moment for a coordinator that answers; a checkpoint does not depend on it.
+  void secure() override;
+
+ private:
+  [[nodiscard]] std::vector<hosting::Alerts> next_request();
+  void deliver(const Send& send);
+
+  Scheduler& scheduler_;
+  const std::shared_ptr<Signal> came_;
+  std::atomic<std::size_t> bytes_ = 0;
+  std::atomic<std::uint64_t> added_ = 0, delivered_ = 0;  // alerts
+  std::atomic<bool> is_failing_ = false, ends_ = false;
+  Mutex mutex_;
+  std::deque<hosting::Alerts> waiting_ VARPULIS_GUARDED_BY(mutex_);
+  std::map<std::string, std::uint64_t> missed_ VARPULIS_GUARDED_BY(mutex_);  // by program
+};
+
+}  // namespace varpulis::cluster

@@ -1,0 +1,191 @@
+#include "hosting/alert_text.h"
+
+#include <algorithm>
+#include <array>
+
+#include "catalog/pattern_forms.h"
+#include "catalog/unknown_position.h"
+#include "data/fingerprint.h"
+#include "data/text.h"
+
+namespace varpulis::hosting {
+namespace {
+
+constexpr std::size_t listed_bytes_max = 2 << 10;     // of a message or of fields, in the summary
+constexpr std::size_t details_bytes_max = 256 << 10;  // then further parts are left out
+
+std::string quoted_text(std::string_view text) {
+  std::string json;
+  append_json_text(json, text);
+  return json;
+}
+
+char small_letter(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
+
+std::string step_json(std::string_view alias, std::string_view type, std::string_view condition, bool is_absent,
+                      bool repeats) {
+  return fmt::format(R"({{"name": {}, "event_type": {}, {}"absent": {}, "repeats": {}}})",
+                     quoted_text(alias.empty() ? type : alias), quoted_text(type),
+                     condition.empty() ? "" : fmt::format("\"condition\": {}, ", quoted_text(condition)), is_absent,
+                     repeats);
+}
+
+/// By the field `severity` of its results: the highest one.
+std::string_view severity_of(const Finding& finding) {
+  using Spelling = std::pair<std::string_view, std::string_view>;
+  constexpr std::array<Spelling, 8> levels{{{"critical", "critical"},
+                                            {"high", "high"},
+                                            {"medium", "medium"},
+                                            {"warning", "medium"},
+                                            {"low", "low"},
+                                            {"info", "info"},
+                                            {"information", "info"},
+                                            {"informational", "info"}}};
+  for (const auto& [spelling, level] : levels) {
+    for (const ShownEvent& result : finding.results) {
+      const data::Value* const given = result.fields.find("severity");
+      if (given != nullptr && given->kind() == data::Kind::text &&
+          std::ranges::equal(given->as_text(), spelling, {}, &small_letter))
+        return level;
+    }
+  }
+  return "medium";
+}
+
+std::string key_of(const Finding& finding, std::string_view key_field) {
+  if (finding.match)
+    return finding.match->partition.is_missing() ? std::string() : data::display(finding.match->partition);
+  const data::Value* key = finding.event ? finding.event->fields.find(key_field) : nullptr;
+  if (key == nullptr && !finding.results.empty()) key = finding.results.front().fields.find(key_field);
+  return key == nullptr ? std::string() : data::display(*key);
+}
+
+std::string summary_of(const Finding& finding) {
+  const std::size_t events = finding.match   ? finding.match->events.size() + finding.match->left_out
+                             : finding.event ? 1
+                                             : 0;
+  std::string text = fmt::format(R"({{"severity": "{}", "event_count": {})", severity_of(finding), events);
+  if (!finding.messages.empty()) {
+    const std::string& message = finding.messages.front();
+    std::size_t end = std::min(message.size(), listed_bytes_max);
+    while (end > 0 && end < message.size() && (static_cast<unsigned char>(message[end]) & 0xc0U) == 0x80U) --end;
+    text += ", \"message\": " + quoted_text(end == message.size() ? message : message.substr(0, end) + "…");
+  }
+  std::string fields;
+  if (!finding.results.empty()) append_fields_json(fields, finding.results.front().fields);
+  else if (finding.event) append_fields_json(fields, finding.event->fields);
+  if (!fields.empty() && fields.size() <= listed_bytes_max) text += ", \"fields\": " + fields;
+  return text + "}";
+}
+
+/// Writes the details and the values for searches together, so that a search finds what is shown.
+class Details {
+ public:
+  explicit Details(Alert& alert) : alert_(alert) {}
+
+  void write(const Finding& finding, std::string_view pattern) {
+    left_out_ = finding.left_out;
+    alert_.values = "\n";
+    alert_.details = "{\"messages\": [";
+    for (const std::string& message : finding.messages) {
+      if (add_element(quoted_text(message))) add_value({}, message);
+    }
+    alert_.details += "], \"results\": [";
+    for (const ShownEvent& result : finding.results) {
+      if (add_element(result.json())) add_values(result.fields);
+    }
+    alert_.details += "], \"told\": [";
+    for (const std::string& connector : finding.told) add_element(quoted_text(connector));
+    alert_.details += "], \"events\": [";
+    if (finding.event) add_event(*finding.event, finding.root, {});
+    if (finding.match) add_events(*finding.match);
+    alert_.details += fmt::format("], \"left_out\": {}", left_out_);
+    if (finding.match) add_match(*finding.match, pattern);
+    alert_.details += '}';
+  }
+
+ private:
+  bool add_element(const std::string& json) {
+    if (alert_.details.size() + json.size() > details_bytes_max) {
+      ++left_out_;
+      return false;
+    }
+    if (!alert_.details.ends_with('[')) alert_.details += ", ";
+    alert_.details += json;
+    return true;
+  }
+  void add_value(std::string_view name, std::string_view value) {
+    const auto add = [this](std::string_view text) {
+      for (const char c : text) alert_.values += c == '\n' ? ' ' : small_letter(c);
+    };
+    add(name);
+    alert_.values += '=';
+    add(value);
+    alert_.values += '\n';
+  }
+  void add_values(const data::Map& fields) {
+    for (const auto& [name, value] : fields.entries()) add_value(name, data::display(value));
+  }
+  void add_event(const ShownEvent& event, std::uint64_t position, std::optional<std::uint32_t> step) {
+    std::string json = event.json();
+    json.pop_back();
+    // A state of an early release does not say where its events stood.
+    json += position == catalog::unknown_position ? ", \"position\": -1" : fmt::format(", \"position\": {}", position);
+    if (step) json += fmt::format(", \"step\": {}", *step);
+    if (add_element(json + "}")) add_values(event.fields);
+  }
+  void add_events(const catalog::MatchRecord& match) {
+    // A program that reads the id of its matches records long ones whole: their middle is left out here.
+    const std::size_t count = match.events.size(), skipped = count - std::min<std::size_t>(count, alert_events_max);
+    for (std::size_t i = 0; i + skipped < count; ++i) {
+      const catalog::MatchRecord::Event& event = match.events[i < alert_events_max / 2 ? i : i + skipped];
+      add_event({.type = match.pattern->steps[event.step].type, .time = event.time, .fields = *event.fields},
+                event.position, event.step);
+    }
+    left_out_ += match.left_out + skipped;
+  }
+  void add_match(const catalog::MatchRecord& match, std::string_view pattern) {
+    alert_.details += fmt::format(R"(, "match": {{"id": "{}", "timed_out": {}, )", match.id, match.timed_out);
+    if (match.deadline) alert_.details += fmt::format(R"("deadline": "{}", )", format_time(*match.deadline));
+    alert_.details += pattern;
+    alert_.details += '}';
+  }
+
+  Alert& alert_;
+  std::uint64_t left_out_ = 0;
+};
+
+}  // namespace
+
+std::string pattern_members(const catalog::PatternDescription& pattern, std::string_view described) {
+  constexpr std::string_view call = "match(";
+  if (described.starts_with(call)) described = described.substr(call.size(), described.size() - call.size() - 1);
+  std::vector<std::string> steps;
+  steps.reserve(pattern.steps.size() + pattern.negations.size());
+  for (const catalog::PatternStep& step : pattern.steps)
+    steps.push_back(step_json(step.alias, step.type, step.condition.text, catalog::is_silence(step), step.repeats()));
+  for (const catalog::PatternNegation& negation : pattern.negations)
+    steps.push_back(step_json(negation.alias, negation.type, negation.condition.text, true, false));
+  std::string text = "\"pattern\": " + quoted_text(described);
+  if (pattern.within)
+    text += fmt::format(", \"within_ms\": {}", *pattern.within / static_cast<std::uint64_t>(ns_per_ms));
+  return text + fmt::format(", \"steps\": [{}]", fmt::join(steps, ", "));
+}
+
+Alert alert_of(const Finding& finding, std::string_view pattern, std::string_view key_field) {
+  std::string identity;
+  data::append_bytes(identity, finding.stream);
+  data::append_bytes(identity, finding.root);
+  data::append_bytes(identity, static_cast<std::uint64_t>(finding.time.ns));
+  Alert alert{.rule = finding.stream.substr(0, finding.stream.find('#')),
+              .key = key_of(finding, key_field),
+              .time = finding.time.ns,
+              .fingerprint = data::fingerprint(identity),
+              .summary = summary_of(finding),
+              .details = {},
+              .values = {}};
+  Details(alert).write(finding, pattern);
+  return alert;
+}
+
+}  // namespace varpulis::hosting

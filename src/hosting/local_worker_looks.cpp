@@ -1,0 +1,51 @@
+// What people ask of a program to understand it: its last input, what flows through it, and its checkpoints.
+#include <sys/stat.h>
+
+#include <filesystem>
+
+#include "hosting/host.h"
+#include "hosting/local_worker.h"
+
+namespace varpulis::hosting {
+
+void LocalWorker::recent_events(std::string_view id, const live::Stretch& stretch, Done<live::RecentEvents> done) {
+  const Run run = run_of(id);
+  if (!run.program) return done(not_here(id));
+  if (run.program->recent_input() == nullptr)
+    return done(Error(ErrorCode::unsupported, "the last events of pipelines are not kept here: --max-recording is 0"));
+  run.program->between_steps([this, own = run.program.get(), owner = owner_of(id), stretch, done = std::move(done)] {
+    const auto read = [this, input = own->recent_input(), plan = own->plan(), stretch, done] {
+      done(live::recent_events(*input, *plan, host_.catalog(), clock_, stretch));
+    };
+    if (!replays_.try_add(owner, read)) done(Error(ErrorCode::limit_exceeded, "too many questions wait: try again"));
+  });
+}
+
+void LocalWorker::sample(std::string_view id, std::string name, Done<Sample> done) {
+  const Run run = run_of(id);
+  if (!run.program) return done(not_here(id));
+  run.program->between_steps(
+      [own = run.program.get(), name = std::move(name), done = std::move(done)] { done(own->sample(name)); });
+}
+
+void LocalWorker::list_checkpoints(std::string_view id, Done<std::vector<CheckpointFile>> done) {
+  if (!keeps_state()) return done(std::vector<CheckpointFile>());
+  const live::CheckpointFolder folder(host_.folder_of(id), checkpoints_name);
+  chores_.add(owner_of(id), [path = folder.path(), done = std::move(done)] {
+    std::vector<CheckpointFile> files;
+    std::error_code none_yet;
+    for (const auto& file : std::filesystem::directory_iterator(path, none_yet)) {
+      struct stat status{};
+      if (file.path().has_extension() || ::stat(file.path().c_str(), &status) != 0) continue;
+      files.push_back({.name = file.path().filename().string(),
+                       .bytes = static_cast<std::uint64_t>(status.st_size),
+                       .saved_at = (status.st_mtim.tv_sec * ns_per_s) + status.st_mtim.tv_nsec});
+    }
+    // Their names end with their numbers.
+    std::ranges::sort(files, std::greater(),
+                      [](const CheckpointFile& file) { return std::pair(file.name.size(), file.name); });
+    done(std::move(files));
+  });
+}
+
+}  // namespace varpulis::hosting
