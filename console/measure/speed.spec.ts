@@ -1,0 +1,80 @@
+// How large the first view is, how soon it can be used, and how a list of 100,000 alerts scrolls.
+import { loadavg } from 'node:os';
+import { expect, test } from '../tests/fixture';
+import { bytesLoaded, hot, reading } from '../tests/fixture/plant';
+
+const stored = 100_000;
+const batch = 2000;
+const loads = 7;
+const frames = 600;
+
+const quantile = (values: number[], share: number) =>
+  [...values].sort((a, b) => a - b)[Math.floor(share * (values.length - 1))];
+const spread = (ms: number[]) =>
+  `median ${quantile(ms, 0.5).toFixed(1)} ms, 95 % ${quantile(ms, 0.95).toFixed(1)} ms, worst ${quantile(ms, 1).toFixed(1)} ms`;
+
+test('size and speed', async ({ page, context, north, signIn }) => {
+  const ovens = await north.deploy('ovens', hot);
+  for (let sent = 0; sent < stored; sent += batch) {
+    await north.send(
+      ovens,
+      Array.from({ length: batch }, (_none, i) => reading(sent + i, `oven-${sent + i}`, 91 + (i % 20))),
+    );
+    await north.call('GET', '/api/v1/alerts?limit=1'); // waits until they are stored
+  }
+  await signIn(north.key);
+  const browser = await context.newCDPSession(page);
+  await browser.send('Network.enable');
+  await browser.send('Network.setCacheDisabled', { cacheDisabled: true });
+  // Usable: the frame is drawn that has the sentence, the pipelines and the last alerts.
+  await page.addInitScript(() => {
+    const observer = new MutationObserver(() => {
+      if (!document.querySelector('[data-test=alert]')) return;
+      observer.disconnect();
+      requestAnimationFrame(() => setTimeout(() => performance.mark('usable')));
+    });
+    observer.observe(document, { childList: true, subtree: true });
+  });
+  const usable: number[] = [];
+  for (let i = 0; i < loads; i++) {
+    await page.goto('about:blank');
+    await page.goto('/console/');
+    const mark = await page.waitForFunction(() => performance.getEntriesByName('usable')[0]?.startTime, null, {
+      polling: 200,
+    });
+    usable.push(await mark.jsonValue());
+  }
+  console.log(`first view: ${await bytesLoaded(page)} bytes compressed`);
+  console.log(`usable after: ${spread(usable)} (${loads} loads without the cache)`);
+
+  await page.goto('/console/alerts');
+  const list = page.locator('[data-test=alerts]');
+  /** Times between frames, while each scrolls so far: for so many frames, or until the list has all alerts. */
+  const scroll = (pixels: number, count: number) =>
+    list.evaluate(
+      async (element, [pixels, count]) => {
+        const times: number[] = [];
+        const goesOn = () => (count ? times.length < count : element.querySelector('[aria-setsize="-1"]'));
+        for (let before = await new Promise(requestAnimationFrame); goesOn();) {
+          element.scrollTop += pixels;
+          const now = await new Promise(requestAnimationFrame);
+          times.push(now - before);
+          before = now;
+        }
+        return times;
+      },
+      [pixels, count],
+    );
+  const loading = await scroll(10_000, 0);
+  await expect(page.getByRole('heading', { name: '100,000 alerts' })).toBeVisible();
+  const seconds = loading.reduce((sum, ms) => sum + ms) / 1000;
+  console.log(`frames while all 100,000 alerts load, in ${seconds.toFixed(1)} s: ${spread(loading)}`);
+  const height = await list.evaluate((element) => (element.scrollTo(0, 0), element.scrollHeight));
+  console.log(
+    `frames from the first to the last, all rows new in each: ${spread(await scroll(height / frames, frames))}`,
+  );
+  console.log(`frames at the pace of a wheel, 120 pixels each: ${spread(await scroll(-120, frames))}`);
+  await browser.send('HeapProfiler.collectGarbage');
+  console.log(`heap with all of them: ${((await browser.send('Runtime.getHeapUsage')).usedSize / 1e6).toFixed(1)} MB`);
+  console.log(`load of the machine in the last minute: ${loadavg()[0].toFixed(1)}`);
+});

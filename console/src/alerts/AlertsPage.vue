@@ -1,0 +1,107 @@
+<script lang="ts">
+import type { FeedState } from './feed';
+
+/** Back from an alert leads to the same place of the list, however far down that was. */
+let left: { place: string; state: FeedState; top: number } | undefined;
+</script>
+
+<script setup lang="ts">
+import { mdiArrowUp, mdiBellOutline } from '@mdi/js';
+import { computed, ref, watch } from 'vue';
+import { onBeforeRouteLeave } from 'vue-router';
+import { useQuery } from '@/frame/address';
+import Empty from '@/frame/components/Empty.vue';
+import Page from '@/frame/components/Page.vue';
+import Panel from '@/frame/components/Panel.vue';
+import Trouble from '@/frame/components/Trouble.vue';
+import { useSession } from '@/frame/session';
+import { t } from '@/frame/texts';
+import type { Search } from './alert';
+import AlertList from './AlertList.vue';
+import { useAttention } from './attention';
+import { rowsMax, useFeed } from './feed';
+import KeptNote from './KeptNote.vue';
+import SearchForm from './SearchForm.vue';
+
+const liveRows = 100;
+
+const session = useSession();
+const members = (['pipeline', 'rule', 'key', 'value', 'from', 'until'] as const).map(
+  (name) => [name, useQuery(name)] as const,
+);
+const search = computed(
+  () => Object.fromEntries(members.map(([name, { value }]) => [name, value])) as Required<Search>,
+);
+const place = () => JSON.stringify([session.me?.org_id, search.value]);
+const restored = left?.place === place() && history.state?.forward ? left : undefined;
+left = undefined;
+
+const top = ref(restored?.top ?? 0);
+const { hasAttention, listeners } = useAttention();
+const { feed, request, need, restart, retry } = useFeed({
+  search: () => search.value,
+  liveRows,
+  isHeld: () => top.value > 0 || hasAttention.value,
+  restored: restored?.state,
+});
+watch(
+  () => feed.rows === undefined,
+  (isNew) => isNew && (top.value = 0),
+);
+onBeforeRouteLeave((to) => {
+  const { rows, next, kept, askedUpTo } = feed;
+  if (to.path.startsWith('/alerts/')) left = { place: place(), state: { rows, next, kept, askedUpTo }, top: top.value };
+});
+
+const rules = computed(() => [...new Set(feed.rows?.slice(0, liveRows).map(({ rule }) => rule))].sort());
+const title = computed(() => {
+  if (!feed.rows?.length) return t('alerts.found.none');
+  return t(feed.next === undefined ? 'alerts.found.all' : 'alerts.found.some', { count: feed.rows.length });
+});
+</script>
+
+<template>
+  <Page :title="t('alerts.titles.list')">
+    <SearchForm :search="search" :rules="rules" />
+    <Panel :title="title" :request="request" flush>
+      <template #actions>
+        <v-btn
+          v-if="feed.hasNewer"
+          size="small"
+          color="primary"
+          variant="tonal"
+          :prepend-icon="mdiArrowUp"
+          @click="restart"
+          >{{ t('alerts.newer') }}</v-btn
+        >
+      </template>
+      <Trouble v-if="feed.error" :error="feed.error" :retry="retry" class="mx-4 mb-4" />
+      <div v-on="listeners">
+        <AlertList
+          v-if="feed.rows?.length"
+          v-model:top="top"
+          :rows="feed.rows"
+          :is-whole="feed.next === undefined"
+          @need="need"
+        />
+        <template v-else-if="!feed.error">
+          <p v-if="!feed.rows || feed.next !== undefined" class="muted px-4 pb-4" role="status">
+            {{ t('alerts.searching') }}
+          </p>
+          <Empty v-else-if="Object.values(search).some(Boolean)" :icon="mdiBellOutline" :text="t('alerts.noneFound')">
+            <v-btn
+              variant="tonal"
+              :to="{ path: '/why', query: { pipeline: search.pipeline || undefined, rule: search.rule || undefined } }"
+              >{{ t('alerts.whyNot') }}</v-btn
+            >
+          </Empty>
+          <Empty v-else :icon="mdiBellOutline" :text="t('alerts.noneYet')" />
+        </template>
+      </div>
+      <p v-if="feed.next !== undefined && (feed.rows?.length ?? 0) >= rowsMax" class="muted pa-4">
+        {{ t('alerts.tooMany') }}
+      </p>
+    </Panel>
+    <KeptNote v-if="feed.kept" :kept="feed.kept" />
+  </Page>
+</template>
