@@ -1,0 +1,87 @@
+<script setup lang="ts">
+import { computed, watch } from 'vue';
+import { useAnswer } from '@/api/answer';
+import { request } from '@/api/client';
+import { useLivePipeline } from '@/api/live';
+import ConnectorsOfPipeline from '@/connectors/ConnectorsOfPipeline.vue';
+import HealthBadge from '@/frame/components/HealthBadge.vue';
+import Page from '@/frame/components/Page.vue';
+import Trouble from '@/frame/components/Trouble.vue';
+import Words from '@/frame/components/Words.vue';
+import { formatNumber } from '@/frame/numbers';
+import { t } from '@/frame/texts';
+import LettersTab from '@/letters/LettersTab.vue';
+import Causes from './Causes.vue';
+import CheckpointsTab from './CheckpointsTab.vue';
+import FlowTab from './FlowTab.vue';
+import PipelineActions from './PipelineActions.vue';
+import VersionsTab from './VersionsTab.vue';
+
+const props = defineProps<{ id: string; tab?: string }>();
+// The address may name it by its name, too.
+const pipeline = useAnswer(() => request('get', '/api/v1/pipelines/{id}', { path: { id: props.id } }));
+const details = useLivePipeline(() => pipeline.data?.id);
+const program = computed(() => details.value?.program);
+// Somebody has removed it, which the server then says.
+watch(details, (now) => now || pipeline.reload());
+const tabs = ['', 'connectors', 'letters', 'checkpoints', 'versions'];
+</script>
+
+<template>
+  <Page
+    :title="pipeline.data?.name ?? t('pipelines.titles.one')"
+    :back="{ to: '/pipelines', text: t('pipelines.titles.list') }"
+  >
+    <template v-if="pipeline.data" #title>{{ pipeline.data.name }}</template>
+    <template v-if="program" #lead>
+      <p data-test="status">
+        <HealthBadge :health="program.health" class="mr-2" />
+        <span v-if="program.health === 'paused'">{{ t('pipelines.isPaused') }}</span>
+        <Words v-else lang="en" :text="program.status" />
+        <span v-if="program.worker_id"> · {{ t('pipelines.on', { worker: program.worker_id }) }}</span>
+      </p>
+      <p v-if="pipeline.data?.read_only">{{ t('pipelines.ofAdministration') }}</p>
+    </template>
+    <template v-if="program" #actions>
+      <PipelineActions :program="program" :is-own="!pipeline.data?.read_only" />
+    </template>
+    <Trouble v-if="pipeline.error" :error="pipeline.error" :retry="pipeline.reload" />
+    <p v-else-if="!details" class="muted" role="status">{{ t('frame.loading') }}</p>
+    <div v-if="details && pipeline.data" :key="pipeline.data.id" class="stack">
+      <Causes :programs="[details.program]" alone />
+      <nav class="tabs" :aria-label="t('pipelines.parts')">
+        <router-link v-for="name in tabs" :key="name" :to="`/pipelines/${encodeURIComponent(id)}${name && `/${name}`}`">
+          {{ t(`pipelines.tabs.${name || 'flow'}`) }}
+          <template v-if="name === 'letters' && details.program.sums.dead_letters > 0">
+            ({{ formatNumber(details.program.sums.dead_letters) }})
+          </template>
+        </router-link>
+      </nav>
+      <ConnectorsOfPipeline v-if="tab === 'connectors'" :details="details" />
+      <LettersTab v-else-if="tab === 'letters'" :program="details.program" :is-own="!pipeline.data.read_only" />
+      <CheckpointsTab v-else-if="tab === 'checkpoints'" :program="details.program" :is-own="!pipeline.data.read_only" />
+      <VersionsTab v-else-if="tab === 'versions'" :details="details" />
+      <FlowTab v-else :details="details" />
+    </div>
+  </Page>
+</template>
+
+<style scoped>
+.tabs {
+  display: flex;
+  flex-wrap: wrap;
+  border-bottom: 1px solid var(--line);
+}
+.tabs a {
+  margin-bottom: -1px;
+  padding: 8px 14px;
+  border-bottom: 2px solid transparent;
+  color: var(--muted);
+  font-weight: 500;
+  text-decoration: none;
+}
+.tabs a[aria-current='page'] {
+  border-color: currentColor;
+  color: rgb(var(--v-theme-primary));
+}
+</style>

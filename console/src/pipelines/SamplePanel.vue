@@ -1,0 +1,56 @@
+<!-- A look at what leaves a stream. -->
+<script setup lang="ts">
+import { computed, watch } from 'vue';
+import { useAnswer } from '@/api/answer';
+import { request } from '@/api/client';
+import { useLive } from '@/api/live';
+import DataTable from '@/controls/DataTable.vue';
+import Fields from '@/frame/components/Fields.vue';
+import Moment from '@/frame/components/Moment.vue';
+import Panel from '@/frame/components/Panel.vue';
+import { t } from '@/frame/texts';
+
+const props = defineProps<{ id: string; stream: string }>();
+const emit = defineEmits<{ close: [] }>();
+const live = useLive();
+const sample = useAnswer(() =>
+  request('get', '/api/v1/pipelines/{id}/sample', { path: { id: props.id }, query: { stream: props.stream } }),
+);
+watch(() => live.tick, sample.reload);
+const rows = computed(() => [...(sample.data?.rows ?? [])].reverse());
+const columns = computed(() => ['time', 'fields'].map((name) => ({ name, title: t(`pipelines.sample.${name}`) })));
+</script>
+
+<template>
+  <Panel :title="t('pipelines.sample.title', { stream })" :asked="sample" flush>
+    <template #actions>
+      <v-btn variant="text" @click="emit('close')">{{ t('frame.close') }}</v-btn>
+    </template>
+    <p class="muted px-4 pb-3">
+      {{
+        rows.length
+          ? t('pipelines.sample.some', { shown: rows.length, seen: sample.data?.seen })
+          : t('pipelines.sample.none')
+      }}
+    </p>
+    <div v-if="rows.length" class="rows" tabindex="0">
+      <DataTable :columns="columns" :rows="rows">
+        <template #time="{ row }"><Moment :time="row.timestamp" precise /></template>
+        <template #fields="{ row }"><Fields :fields="row.fields" /></template>
+      </DataTable>
+    </div>
+  </Panel>
+</template>
+
+<style scoped>
+.rows {
+  max-height: 320px;
+  overflow-y: auto;
+}
+.rows :deep(th:last-child) {
+  width: 100%;
+}
+.rows :deep(td > div) {
+  max-width: none;
+}
+</style>
