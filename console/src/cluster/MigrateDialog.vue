@@ -22,6 +22,10 @@ const asked = computed(() =>
     :action="t('cluster.migrate.action')"
     :request="asked"
   >
-    <Choice v-model="worker" :label="t('cluster.migrate.to')" :items="workers.map((value) => ({ value, title: value }))" />
+    <Choice
+      v-model="worker"
+      :label="t('cluster.migrate.to')"
+      :items="workers.map((value) => ({ value, title: value }))"
+    />
   </FormDialog>
 </template>

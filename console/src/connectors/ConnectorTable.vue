@@ -36,7 +36,8 @@ const columns = computed((): Column[] => [
   <Empty v-if="rows.length === 0" :text="t('connectors.none')" />
   <DataTable v-else :columns="columns" :rows="rows">
     <template #name="{ row }">
-      <strong>{{ row.name }}</strong> <span class="muted">{{ t(row.sink ? 'connectors.sink' : 'connectors.source') }}</span>
+      <strong>{{ row.name }}</strong>
+      <span class="muted">{{ t(row.sink ? 'connectors.sink' : 'connectors.source') }}</span>
     </template>
     <template #pipeline="{ row }">
       <router-link :to="`/pipelines/${row.program.id}/connectors`">{{ row.program.name }}</router-link>

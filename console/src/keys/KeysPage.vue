@@ -29,7 +29,10 @@ const tenants = useTenantNames();
 const tenant = useQuery('tenant', session.me?.org_id);
 const offset = useOffset();
 const keys = useAnswer(() =>
-  request('get', '/api/v1/orgs/{id}/api-keys', { path: { id: tenant.value }, query: { offset: offset.value || undefined } }),
+  request('get', '/api/v1/orgs/{id}/api-keys', {
+    path: { id: tenant.value },
+    query: { offset: offset.value || undefined },
+  }),
 );
 const columns = computed((): Column[] => [
   ...['name', 'rights', 'state', 'made', 'expires'].map((name) => ({ name, title: t(`keys.${name}`) })),
@@ -90,7 +93,9 @@ async function revoke(key: Key): Promise<void> {
           </template>
           <template #rights="{ row }">{{ rightsOf(row) }}</template>
           <template #state="{ row }">
-            <Badge :tone="stateOf(row) === 'valid' ? 'success' : 'secondary'">{{ t(`keys.states.${stateOf(row)}`) }}</Badge>
+            <Badge :tone="stateOf(row) === 'valid' ? 'success' : 'secondary'">{{
+              t(`keys.states.${stateOf(row)}`)
+            }}</Badge>
             <span v-if="row.id === session.me?.id" class="muted ml-2">{{ t('keys.inUse') }}</span>
           </template>
           <template #made="{ row }"><Moment :time="row.created_at" dated /></template>

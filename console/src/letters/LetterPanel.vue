@@ -104,11 +104,25 @@ async function remove(): Promise<void> {
           <p>{{ t('letters.base64') }}</p>
           <pre class="block" tabindex="0">{{ letter.record_base64 }}</pre>
         </template>
-        <v-textarea v-if="mayMend" v-model="record" :label="t('letters.record')" class="mono" rows="4" spellcheck="false" />
+        <v-textarea
+          v-if="mayMend"
+          v-model="record"
+          :label="t('letters.record')"
+          class="mono"
+          rows="4"
+          spellcheck="false"
+        />
         <pre v-else-if="letter.record" class="block" tabindex="0">{{ letter.record }}</pre>
-        <p v-if="refusal" class="text-error" role="alert">{{ t('letters.stays') }} <Words lang="en" :text="refusal" /></p>
+        <p v-if="refusal" class="text-error" role="alert">
+          {{ t('letters.stays') }} <Words lang="en" :text="refusal" />
+        </p>
         <div v-if="session.may('deploy')" class="row">
-          <Choice v-if="maySend && letter.kind === 'refused'" v-model="target" :label="t('letters.target')" :items="targets" />
+          <Choice
+            v-if="maySend && letter.kind === 'refused'"
+            v-model="target"
+            :label="t('letters.target')"
+            :items="targets"
+          />
           <v-btn v-if="maySend" color="primary" @click="sendAgain">
             {{ t(isMended ? 'letters.mend.button' : 'letters.send.button') }}
           </v-btn>

@@ -31,7 +31,12 @@ const [cause, connector, from, until, opened] = ['cause', 'connector', 'from', '
   useQuery(name),
 );
 const offset = useOffset();
-const filter = computed(() => ({ cause: cause.value, connector: connector.value, from: from.value, until: until.value }));
+const filter = computed(() => ({
+  cause: cause.value,
+  connector: connector.value,
+  from: from.value,
+  until: until.value,
+}));
 const isFiltered = computed(() => Object.values(filter.value).some(Boolean));
 const letters = useAnswer(() =>
   request('get', '/api/v1/pipelines/{id}/dlq', {

@@ -44,7 +44,13 @@ const effect = computed(() => {
   >
     <v-text-field v-model="name" :label="t('people.name')" autocomplete="off" spellcheck="false" required />
     <v-text-field v-model="email" type="email" :label="t('people.email')" autocomplete="off" />
-    <v-text-field v-model="password" type="password" :label="t('people.password')" autocomplete="new-password" required />
+    <v-text-field
+      v-model="password"
+      type="password"
+      :label="t('people.password')"
+      autocomplete="new-password"
+      required
+    />
     <RoleChoice v-model="role" />
     <Choice
       v-if="session.may('server')"

@@ -60,7 +60,9 @@ async function download(): Promise<void> {
         </p>
         <DataTable :columns="columns" :rows="saved.data.checkpoints">
           <template #saved="{ row }"><Moment :time="row.saved_at" /></template>
-          <template #name="{ row }"><code>{{ row.name }}</code></template>
+          <template #name="{ row }"
+            ><code>{{ row.name }}</code></template
+          >
           <template #size="{ row }">{{ formatBytes(row.bytes) }}</template>
         </DataTable>
       </template>
@@ -68,7 +70,9 @@ async function download(): Promise<void> {
   </Panel>
   <Panel :title="t('pipelines.checkpoints.asFile')" :request="state">
     <div class="stack">
-      <p class="muted">{{ t(runs(program) ? 'pipelines.checkpoints.fileLead' : 'pipelines.checkpoints.doesNotRun') }}</p>
+      <p class="muted">
+        {{ t(runs(program) ? 'pipelines.checkpoints.fileLead' : 'pipelines.checkpoints.doesNotRun') }}
+      </p>
       <Trouble v-if="error" :error="error" />
       <div v-if="runs(program)" class="row">
         <v-btn variant="tonal" :loading="isDownloading" @click="download">

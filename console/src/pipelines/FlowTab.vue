@@ -42,7 +42,12 @@ const rates = useRates(() => {
 
 <template>
   <SumTiles :program="program" />
-  <Panel :title="t('pipelines.graph.title')" :asked="topology" :request="[topology.request ?? [], overview].flat()" flush>
+  <Panel
+    :title="t('pipelines.graph.title')"
+    :asked="topology"
+    :request="[topology.request ?? [], overview].flat()"
+    flush
+  >
     <Graph v-if="topology.data" v-model="stream" :topology="topology.data" :details="details" :rates="rates" />
     <Empty v-else :text="t('pipelines.graph.doesNotRun')" />
   </Panel>

@@ -25,9 +25,11 @@ const rates = useRates(() =>
 const columns = computed((): Column[] => [
   { name: 'name', title: t('pipelines.titles.one') },
   { name: 'state', title: t('pipelines.state') },
-  ...['rate', 'events', 'results', 'waiting', 'letters'].map(
-    (name): Column => ({ name, title: t(`pipelines.numbers.${name}`), kind: 'number' }),
-  ),
+  ...['rate', 'events', 'results', 'waiting', 'letters'].map((name): Column => ({
+    name,
+    title: t(`pipelines.numbers.${name}`),
+    kind: 'number',
+  })),
 ]);
 </script>
 

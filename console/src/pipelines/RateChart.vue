@@ -9,7 +9,11 @@ const spanMsMin = 60_000;
 const spanMsMax = 10 * 60_000;
 const lines = ['events', 'results'] as const;
 
-const props = defineProps<{ time: string | null | undefined; events: number | undefined; results: number | undefined }>();
+const props = defineProps<{
+  time: string | null | undefined;
+  events: number | undefined;
+  results: number | undefined;
+}>();
 const points = shallowRef<{ ms: number; events: number; results: number }[]>([]);
 watch(
   () => props.time,
@@ -53,7 +57,13 @@ function pathOf(line: (typeof lines)[number]): string {
     <div class="axis muted flex-column text-right">
       <span>{{ formatRate(top) }}</span> <span>0</span>
     </div>
-    <svg class="plot" viewBox="0 0 100 100" preserveAspectRatio="none" role="img" :aria-label="t('pipelines.chart.title')">
+    <svg
+      class="plot"
+      viewBox="0 0 100 100"
+      preserveAspectRatio="none"
+      role="img"
+      :aria-label="t('pipelines.chart.title')"
+    >
       <path v-for="line in lines" :key="line" :class="line" :d="pathOf(line)" />
     </svg>
     <div v-if="points.length" class="axis times muted">

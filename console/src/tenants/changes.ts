@@ -6,7 +6,10 @@ import { t } from '@/frame/texts';
 export const isServed = ({ status }: Shape<'Tenant'>): boolean => status === 'active' || status === 'trial';
 
 /** Asks, with the number of pipelines that the tenant has at this moment. */
-export async function changeTenant(kind: 'suspend' | 'activate' | 'remove', { id, name }: Shape<'Tenant'>): Promise<void> {
+export async function changeTenant(
+  kind: 'suspend' | 'activate' | 'remove',
+  { id, name }: Shape<'Tenant'>,
+): Promise<void> {
   const path = { id };
   const now = await api.get('/api/v1/tenants/{id}', { path }).catch((thrown) => notify(asApiError(thrown).message));
   if (!now) return;

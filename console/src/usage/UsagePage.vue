@@ -37,12 +37,16 @@ const columns = computed(() => ['what', 'use', 'beyond'].map((name) => ({ name, 
     </template>
     <Panel :title="t('usage.ofTenant')" :asked="usage" flush>
       <DataTable :columns="columns" :rows="rows">
-        <template #what="{ row }"><strong>{{ t(`usage.limits.${row.name}.what`) }}</strong></template>
+        <template #what="{ row }"
+          ><strong>{{ t(`usage.limits.${row.name}.what`) }}</strong></template
+        >
         <template #use="{ row }">
           <Meter v-if="row.used !== undefined" :used="row.used" :limit="row.limit" />
           <template v-else>{{ t(row.limit === 0 ? 'usage.noLimit' : 'usage.atMost', { limit: row.limit }) }}</template>
         </template>
-        <template #beyond="{ row }"><span class="muted">{{ t(`usage.limits.${row.name}.beyond`) }}</span></template>
+        <template #beyond="{ row }"
+          ><span class="muted">{{ t(`usage.limits.${row.name}.beyond`) }}</span></template
+        >
       </DataTable>
     </Panel>
   </Page>

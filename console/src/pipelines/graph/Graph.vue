@@ -45,10 +45,24 @@ const edges = computed(() =>
   <div class="scroller" tabindex="0" role="group" :aria-label="t('pipelines.graph.title')">
     <div class="graph" :style="{ width: `${layout.width}px`, height: `${layout.height}px` }">
       <svg :width="layout.width" :height="layout.height" aria-hidden="true">
-        <marker :id="arrow" viewBox="0 0 8 8" refX="2" refY="4" markerWidth="8" markerHeight="8" markerUnits="userSpaceOnUse">
+        <marker
+          :id="arrow"
+          viewBox="0 0 8 8"
+          refX="2"
+          refY="4"
+          markerWidth="8"
+          markerHeight="8"
+          markerUnits="userSpaceOnUse"
+        >
           <polygon points="0,0 8,4 0,8" />
         </marker>
-        <path v-for="(edge, index) in edges" :key="index" :d="edge.path" :class="edge.class" :marker-end="`url(#${arrow})`" />
+        <path
+          v-for="(edge, index) in edges"
+          :key="index"
+          :d="edge.path"
+          :class="edge.class"
+          :marker-end="`url(#${arrow})`"
+        />
         <template v-for="{ node, isStream, x, y } in nodes" :key="node.id">
           <path v-if="isStream" :d="`M${x + nodeWidth} ${y + nodeHeight / 2}h${stemWidth / 2}`" />
         </template>

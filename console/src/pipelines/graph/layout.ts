@@ -88,7 +88,9 @@ export function layOut(ids: number[], edges: Edge[]): Layout {
   const heights = Array.from({ length: count }, (_, at) => stack(slots.filter(({ column }) => column === at)));
   const inOrder = [...nodes.values()].sort((one, other) => one.column - other.column || one.middle - other.middle);
   return {
-    places: new Map(inOrder.map(({ id, column, middle }) => [id!, { x: column * columnWidth, y: middle - nodeHeight / 2 }])),
+    places: new Map(
+      inOrder.map(({ id, column, middle }) => [id!, { x: column * columnWidth, y: middle - nodeHeight / 2 }]),
+    ),
     paths: ways.map(pathOf),
     width: count * columnWidth - bendWidth,
     height: Math.max(...heights),
