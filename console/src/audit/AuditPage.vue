@@ -40,7 +40,12 @@ const actions = computed(() =>
     .filter(Boolean)
     .map((value) => ({ value, title: inWords('actions', value) })),
 );
-const nameOf = (id: string) => live.overview?.programs.find((program) => program.id === id)?.name ?? tenants.nameOf(id);
+const people = useAnswer(() => request('get', '/auth/users', { query: { limit: 1000 } }));
+/** Entries have ids. What is gone, or is a pipeline of another tenant, keeps its id. */
+const nameOf = (id: string) =>
+  live.overview?.programs.find((program) => program.id === id)?.name ??
+  people.data?.users.find((person) => person.id === id)?.username ??
+  tenants.nameOf(id);
 const tones: Record<string, Tone> = { success: 'success', failure: 'warning', denied: 'error' };
 const columns = computed(() =>
   ['time', 'actor', 'action', 'target', 'outcome'].map((name) => ({ name, title: t(`audit.${name}`) })),

@@ -72,7 +72,7 @@ td.actions > div {
   justify-content: flex-end;
   gap: 4px;
 }
-@container (max-width: 820px) {
+@container (max-width: 720px) {
   thead {
     display: none;
   }

@@ -1,6 +1,6 @@
 <!-- A look at what leaves a stream. -->
 <script setup lang="ts">
-import { computed, watch } from 'vue';
+import { computed, onScopeDispose, watch } from 'vue';
 import { useAnswer } from '@/api/answer';
 import { request } from '@/api/client';
 import { useLive } from '@/api/live';
@@ -17,6 +17,9 @@ const sample = useAnswer(() =>
   request('get', '/api/v1/pipelines/{id}/sample', { path: { id: props.id }, query: { stream: props.stream } }),
 );
 watch(() => live.tick, sample.reload);
+// The server stops looking a minute after it was last asked, and a quiet pipeline makes no ticks.
+const renewal = setInterval(() => document.hidden || sample.reload(), 45_000);
+onScopeDispose(() => clearInterval(renewal));
 const rows = computed(() => [...(sample.data?.rows ?? [])].reverse());
 const columns = computed(() => ['time', 'fields'].map((name) => ({ name, title: t(`pipelines.sample.${name}`) })));
 </script>

@@ -7,7 +7,7 @@ import { t } from '@/frame/texts';
 import { formatRate } from '../rates';
 import { connected, type Topology } from './connected';
 import GraphNode from './GraphNode.vue';
-import { layOut, nodeHeight, nodeWidth, stemWidth } from './layout';
+import { layOut, stemWidth } from './layout';
 
 const props = defineProps<{ topology: Topology; details: PipelineOverview; rates: Map<string, number> }>();
 const chosen = defineModel<string>({ required: true });
@@ -15,7 +15,9 @@ const arrow = useId();
 
 const graph = computed(() => connected(props.topology, props.details));
 const byId = computed(() => new Map(graph.value.nodes.map((node) => [node.id, node])));
-const layout = computed(() => layOut([...byId.value.keys()], graph.value.edges));
+const layout = computed(() =>
+  layOut([...byId.value.keys()], graph.value.edges, (id) => byId.value.get(id)!.node_type === 'Source'),
+);
 const nodes = computed(() =>
   [...layout.value.places].map(([id, place]) => {
     const node = byId.value.get(id)!;
@@ -63,22 +65,22 @@ const edges = computed(() =>
           :class="edge.class"
           :marker-end="`url(#${arrow})`"
         />
-        <template v-for="{ node, isStream, x, y } in nodes" :key="node.id">
-          <path v-if="isStream" :d="`M${x + nodeWidth} ${y + nodeHeight / 2}h${stemWidth / 2}`" />
+        <template v-for="{ node, isStream, x, y, width, height } in nodes" :key="node.id">
+          <path v-if="isStream" :d="`M${x + width} ${y + height / 2}h${stemWidth / 2}`" />
         </template>
       </svg>
-      <template v-for="{ node, reads, isStream, x, y } in nodes" :key="node.id">
+      <template v-for="{ node, reads, isStream, x, y, width, height } in nodes" :key="node.id">
         <GraphNode
           :node="node"
           :reads="reads"
           :details="details"
           :rate="rates.get(`in ${node.name}`)"
-          :style="{ left: `${x}px`, top: `${y}px`, width: `${nodeWidth}px`, height: `${nodeHeight}px` }"
+          :style="{ left: `${x}px`, top: `${y}px`, width: `${width}px`, height: `${height}px` }"
         />
         <button
           v-if="isStream"
           type="button"
-          :style="{ left: `${x + nodeWidth + stemWidth / 2 + 4}px`, top: `${y + nodeHeight / 2}px` }"
+          :style="{ left: `${x + width + stemWidth / 2 + 4}px`, top: `${y + height / 2}px` }"
           :aria-pressed="chosen === node.name"
           :title="t('pipelines.graph.look', { stream: node.name })"
           @click="chosen = chosen === node.name ? '' : node.name"

@@ -87,6 +87,11 @@ const facts = computed((): Facts => {
   gap: 8px;
   white-space: nowrap;
 }
+.Source .name {
+  flex-direction: column;
+  align-items: stretch;
+  gap: 0;
+}
 strong {
   font-size: 0.9375rem;
 }

@@ -6,8 +6,10 @@ export type Topology = Answer<'get', '/api/v1/pipelines/{id}/topology'>;
 /** Whether an operator, as the server writes it, is `to(NAME ...` or `alert(... to: NAME ...`. */
 function writesTo(operator: string, connector: string): boolean {
   const withoutTexts = operator.replace(/"(?:\\.|[^"\\])*"/g, '""');
-  // A webhook goes by the name of its host.
-  if (/^alert\(.*\bwebhook:/.test(withoutTexts) && operator.split('webhook:')[1].includes(connector)) return true;
+  // A webhook goes by its host, or by that word where its address is not known before it runs.
+  const webhook = /^alert\(.*\bwebhook:/.test(withoutTexts);
+  if (webhook && (/\bwebhook:\s*"https?:\/\/(?:[^"/]*@)?([^"/?#]+)/.exec(operator)?.[1] ?? 'webhook') === connector)
+    return true;
   return /^(?:to\(|alert\(.*?\bto:\s*)([\p{L}\p{N}_]+)/u.exec(withoutTexts)?.[1] === connector;
 }
 
