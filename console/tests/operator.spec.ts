@@ -74,7 +74,7 @@ test('operator: from a cause to its remedy', async ({ page, server, north, south
     await expect(sample).toContainText(markup);
     // Rates fall to zero once nothing comes, and the chart keeps what there was.
     await expect(page.locator('.legend .events')).toContainText('Events 0/s');
-    await expect(page.locator('.plot .events')).toHaveAttribute('d', /V\d{1,2}(\.\d+)?H/);
+    await expect(page.locator('.plot .events')).toHaveAttribute('d', /[V ]\d{1,2}(\.\d+)?H/);
     await look();
     await picture('pipeline');
     desk.status = 200;

@@ -14,19 +14,23 @@ const props = defineProps<{
   events: number | undefined;
   results: number | undefined;
 }>();
-const points = shallowRef<{ ms: number; events: number; results: number }[]>([]);
+const points = shallowRef<{ beginMs: number; ms: number; events: number; results: number }[]>([]);
 watch(
   () => props.time,
-  (time) => {
+  (time, before) => {
     const { events, results } = props;
-    if (!time || events === undefined || results === undefined) return;
+    if (!time || !before || events === undefined || results === undefined) return;
     const ms = Date.parse(time);
-    points.value = [...points.value.filter((point) => point.ms > ms - spanMsMax), { ms, events, results }];
+    const beginMs = Math.max(Date.parse(before), ms - spanMsMax);
+    points.value = [
+      ...points.value.filter((point) => point.beginMs >= ms - spanMsMax),
+      { beginMs, ms, events, results },
+    ];
   },
 );
 
 const end = computed(() => points.value.at(-1)?.ms ?? 0);
-const begin = computed(() => Math.min(points.value[0]?.ms ?? 0, end.value - spanMsMin));
+const begin = computed(() => Math.min(points.value[0]?.beginMs ?? 0, end.value - spanMsMin));
 /** 1, 2 or 5 times a power of ten. */
 const top = computed(() => {
   const most = Math.max(1, ...points.value.flatMap(({ events, results }) => [events, results]));
@@ -36,10 +40,10 @@ const top = computed(() => {
 
 /** In steps: a rate is the mean since the point before. */
 function pathOf(line: (typeof lines)[number]): string {
+  const xOf = (ms: number) => (100 * (ms - begin.value)) / (end.value - begin.value);
   const steps = points.value.map((point, index) => {
-    const x = (100 * (point.ms - begin.value)) / (end.value - begin.value);
     const y = 100 - (100 * point[line]) / top.value;
-    return index === 0 ? `M${x} ${y}` : `V${y}H${x}`;
+    return `${index === 0 ? `M${xOf(point.beginMs)} ` : 'V'}${y}H${xOf(point.ms)}`;
   });
   return steps.join('');
 }
