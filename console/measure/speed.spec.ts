@@ -6,7 +6,7 @@ import { bytesLoaded, hot, reading } from '../tests/fixture/plant';
 const stored = 100_000;
 const batch = 2000;
 const loads = 7;
-const frames = 600;
+const frames = 300;
 
 const quantile = (values: number[], share: number) =>
   [...values].sort((a, b) => a - b)[Math.floor(share * (values.length - 1))];
@@ -26,6 +26,10 @@ test('size and speed', async ({ page, context, north, signIn }) => {
   const browser = await context.newCDPSession(page);
   await browser.send('Network.enable');
   await browser.send('Network.setCacheDisabled', { cacheDisabled: true });
+  await browser.send('Performance.enable', { timeDomain: 'threadTicks' });
+  /** Processor time of the page's thread, which other work on the machine hardly changes. */
+  const workMs = async () =>
+    1000 * (await browser.send('Performance.getMetrics')).metrics.find(({ name }) => name === 'TaskDuration')!.value;
   // Usable: the frame is drawn that has the sentence, the pipelines and the last alerts.
   await page.addInitScript(() => {
     const observer = new MutationObserver(() => {
@@ -65,15 +69,17 @@ test('size and speed', async ({ page, context, north, signIn }) => {
       },
       [pixels, count],
     );
-  const loading = await scroll(10_000, 0);
+  const report = async (what: string, pixels: number, count: number) => {
+    const before = await workMs();
+    const times = await scroll(pixels, count);
+    const work = ((await workMs()) - before) / times.length;
+    console.log(`${times.length} frames ${what}: ${spread(times)}; the page works ${work.toFixed(1)} ms for each`);
+  };
+  await report('while all alerts load', 10_000, 0);
   await expect(page.getByRole('heading', { name: '100,000 alerts' })).toBeVisible();
-  const seconds = loading.reduce((sum, ms) => sum + ms) / 1000;
-  console.log(`frames while all 100,000 alerts load, in ${seconds.toFixed(1)} s: ${spread(loading)}`);
   const height = await list.evaluate((element) => (element.scrollTo(0, 0), element.scrollHeight));
-  console.log(
-    `frames from the first to the last, all rows new in each: ${spread(await scroll(height / frames, frames))}`,
-  );
-  console.log(`frames at the pace of a wheel, 120 pixels each: ${spread(await scroll(-120, frames))}`);
+  await report('from the first to the last, all rows new in each', height / frames, frames);
+  await report('at the pace of a wheel, 120 pixels each', -120, frames);
   await browser.send('HeapProfiler.collectGarbage');
   console.log(`heap with all of them: ${((await browser.send('Runtime.getHeapUsage')).usedSize / 1e6).toFixed(1)} MB`);
   console.log(`load of the machine in the last minute: ${loadavg()[0].toFixed(1)}`);

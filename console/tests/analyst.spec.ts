@@ -4,6 +4,12 @@ import { expect, markup, test } from './fixture';
 import { event, hot, overheating, reading, trip, unpaid } from './fixture/plant';
 import { reachesReceiver, startReceiver } from './fixture/receiver';
 
+const otherShapes = `stream Sudden = NOT Noise within 20s -> Knock as k -> Enter as e .within(1h) .not(Leave) .emit(badge: e.badge)
+stream Unanswered = Ask as a -> Reply as r .within(5s) .on_timeout(late: true) .emit(late: false)
+pattern Checked = (Scan as s AND Weigh as w) within 10s
+stream Both = Checked .emit(ok: true)
+stream Leaking = Open as o -> Drip+ as d -> Shut as s .within(1m) .emit(drips: count(d))`;
+
 test.use({ serverOptions: { words: reachesReceiver } });
 
 test('the analyst: from a search to the reasons', async ({ page, north, south, signIn, check, picture }) => {
@@ -93,7 +99,7 @@ test('the analyst: from a search to the reasons', async ({ page, north, south, s
     await page.getByRole('search').getByLabel('Pipeline').selectOption('shop');
     await expect(alerts).toHaveCount(1);
     await alerts.click();
-    await expect(page.locator('[data-test=step]')).toHaveText([/Order.*bob/s, /No Payment.*None came for 30\ss/s]);
+    await expect(page.locator('[data-test=step]')).toHaveText([/Order.*bob/s, /NOT Payment.*None came for 30\ss/s]);
     await expect(page.locator('[data-test=absence]')).toBeVisible();
     await expect(page.locator('[data-test=told]')).toContainText('no connector');
     await picture('alert-absence');
@@ -116,6 +122,43 @@ test('the analyst: from a search to the reasons', async ({ page, north, south, s
       from: '2026-03-02T08:59:35Z',
       until: '2026-03-02T09:01:06Z',
     });
+  });
+
+  await test.step('patterns that look back, give up, come in any order or are very long', async () => {
+    const shapes = await north.deploy('shapes', otherShapes);
+    await north.send(shapes, [
+      event(0, 'Knock', {}),
+      event(4, 'Enter', { badge: 7 }),
+      event(10, 'Ask', {}),
+      event(20, 'Weigh', {}),
+      event(23, 'Scan', {}),
+      event(30, 'Open', {}),
+      ...Array.from({ length: 150 }, (_none, i) => event(31 + i / 10, 'Drip', {})),
+      event(50, 'Shut', {}),
+    ]);
+    const steps = page.locator('[data-test=step]');
+    const open = async (rule: string) => {
+      await search({ Rule: rule });
+      await expect(alerts).toHaveText([new RegExp(rule)]);
+      await alerts.click();
+    };
+    await open('Sudden');
+    await expect(steps).toHaveText([
+      /NOT Noise.*before the first event/s,
+      /Knock/,
+      /Enter/,
+      /NOT Leave.*None came for 4\ss/s,
+    ]);
+    await picture('alert-look-back');
+    await open('Unanswered');
+    await expect(page.getByRole('heading', { name: 'The match that ran out of time' })).toBeVisible();
+    await expect(steps).toHaveText([/Ask/, /Reply.*no event when the time was over/s]);
+    await open('Both');
+    await expect(page.locator('[data-test=mark]')).toHaveText(['2', '1']);
+    await page.locator('[data-test=mark]').first().click();
+    await expect(page).toHaveURL(/event=2$/);
+    await open('Leaking');
+    await expect(page.getByText('149 events, results or messages were not stored')).toBeVisible();
   });
   pager.close();
 });

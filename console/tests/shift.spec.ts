@@ -100,7 +100,7 @@ test('on shift: from the first look to the events of an alert', async ({
     pager.status = 200;
     await alerts.first().press('Enter');
     await expect(sentence).toHaveText('press-2 tripped after 3 hot readings');
-    await expect(page.locator('[data-test=step] h3')).toHaveText(['Started', 'Reading', 'No Cooled', 'Tripped']);
+    await expect(page.locator('[data-test=step] h3')).toHaveText(['Started', 'Reading', 'NOT Cooled', 'Tripped']);
     await expect(page.locator('[data-test=step]').nth(1)).toContainText('where celsius > 90');
     await expect(page.locator('[data-test=step]').nth(2)).toContainText('None came for 1 min 50 s');
     await expect(page.locator('[data-test=mark]')).toHaveText(['1', '2', '3', '4', '5']);
@@ -118,8 +118,7 @@ test('on shift: from the first look to the events of an alert', async ({
     await expect(page.locator('[data-test=notice]')).toHaveText('Copied.');
     const path = (await page.evaluate(() => navigator.clipboard.readText())).replace(`${server.url}/console`, '');
     await signIn(south.key, path);
-    await expect(page.getByText('an alert of another tenant')).toBeVisible();
-    await page.goto(`/console${path.split('?')[0]}`);
+
     await expect(page.getByText('There is no such alert')).toBeVisible();
     await signIn(await north.newKey('read'), path);
     await expect(sentence).toHaveText('press-2 tripped after 3 hot readings');

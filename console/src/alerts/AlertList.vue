@@ -36,10 +36,11 @@ onMounted(() => (scroller.value!.scrollTop = top.value));
     data-test="alerts"
     @scroll.passive="top = scroller!.scrollTop"
   >
+    <!-- A row that leaves at one edge comes back at the other, with another alert: that is cheaper than a new one. -->
     <ul :style="{ height: `${rows.length * rowHeight}px` }">
       <li
         v-for="(row, index) in inSight"
-        :key="row.id"
+        :key="(first + index) % (end - first)"
         :style="{ top: `${(first + index) * rowHeight}px` }"
         :aria-posinset="first + index + 1"
         :aria-setsize="isWhole ? rows.length : -1"
@@ -52,7 +53,7 @@ onMounted(() => (scroller.value!.scrollTop = top.value));
 
 <style scoped>
 .scroller {
-  max-height: max(360px, 100dvh - 390px);
+  max-height: max(360px, 100dvh - 400px);
   overflow-y: auto;
   overflow-anchor: none;
   outline-offset: -2px;

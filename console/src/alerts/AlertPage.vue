@@ -26,16 +26,8 @@ const route = useRoute();
 const router = useRouter();
 const session = useSession();
 
-// Each tenant counts its alerts, so that a link without the tenant would lead a stranger to another alert.
-const tenant = useQuery('tenant');
-const isForeign = computed(() => tenant.value !== '' && tenant.value !== session.me?.org_id);
-const asked = useAnswer(() =>
-  isForeign.value ? null : request('get', '/api/v1/alerts/{id}', { path: { id: props.id } }),
-);
-const link = computed(
-  () =>
-    location.origin + router.resolve({ path: route.path, query: { ...route.query, tenant: session.me?.org_id } }).href,
-);
+const asked = useAnswer(() => request('get', '/api/v1/alerts/{id}', { path: { id: props.id } }));
+const link = computed(() => location.origin + router.resolve(route.fullPath).href);
 
 const details = computed(() => asked.data);
 const course = computed(() => (details.value?.match ? courseOf(details.value, details.value.match) : undefined));
@@ -95,11 +87,7 @@ watch([chosen, details], async () => {
       <CopyButton :text="link" :label="t('alerts.copyLink')" />
     </template>
 
-    <Empty
-      v-if="isForeign || asked.error?.status === 404"
-      :icon="mdiBellOffOutline"
-      :text="t(isForeign ? 'alerts.foreign' : 'alerts.gone')"
-    />
+    <Empty v-if="asked.error?.status === 404" :icon="mdiBellOffOutline" :text="t('alerts.gone')" />
     <Panel v-else-if="!details" :title="t('alerts.events')" :asked="asked" />
     <template v-else>
       <Panel
@@ -125,7 +113,7 @@ watch([chosen, details], async () => {
             :chosen="Number(chosen)"
           />
           <ul v-else-if="details.events.length" class="px-4 pb-3">
-            <EventItem v-for="event in takenEvents(details)" :key="event.number" :event="event" />
+            <EventItem v-for="event in takenEvents(details)" :key="event.number" :event="event" with-type />
           </ul>
           <Empty v-else :text="t('alerts.noEvents')" />
         </Panel>

@@ -5,15 +5,16 @@ import Moment from '@/frame/components/Moment.vue';
 import { formatDuration } from '@/frame/numbers';
 import type { TakenEvent } from './lanes';
 
-defineProps<{ event: TakenEvent; isChosen?: boolean }>();
+defineProps<{ event: TakenEvent; isChosen?: boolean; withType?: boolean }>();
 </script>
 
 <template>
   <li :id="`event-${event.number}`" :class="{ chosen: isChosen }" data-test="event">
     <span class="mark">{{ event.number }}</span>
     <p>
-      {{ event.event_type }} <span class="muted">· <Moment :time="event.timestamp" precise /></span>
-      <span v-if="event.ms > 0" class="muted"> · +{{ formatDuration(event.ms) }}</span>
+      <b v-if="withType">{{ event.event_type }}</b>
+      <Moment :time="event.timestamp" precise />
+      <span v-if="event.ms > 0" class="muted">+{{ formatDuration(event.ms) }}</span>
     </p>
     <Fields :fields="event.fields" class="values" />
   </li>
@@ -28,6 +29,11 @@ li {
   padding: 6px 8px;
   border-radius: 6px;
   overflow-wrap: anywhere;
+}
+p {
+  display: flex;
+  flex-wrap: wrap;
+  column-gap: 12px;
 }
 .chosen {
   box-shadow: inset 0 0 0 2px rgb(var(--v-theme-primary));

@@ -106,7 +106,7 @@ const clear = () => setQuery(Object.fromEntries(Object.keys(typed).map((name) =>
 <style scoped>
 form {
   display: grid;
-  grid-template-columns: repeat(auto-fill, minmax(max(230px, 23%), 1fr));
+  grid-template-columns: repeat(auto-fill, minmax(max(270px, 23%), 1fr));
   align-items: start;
   gap: 14px 12px;
   padding: 18px 16px 16px;
@@ -114,7 +114,7 @@ form {
   border-radius: 10px;
   background: rgb(var(--v-theme-surface));
 }
-@media (min-width: 1280px) {
+@media (min-width: 1480px) {
   .value {
     grid-column: span 2;
   }

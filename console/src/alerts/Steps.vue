@@ -21,7 +21,7 @@ function noteOf({ step, absence }: Lane): string {
   <ol>
     <li v-for="(lane, index) in lanes" :key="index" class="step" data-test="step">
       <div class="row">
-        <h3>{{ lane.step.absent ? t('alerts.steps.no', { type: lane.step.event_type }) : lane.step.event_type }}</h3>
+        <h3>{{ lane.step.absent ? `NOT ${lane.step.event_type}` : lane.step.event_type }}</h3>
         <code v-if="lane.step.name !== lane.step.event_type" class="muted">as {{ lane.step.name }}</code>
         <Badge v-if="lane.step.repeats" tone="secondary">{{ t('alerts.steps.repeats') }}</Badge>
       </div>

@@ -16,7 +16,7 @@ const margin = 26;
 /** Room for an absence before the first event. */
 const lookBackWidth = 56;
 /** Events that are closer share a mark. */
-const markWidth = 26;
+const markWidth = 24;
 /** A limit that is further away than so many times the match is not drawn to scale: it would crush the events. */
 const limitRatioMax = 6;
 
@@ -60,25 +60,21 @@ const marks = computed(() =>
     const groups: TakenEvent[][] = [];
     for (const event of events) {
       const group = groups.at(-1);
-      if (group && x(event.ms) - x(group[0].ms) < markWidth * Math.min(group.length, 2)) group.push(event);
+      if (group && x(event.ms) - x(group.at(-1)!.ms) < markWidth) group.push(event);
       else groups.push([event]);
     }
     return groups.map((group) => {
       const label = group.length === 1 ? `${group[0].number}` : `${group[0].number}–${group.at(-1)!.number}`;
-      return {
-        number: group[0].number,
-        label,
-        x: x(group[0].ms),
-        y: y(lane),
-        width: Math.max(22, 7 * label.length + 10),
-      };
+      const [from, until] = [x(group[0].ms), x(group.at(-1)!.ms)];
+      const width = Math.max(until - from + 22, 7 * label.length + 10);
+      return { number: group[0].number, label, from, until, middle: (from + until) / 2, y: y(lane), width };
     });
   }),
 );
 const thread = computed(() =>
   [...marks.value]
     .sort((a, b) => a.number - b.number)
-    .map((mark) => `${mark.x},${mark.y}`)
+    .map((mark) => `${mark.from},${mark.y} ${mark.until},${mark.y}`)
     .join(' '),
 );
 const bands = computed(() =>
@@ -100,7 +96,7 @@ const summary = computed(() =>
   <div class="timeline" data-test="timeline">
     <div :style="{ paddingTop: `${headHeight}px` }" aria-hidden="true">
       <div v-for="({ step }, lane) in course.lanes" :key="lane" class="name" :style="{ height: `${laneHeight}px` }">
-        <b>{{ step.absent ? t('alerts.steps.no', { type: step.event_type }) : step.event_type }}</b>
+        <b>{{ step.absent ? `NOT ${step.event_type}` : step.event_type }}</b>
         <span v-if="step.name !== step.event_type" class="muted mono">{{ step.name }}</span>
       </div>
     </div>
@@ -144,8 +140,8 @@ const summary = computed(() =>
         </g>
         <polyline class="thread" :points="thread" />
         <g v-for="mark in marks" :key="mark.number" class="mark" data-test="mark" @click="emit('choose', mark.number)">
-          <rect :x="mark.x - 11" :y="mark.y - 11" :width="mark.width" height="22" rx="11" />
-          <text :x="mark.x - 11 + mark.width / 2" :y="mark.y + 4" text-anchor="middle">{{ mark.label }}</text>
+          <rect :x="mark.middle - mark.width / 2" :y="mark.y - 11" :width="mark.width" height="22" rx="11" />
+          <text :x="mark.middle" :y="mark.y + 4" text-anchor="middle">{{ mark.label }}</text>
         </g>
       </svg>
     </div>

@@ -12,8 +12,10 @@ export function useAttention() {
       isPointed ||= event.pointerType === 'mouse' && (event.movementX !== 0 || event.movementY !== 0);
       note();
     },
-    pointerleave() {
+    pointerleave(event: PointerEvent) {
       isPointed = false;
+      // No event tells that a row which had the focus is gone.
+      isFocused &&= (event.currentTarget as Element).contains(document.activeElement);
       note();
     },
     focusin(event: FocusEvent) {

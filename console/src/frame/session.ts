@@ -81,5 +81,5 @@ export const useSession = defineStore('session', () => {
     (refusal) => state.value === 'in' && shutOut(asApiError(refusal)),
   );
 
-  return { state, me, kind, trouble, may, identify, signInWithKey, signInWithPassword, signOut };
+  return { state, me, kind, trouble, may, identify, shutOut, signInWithKey, signInWithPassword, signOut };
 });

@@ -37,7 +37,7 @@ dl {
   overflow: hidden;
   border: 1px solid var(--line);
   border-radius: 10px;
-  background: var(--line);
+  background: var(--line) padding-box;
 }
 @media (min-width: 760px) {
   dl {

@@ -1,7 +1,7 @@
 <!-- The right end of the bar: the zone of all times, and who reads in which language and colours. -->
 <script setup lang="ts">
 import { mdiAccountCircleOutline, mdiClockOutline, mdiLogout } from '@mdi/js';
-import { computed, shallowRef } from 'vue';
+import { computed, ref, shallowRef } from 'vue';
 import { asApiError, type ApiError } from '@/api/client';
 import Choice from '../components/Choice.vue';
 import Trouble from '../components/Trouble.vue';
@@ -11,6 +11,7 @@ import { chooseLanguage, t } from '../texts';
 import { ownZone, zone, zoneName } from '../time';
 
 const session = useSession();
+const isOpen = ref(false);
 const error = shallowRef<ApiError>();
 const fail = (thrown: unknown) => (error.value = asApiError(thrown));
 const role = computed(() => {
@@ -19,6 +20,12 @@ const role = computed(() => {
   if (session.may('deploy')) return t('frame.roles.operator');
   return t(session.may('inject') ? 'frame.roles.sender' : 'frame.roles.viewer');
 });
+
+/** A server that serves everybody may know people, too. */
+function askForName(): void {
+  isOpen.value = false;
+  session.shutOut(undefined);
+}
 </script>
 
 <template>
@@ -32,7 +39,7 @@ const role = computed(() => {
     <span class="d-none d-sm-inline">{{ zone() }}</span>
     <span class="d-sm-none">{{ zoneName(Date.now()) }}</span>
   </v-btn>
-  <v-menu :close-on-content-click="false" location="bottom end">
+  <v-menu v-model="isOpen" :close-on-content-click="false" location="bottom end">
     <template #activator="{ props }">
       <v-btn
         v-bind="props"
@@ -68,6 +75,7 @@ const role = computed(() => {
       >
         {{ t(session.kind === 'key' ? 'frame.forgetKey' : 'frame.signOut') }}
       </v-btn>
+      <v-btn v-else-if="session.me" variant="tonal" @click="askForName">{{ t('frame.signIn.title') }}</v-btn>
       <Trouble v-if="error" :error="error" />
     </div>
   </v-menu>
