@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { expect, markup, test } from './fixture';
 import { event, hot, overheating, reading, trip, unpaid } from './fixture/plant';
 import { reachesReceiver, startReceiver } from './fixture/receiver';
+import { whyNotAndReplay } from './why';
 
 const otherShapes = `stream Sudden = NOT Noise within 20s -> Knock as k -> Enter as e .within(1h) .not(Leave) .emit(badge: e.badge)
 stream Unanswered = Ask as a -> Reply as r .within(5s) .on_timeout(late: true) .emit(late: false)
@@ -160,5 +161,6 @@ test('the analyst: from a search to the reasons', async ({ page, north, south, s
     await open('Leaking');
     await expect(page.getByText('149 events, results or messages were not stored')).toBeVisible();
   });
+  await whyNotAndReplay({ page, north, south, check, picture });
   pager.close();
 });

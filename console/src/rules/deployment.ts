@@ -1,0 +1,62 @@
+// The changes that an author makes, each behind a question that says what becomes of the state.
+import { api, request } from '@/api/client';
+import type { Shape } from '@/api/types';
+import { confirmAndSend, notify } from '@/frame/dialogs';
+import { t } from '@/frame/texts';
+
+type Changes = { stream: string; state: string }[];
+
+const losesState = (changes: Changes) => changes.some(({ state }) => state === 'begins_anew' || state === 'gone');
+
+/** A sentence for each fate that some streams have, the worst first. */
+function stateInWords(changes: Changes): string[] {
+  const namedMax = 8;
+  return ['begins_anew', 'gone', 'goes_on', 'new', 'unchanged'].flatMap((fate) => {
+    const names = changes.filter(({ state }) => state === fate).map(({ stream }) => `\`${stream}\``);
+    const streams =
+      names.slice(0, namedMax).join(', ') + (names.length > namedMax ? ` (+${names.length - namedMax})` : '');
+    return names.length ? [t(`rules.plan.words.${fate}`, { streams, count: names.length })] : [];
+  });
+}
+
+/** The id of the new pipeline, if the author agrees. */
+export async function deployPipeline(name: string, source: string): Promise<string | undefined> {
+  const deployed = await confirmAndSend(request('post', '/api/v1/pipelines', { body: { name, source } }), {
+    title: t('rules.deploy.newTitle', { name }),
+    text: t('rules.deploy.newText'),
+    action: t('rules.deploy.action'),
+  });
+  if (deployed) notify(t('rules.deploy.done', { name }));
+  return deployed?.id;
+}
+
+/** Whether it was deployed. Throws where there is no plan, as for a program with mistakes. */
+export async function deployVersion({ id, name }: Shape<'Pipeline'>, source: string, begunFrom?: number) {
+  const parts = { path: { id }, body: { source } };
+  const { from_version: version, changes } = await api.post('/api/v1/pipelines/{id}/plan', parts);
+  const overtaken =
+    begunFrom && begunFrom !== version ? [t('rules.draft.overtaken', { begun: begunFrom, version })] : [];
+  const done = await confirmAndSend(request('post', '/api/v1/pipelines/{id}/reload', parts), {
+    title: t('rules.deploy.versionTitle', { name, version: version + 1 }),
+    text: [...overtaken, t('rules.deploy.versionText', { version }), ...stateInWords(changes)].join('\n'),
+    action: t('rules.deploy.action'),
+    danger: losesState(changes) || overtaken.length > 0,
+  });
+  if (done) notify(t('rules.deploy.done', { name }));
+  return done !== undefined;
+}
+
+/** Likewise for the text of an earlier version. */
+export async function goBack({ id, name }: Shape<'Pipeline'>, version: number, running: number) {
+  const path = '/api/v1/pipelines/{id}/rollback';
+  const body = { version, from_version: running };
+  const { changes } = await api.post(path, { path: { id }, body: { ...body, dry_run: true } });
+  const done = await confirmAndSend(request('post', path, { path: { id }, body }), {
+    title: t('rules.versions.backTitle', { name, version }),
+    text: [t('rules.versions.backText', { version, next: running + 1 }), ...stateInWords(changes)].join('\n'),
+    action: t('rules.versions.back', { version }),
+    danger: losesState(changes),
+  });
+  if (done) notify(t('rules.versions.wentBack', { name, version }));
+  return done !== undefined;
+}

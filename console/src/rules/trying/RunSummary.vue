@@ -1,0 +1,44 @@
+<!-- What came of a trial in a sentence, and all that was cut, passed over or wrong. -->
+<script setup lang="ts">
+import { computed } from 'vue';
+import Words from '@/frame/components/Words.vue';
+import { t } from '@/frame/texts';
+import type { Run } from './trial';
+
+const props = defineProps<{ run: Run }>();
+const badRecordsShown = 5;
+const mistake = computed(() => props.run.diagnostics.find(({ severity }) => severity === 'error'));
+</script>
+
+<template>
+  <div class="stack summary">
+    <p v-if="mistake" role="status">
+      {{ t('rules.results.mistake', { line: mistake.line }) }} <Words lang="en" :text="mistake.message" />
+    </p>
+    <p v-else-if="run.error" role="status">{{ t('rules.results.cannot') }} <Words lang="en" :text="run.error" /></p>
+    <p v-else role="status" class="font-weight-medium">
+      {{
+        t('rules.results.summary', {
+          events: t('rules.results.events', { count: run.events }),
+          results: t('rules.results.results', { count: run.result_count }),
+          alerts: t('rules.results.alerts', { count: run.alert_count }),
+        })
+      }}
+    </p>
+    <p v-if="run.truncated">{{ t('rules.results.cut', { results: run.results.length, alerts: run.alerts.length }) }}</p>
+    <v-alert v-if="run.bad_record_count" type="warning" :icon="false">
+      {{ t('rules.results.badRecords', { count: run.bad_record_count }) }}
+      <div v-for="{ line, cause } in run.bad_records.slice(0, badRecordsShown)" :key="line">
+        {{ t('rules.line', { line }) }}: <span lang="en">{{ cause }}</span>
+      </div>
+    </v-alert>
+    <p v-for="note in run.notes" :key="note" class="muted"><Words lang="en" :text="note" /></p>
+  </div>
+</template>
+
+<style scoped>
+.summary {
+  gap: 8px;
+  overflow-wrap: anywhere;
+}
+</style>
