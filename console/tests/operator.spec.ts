@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
 import { expect, markup, Server, test } from './fixture';
-import { hot, reading } from './fixture/plant';
+import { at, hot, reading } from './fixture/plant';
 import { reachesReceiver, startReceiver } from './fixture/receiver';
 import { binary } from './fixture/server';
 import { agree, button, goTo, panel, row } from './steps';
@@ -78,7 +78,8 @@ test('operator: from a cause to its remedy', async ({ page, server, north, south
     await look();
     await picture('pipeline');
     desk.status = 200;
-    await expect(page.locator('[data-test=node-Desk]')).toContainText('3 sent');
+    // The sink tries again after 30 seconds at most.
+    await expect(page.locator('[data-test=node-Desk]')).toContainText('3 sent', { timeout: 60_000 });
     await expect(page.locator('[data-test=cause-sink]')).toBeHidden();
   });
 
@@ -96,7 +97,7 @@ test('operator: from a cause to its remedy', async ({ page, server, north, south
     await button(letter, 'Send again').click();
     await agree(page, 'as it is', 'Send');
     await expect(letter).toContainText('it is still no event');
-    await letter.getByLabel('Record').fill('{"machine": "oven", "celsius": 50}');
+    await letter.getByLabel('Record').fill(`{"machine": "oven", "celsius": 50, "timestamp": "${at(++seconds)}"}`);
     await look();
     await picture('letters');
     await button(letter, 'Send the mended record').click();
@@ -121,6 +122,12 @@ test('operator: from a cause to its remedy', async ({ page, server, north, south
     await agree(page, 'the connector that had refused them', 'Send');
     await expect(page.getByText('3 accepted, 0 not')).toBeVisible();
     await expect(page.locator('[data-test=cause-letters]')).toBeHidden();
+    desk.status = 404;
+    for (const machine of ['crane', 'pump']) await send(machine, 91);
+    await button(page, 'Remove all 2').click();
+    await agree(page, 'Removes all dead letters of heat', 'Remove');
+    expect((await north.call('GET', `/api/v1/pipelines/${id}/dlq`)).total).toBe(0);
+    desk.status = 200;
   });
 
   await test.step('the state goes to a file, and comes back', async () => {
@@ -130,7 +137,8 @@ test('operator: from a cause to its remedy', async ({ page, server, north, south
       .not.toEqual([]);
     await tab(page, 'Checkpoints');
     await expect(row(page, /\d\sK?B/).first()).toBeVisible();
-    const before = await matches();
+    const before = 7; // one for each machine that was hot
+    await expect.poll(matches).toBe(before);
     const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Download the state').click()]);
     await send('kiln', 92);
     await expect.poll(matches).toBe(before + 1);
@@ -193,6 +201,9 @@ test('operator: from a cause to its remedy', async ({ page, server, north, south
       await agree(page, 'are sent after it', 'Move');
       await expect(panel(page, 'Moves between servers')).toContainText('runs there');
       expect((await other.administrator.call('GET', '/api/v1/pipelines')).pipelines[0].name).toBe(markup);
+      await button(page, 'End the forwarding').click();
+      await agree(page, 'no longer sent to', 'End the forwarding');
+      await expect(panel(page, 'Moves between servers')).toBeHidden();
       await page.getByRole('link', { name: 'heat' }).click();
       await button(page, 'Remove').click();
       await agree(page, 'Ends heat and removes all that it has kept', 'Remove');
@@ -250,6 +261,9 @@ inCluster('operator: the machines of a cluster', async ({ page, server, north, s
   await expect(row(page, markup)).toContainText('north');
   await check();
   await picture('cluster');
+  await button(second, 'Move').click();
+  await agree(page, 'with its state while it runs', 'Move');
+  await expect(first.getByRole('row')).toHaveCount(3);
   await button(first, 'Drain').click();
   await agree(page, 'to other machines while they run', 'Drain');
   await expect(first).toContainText('takes no pipelines');

@@ -97,6 +97,9 @@ td.actions > div {
     font-size: 0.8rem;
     line-height: 1.75;
   }
+  tbody td :deep(time) {
+    white-space: normal;
+  }
   td.number > div {
     margin-left: 0;
   }

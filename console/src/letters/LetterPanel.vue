@@ -39,6 +39,7 @@ const targets = computed(() =>
   })),
 );
 const refusal = ref('');
+watch([record, target], () => (refusal.value = ''));
 
 const top = ref<HTMLElement>();
 onMounted(() => top.value?.focus());

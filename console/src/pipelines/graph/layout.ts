@@ -52,7 +52,7 @@ function stack(slots: Slot[]): number {
   let bottom = 0;
   for (const slot of [...slots].sort((one, other) => wish(one) - wish(other))) {
     const half = slot.size.height / 2;
-    slot.middle = Math.max(wish(slot), bottom + half);
+    slot.middle = Math.max(wish(slot), bottom + half, large.height / 2);
     bottom = slot.middle + half + gap;
   }
   return bottom - gap;
