@@ -229,6 +229,24 @@ TEST_F(JournalTest, takes_entries_that_are_larger_than_a_segment) {
   EXPECT_EQ(entries(*open(small()), 1, 3), fmt::format("3:{} ", large));
 }
 
+TEST_F(JournalTest, a_reader_gets_all_that_it_counts_while_another_thread_appends) {
+  const std::unique_ptr<Journal> journal = open();
+  std::atomic<bool> has_ended = false;
+  const std::jthread appending([&] {
+    for (int i = 0; i < 300'000; ++i) append(*journal, 1, "entry");
+    has_ended = true;
+  });
+  for (std::uint64_t next = 1; !has_ended;) {
+    Result<Journal::Reader> reader = journal->read(1, next);
+    ASSERT_TRUE(reader.ok()) << reader.error().message();
+    for (;; ++next) {
+      const Result<std::optional<Entry>> entry = reader->next();
+      ASSERT_TRUE(entry.ok()) << entry.error().message();
+      if (!*entry) break;
+    }
+  }
+}
+
 TEST_F(JournalTest, serves_many_threads) {
   static constexpr std::uint32_t programs = 8;
   static constexpr int each = 200;

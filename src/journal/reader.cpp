@@ -3,8 +3,7 @@
 namespace varpulis::journal {
 
 Result<Journal::Reader> Journal::read(std::uint32_t program, std::uint64_t number) {
-  VARPULIS_CHECK(write());
-  const MutexLock lock(mutex_);
+  MutexLock lock(mutex_);
   const std::uint64_t next = programs_.next(program);
   if (number > next) {
     return Error(ErrorCode::not_found, fmt::format("the journal in {} has entries of program {} up to number {}, and number {} is asked for", folder_,
@@ -15,6 +14,9 @@ Result<Journal::Reader> Journal::read(std::uint32_t program, std::uint64_t numbe
     return Error(ErrorCode::not_found, fmt::format("the journal in {} no longer has entry {} of program {}", folder_, number, program));
   }
   Reader reader(program, number, next, std::move(stretches));
+  lock.unlock();
+  // After the entries were counted: another thread may append at any moment, and the reader looks in the files alone.
+  VARPULIS_CHECK(write());
   VARPULIS_CHECK(reader.find_first());
   return reader;
 }
