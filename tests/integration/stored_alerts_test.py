@@ -244,11 +244,11 @@ class Looks(Program):
         api = Api(self, "--state-dir", "state")
         tenant = api.call("GET", "/api/v1/usage").json["tenant_id"]
         pathlib.Path(self.path(f"state/tenants/{tenant}/files")).mkdir(parents=True, exist_ok=True)
-        self.path(f"state/tenants/{tenant}/files/in.jsonl", '{"v": 1, "w": 2}\nno event\n')
-        api.deploy('connector In = file(path: "in.jsonl", follow: true)\nstream S = T.from(In) .emit(v: v)')
-        wait_until(lambda: self.look(api, "recording")["count"] == 1, "the event")
-        line = json.loads(self.look(api, "recording")["events"])
-        self.assertEqual((line["event_type"], line["data"]), ("T", {"v": 1, "w": 2}))
+        self.path(f"state/tenants/{tenant}/files/in.jsonl", '{"v": 1, "w": 2}\nplain text\n')
+        api.deploy('connector In = file(path: "in.jsonl")\nstream S = T.from(In) .emit(v: v)')
+        wait_until(lambda: self.look(api, "recording")["count"] == 2, "the events")
+        lines = map(json.loads, self.look(api, "recording")["events"].splitlines())
+        self.assertEqual([(line["event_type"], line["data"]) for line in lines], [("T", {"v": 1, "w": 2}), ("T", {"value": "plain text"})])
 
     @tries("--max-recording")
     def test_the_recording_keeps_the_latest(self) -> None:

@@ -6,6 +6,7 @@ from collections import Counter
 import readme
 
 TEXT = (readme.ROOT / "README.md").read_text()
+OTHER_MACHINE = r"(://|--bind )(?!127\.0\.0\.1\b)\d+(\.\d+){3}"
 
 
 class Readme(unittest.TestCase):
@@ -18,6 +19,7 @@ class Readme(unittest.TestCase):
                 for command, expected in readme.sessions(file.read_text()):
                     ran += 1
                     with self.subTest(page=readme.name_of(file), command=command):
+                        self.assertNotRegex(command, OTHER_MACHINE, "it is not run: a page with addresses needs a test that replaces them (SERVED)")
                         self.assertEqual(readme.comparable(readme.printed(command, folder)), readme.comparable(expected),
                                          "if this is meant: python3 tools/readme.py --rewrite")
         self.assertGreater(ran, 60)
