@@ -47,10 +47,15 @@ Result<std::size_t> Call::query_number(std::string_view name, std::size_t otherw
 Result<std::int64_t> Call::query_time(std::string_view name, std::int64_t otherwise) const {
   const auto given = query.find(name);
   if (given == query.end()) return otherwise;
-  const std::optional<EventTime> time = parse_time(given->second);
-  if (!time)
-    return Error(ErrorCode::invalid_argument, fmt::format("`{}` is a time such as 2026-03-02T09:00:00Z", name));
-  return time->ns;
+  const std::string& text = given->second;
+  if (const std::optional<EventTime> time = parse_time(text)) return time->ns;
+  // A year that no event can have is a bound all the same.
+  constexpr std::string_view leap_year = "2000";
+  const std::string_view year = std::string_view(text).substr(0, leap_year.size());
+  if (year.find_first_not_of("0123456789") == std::string_view::npos && (year <= "1678" || year >= "2262") &&
+      parse_time(std::string(leap_year) + text.substr(year.size())))
+    return year < leap_year ? INT64_MIN : INT64_MAX;
+  return Error(ErrorCode::invalid_argument, fmt::format("`{}` is a time such as 2026-03-02T09:00:00Z", name));
 }
 
 tenancy::AuditEntry entry_of(const Call& call, std::string_view action, std::string_view target) {

@@ -134,8 +134,9 @@ class Searches(Program):
         for query in ({"rule": "BreakIn"}, {"key": "eva"}, {"value": "abroad"}, {"after": alerts(api)[1]["id"]}):
             self.assertEqual([each["rule"] for each in alerts(api, **query)], ["BreakIn"], query)
         self.assertEqual(api.call("GET", "/api/v1/overview").json["newest_alert"], alerts(api)[0]["id"])
-        for wrong in ("from=yesterday", "before=7", "limit=1001"):
-            self.assertEqual(api.call("GET", f"/api/v1/alerts?{wrong}").status, 400, wrong)
+        self.assertEqual(alerts(api, **{"from": "0001-01-01T00:00:00Z", "until": "9999-12-31T23:59:59Z"}), alerts(api))
+        for wrong, status in (("from=yesterday", 400), ("until=2026-02-29T00:00:00Z", 400), ("before=7", 404), ("limit=1001", 400)):
+            self.assertEqual(api.call("GET", f"/api/v1/alerts?{wrong}").status, status, wrong)
 
     def test_a_link_finds_nothing_in_another_tenant(self) -> None:
         api = Api(self, key="secret")

@@ -7,8 +7,8 @@
 
 #include "base/clock.h"
 #include "base/mutex.h"
-#include "server/call.h"
 #include "base/time.h"
+#include "server/call.h"
 
 namespace varpulis::server {
 

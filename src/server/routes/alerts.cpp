@@ -38,8 +38,8 @@ Result<AlertQuery> alert_query_of(const Call& call) {
     if (given(name).empty()) continue;
     const std::optional<std::int64_t> read = alert_number(call.caller.tenant, given(name));
     if (!read)
-      return Error(ErrorCode::invalid_argument,
-                   fmt::format("`{}` is the id of an alert, or the `next` of a page", name));
+      return Error(ErrorCode::not_found,
+                   fmt::format("`{}` is the id of an alert of this tenant, or the `next` of a page", name));
     *number = *read;
   }
   return query;
@@ -61,6 +61,8 @@ void search_alerts(Services& services, const CallPtr& call) {
   const Result<Page> page = Page::of(*call);
   if (!page) return call->refuse(400, "invalid_limit", page.error().message());
   Result<AlertQuery> query = alert_query_of(*call);
+  if (!query && query.error().code() == ErrorCode::not_found)
+    return call->refuse(404, "alert_not_found", query.error().message());
   if (!query) return call->refuse(query.error());
   query->alerts_max = page->limit;
   const Result<AlertStore::Found> found = services.alerts->search(call->caller.tenant, *query);
