@@ -5,6 +5,7 @@ import { useAnswer } from '@/api/answer';
 import { request } from '@/api/client';
 import { useLive } from '@/api/live';
 import AskAgain from '@/controls/AskAgain.vue';
+import { followWhile } from '@/controls/follow';
 import { useTenantNames } from '@/controls/tenant-names';
 import Empty from '@/frame/components/Empty.vue';
 import Page from '@/frame/components/Page.vue';
@@ -21,6 +22,7 @@ watch(
   () => live.tick,
   () => cluster.data && cluster.reload(),
 );
+followWhile(cluster, (now) => now.pipelines.some(({ moves_to }) => moves_to));
 /** Refusals that are no trouble: only a coordinator has the route, and only for its own tenant. */
 const absence = computed(() => ({ 404: 'single', 403: 'ofOthers' })[cluster.error?.status as 403 | 404]);
 

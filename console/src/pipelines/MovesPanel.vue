@@ -1,10 +1,11 @@
 <!-- Pipelines that go to another server or have gone. Without any, and in a cluster, there is nothing to see. -->
 <script setup lang="ts">
-import { computed, watch } from 'vue';
+import { computed } from 'vue';
 import { useAnswer } from '@/api/answer';
 import { request } from '@/api/client';
 import type { Shape } from '@/api/types';
 import DataTable, { type Column } from '@/controls/DataTable.vue';
+import { followWhile } from '@/controls/follow';
 import Badge from '@/frame/components/Badge.vue';
 import Moment from '@/frame/components/Moment.vue';
 import Panel from '@/frame/components/Panel.vue';
@@ -23,16 +24,7 @@ const columns = computed((): Column[] => [
   { name: 'actions', title: t('controls.actions'), kind: 'actions' },
 ]);
 
-// The live stream does not tell of the steps of a move: one that is under way is asked for, less and less often.
-let pauseMs = 250;
-watch(
-  () => moves.data,
-  (now, _before, onCleanup) => {
-    if (!now?.moves.some((move) => move.under_way)) return;
-    const timer = setTimeout(moves.reload, (pauseMs = Math.min(2 * pauseMs, 10_000)));
-    onCleanup(() => clearTimeout(timer));
-  },
-);
+followWhile(moves, (now) => now.moves.some((move) => move.under_way));
 
 /** Its events are sent after it. */
 const forwards = (move: Shape<'Move'>) => move.state === 'confirmed' || move.state === 'released';
