@@ -12,7 +12,7 @@ const top = defineModel<number>('top', { required: true });
 const emit = defineEmits<{ need: [count: number] }>();
 
 /** Beyond each edge, so that Tab finds a next one. */
-const spareRows = 4;
+const spareRows = 2;
 /** Older ones are asked for so far ahead that they are there in time. */
 const aheadRows = 600;
 

@@ -21,18 +21,21 @@ export function fromWallClock(text: string): string {
 
 export const isoTime = (ms: number): string => new Date(ms).toISOString().replace('.000Z', 'Z');
 
-const zoneFormats = new Map<string, Intl.DateTimeFormat>();
+/** By language and offset: asking `Intl` for each row would slow a list down. */
+const zoneNames = new Map<string, string>();
 
 /** CET, GMT-5, UTC: at that time, since summer has another. */
 export function zoneName(time: string | number): string {
   if (preferences.utc) return 'UTC';
   const { language } = preferences;
-  if (!zoneFormats.has(language)) {
+  const date = new Date(time);
+  const place = `${language} ${date.getTimezoneOffset()}`;
+  if (!zoneNames.has(place)) {
     const tag = navigator.languages.find((each) => each.startsWith(language)) ?? language;
-    zoneFormats.set(language, new Intl.DateTimeFormat(tag, { timeZoneName: 'short' }));
+    const parts = new Intl.DateTimeFormat(tag, { timeZoneName: 'short' }).formatToParts(date);
+    zoneNames.set(place, parts.find(({ type }) => type === 'timeZoneName')?.value ?? ownZone);
   }
-  const parts = zoneFormats.get(language)!.formatToParts(new Date(time));
-  return parts.find(({ type }) => type === 'timeZoneName')?.value ?? ownZone;
+  return zoneNames.get(place)!;
 }
 
 export interface TimeStyle {
