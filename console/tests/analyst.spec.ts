@@ -123,6 +123,11 @@ test('the analyst: from a search to the reasons', async ({ page, north, south, s
       from: '2026-03-02T08:59:35Z',
       until: '2026-03-02T09:01:06Z',
     });
+    await page.getByRole('link', { name: 'Why not…' }).click();
+    await expect(page.getByRole('region', { name: 'Answer' }).getByRole('status')).toHaveText('Unpaid did match.');
+    await page.goBack();
+    await page.getByRole('link', { name: 'Replay from here' }).click();
+    await expect(page.getByRole('region', { name: 'Then: Version 1' })).toContainText('4 events: 1 result');
   });
 
   await test.step('patterns that look back, give up, come in any order or are very long', async () => {
