@@ -31,8 +31,14 @@ Result<Configuration> parse_configuration(std::string name, std::string_view jso
     } else if (key == "fast_paths") {
       if (!value.is_boolean()) return wrong("fast_paths can be true or false");
       configuration.fast_paths = value.get<bool>();
+    } else if (key == "records_matches") {
+      if (!value.is_boolean()) return wrong("records_matches can be true or false");
+      configuration.records_matches = value.get<bool>();
     } else {
-      return wrong(fmt::format("unknown member '{}': expected batch_size, restart, deadlines, workers, contexts or fast_paths", key));
+      return wrong(
+          fmt::format("unknown member '{}': expected batch_size, restart, deadlines, workers, contexts, fast_paths or "
+                      "records_matches",
+                      key));
     }
   }
   return configuration;

@@ -16,10 +16,11 @@ struct Configuration {
   std::size_t workers = 1;
   bool use_contexts = false;               // threads for contexts
   bool fast_paths = true;                  // engine::CompileOptions::fast_paths
+  bool records_matches = false;            // as a server does that stores alerts
 };
 
 /// Reads `{"batch_size": 7}`, `{"restart": "every event"}`, `{"deadlines": "one by one"}`, `{"workers": 4}`, `{"contexts": true}`,
-/// `{"fast_paths": false}`, or several of them. Unknown members and impossible values are errors.
+/// `{"fast_paths": false}`, `{"records_matches": true}`, or several of them. Unknown members and impossible values are errors.
 [[nodiscard]] Result<Configuration> parse_configuration(std::string name, std::string_view json);
 
 }  // namespace varpulis::scenario

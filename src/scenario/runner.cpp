@@ -122,6 +122,8 @@ class ScenarioRun {
     compile_options.read_file = options_.read_file;
     compile_options.outside = options_.outside;
     compile_options.fast_paths = options_.configuration.fast_paths;
+    compile_options.records_matches = options_.configuration.records_matches;
+    compile_options.recorded_events_max = 2;  // so few that short scenarios have whole records and outlines
     if (file_.find("expect-error") != nullptr || file_.find("expect-warning") != nullptr)
       compile_options.purpose = sema::Purpose::check;
     const std::string name = program.option("file");
@@ -139,7 +141,8 @@ class ScenarioRun {
       compare_text(*section, rendered(compilation, Severity::warning));
     if (const Section* section = file_.find("format")) VARPULIS_CHECK(compare_format(*section, text));
     // A plan tells the way that is taken usually.
-    if (const Section* section = file_.find("plan"); section != nullptr && compile_options.fast_paths)
+    if (const Section* section = file_.find("plan");
+        section != nullptr && compile_options.fast_paths && !compile_options.records_matches)
       compare_text(*section, plan::explain(*compilation.plan));
     if (file_.find("expect") != nullptr || file_.find("counters") != nullptr) return compare_outputs(compilation.plan);
     return {};
