@@ -151,7 +151,7 @@ const summary = computed(() =>
 <style scoped>
 .timeline {
   display: grid;
-  grid-template-columns: fit-content(28%) minmax(0, 1fr);
+  grid-template-columns: fit-content(33%) minmax(0, 1fr);
   gap: 12px;
 }
 .timeline > div {

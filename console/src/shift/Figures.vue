@@ -32,7 +32,11 @@ const shown = (value: unknown) => (typeof value === 'number' ? formatNumber(valu
       </thead>
       <tbody>
         <tr v-for="(row, index) in rows" :key="index">
-          <td v-for="{ name, isNumber } in columns" :key="name" :class="{ number: isNumber }">
+          <td
+            v-for="{ name, isNumber } in columns"
+            :key="name"
+            :class="{ number: isNumber, long: shown(row[name]).length > 30 }"
+          >
             {{ shown(row[name]) }}
           </td>
         </tr>
@@ -60,10 +64,14 @@ td {
   padding: 3px 14px 3px 0;
   border-bottom: 1px solid var(--line);
   vertical-align: baseline;
+  white-space: nowrap;
+}
+.long {
+  min-width: 24ch;
+  white-space: normal;
 }
 th {
   font-weight: 400;
-  white-space: nowrap;
 }
 th:not(.number) {
   text-align: left;

@@ -62,6 +62,7 @@ header {
 }
 h2 {
   flex: 1 1 auto;
+  max-width: calc(100% - 44px); /* the button of the command stays beside a long title */
   font-size: 1rem;
   font-weight: 600;
   overflow-wrap: anywhere;
