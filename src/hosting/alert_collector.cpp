@@ -1,4 +1,5 @@
 #include "hosting/alert_collector.h"
+#include "data/text.h"
 
 #include <algorithm>
 #include <ranges>
@@ -9,6 +10,17 @@ namespace {
 void add_result(Finding& finding, const data::Rows& rows, std::size_t row) {
   if (finding.results.size() < Finding::parts_max) finding.results.push_back(ShownEvent::of(rows, row));
   else ++finding.left_out;
+}
+
+/// Under its own name, or by `.emit as`.
+bool gives_type(const plan::Plan& plan, std::string_view stream, std::string_view type) {
+  if (stream == type) return true;
+  const auto stage = std::ranges::find(plan.stages, stream, &plan::Stage::name);
+  return stage != plan.stages.end() &&
+         std::ranges::any_of(stage->operators, [type](const catalog::BoundOperator& each) {
+           const std::optional<catalog::EmittedEvents> emitted = each.spec->emitted();
+           return emitted && emitted->type == type;
+         });
 }
 
 void add_told(Finding& finding, std::string_view connector) {
@@ -52,7 +64,7 @@ Finding* AlertCollector::add(Finding finding) {
 Finding* AlertCollector::find(std::uint64_t root, std::string_view stream) {
   const auto [begin, end] = by_root_.equal_range(root);
   for (auto each = begin; each != end; ++each) {
-    if (each->second->match || each->second->stream == stream) return each->second;
+    if (each->second->match || gives_type(*plan_, each->second->stream, stream)) return each->second;
   }
   const auto match = matches_.find(root);
   if (match == matches_.end()) return nullptr;
@@ -72,16 +84,13 @@ std::optional<ShownEvent> AlertCollector::input_at(std::uint64_t root) const {
   return row == numbers.end() ? std::nullopt : std::optional(ShownEvent::of(rows, *row));
 }
 
-void AlertCollector::alert(std::string_view stream, std::uint64_t root, EventTime time, std::string_view message,
-                           bool has_webhook) {
+void AlertCollector::alert(std::string_view stream, std::uint64_t root, EventTime time, std::string_view message) {
   Finding* about = find(root, stream);
   if (about == nullptr) about = add({.stream = std::string(stream), .root = root, .time = time});
   if (about == nullptr) return;
   if (!about->match && !about->event) about->event = input_at(root);
   if (about->messages.size() < Finding::parts_max) about->messages.emplace_back(message);
   else ++about->left_out;
-  // Its address is a secret.
-  if (has_webhook) add_told(*about, "webhook");
 }
 
 void AlertCollector::output(const data::Rows& rows, std::size_t begin, std::size_t count) {
@@ -93,8 +102,15 @@ void AlertCollector::output(const data::Rows& rows, std::size_t begin, std::size
 
 void AlertCollector::write(std::size_t sink, const data::Rows& rows, std::size_t begin, std::size_t count) {
   if (by_root_.empty() && matches_.empty()) return;
+  // The address of a webhook may be a secret.
+  const std::string& connector = plan_->sinks[sink].connector;
+  const std::string_view name = connector.empty() ? std::string_view("webhook") : connector;
   for (std::size_t row = begin; row < begin + count; ++row) {
-    if (Finding* const about = find(rows.root(row), rows.type_of(row))) add_told(*about, plan_->sinks[sink].connector);
+    // Rows that `.alert` sends have a type of their own, and name their stream in a field.
+    const std::string stream = plan_->sinks[sink].for_alerts
+                                   ? data::display(*ShownEvent::of(rows, row).fields.find("stream"))
+                                   : std::string(rows.type_of(row));
+    if (Finding* const about = find(rows.root(row), stream)) add_told(*about, name);
   }
 }
 

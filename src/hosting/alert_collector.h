@@ -23,7 +23,7 @@ class AlertCollector {
   /// `epoch` lives until end_epoch().
   void begin_epoch(const data::Epoch& epoch) { epoch_ = &epoch; }
   void match(const catalog::MatchRecord& record);
-  void alert(std::string_view stream, std::uint64_t root, EventTime time, std::string_view message, bool has_webhook);
+  void alert(std::string_view stream, std::uint64_t root, EventTime time, std::string_view message);
   void output(const data::Rows& rows, std::size_t begin, std::size_t count);
   void write(std::size_t sink, const data::Rows& rows, std::size_t begin, std::size_t count);
   void end_epoch(bool may_be_repeated);

@@ -57,8 +57,8 @@ void Program::Sink::alert_origin(std::uint64_t root, EventTime time) {
   alert_time_ = time;
 }
 
-void Program::Sink::alert(std::string_view stream, std::string_view message, std::string_view webhook) {
-  if (program_.alerts_) program_.alerts_->alert(stream, alert_root_, alert_time_, message, !webhook.empty());
+void Program::Sink::alert(std::string_view stream, std::string_view message, std::string_view /*webhook*/) {
+  if (program_.alerts_) program_.alerts_->alert(stream, alert_root_, alert_time_, message);
   Results alert{.kind = Results::Kind::alert, .text = "{\"stream\": "};
   data::append_json_text(alert.text, stream);
   alert.text += fmt::format(R"(, "timestamp": "{}", "message": )", format_time(alert_time_));

@@ -14,6 +14,8 @@ from options import tries
 from program import Program, main
 from tenants_test import Tenant
 
+from server import free_port
+
 HOT = 'stream Hot = Reading .where(celsius > 90) .alert(message: "{machine} is hot") .emit(machine: machine, celsius: celsius)\n'
 BREAK_IN = """stream BreakIn = Failed where tries > 2 as f -> Login as ok .within(5m) .partition_by(user) .not(Reset)
     .where(ok.ip != "10.0.0.1") .emit(user: f.user, severity: "High")
@@ -96,6 +98,22 @@ class WhatIsStored(Program):
         fields = {"machine": "<img onerror=x>", "celsius": 95}
         self.assertEqual((len(alerts(api)), whole["messages"], whole["told"]), (1, ["<img onerror=x> is hot"], ["Log"]))
         self.assertEqual([each["fields"] for each in (*whole["events"], *whole["results"])], [fields, fields])
+
+    def test_receivers_of_alert_are_named_once_and_without_a_secret(self) -> None:
+        api = Machine(self, "state")
+        hook = f"http://127.0.0.1:{free_port()}/secret-path"
+        api.deploy(f'connector Log = file(path: "hot.jsonl")\nstream A = T .alert(to: Log)\nstream B = U .alert(webhook: "{hook}")')
+        api.inject("rules", "T")
+        self.assertEqual(newest(api)["told"], ["Log"])
+        api.inject("rules", "U")
+        (told,) = newest(api)["told"]
+        self.assertRegex(told, r"^(webhook|127\.0\.0\.1:\d+)$")
+
+    def test_a_result_of_another_type_belongs_to_the_alert_of_its_stream(self) -> None:
+        api = Api(self)
+        api.deploy('stream A = T .alert(message: "a") .emit as Page (v: v)\nstream B = T .emit as Other (v: v)')
+        api.inject("rules", "T", v=1)
+        self.assertEqual([each["event_type"] for each in newest(api)["results"]], ["Page"])
 
     def test_the_key_of_a_window_is_its_partition(self) -> None:
         api = Api(self)

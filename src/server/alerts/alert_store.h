@@ -23,6 +23,7 @@ class AlertStore final : public hosting::AlertOutlet {
   };
   /// Both outlive it. The file is opened when it is first needed.
   AlertStore(const tenancy::Directory& directory, Clock& clock, Options options);
+  virtual ~AlertStore() = default;
 
   [[nodiscard]] bool has_room() const override { return waiting_bytes_ < waiting_bytes_max; }
   void add(hosting::Alerts alerts) override;

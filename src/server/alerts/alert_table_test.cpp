@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <random>
+#include <ranges>
 
 namespace varpulis::server {
 namespace {
@@ -49,8 +50,8 @@ TEST_F(AlertTableTest, pages_give_what_a_plain_filter_gives) {
   for (const std::string key : {"rare", "1", "none"}) {
     const AlertQuery query{.key = key, .from = 5, .until = 99'000, .alerts_max = key == "rare" ? 1U : 1000U};
     Times expected;
-    for (auto each = alerts.list.rbegin(); each != alerts.list.rend(); ++each) {
-      if (each->key == key && each->time >= query.from && each->time <= query.until) expected.push_back(each->time);
+    for (const hosting::Alert& each : std::views::reverse(alerts.list)) {
+      if (each.key == key && each.time >= query.from && each.time <= query.until) expected.push_back(each.time);
     }
     EXPECT_EQ(times(query), expected) << key;
   }
