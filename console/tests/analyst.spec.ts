@@ -39,6 +39,8 @@ test('the analyst: from a search to the reasons', async ({ page, north, south, s
     event(5, 'Order', { order: 2, customer: 'bob' }),
     event(11, 'Payment', { order: 1 }),
     event(60, 'Order', { order: 3, customer: 'cyd' }),
+    // Left open, it would become another alert when its deadline passes on a slow machine.
+    event(61, 'Payment', { order: 3 }),
   ]);
 
   await test.step('all alerts of the tenant, and how many are kept', async () => {
@@ -127,7 +129,7 @@ test('the analyst: from a search to the reasons', async ({ page, north, south, s
     await expect(page.getByRole('region', { name: 'Answer' }).getByRole('status')).toHaveText('Unpaid did match.');
     await page.goBack();
     await page.getByRole('link', { name: 'Replay from here' }).click();
-    await expect(page.getByRole('region', { name: 'Then: Version 1' })).toContainText('4 events: 1 result');
+    await expect(page.getByRole('region', { name: 'Then: Version 1' })).toContainText('5 events: 1 result');
   });
 
   await test.step('patterns that look back, give up, come in any order or are very long', async () => {

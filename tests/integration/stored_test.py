@@ -165,6 +165,15 @@ class StoredServers(Program):
             self.assertEqual([row["sum"] for row in api.inject("rules", "T", v=4)], [7])
             self.assertEqual(len(api.call("GET", "/api/v1/pipelines/rules/versions").json["versions"]), 2)
 
+    def test_alerts_are_found_with_their_events_and_not_stored_again(self) -> None:
+        (example,) = STORED.glob("*/alerts.tar.gz")
+        unpack(example, self.folder.name)
+        api = Api(self, "--state-dir", "state", "--alert-days", "36500")
+        found = api.call("GET", "/api/v1/alerts").json["alerts"]
+        self.assertEqual([(each["rule"], each["id"].split("-")[1]) for each in found], [("Hot", "2"), ("BreakIn", "1")])
+        (match,) = api.call("GET", "/api/v1/alerts?value=ip%3D203.0.113.7").json["alerts"]
+        self.assertEqual([each["event_type"] for each in api.call("GET", f"/api/v1/alerts/{match['id']}").json["events"]], ["Failed", "Login"])
+
     def test_a_cluster_goes_on_from_its_directory_its_stream_and_the_disks_of_its_workers(self) -> None:
         """Each pipeline has taken 1 and 2: one is in a checkpoint, the other in the journal alone. `local` is on w2."""
         (example,) = STORED.glob("*/cluster.tar.gz")
