@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "ops/register.h"
+#include "server/alerts/alert_store.h"
 #include "server/awaited.h"
 #include "server/route.h"
 #include "server/services.h"
@@ -198,6 +199,7 @@ class RemoteWorker : public ::testing::Test {
 
   RemoteWorker() {
     ops::register_operators(catalog_);
+    services_.alerts = &alerts_;
     EXPECT_TRUE(directory_->apply_and_wait(tenant_.command));
     static_cast<void>(history_.take());
   }
@@ -238,6 +240,7 @@ class RemoteWorker : public ::testing::Test {
   TenantFiles files_{""};
   Compiler compiler_{catalog_, files_, nullptr};
   FarWorker worker_{history_};
+  AlertStore alerts_{*directory_, clock_, {.folder = {}}};
   Services services_{*directory_, worker_, compiler_, files_, clock_, quotas_, chance_};
 };
 
