@@ -102,6 +102,12 @@ class SourceConformance(Conformance):
     def wait_for(self, run: Run, last: int) -> None:
         wait_until(lambda: run.process.poll() is not None or last in self.ids(), f"{last} in {self.ids()[-3:]}: {run.said()[-900:]}")
 
+    def wait_for_all(self, run: Run, count: int) -> None:
+        """A server that repeats keeps what an earlier run had fetched until it has waited long enough, and then sends it behind later messages."""
+        self.wait_for(run, count - 1)
+        if self.repeats:
+            wait_until(lambda: run.process.poll() is not None or len(set(self.ids())) >= count, f"all of {count}: {run.said()[-900:]}", 90)
+
     def check_all(self, count: int, said: str) -> None:
         """Each number is there in its order, and once where that is promised."""
         ids = self.ids()
@@ -117,7 +123,7 @@ class SourceConformance(Conformance):
         self.assertEqual(run.stop(), 0, run.said())
         self.publish_numbers(3, 600)
         run = self.begin(self.rules())
-        self.wait_for(run, 599)
+        self.wait_for_all(run, 600)
         self.assertEqual(run.stop(), 0, run.said())
         self.check_all(600, run.said())
 
@@ -163,7 +169,7 @@ class SourceConformance(Conformance):
         self.wait_for(run, 0)
         self.assertEqual(run.stop(), 0, run.said())
         run = self.begin(self.rules())
-        self.wait_for(run, 4999)
+        self.wait_for_all(run, 5000)
         self.assertEqual(run.stop(), 0, run.said())
         self.check_all(5000, run.said())
 
@@ -187,7 +193,7 @@ class SourceConformance(Conformance):
                 run = self.begin(self.rules())
             elif moment == "server":
                 self.kill_server()
-        self.wait_for(run, sent - 1)
+        self.wait_for_all(run, sent)
         self.assertEqual(run.stop(), 0, run.said())
         self.check_all(sent, f"seed {self.seed}: {run.said()}")
 
