@@ -1,0 +1,58 @@
+#pragma once
+// Which coordinator leads. The leader writes the lease again and again; the others take it when they have seen it
+// unchanged for its duration, each by its own clock. That keeps two leaders rare; terms (etcd_store.h) make them harmless.
+#include <atomic>
+
+#include "base/mutex.h"
+#include "cluster/election/lease.h"
+
+namespace varpulis::cluster {
+
+/// Any thread.
+class Election {
+ public:
+  struct Options {
+    std::string name, url;  // of this coordinator
+    std::uint64_t node = 0;
+    std::int64_t duration = 5 * ns_per_s;
+  };
+  /// Both outlive it, and it outlives the threads of the scheduler.
+  Election(Lease& lease, Scheduler& scheduler, Options options);
+
+  void start();
+  /// Frees the lease if this coordinator has it, and waits for that; it does not stand again.
+  void stop();
+  /// Frees it likewise, without waiting, and leaves it to the others for a while.
+  void resign();
+
+  /// The number of the stretch in which this coordinator has led without a gap, from 1; 0: it does not lead.
+  [[nodiscard]] std::uint64_t tenure() const;
+  struct Standing {
+    Lease::Record leader = {};  // without a holder: there is none, or its lease has run out as far as is known here
+    std::string trouble = {};   // why the lease cannot be read or written
+  };
+  [[nodiscard]] Standing standing() const;
+
+ private:
+  void keep_standing();
+  [[nodiscard]] Result<void> stand();
+  [[nodiscard]] Result<void> claim(Lease::Record record);
+  void release();
+  void note(Lease::Record record);
+
+  Lease& lease_;
+  Scheduler& scheduler_;
+  const Options options_;
+  const std::shared_ptr<Signal> woken_, ended_;
+  std::atomic<bool> has_started_ = false, ends_ = false, resigns_ = false;
+
+  mutable Mutex mutex_;
+  Lease::Record seen_ VARPULIS_GUARDED_BY(mutex_);
+  std::int64_t seen_since_ VARPULIS_GUARDED_BY(mutex_) = 0;
+  std::int64_t leads_until_ VARPULIS_GUARDED_BY(mutex_) = INT64_MIN;
+  std::int64_t abstains_until_ VARPULIS_GUARDED_BY(mutex_) = INT64_MIN;
+  std::uint64_t tenures_ VARPULIS_GUARDED_BY(mutex_) = 0;
+  std::string trouble_ VARPULIS_GUARDED_BY(mutex_) = "the lease has not been read yet";
+};
+
+}  // namespace varpulis::cluster
