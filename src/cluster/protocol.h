@@ -43,7 +43,8 @@ struct Welcome {
   std::string cluster;
   std::int64_t report_interval = 5 * ns_per_s;
   std::string own_tenant = {};
-  std::optional<StorageAccess> storage = {};  // none: states stay on the disks of their machines
+  std::optional<StorageAccess> storage = {};   // none: states stay on the disks of their machines
+  std::vector<std::string> coordinators = {};  // their URLs, the leader's first; empty: there is only this one
 
   bool operator==(const Welcome&) const = default;
 };
@@ -81,6 +82,7 @@ struct Workload {
   std::vector<Task> tasks = {};
   std::vector<std::string> followed = {};  // owners whose results have listeners
   bool is_stream_full = false;
+  std::uint64_t term = 0;  // of the coordinator (etcd/etcd_store.h); 0: it is the only one
 };
 
 struct TaskReport {
@@ -143,7 +145,7 @@ auto members(Wire /*wire*/, A<StorageAccess> auto& of) {
   return std::tie(of.servers, of.authority, of.certificate, of.key, of.checkpoints, of.s3_url);
 }
 auto members(Wire /*wire*/, A<Welcome> auto& of) {
-  return std::tie(of.cluster, of.report_interval, of.own_tenant, of.storage);
+  return std::tie(of.cluster, of.report_interval, of.own_tenant, of.storage, of.coordinators);
 }
 auto members(Wire /*wire*/, A<ModelFile> auto& of) { return std::tie(of.name, of.hash); }
 auto members(Wire /*wire*/, A<Task> auto& of) {
@@ -151,7 +153,7 @@ auto members(Wire /*wire*/, A<Task> auto& of) {
                   of.wish, of.is_new_attempt, of.leaves_as, of.comes_from, of.proposal, of.proposed_source, of.models);
 }
 auto members(Wire /*wire*/, A<Workload> auto& of) {
-  return std::tie(of.version, of.tasks, of.followed, of.is_stream_full);
+  return std::tie(of.version, of.tasks, of.followed, of.is_stream_full, of.term);
 }
 auto members(Wire /*wire*/, A<hosting::Status> auto& of) {
   return std::tie(of.state, of.failure, of.is_taking_up, of.events, of.outputs, of.bad_records, of.streams);

@@ -17,7 +17,8 @@ Coordinator::Coordinator(Registry& registry, Scheduler& scheduler, Options optio
       scheduler_(scheduler),
       options_(std::move(options)),
       woken_(scheduler.signal()),
-      roster_(scheduler.now(), options_.policy.timeout) {}
+      roster_(scheduler.now(), options_.policy.timeout),
+      workloads_(options_.term) {}
 
 void Coordinator::start(std::function<void()> looked) {
   roster_.excuse(scheduler_.now());

@@ -28,6 +28,7 @@ class Coordinator {
     const Storage* storage = nullptr;  // as in the welcome
     /// A line for the log. Must not wait.
     std::function<void(bool is_trouble, const std::string& sentence)> tell;
+    std::uint64_t term = 0;  // as in Workload
   };
   /// Both outlive it, and it outlives the threads of the scheduler.
   Coordinator(Registry& registry, Scheduler& scheduler, Options options);

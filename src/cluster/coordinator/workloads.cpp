@@ -70,7 +70,7 @@ void Workloads::answer(std::vector<Request> requests, const View& view, const Mo
 
 Workload Workloads::workload_of(const std::string& machine, const std::vector<const PlacementView*>& placements,
                                 const View& view, const ModelsOf& models_of) const {
-  Workload workload;
+  Workload workload{.term = term_};
   for (const PlacementView* const each : placements) {
     const tenancy::Placement& record = *each->record;
     Task task{.program = record.program,

@@ -14,6 +14,8 @@ class Workloads {
   /// The models of the tenant that a text names.
   using ModelsOf = std::function<std::vector<ModelFile>(const std::string& tenant, const std::string& source)>;
 
+  explicit Workloads(std::uint64_t term) : term_(term) {}
+
   // What the directory does not have, since it ends with the request that has asked for it.
   /// `number` 0 takes it back.
   void propose(const std::string& program, std::uint64_t number, std::string source);
@@ -40,6 +42,7 @@ class Workloads {
   [[nodiscard]] Workload workload_of(const std::string& machine, const std::vector<const PlacementView*>& placements,
                                      const View& view, const ModelsOf& models_of) const;
 
+  const std::uint64_t term_;
   mutable Mutex mutex_;
   std::map<std::string, std::pair<std::uint64_t, std::string>> proposals_ VARPULIS_GUARDED_BY(mutex_);  // by program
   std::set<std::string> new_attempts_ VARPULIS_GUARDED_BY(mutex_);

@@ -10,9 +10,9 @@ namespace varpulis::cluster {
 class Lease {
  public:
   struct Record {
-    std::string holder = {};  // the name of a coordinator; empty: it is free
-    std::string url = {};     // at which the others reach that one
-    std::uint64_t node = 0;   // its --raft-node-id; 0: it has none
+    std::string holder = {};        // the name of a coordinator; empty: it is free
+    std::string url = {};           // at which the others reach that one
+    std::uint64_t node = 0;         // its --raft-node-id; 0: it has none
     std::int64_t duration = 0;      // ns
     std::uint64_t transitions = 0;  // from one holder to the next
     std::string version = {};       // another one after each write; empty: there is no record

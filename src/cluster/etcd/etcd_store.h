@@ -9,7 +9,7 @@ struct EtcdStoreOptions {
   std::string process;  // a word that no other call of open_etcd_store() has had
   /// Asked between attempts at what has had no answer. False: the store gives up, for good.
   std::function<bool()> goes_on;
-  /// Another coordinator has begun a term: nothing is written here any more. Must not wait; may be null.
+  /// A write has failed, as it does once another term has begun, and so will all further ones. Must not wait; may be null.
   std::function<void()> deposed = nullptr;
   std::uint64_t term_step = 1;  // above the last term
   /// Of one transaction; larger changes take several. As etcd allows without options.

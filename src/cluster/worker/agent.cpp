@@ -15,7 +15,8 @@ Agent::Agent(const WorkerParts& parts, Uplink& uplink, Options options)
       uplink_(uplink),
       options_(std::move(options)),
       changed_(parts.scheduler.signal()),
-      enrolled_(parts.scheduler.signal()) {}
+      enrolled_(parts.scheduler.signal()),
+      term_(parts.ledger.contents().term) {}
 
 void Agent::start() {
   parts_.scheduler.spawn([this] { keep_reporting(); });
@@ -96,8 +97,9 @@ Result<void> Agent::enrol_again() {
   Registration registration = options_.registration;
   registration.is_new_process = false;
   registration.cluster = options_.welcome.cluster;
-  VARPULIS_TRY(const Welcome welcome,
+  VARPULIS_TRY(Welcome welcome,
                parts_.scheduler.awaited<Welcome>([&](const auto& done) { uplink_.enrol(registration, done); }));
+  welcome.coordinators = options_.welcome.coordinators;  // the uplink follows them
   if (welcome != options_.welcome)
     parts_.tell("the coordinator has other settings now, which count here after a restart");
   enrolled_->raise();
@@ -134,13 +136,23 @@ void Agent::keep_listening() {
   for (std::string known; !is_frozen_;) {
     const Result<std::optional<Workload>> workload = parts_.scheduler.awaited<std::optional<Workload>>(
         [&](const auto& done) { uplink_.await_workload(options_.registration.machine, known, done); });
-    if (workload && *workload) {
+    if (workload && *workload && is_current((*workload)->term)) {
       known = (*workload)->version;
       take(**workload);
-    } else if (!workload && !is_frozen_) {
+    } else if ((!workload || *workload) && !is_frozen_) {
       enrolled_->wait(busy_interval);
     }
   }
+}
+
+/// A leader that has stood still lacks what its successor has placed here, and would have those states removed.
+bool Agent::is_current(std::uint64_t term) {
+  if (term <= term_) return term == term_;
+  term_ = term;
+  // With a full disk the workload counts all the same: it is what empties the machine.
+  const Result<void> kept = parts_.ledger.change([term](Ledger::Contents& contents) { contents.term = term; });
+  if (!kept) parts_.tell("the term of the coordinator is not kept for the next start: " + kept.error().message());
+  return true;
 }
 
 void Agent::take(const Workload& workload) {

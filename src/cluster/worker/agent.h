@@ -44,6 +44,7 @@ class Agent {
   [[nodiscard]] Report report();
   [[nodiscard]] Result<std::vector<Share>> send(Report report);
   void note_trouble(const std::string& trouble);
+  [[nodiscard]] bool is_current(std::uint64_t term);
   void take(const Workload& workload);
   [[nodiscard]] std::shared_ptr<Holding> holding_of(const std::string& program) const;
   [[nodiscard]] std::vector<std::shared_ptr<Holding>> holdings() const;
@@ -54,6 +55,7 @@ class Agent {
   const std::shared_ptr<Signal> changed_, enrolled_;
   std::atomic<bool> is_frozen_ = false;
   std::atomic<std::uint64_t> reports_ = 0;
+  std::uint64_t term_;  // as in the ledger; of the thread that listens
 
   mutable Mutex mutex_;
   std::map<std::string, std::shared_ptr<Holding>> holdings_ VARPULIS_GUARDED_BY(mutex_);  // by id of the program

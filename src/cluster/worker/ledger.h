@@ -21,6 +21,7 @@ class Ledger {
     std::uint64_t form = 1;
     std::string machine = {}, disk = {}, cluster = {};  // as in Registration
     std::map<std::string, Entry> programs = {};
+    std::uint64_t term = 0;  // the highest of a workload
   };
 
   /// A new one has the contents `fresh`.

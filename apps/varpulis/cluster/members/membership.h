@@ -10,9 +10,9 @@ namespace varpulis::app {
 struct Member {
   std::uint64_t node = 0;  // from 1
   std::string name = {};
-  std::string url = {};      // of its routes
-  std::string host = {};     // of its engines
-  std::uint16_t ports = 0;   // the first of four: etcd for clients, etcd for members, NATS for clients, NATS for servers
+  std::string url = {};     // of its routes
+  std::string host = {};    // of its engines
+  std::uint16_t ports = 0;  // the first of four: etcd for clients, etcd for members, NATS for clients, NATS for servers
   std::string release = {};
 
   bool operator==(const Member&) const = default;

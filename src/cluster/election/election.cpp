@@ -1,0 +1,116 @@
+#include "cluster/election/election.h"
+
+namespace varpulis::cluster {
+namespace {
+
+/// Of the duration: between two writes; and by which the leader stops sooner than the others begin, since clocks differ.
+constexpr std::int64_t renewal_share = 10, margin_share = 5;
+constexpr std::int64_t lease_retry_pause = 100 * ns_per_ms;
+
+}  // namespace
+
+Election::Election(Lease& lease, Scheduler& scheduler, Options options)
+    : lease_(lease),
+      scheduler_(scheduler),
+      options_(std::move(options)),
+      woken_(scheduler.signal()),
+      ended_(scheduler.signal()) {}
+
+void Election::start() {
+  has_started_ = true;
+  scheduler_.spawn([this] { keep_standing(); });
+}
+
+void Election::stop() {
+  if (ends_.exchange(true) || !has_started_) return;
+  woken_->raise();
+  while (!ended_->wait(ns_per_hour)) {}
+}
+
+void Election::resign() {
+  {
+    const MutexLock lock(mutex_);
+    leads_until_ = INT64_MIN;
+    abstains_until_ = scheduler_.now() + options_.duration / 2;
+  }
+  resigns_ = true;
+  woken_->raise();
+}
+
+std::uint64_t Election::tenure() const {
+  const MutexLock lock(mutex_);
+  return scheduler_.now() < leads_until_ ? tenures_ : 0;
+}
+
+Election::Standing Election::standing() const {
+  const MutexLock lock(mutex_);
+  Standing standing{.leader = seen_, .trouble = trouble_};
+  if (seen_.holder.empty() || scheduler_.now() - seen_since_ >= seen_.duration)
+    standing.leader = {.transitions = seen_.transitions};
+  return standing;
+}
+
+void Election::keep_standing() {
+  while (!ends_) {
+    if (resigns_.exchange(false)) release();
+    const Result<void> stood = stand();
+    {
+      const MutexLock lock(mutex_);
+      trouble_ = stood ? std::string() : stood.error().message();
+    }
+    const std::int64_t interval = options_.duration / renewal_share;
+    woken_->wait(stood ? interval : std::min(interval, lease_retry_pause));
+  }
+  release();
+  ended_->raise();
+}
+
+void Election::note(Lease::Record record) {
+  const MutexLock lock(mutex_);
+  if (record.version != seen_.version) seen_since_ = scheduler_.now();
+  if (record.holder != options_.name) leads_until_ = INT64_MIN;
+  seen_ = std::move(record);
+}
+
+Result<void> Election::stand() {
+  VARPULIS_TRY(Lease::Record record, lease_.read());
+  note(record);
+  const std::string holder = standing().leader.holder;
+  // One with this name is from this process, or from the one before it.
+  return holder.empty() || holder == options_.name ? claim(std::move(record)) : Result<void>();
+}
+
+Result<void> Election::claim(Lease::Record record) {
+  const std::int64_t begun = scheduler_.now();
+  if (const MutexLock lock(mutex_); begun < abstains_until_) return {};
+  record = {.holder = options_.name,
+            .url = options_.url,
+            .node = options_.node,
+            .duration = options_.duration,
+            .transitions = record.transitions + (record.holder == options_.name ? 0 : 1),
+            .version = record.version};
+  VARPULIS_TRY(std::optional<std::string> version, lease_.write(record));
+  if (!version) return {};
+  record.version = std::move(*version);
+  note(std::move(record));
+  const MutexLock lock(mutex_);
+  if (begun < abstains_until_) return {};
+  if (scheduler_.now() >= leads_until_) ++tenures_;
+  leads_until_ = begun + options_.duration - options_.duration / margin_share;
+  return {};
+}
+
+/// If it fails, the others wait until the lease has run out.
+void Election::release() {
+  {
+    const MutexLock lock(mutex_);
+    leads_until_ = INT64_MIN;
+    if (seen_.holder != options_.name) return;
+  }
+  const Result<Lease::Record> record = lease_.read();
+  if (!record || record->holder != options_.name) return;
+  static_cast<void>(
+      lease_.write({.duration = options_.duration, .transitions = record->transitions, .version = record->version}));
+}
+
+}  // namespace varpulis::cluster
