@@ -1,8 +1,8 @@
-# Component `cluster`: what the machines of a cluster need besides the program. `./dev test` and `./dev package` build nats-server; a build
+# Component `cluster`: what the machines of a cluster need besides the program. `./dev test` and `./dev package` build the engines; a build
 # without them installs the rest, and takes no Go.
 set(engines ${PROJECT_SOURCE_DIR}/build/engines)
-install(PROGRAMS ${engines}/nats-server DESTINATION lib/varpulis COMPONENT cluster OPTIONAL)
-install(FILES ${engines}/nats-server.copyright DESTINATION ${CMAKE_INSTALL_DATAROOTDIR}/doc/varpulis-cluster COMPONENT cluster OPTIONAL)
+install(PROGRAMS ${engines}/nats-server ${engines}/etcd DESTINATION lib/varpulis COMPONENT cluster OPTIONAL)
+install(FILES ${engines}/nats-server.copyright ${engines}/etcd.copyright DESTINATION ${CMAKE_INSTALL_DATAROOTDIR}/doc/varpulis-cluster COMPONENT cluster OPTIONAL)
 install(FILES ${VARPULIS_GENERATED}/copyright DESTINATION ${CMAKE_INSTALL_DATAROOTDIR}/doc/varpulis-cluster COMPONENT cluster)
 install(FILES cmake/varpulis-coordinator.service cmake/varpulis-worker.service DESTINATION lib/systemd/system COMPONENT cluster)
 install(FILES cmake/coordinator.env cmake/worker.env DESTINATION ${CMAKE_INSTALL_DATADIR}/varpulis COMPONENT cluster)

@@ -1,12 +1,12 @@
 # usage: ./dev package [--test]
 # packages for this distribution in build/package/; --test: for Debian 12 and 13, tried on fresh systems (root, half an hour)
 
-. tools/dev/shared/nats_server.sh
+. tools/dev/shared/engines.sh
 
 # What cpack makes of the release build, beside packages of other distributions that are there.
 make_packages() {
   require build clients package
-  nats_server || fail "nats-server could not be built, which the package varpulis-cluster has"
+  engines || fail "nats-server or etcd could not be built, which the package varpulis-cluster has"
   if [ -n "${VARPULIS_CONSOLE_BUILT:-}" ]; then ./dev build --release; else ./dev console --build; fi
   [ -f build/console/licenses.txt ] || fail "build/console is not there, and packages have the console: ./dev console --build"
   cpack --config build/release/CPackConfig.cmake -G "DEB;TGZ" -B build/package >build/release/cpack.log 2>&1 ||
@@ -21,9 +21,9 @@ make_packages_on() {
   say "making the packages on Debian $1"
   mkdir -p "$root/varpulis" "$cache" build/package
   git ls-files -z --cached --others --exclude-standard | tar --null --ignore-failed-read -cf - -T - | tar -xf - -C "$root/varpulis"
-  # It needs no library, so that one serves all distributions.
-  nats_server || fail "nats-server could not be built, which the package varpulis-cluster has"
-  install -D -t "$root/varpulis/build/engines" build/engines/nats-server{,.copyright}
+  # They need no library, so that one build serves all distributions.
+  engines || fail "nats-server or etcd could not be built, which the package varpulis-cluster has"
+  install -D -t "$root/varpulis/build/engines" build/engines/{nats-server,etcd}{,.copyright}
   # The console is the same for all, too, so that the fresh system needs no Node.
   ./dev console --build
   cp -r build/console "$root/varpulis/build/"

@@ -7,8 +7,8 @@ amazon_server
 request_maker
 assistant_clients
 kafka_server
-. tools/dev/shared/nats_server.sh
-nats_server || say "nats-server could not be built: pipelines that survive their machine are not tried"
+. tools/dev/shared/engines.sh
+engines || say "nats-server or etcd could not be built: pipelines that survive their machine, or three coordinators, are not tried"
 editor_tools
 build dev
 exec python3 tools/dev/shared/run_tests.py --preset dev "$@"

@@ -20,7 +20,7 @@ packages_of() {
     browser) if grep -qs '^ID=debian' /etc/os-release; then echo chromium; fi ;;
     lint) echo git python3 "clang-format-$clang" ;;
     package) echo dpkg-dev file ;;
-    go) echo golang-go ca-certificates ;;  # any Go can fetch the one that builds nats-server
+    go) echo golang-go ca-certificates ;;  # any Go can fetch the one that builds nats-server and etcd
     roots) echo debootstrap util-linux ;;
     bench) echo libbenchmark-dev libsimdjson-dev ;;
     compare) echo git valgrind ;;
