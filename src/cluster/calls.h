@@ -76,6 +76,12 @@ struct ReplayLettersCall {
   std::string program;
   hosting::Replay replay;
 };
+/// Not about a program: the machine is to start its processes anew, if it has something that watches them.
+struct RestartCall {
+  static constexpr std::string_view name = "restart";
+  using Answer = Nothing;
+  bool is_dry_run = false;
+};
 
 /// The other way: what a worker sends for listeners.
 struct RelayedResults {
@@ -97,6 +103,7 @@ auto members(Wire /*wire*/, A<ReadLettersCall> auto& of) {
 }
 auto members(Wire /*wire*/, A<RemoveLettersCall> auto& of) { return std::tie(of.program, of.filter); }
 auto members(Wire /*wire*/, A<ReplayLettersCall> auto& of) { return std::tie(of.program, of.replay); }
+auto members(Wire /*wire*/, A<RestartCall> auto& of) { return std::tie(of.is_dry_run); }
 auto members(Wire /*wire*/, A<RelayedResults> auto& of) { return std::tie(of.owner, of.results); }
 
 auto members(Wire /*wire*/, A<hosting::ForwardedRequest> auto& of) { return std::tie(of.key, of.events, of.ids); }

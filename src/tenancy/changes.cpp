@@ -336,7 +336,7 @@ struct Decision {
     if (!tenant) return no_such("tenant", program.tenant);
     VARPULIS_CHECK(check_new("pipeline", program.id, now.programs));
     VARPULIS_CHECK(check_program(program));
-    const std::size_t programs = programs_of_family(program.tenant);
+    const std::size_t programs = tenant->quota.programs_max == 0 ? 0 : programs_of_family(program.tenant);
     if (tenant->quota.programs_max != 0 && !is_copy(program.id) && programs >= tenant->quota.programs_max) {
       return Error(
           ErrorCode::limit_exceeded,

@@ -6,14 +6,18 @@ namespace {
 struct Taker {
   Contents& to;
 
-  void operator()(const std::shared_ptr<const Tenant>& tenant) { to.tenants.put(tenant); }
+  void operator()(const std::shared_ptr<const Tenant>& tenant) {
+    to.tenants.put(tenant);
+    to.placed.stamp_machines_of(tenant->id);
+  }
   void operator()(const std::shared_ptr<const StoredKey>& key) {
     to.keys.put(key);
     to.keys_by_hash[key->hash] = key;
   }
   void operator()(const std::shared_ptr<const Program>& program) {
-    forget_program_name(program->id);
+    forget_program(program->id);
     to.programs.put(program);
+    index_anew(*program, true);
     to.program_names.emplace(program->tenant, program->name, program->id);
   }
   void operator()(const std::shared_ptr<const User>& user) {
@@ -21,13 +25,16 @@ struct Taker {
     to.users.put(user);
     to.user_ids[user->name] = user->id;
   }
-  void operator()(const Removed<Tenant>& removed) { to.tenants.remove(removed.id); }
+  void operator()(const Removed<Tenant>& removed) {
+    to.tenants.remove(removed.id);
+    to.placed.stamp_machines_of(removed.id);
+  }
   void operator()(const Removed<StoredKey>& removed) {
     if (const auto key = to.keys.find(removed.id)) to.keys_by_hash.erase(key->hash);
     to.keys.remove(removed.id);
   }
   void operator()(const Removed<Program>& removed) {
-    forget_program_name(removed.id);
+    forget_program(removed.id);
     to.programs.remove(removed.id);
   }
   void operator()(const Removed<User>& removed) {
@@ -53,6 +60,23 @@ struct Taker {
                   [&](const auto& each) { return each->number >= forgotten.first && each->number <= forgotten.last; });
     if (found->second.empty()) to.versions.erase(found);
   }
+  void operator()(const std::shared_ptr<const Placement>& placement) {
+    if (const auto before = to.placements.find(placement->id)) to.placed.remove(before);
+    to.placements.put(placement);
+    to.placed.add(placement, to.program_of(*placement) != nullptr);
+  }
+  void operator()(const Removed<Placement>& removed) {
+    if (const auto before = to.placements.find(removed.id)) to.placed.remove(before);
+    to.placements.remove(removed.id);
+  }
+  void operator()(const std::shared_ptr<const Model>& model) {
+    to.models.put(model);
+    to.placed.stamp_machines_of(model->tenant);
+  }
+  void operator()(const Removed<Model>& removed) {
+    if (const auto model = to.models.find(removed.id)) to.placed.stamp_machines_of(model->tenant);
+    to.models.remove(removed.id);
+  }
   template <typename Record>
   void operator()(const std::shared_ptr<const Record>& record) {
     Contents::table_of<Record>(to).put(record);
@@ -62,8 +86,17 @@ struct Taker {
     Contents::table_of<Record>(to).remove(removed.id);
   }
 
-  void forget_program_name(const std::string& id) {
-    if (const auto program = to.programs.find(id)) to.program_names.erase({program->tenant, program->name, id});
+  void forget_program(const std::string& id) {
+    const auto program = to.programs.find(id);
+    if (!program) return;
+    to.program_names.erase({program->tenant, program->name, id});
+    index_anew(*program, false);
+  }
+  void index_anew(const Program& program, bool is_there) {
+    const auto placement = to.placements.find(placement_id(program.id, program.number));
+    if (!placement) return;
+    to.placed.remove(placement);
+    to.placed.add(placement, is_there);
   }
   void forget_name(const std::string& id) {
     if (const auto user = to.users.find(id)) to.user_ids.erase(user->name);
@@ -83,6 +116,11 @@ const std::vector<std::shared_ptr<const Version>>& Contents::versions_of(std::st
   static const std::vector<std::shared_ptr<const Version>> none;
   const auto found = versions.find(program);
   return found == versions.end() ? none : found->second;
+}
+
+std::shared_ptr<const Program> Contents::program_of(const Placement& placement) const {
+  std::shared_ptr<const Program> program = programs.find(placement.program);
+  return program && placement_id(program->id, program->number) == placement.id ? program : nullptr;
 }
 
 void Contents::take(const Change& change) { std::visit(Taker{*this}, change); }

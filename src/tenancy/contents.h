@@ -8,7 +8,7 @@
 #include <variant>
 #include <vector>
 
-#include "tenancy/table.h"
+#include "tenancy/placement_index.h"
 
 namespace varpulis::tenancy {
 
@@ -51,7 +51,7 @@ struct Contents {
   Table<User> users;
   Table<Move> moves;
   Table<Machine> machines;
-  Table<Placement> placements;
+  Table<Placement, PlacementSet> placements;
   Table<Group> groups;
   Table<Connector> connectors;
   Table<Model> models;
@@ -59,11 +59,12 @@ struct Contents {
   std::unordered_map<std::string, std::shared_ptr<const StoredKey>> keys_by_hash;
   std::map<std::string, std::string, std::less<>> user_ids;  // by name
   std::set<std::tuple<std::string, std::string, std::string>> program_names;  // tenant, name, id
+  PlacementIndex placed;
   std::uint64_t next_program = 1;
 
   std::map<std::string, std::map<std::int64_t, std::uint64_t>, std::less<>> usage;  // events by tenant and month
 
-  /// Of the records that have nothing but their table.
+  /// Of the records of moves and of a cluster.
   template <typename Record>
   [[nodiscard]] static auto& table_of(auto& contents) {
     if constexpr (std::same_as<Record, Move>) return contents.moves;
@@ -75,6 +76,8 @@ struct Contents {
   }
   [[nodiscard]] std::uint64_t events_of(std::string_view tenant, std::int64_t month) const;
   [[nodiscard]] const std::vector<std::shared_ptr<const Version>>& versions_of(std::string_view program) const;
+  /// Null: it was removed.
+  [[nodiscard]] std::shared_ptr<const Program> program_of(const Placement& placement) const;
   void take(const Change& change);
 };
 

@@ -52,13 +52,11 @@ Result<std::vector<Change>> placement_changes(const AddPlacement& command, const
   if (!program) return Error(ErrorCode::not_found, fmt::format("there is no pipeline '{}'", command.program));
   const std::string id = placement_id(program->id, program->number);
   if (now.placements.find(id)) return std::vector<Change>();
-  std::uint64_t turn = 0;
-  for (const std::shared_ptr<const Placement>& each : now.placements.of({})) turn = std::max(turn, each->turn + 1);
   return std::vector<Change>{std::make_shared<const Placement>(Placement{.id = id,
                                                                          .created_at = program->created_at,
                                                                          .program = program->id,
                                                                          .owner = program->tenant,
-                                                                         .turn = turn,
+                                                                         .turn = now.placed.next_turn(),
                                                                          .is_replicated = command.is_replicated,
                                                                          .has_files = command.has_files,
                                                                          .affinity = command.affinity})};

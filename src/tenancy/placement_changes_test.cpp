@@ -39,6 +39,41 @@ TEST_F(Placements, get_a_higher_generation_and_a_new_number_with_each_takeover) 
   EXPECT_EQ(apply(Place{.id = "p-1", .generation = 1, .machine = "a"}).error().code(), ErrorCode::unavailable);
 }
 
+TEST_F(Placements, are_found_by_their_machines_while_they_have_a_program) {
+  const auto counts = [this] {
+    return std::vector{contents.placed.of("a").placements.size(), contents.placed.of("b").placements.size(),
+                       contents.placed.unsettled().size()};
+  };
+  using Counts = std::vector<std::size_t>;
+  place_on_a({.program = "p"});
+  EXPECT_EQ(counts(), (Counts{1, 0, 0}));
+  ASSERT_TRUE(apply(BeginMove{.id = "p-1", .generation = 1, .target = "b"}));
+  EXPECT_EQ(counts(), (Counts{1, 1, 1}));
+  ASSERT_TRUE(apply(EndMove{.id = "p-1", .target_number = now().target_number, .has_moved = true}));
+  EXPECT_EQ(counts(), (Counts{0, 1, 0}));
+  EXPECT_EQ(contents.placed.machines_of(now().owner), (PlacementIndex::Counts{{"b", 1}}));
+  contents.take(Removed<Program>{"p"});
+  EXPECT_EQ(counts(), (Counts{0, 0, 1}));
+  ASSERT_TRUE(apply(RemovePlacement{.id = "p-1"}));
+  EXPECT_EQ(counts(), (Counts{0, 0, 0}));
+}
+
+TEST_F(Placements, stamp_their_machine_with_each_change_of_program_tenant_or_model) {
+  place_on_a({.program = "p"});
+  Tenant tenant;
+  tenant.id = now().owner;
+  Model model;
+  model.id = "m";
+  model.tenant = tenant.id;
+  for (const Change& change :
+       std::vector<Change>{contents.programs.find("p"), std::make_shared<const Tenant>(tenant),
+                           std::make_shared<const Model>(model), Removed<Model>{"m"}, Removed<Tenant>{tenant.id}}) {
+    const std::uint64_t before = contents.placed.of("a").stamp;
+    contents.take(change);
+    EXPECT_NE(contents.placed.of("a").stamp, before) << change.index();
+  }
+}
+
 TEST_F(Placements, stay_with_the_only_disk_that_has_their_state_until_it_is_forgotten) {
   place_on_a({.program = "p"});
   const Placement before = now();

@@ -11,8 +11,17 @@
 
 namespace varpulis::tenancy {
 
-/// Records of one kind. `id`, `tenant` and `created_at` of a record never change.
-template <typename Record>
+/// By creation, then id.
+struct ByCreation {
+  template <typename Pointer>
+  bool operator()(const Pointer& one, const Pointer& other) const {
+    return one->created_at != other->created_at ? one->created_at < other->created_at : one->id < other->id;
+  }
+};
+
+/// Records of one kind. `id`, `tenant` and `created_at` of a record never change. `List` holds those of a tenant: a
+/// vector, or where they are very many a set ordered ByCreation.
+template <typename Record, typename List = std::vector<std::shared_ptr<const Record>>>
 class Table {
  public:
   using Pointer = std::shared_ptr<const Record>;
@@ -24,8 +33,8 @@ class Table {
   }
 
   /// Those of a tenant, ordered by creation, then id.
-  [[nodiscard]] const std::vector<Pointer>& of(std::string_view tenant) const {
-    static const std::vector<Pointer> none;
+  [[nodiscard]] const List& of(std::string_view tenant) const {
+    static const List none;
     const auto found = by_tenant_.find(tenant);
     return found == by_tenant_.end() ? none : found->second;
   }
@@ -34,7 +43,7 @@ class Table {
     std::vector<Pointer> records;
     records.reserve(by_id_.size());
     for (const auto& [id, record] : by_id_) records.push_back(record);
-    std::ranges::sort(records, is_before);
+    std::ranges::sort(records, ByCreation());
     return records;
   }
 
@@ -47,10 +56,11 @@ class Table {
 
   /// Adds a record, or replaces the one of its id.
   void put(Pointer record) {
-    std::vector<Pointer>& siblings = by_tenant_[std::string(tenant_of(*record))];
-    const auto place = std::ranges::lower_bound(siblings, record, is_before);
-    if (place != siblings.end() && (*place)->id == record->id) *place = record;
-    else siblings.insert(place, record);
+    List& siblings = by_tenant_[std::string(tenant_of(*record))];
+    const auto place = place_in(siblings, record);
+    if (place == siblings.end() || (*place)->id != record->id) siblings.insert(place, record);
+    else if constexpr (std::ranges::random_access_range<List>) *place = record;
+    else siblings.insert(siblings.erase(place), record);
     by_id_[record->id] = std::move(record);
   }
 
@@ -58,14 +68,16 @@ class Table {
     const auto found = by_id_.find(id);
     if (found == by_id_.end()) return;
     const auto group = by_tenant_.find(tenant_of(*found->second));
-    std::erase(group->second, found->second);
+    const auto place = place_in(group->second, found->second);
+    if (place != group->second.end() && *place == found->second) group->second.erase(place);
     if (group->second.empty()) by_tenant_.erase(group);
     by_id_.erase(found);
   }
 
  private:
-  static bool is_before(const Pointer& one, const Pointer& other) {
-    return std::tie(one->created_at, one->id) < std::tie(other->created_at, other->id);
+  static auto place_in(List& list, const Pointer& record) {
+    if constexpr (std::ranges::random_access_range<List>) return std::ranges::lower_bound(list, record, ByCreation());
+    else return list.lower_bound(record);
   }
   static std::string_view tenant_of(const Record& record) {
     if constexpr (requires { record.tenant; }) return record.tenant;
@@ -73,7 +85,7 @@ class Table {
   }
 
   std::map<std::string, Pointer, std::less<>> by_id_;
-  std::map<std::string, std::vector<Pointer>, std::less<>> by_tenant_;
+  std::map<std::string, List, std::less<>> by_tenant_;
 };
 
 }  // namespace varpulis::tenancy

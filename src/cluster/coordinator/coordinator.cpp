@@ -51,10 +51,8 @@ Result<void> Coordinator::check(const Registration& registration, const View& vi
                  fmt::format("a worker with another --state-dir is called {}: give this one another --worker-id, or "
                              "try again when that one has been silent for a while",
                              known->id()));
-  const auto is_only_there = [known](const PlacementView& each) {
-    return !each.record->is_replicated && (each.record->machine == known->id() || each.record->target == known->id());
-  };
-  if (std::ranges::none_of(view.placements, is_only_there)) return {};
+  const auto is_only_there = [](const PlacementView& each) { return !each.record->is_replicated; };
+  if (std::ranges::none_of(placements_at(known->id()), is_only_there)) return {};
   return Error(ErrorCode::already_exists,
                fmt::format("the states of pipelines lie in the --state-dir that {0} had before: start it with that "
                            "one, or give them up by `varpulis cluster forget {0}`",
@@ -62,12 +60,13 @@ Result<void> Coordinator::check(const Registration& registration, const View& vi
 }
 
 void Coordinator::enrol(const Registration& registration, Done<Welcome> done) {
-  const View now = view();
+  const View now = machines();
   if (const Result<void> allowed = check(registration, now); !allowed) return done(allowed.error());
   const MachineView* const known = now.machine(registration.machine);
-  // One that was emptied and has been started since is back from whatever was done to it.
-  const bool is_draining =
-      known != nullptr && known->record->is_draining && (!registration.is_new_process || known->programs > 0);
+  // One that was emptied and has been started since is back from whatever was done to it; so is one with another release.
+  const bool is_draining = known != nullptr && known->record->is_draining &&
+                           known->record->release == registration.release &&
+                           (!registration.is_new_process || known->programs > 0);
   const tenancy::Machine machine{.id = registration.machine,
                                  .created_at = known == nullptr ? scheduler_.date() : known->record->created_at,
                                  .address = registration.endpoint.url,
@@ -102,62 +101,6 @@ void Coordinator::await_workload(const std::string& machine, const std::string& 
   wake();
 }
 
-PlacementView Coordinator::view_of(const std::shared_ptr<const tenancy::Placement>& record,
-                                   const tenancy::Contents& contents) const {
-  PlacementView view{.record = record, .program = contents.programs.find(record->program)};
-  if (view.program && tenancy::placement_id(view.program->id, view.program->number) != record->id)
-    view.program = nullptr;
-  const std::shared_ptr<const tenancy::Tenant> tenant = contents.tenants.find(record->owner);
-  if (!view.program || !tenant || !tenant->is_open(scheduler_.date())) view.wish = Task::Wish::rest;
-  else if (view.program->is_stopped) view.wish = Task::Wish::pause;
-  view.at_owner = roster_.task(record->machine, record->number, record->generation);
-  if (!record->target.empty())
-    view.at_target = roster_.task(record->target, record->target_number, record->generation + 1);
-  const MutexLock lock(mutex_);
-  if (const auto found = failures_.find(record->id); found != failures_.end()) {
-    view.failures = found->second.count;
-    view.may_try = scheduler_.now() >= found->second.next_at;
-    view.trouble = found->second.trouble;
-  }
-  return view;
-}
-
-View Coordinator::view() const {
-  View view;
-  registry_.read([&](const tenancy::Contents& contents) {
-    for (auto& machine : contents.machines.beginning_with({}))
-      view.machines.push_back(roster_.view(std::move(machine), scheduler_.now()));
-    for (const auto& placement : contents.placements.of({})) view.placements.push_back(view_of(placement, contents));
-  });
-  for (const PlacementView& each : view.placements) {
-    for (const std::string* const id : {&each.record->machine, &each.record->target}) {
-      const MachineView* const machine = each.program ? view.machine(*id) : nullptr;
-      if (machine != nullptr) ++view.machines[static_cast<std::size_t>(machine - view.machines.data())].programs;
-    }
-  }
-  return view;
-}
-
-std::optional<Coordinator::Located> Coordinator::locate(std::string_view program) const {
-  std::shared_ptr<const tenancy::Program> record;
-  registry_.read([&](const tenancy::Contents& contents) { record = contents.programs.find(program); });
-  std::optional<Located> found =
-      record ? locate_placement(tenancy::placement_id(record->id, record->number)) : std::nullopt;
-  return found && found->placement.program ? found : std::nullopt;
-}
-
-std::optional<Coordinator::Located> Coordinator::locate_placement(std::string_view id) const {
-  std::optional<Located> found;
-  registry_.read([&](const tenancy::Contents& contents) {
-    const std::shared_ptr<const tenancy::Placement> placement = contents.placements.find(id);
-    if (!placement) return;
-    found = Located{.placement = view_of(placement, contents), .machine = {}};
-    if (auto machine = contents.machines.find(placement->machine))
-      found->machine = roster_.view(std::move(machine), scheduler_.now());
-  });
-  return found;
-}
-
 Histogram Coordinator::round_times() const {
   const MutexLock lock(mutex_);
   return round_times_;
@@ -170,43 +113,37 @@ void Coordinator::keep_looking(const std::function<void()>& looked) {
     if (begun - std::exchange(last, begun) > interval + options_.policy.timeout / 2) roster_.excuse(begun);
     look();
     if (looked) looked();
+    forget_failures(begun);
     const MutexLock lock(mutex_);
     round_times_.add(static_cast<double>(scheduler_.now() - begun) / 1e9);
-    std::erase_if(failures_, [begun](const auto& each) { return begun - each.second.next_at > failures_remembered; });
   }
 }
 
+void Coordinator::forget_failures(std::int64_t now) {
+  if (now - failures_forgotten_at_ < ns_per_s) return;
+  failures_forgotten_at_ = now;
+  const MutexLock lock(mutex_);
+  std::erase_if(failures_, [now](const auto& each) { return now - each.second.next_at > failures_remembered; });
+}
+
 void Coordinator::look() {
-  const View before = view();
+  shorten_waits();
+  const View before = agenda();
   tell_silence(before);
-  shorten_waits(before);
   const std::vector<Action> actions = plan(before, options_.policy);
   // All at once, so that they share a transaction.
   const auto left = std::make_shared<std::atomic<std::size_t>>(actions.size());
   const std::shared_ptr<Signal> written = scheduler_.signal();
   for (const Action& action : actions) {
     begin(action, [left, written](const Result<std::string>& /*migration*/) {
-      --*left;
-      written->raise();
+      if (--*left == 0) written->raise();
     });
   }
   while (*left > 0) written->wait(ns_per_hour);
 
-  std::vector<Workloads::Request> requests = workloads_.take_requests();
   const std::int64_t now = scheduler_.now();
-  const View after = view();
-  const auto models_of = [this](const std::string& tenant, const std::string& source) {
-    std::vector<ModelFile> named;
-    registry_.read([&](const tenancy::Contents& contents) {
-      for (const auto& model : contents.models.of(tenant)) {
-        if (source.find(model->file()) != std::string::npos)
-          named.push_back({.name = model->file(), .hash = model->hash});
-      }
-    });
-    return named;
-  };
-  workloads_.answer(std::move(requests), after, models_of, now);
-  for (const Migration& each : migrations_.look_at(after, now)) {
+  workloads_.answer({.registry = registry_, .machines = before, .now = now, .date = scheduler_.date()});
+  for (const Migration& each : migrations_.look_at([this](std::string_view program) { return locate(program); }, now)) {
     const bool has_failed = each.state == Migration::State::failed;
     options_.tell(has_failed, has_failed
                                   ? fmt::format("{} has not gone from {} to {} ({}): {}", each.name, each.source,
@@ -232,13 +169,18 @@ void Coordinator::tell_silence(const View& view) {
 }
 
 /// A start that has succeeded says more than those before it: the next trouble of the program is another one.
-void Coordinator::shorten_waits(const View& view) {
+void Coordinator::shorten_waits() {
   const std::int64_t soon = scheduler_.now() + retry_after_success;
-  const MutexLock lock(mutex_);
-  for (const PlacementView& each : view.placements) {
-    const auto found = each.may_try || !each.runs() ? failures_.end() : failures_.find(each.record->id);
-    if (found != failures_.end() && found->second.is_of_start)
+  MutexLock lock(mutex_);
+  const std::set<std::string> waiting = long_waits_;
+  lock.unlock();
+  for (const std::string& id : waiting) {
+    const std::optional<Located> located = locate_placement(id);
+    const MutexLock inner(mutex_);
+    const auto found = failures_.find(id);
+    if (found != failures_.end() && located && located->placement.runs() && long_waits_.contains(id))
       found->second.next_at = std::min(found->second.next_at, soon);
+    if (found == failures_.end() || found->second.next_at <= soon) long_waits_.erase(id);
   }
 }
 
@@ -248,7 +190,8 @@ void Coordinator::note_failure(const std::string& placement, std::string trouble
   failures.next_at =
       scheduler_.now() + std::min(retry_first << std::min<std::size_t>(failures.count++, 10), retry_last);
   failures.trouble = std::move(trouble);
-  failures.is_of_start = is_of_start;
+  if (is_of_start && failures.next_at - scheduler_.now() > retry_after_success) long_waits_.insert(placement);
+  else long_waits_.erase(placement);
 }
 
 void Coordinator::begin(const Action& action, Done<std::string> done) {
@@ -298,7 +241,7 @@ void Coordinator::remove(const tenancy::Placement& placement) {
 }
 
 Result<void> Coordinator::forget(const std::string& machine) {
-  const View now = view();
+  const View now = machines();
   const MachineView* const known = now.machine(machine);
   if (known == nullptr) return Error(ErrorCode::not_found, fmt::format("there is no worker {}", machine));
   if (!known->is_silent && known->programs > 0) {
@@ -306,11 +249,12 @@ Result<void> Coordinator::forget(const std::string& machine) {
                  fmt::format("{0} answers, and has {1} pipelines: `varpulis cluster drain {0}` takes them away",
                              machine, known->programs));
   }
+  const std::vector<PlacementView> placements = placements_at(machine);
   VARPULIS_CHECK(scheduler_.awaited<void>(
       [&](const auto& done) { change(tenancy::Remove<tenancy::Machine>{.id = machine}, done); }));
   roster_.forget(machine);
-  for (const PlacementView& each : now.placements) {
-    if (each.program && each.record->machine == machine && !each.record->is_replicated)
+  for (const PlacementView& each : placements) {
+    if (each.record->machine == machine && !each.record->is_replicated)
       options_.tell(true, fmt::format("{} begins anew, without its state: that was on {}, which has been forgotten",
                                       each.program->name, machine));
   }

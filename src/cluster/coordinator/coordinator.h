@@ -7,17 +7,8 @@
 #include "cluster/coordinator/roster.h"
 #include "cluster/coordinator/workloads.h"
 #include "cluster/storage/storage.h"
-#include "tenancy/contents.h"
 
 namespace varpulis::cluster {
-
-/// The directory, as tenancy::Directory has these functions; in the simulator without its thread.
-class Registry {
- public:
-  virtual ~Registry() = default;
-  virtual void read(const std::function<void(const tenancy::Contents& contents)>& look) const = 0;
-  virtual void apply(tenancy::Command command, Done<void> done) = 0;
-};
 
 /// Any thread.
 class Coordinator {
@@ -47,14 +38,14 @@ class Coordinator {
                                                                   std::shared_ptr<const Report> report);
   void await_workload(const std::string& machine, const std::string& known, Done<std::optional<Workload>> done);
 
+  /// Cost: the number of all programs.
   [[nodiscard]] View view() const;
-  /// Of one program, with its machine if it has one. None: it has no placement.
-  struct Located {
-    PlacementView placement;
-    std::optional<MachineView> machine;
-
-    [[nodiscard]] const MachineView* owner() const { return machine ? &*machine : nullptr; }
-  };
+  /// The same without placements.
+  [[nodiscard]] View machines() const;
+  /// The programs that are on it, or on their way to it.
+  [[nodiscard]] std::vector<PlacementView> placements_at(std::string_view machine) const;
+  using Located = cluster::Located;
+  /// None: it has no placement.
   [[nodiscard]] std::optional<Located> locate(std::string_view program) const;
   /// The same by the id of the placement, which outlives its program.
   [[nodiscard]] std::optional<Located> locate_placement(std::string_view id) const;
@@ -80,7 +71,6 @@ class Coordinator {
     std::size_t count = 0;
     std::int64_t next_at = 0;
     std::string trouble = {};
-    bool is_of_start = false;  // the last one
   };
   static constexpr double round_bounds[] = {0.0001, 0.0005, 0.001, 0.005, 0.01, 0.05, 0.1};
 
@@ -89,9 +79,14 @@ class Coordinator {
   void tell_silence(const View& view);
   void begin(const Action& action, Done<std::string> done);
   void note_failure(const std::string& placement, std::string trouble, bool is_of_start);
-  void shorten_waits(const View& view);
+  void shorten_waits();
+  void forget_failures(std::int64_t now);
   void remove(const tenancy::Placement& placement);
   [[nodiscard]] Result<void> check(const Registration& registration, const View& view) const;
+  // coordinator_views.cpp
+  /// With only those placements for which something may have to be planned.
+  [[nodiscard]] View agenda() const;
+  [[nodiscard]] View machines_in(const tenancy::Contents& contents) const;
   [[nodiscard]] PlacementView view_of(const std::shared_ptr<const tenancy::Placement>& record,
                                       const tenancy::Contents& contents) const;
 
@@ -103,10 +98,12 @@ class Coordinator {
   Roster roster_;
   Workloads workloads_;
   Migrations migrations_;
-  std::set<std::string> silent_;  // machines, as told; of the thread of the rounds
+  std::set<std::string> silent_;            // machines, as told; of the thread of the rounds
+  std::int64_t failures_forgotten_at_ = 0;  // likewise
 
   mutable Mutex mutex_;
   std::map<std::string, Failures> failures_ VARPULIS_GUARDED_BY(mutex_);  // by placement
+  std::set<std::string> long_waits_ VARPULIS_GUARDED_BY(mutex_);          // those of them that a success would shorten
   std::set<std::string> removing_ VARPULIS_GUARDED_BY(mutex_);
   Histogram round_times_ VARPULIS_GUARDED_BY(mutex_){round_bounds};
 };

@@ -23,14 +23,15 @@ std::string Migrations::note(const Action& action, const tenancy::Placement& aft
   return all_.back().id;
 }
 
-std::vector<Migration> Migrations::look_at(const View& view, std::int64_t now) {
+std::vector<Migration> Migrations::look_at(const std::function<std::optional<Located>(std::string_view)>& locate,
+                                           std::int64_t now) {
   using State = Migration::State;
   std::vector<Migration> over;
   const MutexLock lock(mutex_);
   for (Migration& each : all_) {
-    // The view may be older than the migration.
     if (each.is_over() || each.begun >= now) continue;
-    const PlacementView* const placement = view.placement_of(each.program);
+    const std::optional<Located> located = locate(each.program);
+    const PlacementView* const placement = located ? &located->placement : nullptr;
     if (placement != nullptr && placement->record->target_number == each.number) continue;
     if (placement == nullptr || placement->record->number != each.number) {
       each.state = State::failed;
@@ -40,7 +41,7 @@ std::vector<Migration> Migrations::look_at(const View& view, std::int64_t now) {
     } else if (placement->runs() || placement->wish != Task::Wish::run) {
       each.state = State::completed;
     } else {
-      const hosting::Status status = status_of(*placement, view.machine(placement->record->machine));
+      const hosting::Status status = status_of(*placement, located->owner());
       each.state = status.is_active() ? State::switching : State::failed;
       each.trouble = status.failure;
     }
@@ -49,6 +50,7 @@ std::vector<Migration> Migrations::look_at(const View& view, std::int64_t now) {
     durations_.add(each.state == State::completed, now - each.begun);
     over.push_back(each);
   }
+  while (all_.size() > kept_max && all_.front().is_over()) all_.pop_front();
   return over;
 }
 

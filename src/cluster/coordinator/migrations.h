@@ -38,8 +38,9 @@ class Migrations {
 
   /// The action has been written, and has made `after` of the placement. Gives the id; empty: it begins none.
   std::string note(const Action& action, const tenancy::Placement& after, std::int64_t now);
-  /// Gives those that are over since the last call.
-  [[nodiscard]] std::vector<Migration> look_at(const View& view, std::int64_t now);
+  /// Gives those that are over since the last call. `locate` as Coordinator::locate().
+  [[nodiscard]] std::vector<Migration> look_at(const std::function<std::optional<Located>(std::string_view)>& locate,
+                                               std::int64_t now);
 
   /// The oldest first.
   [[nodiscard]] std::vector<Migration> all() const;

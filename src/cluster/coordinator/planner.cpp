@@ -1,6 +1,6 @@
 #include "cluster/coordinator/planner.h"
 
-#include <map>
+#include "cluster/coordinator/choice.h"
 
 namespace varpulis::cluster {
 namespace {
@@ -9,16 +9,6 @@ using Phase = TaskReport::Phase;
 
 constexpr std::size_t departures_max = 2;       // from one machine at a time
 constexpr std::size_t failures_to_give_up = 3;  // a machine for a start, or a move for a takeover
-
-/// `affinity` is the id of a machine, or one of its labels.
-bool suits(const tenancy::Machine& machine, const std::string& affinity) {
-  return machine.id == affinity ||
-         fmt::format(",{},", machine.labels).find(fmt::format(",{},", affinity)) != std::string::npos;
-}
-
-double load_of(const MachineView& machine, std::size_t programs) {
-  return static_cast<double>(programs) / static_cast<double>(std::max<std::uint64_t>(machine.record->cores, 1));
-}
 
 tenancy::Place place_at(const PlacementView& placement, const std::string& machine) {
   return {.id = placement.record->id,
@@ -29,10 +19,9 @@ tenancy::Place place_at(const PlacementView& placement, const std::string& machi
 
 class Planner {
  public:
-  Planner(const View& view, const Policy& policy) : view_(view), policy_(policy), machines_(view.machines) {
+  Planner(const View& view, const Policy& policy) : view_(view), policy_(policy), choice_(view) {
     for (const PlacementView& each : view.placements) {
       if (!each.record->target.empty()) ++departures_[each.record->machine];
-      ++of_owner_[{each.record->machine, each.record->owner}];
     }
   }
 
@@ -56,7 +45,7 @@ class Planner {
     std::optional<Action> action;
     if (record.is_replicated && (is_stuck || (is_spent && placement.failures + 1 >= failures_to_give_up)))
       action = elsewhere(placement, Strategy::least_loaded, Reason::failover);
-    if (!action && owner->record->is_draining) action = departure(placement);
+    if (!action && owner->record->is_draining) action = departure(placement, *owner);
     if (!action && is_spent)
       action =
           Action{.placement = &placement, .command = place_at(placement, record.machine), .reason = Reason::restart};
@@ -92,49 +81,33 @@ class Planner {
         .trouble = trouble};
   }
 
-  [[nodiscard]] std::optional<Action> departure(const PlacementView& placement) {
+  [[nodiscard]] std::optional<Action> departure(const PlacementView& placement, const MachineView& owner) {
     const tenancy::Placement& record = *placement.record;
     // One that is starting is worth waiting for: it moves with less of a pause.
     const bool starts = placement.wish == Task::Wish::run && (!placement.at_owner || placement.is_in(Phase::opening));
     if (record.has_files || starts || departures_[record.machine] >= departures_max) return std::nullopt;
-    const MachineView* const target = choose(placement, Strategy::least_loaded);
+    const MachineView* const target = choice_.best_for(record, Strategy::least_loaded, owner.record->release);
     if (target == nullptr) return std::nullopt;
+    choice_.give(record, *target);
     ++departures_[record.machine];
     return relocation(placement, target->id(), Reason::drain);
   }
 
   [[nodiscard]] std::optional<Action> elsewhere(const PlacementView& placement, Strategy strategy, Reason reason) {
-    const MachineView* const target = choose(placement, strategy);
-    if (target == nullptr) return std::nullopt;
-    return Action{.placement = &placement, .command = place_at(placement, target->id()), .reason = reason};
-  }
-
-  /// Another machine than its own, on which it is counted from now on. Null: none can take it.
-  [[nodiscard]] const MachineView* choose(const PlacementView& placement, Strategy strategy) {
     const tenancy::Placement& record = *placement.record;
-    std::vector<MachineView*> able;
-    for (MachineView& each : machines_) {
-      if (each.id() != record.machine && each.refusal(record.is_replicated).empty()) able.push_back(&each);
-    }
-    const auto is_unsuited = [&record](const MachineView* each) { return !suits(*each->record, record.affinity); };
-    if (!record.affinity.empty() && !std::ranges::all_of(able, is_unsuited)) std::erase_if(able, is_unsuited);
-    if (able.empty()) return nullptr;
-    const auto burden = [&](const MachineView* each) {
-      const std::size_t alike = strategy == Strategy::spread ? of_owner_[{each->id(), record.owner}] : 0;
-      return std::tuple(alike, load_of(*each, each->programs), each->programs);
-    };
-    MachineView* const chosen = strategy == Strategy::round_robin ? able[record.turn % able.size()]
-                                                                  : *std::ranges::min_element(able, {}, burden);
-    ++chosen->programs;
-    ++of_owner_[{chosen->id(), record.owner}];
-    return chosen;
+    const MachineView* const owner = view_.machine(record.machine);
+    const MachineView* target = owner == nullptr ? nullptr : choice_.best_for(record, strategy, owner->record->release);
+    // An older release may well read the state, and says so if it cannot.
+    if (target == nullptr) target = choice_.best_for(record, strategy, {});
+    if (target == nullptr) return std::nullopt;
+    choice_.give(record, *target);
+    return Action{.placement = &placement, .command = place_at(placement, target->id()), .reason = reason};
   }
 
   const View& view_;
   const Policy& policy_;
-  std::vector<MachineView> machines_;  // with the programs that this plan adds
+  Choice choice_;
   std::map<std::string, std::size_t> departures_;
-  std::map<std::pair<std::string, std::string>, std::size_t> of_owner_;  // programs by machine and tenant
 };
 
 }  // namespace
@@ -146,12 +119,19 @@ std::string_view name(Reason reason) {
 }
 
 std::vector<Action> plan(const View& view, const Policy& policy) {
+  if (view.placements.empty()) return {};
   Planner planner(view, policy);
   std::vector<Action> actions;
   for (const PlacementView& placement : view.placements) {
     if (std::optional<Action> action = planner.next_for(placement)) actions.push_back(std::move(*action));
+    if (actions.size() == planned_actions_max) break;
   }
   return actions;
+}
+
+bool is_at_rest(const MachineView* machine) {
+  return machine != nullptr && !machine->is_silent && !machine->is_cut_off && !machine->lacks_disk() &&
+         !machine->has_ailing && !machine->record->is_draining;
 }
 
 Action relocation(const PlacementView& placement, const std::string& target, Reason reason) {
@@ -172,30 +152,29 @@ std::vector<Action> plan_rebalance(const View& view) {
   }
   std::ranges::stable_sort(movable, std::greater(),
                            [](const PlacementView* each) { return each->at_owner->status->events; });
-  View planned{.machines = view.machines, .placements = {}};
+  Choice choice(view, true);
+  std::map<std::string_view, std::ptrdiff_t> gains;  // by machine
   std::vector<Action> actions;
   for (const PlacementView* const placement : movable) {
-    const auto source = std::ranges::find(planned.machines, placement->record->machine, &MachineView::id);
-    if (source == planned.machines.end() || source->is_silent) continue;
-    MachineView* target = nullptr;
-    const auto load_with_it = [](const MachineView& machine) { return load_of(machine, machine.programs + 1); };
-    for (MachineView& each : planned.machines) {
-      const bool is_able = each.refusal(placement->record->is_replicated).empty();
-      if (is_able && (target == nullptr || load_with_it(each) < load_with_it(*target))) target = &each;
-    }
-    if (target == nullptr || load_with_it(*target) >= load_of(*source, source->programs)) continue;
-    --source->programs;
-    ++target->programs;
+    const MachineView* const source = view.machine(placement->record->machine);
+    if (source == nullptr || source->is_silent) continue;
+    const MachineView* const target =
+        choice.best_for(*placement->record, Strategy::least_loaded, source->record->release);
+    const std::size_t left = source->programs + static_cast<std::size_t>(gains[source->id()]);
+    if (target == nullptr || Choice::load_of(*target, target->programs + 1) >= Choice::load_of(*source, left)) continue;
+    --gains[source->id()];
+    ++gains[target->id()];
+    choice.give(*placement->record, *target);
     actions.push_back(relocation(*placement, target->id(), Reason::rebalance));
   }
   return actions;
 }
 
-std::optional<Error> lack_of_machines(const View& view, bool is_replicated) {
+std::optional<Error> lack_of_machines(const View& view, bool is_replicated, const MachineView* source) {
   constexpr std::size_t named_max = 5;
   std::vector<std::string> causes;
   for (const MachineView& each : view.machines) {
-    const std::string_view refusal = each.refusal(is_replicated);
+    const std::string_view refusal = each.refusal(is_replicated, source);
     if (refusal.empty()) return std::nullopt;
     if (causes.size() < named_max) causes.push_back(fmt::format("{} {}", each.id(), refusal));
   }

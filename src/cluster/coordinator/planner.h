@@ -32,7 +32,14 @@ struct Policy {
   std::int64_t timeout = 15 * ns_per_s;  // for a silent machine, and a journal that takes nothing
 };
 
+/// Of one plan; the directory lets twice as many wait.
+inline constexpr std::size_t planned_actions_max = 50'000;
+
+/// The view may lack the programs that stay on a machine at rest. No move goes to an older release, and a failover only
+/// where no other machine is left.
 [[nodiscard]] std::vector<Action> plan(const View& view, const Policy& policy);
+/// Nothing is planned for the programs on it, unless they move or were removed. Null: it is not in the directory.
+[[nodiscard]] bool is_at_rest(const MachineView* machine);
 
 /// Takes a program that may leave its machine to that one: by a move, or, where it does not run and the storage has its
 /// state, at once.
@@ -40,7 +47,8 @@ struct Policy {
 /// Until no machine has two programs more than another, for its cores. The busiest go first; those with an affinity stay.
 [[nodiscard]] std::vector<Action> plan_rebalance(const View& view);
 
-/// Why no machine can take a new program; none: one can.
-[[nodiscard]] std::optional<Error> lack_of_machines(const View& view, bool is_replicated);
+/// Why no machine can take a program; none: one can. `source` as in MachineView::refusal().
+[[nodiscard]] std::optional<Error> lack_of_machines(const View& view, bool is_replicated,
+                                                    const MachineView* source = nullptr);
 
 }  // namespace varpulis::cluster

@@ -115,6 +115,34 @@ TEST_F(Planning, drains_two_programs_at_a_time_and_none_with_files) {
   EXPECT_THAT(planned(), ElementsAre("p1 moves to b", "p2 moves to c"));
 }
 
+TEST_F(Planning, moves_nothing_to_an_older_release_and_fails_over_to_one_only_without_another) {
+  for (int i = 0; i < 2; ++i) add("a", true);
+  change("a", [](tenancy::Machine& record) { record.release = "0.10.0"; });
+  change("b", [](tenancy::Machine& record) { record.release = "0.9.0"; });
+  change("c", [](tenancy::Machine& record) { record.release = "0.10.0"; });
+  EXPECT_THAT(told(plan_rebalance(view)), ElementsAre("p0 moves to c"));
+  change("a", [](tenancy::Machine& record) { record.is_draining = true; });
+  EXPECT_THAT(planned(), ElementsAre("p0 moves to c", "p1 moves to c"));
+  change("c", [](tenancy::Machine& record) { record.programs_max = 1; });
+  EXPECT_THAT(planned(), ElementsAre("p0 moves to c"));
+  machine("a").is_silent = true;
+  EXPECT_THAT(planned(), ElementsAre("p0 starts on c", "p1 starts on b"));
+}
+
+TEST_F(Planning, spreads_the_programs_of_a_tenant_whatever_the_load) {
+  for (int i = 0; i < 3; ++i) add("", true);
+  machine("c").programs = 8;
+  view.spread["t"] = {{"a", 2}, {"b", 1}};
+  EXPECT_THAT(planned(Strategy::spread), ElementsAre("p0 starts on c", "p1 starts on b", "p2 starts on c"));
+}
+
+TEST_F(Planning, deals_out_no_more_than_the_machines_take) {
+  for (int i = 0; i < 4; ++i) add("", true);
+  machine("a").programs = machine("b").programs = machine("c").programs = 9;
+  EXPECT_THAT(planned(), ElementsAre("p0 starts on a", "p1 starts on b", "p2 starts on c"));
+  EXPECT_THAT(planned(Strategy::least_loaded), ElementsAre("p0 starts on a", "p1 starts on b", "p2 starts on c"));
+}
+
 TEST_F(Planning, ends_a_move_on_the_word_of_its_target) {
   PlacementView& placement = add("a", false, [](tenancy::Placement& record) { record.target = "b"; });
   placement.at_target = in(Phase::arriving);

@@ -54,7 +54,7 @@ Result<std::uint64_t> RemoteWorkers::ask_for_start(const hosting::Assignment& pr
   if (!located) {
     const bool has_files = !compiled.local_files.empty(),
                is_replicated = !has_files && coordinator_.options().storage != nullptr;
-    if (const std::optional<Error> lack = lack_of_machines(coordinator_.view(), is_replicated)) return *lack;
+    if (const std::optional<Error> lack = lack_of_machines(coordinator_.machines(), is_replicated)) return *lack;
     const tenancy::AddPlacement command{
         .program = program.id, .is_replicated = is_replicated, .has_files = has_files, .affinity = program.affinity};
     VARPULIS_CHECK(scheduler.awaited<void>([&](const auto& done) { coordinator_.change(command, done); }));

@@ -37,7 +37,13 @@ Result<std::map<std::string, std::uint64_t>> Roster::hear(const std::string& mac
   }
   if (report->reaches_stream) heard.reached_stream_at = now;
   heard.tasks.clear();
-  for (const TaskReport& task : report->tasks) heard.tasks[task.number] = &task;
+  for (const TaskReport& task : report->tasks) heard.tasks.push_back(&task);
+  // Of two with one number the later one counts.
+  std::ranges::reverse(heard.tasks);
+  std::ranges::stable_sort(heard.tasks, {}, &TaskReport::number);
+  heard.has_ailing = std::ranges::any_of(report->tasks, [this](const TaskReport& task) {
+    return task.phase == TaskReport::Phase::spent || task.journal_wait >= timeout_;
+  });
   heard.report = std::move(report);
   return events;
 }
@@ -55,6 +61,7 @@ MachineView Roster::view(std::shared_ptr<const tenancy::Machine> machine, std::i
   if (found == heard_.end()) return view;
   const Heard& heard = found->second;
   view.report = heard.report;
+  view.has_ailing = heard.has_ailing;
   view.endpoint = heard.endpoint;
   view.is_cut_off = heard.report && heard.at - std::max(heard.reached_stream_at, listens_since_) > timeout_;
   view.silence = now - heard.at;
@@ -67,9 +74,10 @@ std::shared_ptr<const TaskReport> Roster::task(const std::string& machine, std::
   const MutexLock lock(mutex_);
   const auto heard = heard_.find(machine);
   if (heard == heard_.end()) return nullptr;
-  const auto task = heard->second.tasks.find(number);
-  if (task == heard->second.tasks.end() || task->second->generation != generation) return nullptr;
-  return {heard->second.report, task->second};
+  const std::vector<const TaskReport*>& tasks = heard->second.tasks;
+  const auto task = std::ranges::lower_bound(tasks, number, {}, &TaskReport::number);
+  if (task == tasks.end() || (*task)->number != number || (*task)->generation != generation) return nullptr;
+  return {heard->second.report, *task};
 }
 
 }  // namespace varpulis::cluster

@@ -34,9 +34,10 @@ class Roster {
   struct Heard {
     Endpoint endpoint;
     std::shared_ptr<const Report> report = nullptr;
-    std::map<std::uint32_t, const TaskReport*> tasks = {};  // in the report, by number
+    std::vector<const TaskReport*> tasks = {};  // in the report, by number
     std::int64_t at = 0, reached_stream_at = 0;
     bool has_counted = false;  // its events so far are known, or there are none
+    bool has_ailing = false;   // as in MachineView
   };
 
   const std::int64_t timeout_;

@@ -1,14 +1,18 @@
 #include "cluster/coordinator/view.h"
 
+#include "cluster/releases.h"
+
 namespace varpulis::cluster {
 
-std::string_view MachineView::refusal(bool is_replicated) const {
+std::string_view MachineView::refusal(bool is_replicated, const MachineView* source) const {
   if (is_silent) return "is silent";
   if (record->is_draining) return "is drained";
   if (!report) return "has not reported yet";
   if (report->is_short) return "is short of disk or memory";
   if (programs >= record->programs_max) return "has as many pipelines as it takes (--max-pipelines)";
   if (is_replicated && !report->reaches_stream) return "does not reach JetStream";
+  if (source != nullptr && is_later_release(source->record->release, record->release))
+    return "has an older release, which may not read the state";
   return {};
 }
 
@@ -22,6 +26,11 @@ const PlacementView* View::placement_of(std::string_view program) const {
   const auto found = std::ranges::find_if(
       placements, [program](const PlacementView& each) { return each.program && each.program->id == program; });
   return found == placements.end() ? nullptr : &*found;
+}
+
+Task::Wish wish_for(const tenancy::Program* program, const tenancy::Tenant* tenant, std::int64_t date) {
+  if (program == nullptr || tenant == nullptr || !tenant->is_open(date)) return Task::Wish::rest;
+  return program->is_stopped ? Task::Wish::pause : Task::Wish::run;
 }
 
 std::string trouble_of(const PlacementView& placement, const MachineView* owner) {

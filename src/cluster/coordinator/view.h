@@ -17,12 +17,13 @@ struct MachineView {
   std::int64_t silence = 0;  // ns
   bool is_silent = false;    // for longer than the time-out, or it has said that it ends
   bool is_cut_off = false;   // from the stream, likewise
+  bool has_ailing = false;   // its report has a program that is spent, or whose journal waits
   std::size_t programs = 0;  // that are placed on it, or on their way to it
 
   [[nodiscard]] const std::string& id() const { return record->id; }
   [[nodiscard]] bool lacks_disk() const { return report && report->lacks_disk; }
-  /// Why it gets no further program; empty: it can.
-  [[nodiscard]] std::string_view refusal(bool is_replicated) const;
+  /// Why it gets no further program; empty: it can. `source`: the machine from which that would move.
+  [[nodiscard]] std::string_view refusal(bool is_replicated, const MachineView* source = nullptr) const;
 };
 
 struct PlacementView {
@@ -43,15 +44,28 @@ struct PlacementView {
   }
 };
 
+/// One program, with its machine if it has one.
+struct Located {
+  PlacementView placement;
+  std::optional<MachineView> machine;
+
+  [[nodiscard]] const MachineView* owner() const { return machine ? &*machine : nullptr; }
+};
+
 struct View {
-  std::vector<MachineView> machines;      // by id
-  std::vector<PlacementView> placements;  // the oldest first
+  using Counts = std::map<std::string, std::size_t, std::less<>>;  // programs, by machine
+
+  std::vector<MachineView> machines;          // by id
+  std::vector<PlacementView> placements;      // the oldest first
+  std::map<std::string, Counts> spread = {};  // of the tenants whose new programs are to be spread
 
   /// Null: there is none.
   [[nodiscard]] const MachineView* machine(std::string_view id) const;
   [[nodiscard]] const PlacementView* placement_of(std::string_view program) const;
 };
 
+/// Of a program and its tenant, which may be null, at that date.
+[[nodiscard]] Task::Wish wish_for(const tenancy::Program* program, const tenancy::Tenant* tenant, std::int64_t date);
 /// How a program is, for the interfaces of a server. `owner` may be null.
 [[nodiscard]] hosting::Status status_of(const PlacementView& placement, const MachineView* owner);
 /// Why it does not run although it should; empty: it does, or need not.

@@ -3,27 +3,43 @@
 #include "data/fingerprint.h"
 
 namespace varpulis::cluster {
+namespace {
+
+/// The models of its tenant that its texts name.
+std::vector<ModelFile> models_of(const Task& task, const tenancy::Contents& contents) {
+  std::vector<ModelFile> named;
+  for (const auto& model : contents.models.of(task.owner)) {
+    const std::string file = model->file();
+    if (task.source.find(file) != std::string::npos || task.proposed_source.find(file) != std::string::npos)
+      named.push_back({.name = file, .hash = model->hash});
+  }
+  return named;
+}
+
+}  // namespace
 
 void Workloads::propose(const std::string& program, std::uint64_t number, std::string source) {
   const MutexLock lock(mutex_);
+  changed_.insert(program);
   if (number == 0) proposals_.erase(program);
   else proposals_[program] = {number, std::move(source)};
 }
 
 void Workloads::set_new_attempt(const std::string& program, bool is_new_attempt) {
   const MutexLock lock(mutex_);
-  if (is_new_attempt) new_attempts_.insert(program);
-  else new_attempts_.erase(program);
+  if (is_new_attempt ? new_attempts_.insert(program).second : new_attempts_.erase(program) > 0)
+    changed_.insert(program);
 }
 
 void Workloads::set_followed(std::vector<std::string> owners) {
   const MutexLock lock(mutex_);
   followed_ = std::move(owners);
+  has_all_changed_ = true;
 }
 
 void Workloads::set_stream_full(bool is_full) {
   const MutexLock lock(mutex_);
-  is_stream_full_ = is_full;
+  if (std::exchange(is_stream_full_, is_full) != is_full) has_all_changed_ = true;
 }
 
 bool Workloads::is_stream_full() const {
@@ -53,39 +69,72 @@ void Workloads::close() {
   for (Request& request : take_requests()) await(request.machine, {}, 0, std::move(request.done));
 }
 
-void Workloads::answer(std::vector<Request> requests, const View& view, const ModelsOf& models_of, std::int64_t now) {
-  std::map<std::string_view, std::vector<const PlacementView*>> by_machine;
-  for (const PlacementView& each : view.placements) {
-    if (!each.program) continue;
-    by_machine[each.record->machine].push_back(&each);
-    if (!each.record->target.empty()) by_machine[each.record->target].push_back(&each);
-  }
+void Workloads::answer(const Round& round) {
+  // These first, so that what is read of the directory is newer than all that they have had.
+  std::vector<Request> requests = take_requests();
+  forget_outdated(round);
   for (Request& request : requests) {
-    Workload workload = workload_of(request.machine, by_machine[request.machine], view, models_of);
-    if (workload.version != request.known) request.done(std::optional(std::move(workload)));
-    else if (now >= request.end) request.done(std::optional<Workload>());
+    std::optional<Workload> news = news_for(request, round);
+    if (news || round.now >= request.end) request.done(std::move(news));
     else await(request.machine, std::move(request.known), request.end, std::move(request.done));
   }
 }
 
-Workload Workloads::workload_of(const std::string& machine, const std::vector<const PlacementView*>& placements,
-                                const View& view, const ModelsOf& models_of) const {
+void Workloads::forget_outdated(const Round& round) {
+  MutexLock lock(mutex_);
+  const std::set<std::string> programs = std::exchange(changed_, {});
+  if (std::exchange(has_all_changed_, false) || made_.size() > round.machines.machines.size()) made_.clear();
+  lock.unlock();
+  round.registry.read([&](const tenancy::Contents& contents) {
+    for (const std::string& id : programs) {
+      const auto program = contents.programs.find(id);
+      const auto placement = program ? contents.placements.find(tenancy::placement_id(id, program->number)) : nullptr;
+      if (placement) made_.erase(placement->machine);
+    }
+  });
+}
+
+std::optional<Workload> Workloads::news_for(const Request& request, const Round& round) {
+  std::optional<Workload> workload;
+  Made& made = made_[request.machine];
+  round.registry.read([&](const tenancy::Contents& contents) {
+    const std::uint64_t stamp = contents.placed.of(request.machine).stamp;
+    const bool holds = !made.version.empty() && made.stamp == stamp && round.date < made.holds_until;
+    if (holds && made.version == request.known) return;
+    made = {.version = {}, .stamp = stamp};
+    workload = workload_of(request.machine, contents, round, made);
+  });
+  if (workload) made.version = workload->version = data::fingerprint(wire_bytes(*workload));
+  if (made.version == request.known) workload.reset();
+  return workload;
+}
+
+Workload Workloads::workload_of(const std::string& machine, const tenancy::Contents& contents, const Round& round,
+                                Made& made) const {
   Workload workload{.term = term_};
-  for (const PlacementView* const each : placements) {
-    const tenancy::Placement& record = *each->record;
+  const tenancy::PlacementSet& placements = contents.placed.of(machine).placements;
+  workload.tasks.reserve(placements.size());
+  for (const auto& placement : placements) {
+    const tenancy::Placement& record = *placement;
+    const std::shared_ptr<const tenancy::Program> program = contents.programs.find(record.program);
+    const std::shared_ptr<const tenancy::Tenant> tenant = contents.tenants.find(record.owner);
+    if (tenant && tenant->trial_ends_at > round.date)
+      made.holds_until = std::min(made.holds_until, tenant->trial_ends_at);
     Task task{.program = record.program,
-              .name = each->program->name,
+              .name = program->name,
               .owner = record.owner,
-              .source = each->program->source,
+              .source = program->source,
               .state = record.id,
               .is_replicated = record.is_replicated,
               .generation = record.generation,
               .number = record.number,
-              .wish = each->wish};
+              .wish = wish_for(program.get(), tenant.get(), round.date)};
     if (record.machine == machine) {
       task.leaves_as = record.target_number;
     } else {
-      const MachineView* const source = view.machine(record.machine);
+      // The source may get another endpoint at any time.
+      made.holds_until = INT64_MIN;
+      const MachineView* const source = round.machines.machine(record.machine);
       task.comes_from = source == nullptr ? Endpoint() : source->endpoint;
       task.generation = record.generation + 1;
       task.number = record.target_number;
@@ -102,8 +151,7 @@ Workload Workloads::workload_of(const std::string& machine, const std::vector<co
         std::tie(task.proposal, task.proposed_source) = found->second;
     }
   }
-  for (Task& task : workload.tasks) task.models = models_of(task.owner, task.source + task.proposed_source);
-  workload.version = data::fingerprint(wire_bytes(workload));
+  for (Task& task : workload.tasks) task.models = models_of(task, contents);
   return workload;
 }
 

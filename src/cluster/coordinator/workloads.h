@@ -4,6 +4,7 @@
 #include <set>
 
 #include "base/mutex.h"
+#include "cluster/coordinator/registry.h"
 #include "cluster/coordinator/view.h"
 
 namespace varpulis::cluster {
@@ -11,9 +12,6 @@ namespace varpulis::cluster {
 /// Any thread. Changes reach the workers with the next answer().
 class Workloads {
  public:
-  /// The models of the tenant that a text names.
-  using ModelsOf = std::function<std::vector<ModelFile>(const std::string& tenant, const std::string& source)>;
-
   explicit Workloads(std::uint64_t term) : term_(term) {}
 
   // What the directory does not have, since it ends with the request that has asked for it.
@@ -26,21 +24,38 @@ class Workloads {
 
   /// As Uplink::await_workload(). `end`: when it is answered in any case.
   void await(const std::string& machine, std::string known, std::int64_t end, Done<std::optional<Workload>> done);
-  /// Those that wait, for answer(): a view that is taken after this call is newer than all that they have had.
+  struct Round {
+    const Registry& registry;
+    const View& machines;
+    std::int64_t now = 0, date = 0;
+  };
+  /// Requests without news wait on. On one thread. Cost: the number of requests, and of the programs of those machines
+  /// for which something has changed.
+  void answer(const Round& round);
+  /// Refuses all, from now on.
+  void close();
+
+ private:
   struct Request {
     std::string machine, known;
     std::int64_t end = 0;
     Done<std::optional<Workload>> done;
   };
-  [[nodiscard]] std::vector<Request> take_requests();
-  /// Requests without news wait on.
-  void answer(std::vector<Request> requests, const View& view, const ModelsOf& models_of, std::int64_t now);
-  /// Refuses all, from now on.
-  void close();
+  /// The workload that was last made for a machine.
+  struct Made {
+    std::string version;
+    std::uint64_t stamp = 0;               // as in tenancy::PlacementIndex
+    std::int64_t holds_until = INT64_MAX;  // a date
+  };
 
- private:
-  [[nodiscard]] Workload workload_of(const std::string& machine, const std::vector<const PlacementView*>& placements,
-                                     const View& view, const ModelsOf& models_of) const;
+  [[nodiscard]] std::vector<Request> take_requests();
+  void forget_outdated(const Round& round);
+  /// None: it has the version that is known.
+  [[nodiscard]] std::optional<Workload> news_for(const Request& request, const Round& round);
+  [[nodiscard]] Workload workload_of(const std::string& machine, const tenancy::Contents& contents, const Round& round,
+                                     Made& made) const;
+
+  std::map<std::string, Made> made_;  // by machine; of the thread of answer()
 
   const std::uint64_t term_;
   mutable Mutex mutex_;
@@ -48,6 +63,9 @@ class Workloads {
   std::set<std::string> new_attempts_ VARPULIS_GUARDED_BY(mutex_);
   std::vector<std::string> followed_ VARPULIS_GUARDED_BY(mutex_);
   bool is_stream_full_ VARPULIS_GUARDED_BY(mutex_) = false, is_closed_ VARPULIS_GUARDED_BY(mutex_) = false;
+  // Since the last answer(): programs with another proposal or attempt, and whether what all machines get has changed.
+  std::set<std::string> changed_ VARPULIS_GUARDED_BY(mutex_);
+  bool has_all_changed_ VARPULIS_GUARDED_BY(mutex_) = false;
   std::vector<Request> requests_ VARPULIS_GUARDED_BY(mutex_);
 };
 

@@ -9,6 +9,8 @@ struct CallService {
   hosting::Worker& worker;
   Agent& agent;
   ResultRelay& relay;
+  /// Must not wait. Null: it has no such call.
+  std::function<Result<void>(const RestartCall& call)> restart = nullptr;
 
   /// Does not wait. False: there is no such call, and `reply` is not called.
   [[nodiscard]] bool serve(std::string_view name, std::string_view bytes,

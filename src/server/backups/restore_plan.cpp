@@ -1,5 +1,6 @@
 #include "server/backups/restore_plan.h"
 
+#include "cluster/releases.h"
 #include "server/record_bytes.h"
 #include "server/release.h"
 
@@ -139,7 +140,7 @@ Result<void> BackupContents::add(const journal::Frame& frame, const ArchiveHead&
   switch (static_cast<ArchiveKind>(frame.kind)) {
     case ArchiveKind::head:
       head = read_head;
-      if (is_later_release(head.release, release))
+      if (cluster::is_later_release(head.release, release))
         return newer_backup(fmt::format("{}; this is {}", head.release, release));
       return {};
     case ArchiveKind::account: return read_records(frame.bytes, accounts.emplace_back()) ? Result<void>() : unknown;

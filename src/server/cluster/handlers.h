@@ -30,9 +30,11 @@ void show_worker(Services& services, const CallPtr& call);
 void forget_worker(Services& services, const CallPtr& call);
 void drain_worker(Services& services, const CallPtr& call);
 void rescale(Services& services, const CallPtr& call);
-[[nodiscard]] JsonObject worker_json(const Cluster& cluster, const cluster::MachineView& machine,
-                                     const cluster::View& view);
+[[nodiscard]] JsonObject worker_json(Cluster& cluster, const cluster::MachineView& machine);
 void refuse_unknown_worker(const Call& call, std::string_view id);
+
+// routes/restarts.cpp
+void restart_worker(Services& services, const CallPtr& call);
 
 // routes/groups.cpp
 void deploy_group(Services& services, const CallPtr& call);

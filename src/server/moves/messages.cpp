@@ -1,5 +1,6 @@
 #include "server/moves/messages.h"
 
+#include "cluster/releases.h"
 #include "codec/utf8.h"
 #include "server/record_bytes.h"
 #include "server/release.h"
@@ -16,7 +17,7 @@ Result<Offer> Offer::of(std::string_view bytes, std::string_view release) {
   std::uint64_t form = 0;
   state::SnapshotReader from(bytes);
   if (!read_records(from, form, offer.release) || !codec::is_utf8(offer.release)) return none;
-  if (form > transfer_form || is_later_release(offer.release, release)) {
+  if (form > transfer_form || cluster::is_later_release(offer.release, release)) {
     return Error(
         ErrorCode::invalid_argument,
         fmt::format("it is of an older release ({}) than the server that has the pipeline ({}): update it first",

@@ -56,7 +56,7 @@ void answer_readiness(const Services& services, const Call& call) {
   }
   // Workers register through what `/ready` lets pass, so that one must not wait for them.
   const bool lacks_workers = services.cluster != nullptr && call.route->path != "/ready" &&
-                             count_workers(services.cluster->coordinator().view()).ready == 0;
+                             count_workers(services.cluster->coordinator().machines()).ready == 0;
   const bool is_full = services.cluster == nullptr && services.is_disk_full();
   const bool is_open = services.is_ready, is_ready = is_open && !is_full && !lacks_workers;
   JsonObject text;

@@ -19,9 +19,9 @@ std::string listing_of(const Cluster& cluster, const std::string& tenant, const 
 std::vector<ChatTool> tools_for(Services& services, const std::string& tenant) {
   Cluster& cluster = *services.cluster;
   const auto workers = [&cluster](const std::string& /*none*/) {
-    const cluster::View view = cluster.coordinator().view();
+    const cluster::View view = cluster.coordinator().machines();
     JsonList list;
-    for (const cluster::MachineView& each : view.machines) list.add(worker_json(cluster, each, view));
+    for (const cluster::MachineView& each : view.machines) list.add(worker_json(cluster, each));
     return list.text();
   };
   const auto pipelines = [&services, tenant](const std::string& /*none*/) {

@@ -45,7 +45,7 @@ JsonList connector_health(const hosting::Numbers& numbers, std::int64_t date) {
 void show_cluster_status(Services& services, const CallPtr& call) {
   const cluster::View view = services.cluster->coordinator().view();
   JsonList workers, pipelines;
-  for (const cluster::MachineView& each : view.machines) workers.add(worker_json(*services.cluster, each, view));
+  for (const cluster::MachineView& each : view.machines) workers.add(worker_json(*services.cluster, each));
   for (const cluster::PlacementView& each : view.placements) {
     if (each.program) pipelines.add(placement_json(each, view));
   }
@@ -67,7 +67,7 @@ void show_cluster_status(Services& services, const CallPtr& call) {
 }
 
 void show_summary(Services& services, const CallPtr& call) {
-  const cluster::View view = services.cluster->coordinator().view();
+  const cluster::View view = services.cluster->coordinator().machines();
   const WorkerCounts counts = count_workers(view);
   const auto groups = services.cluster->records<tenancy::Group>({});
   const auto is_active = [&services](const auto& group) {
@@ -120,7 +120,7 @@ void show_cluster_topology(Services& services, const CallPtr& call) {
                    .set_json("pipelines", pipelines.text())
                    .set_json("routes", routes.text()));
   }
-  for (const cluster::MachineView& each : services.cluster->coordinator().view().machines)
+  for (const cluster::MachineView& each : services.cluster->coordinator().machines().machines)
     workers.add(JsonObject()
                     .set("id", each.id())
                     .set("address", each.record->address)

@@ -128,7 +128,7 @@ void deploy_group(Services& services, const CallPtr& call) {
   answer_later(services, call, [&services, call] {
     Result<GroupLayout> layout = GroupLayout::asked_for(call->body);
     if (!layout) return call->refuse(layout.error());
-    if (const std::optional<Error> lack = cluster::lack_of_machines(services.cluster->coordinator().view(), false))
+    if (const std::optional<Error> lack = cluster::lack_of_machines(services.cluster->coordinator().machines(), false))
       return call->refuse(503, "no_workers_available", lack->message(), "Retry-After: 1\r\n");
     tenancy::Group group{.id = tenancy::new_id(services.chance),
                          .tenant = call->caller.tenant,

@@ -54,7 +54,7 @@ std::string why_not_to(const cluster::PlacementView& placement, const cluster::M
   if (record.machine == target.id()) return "it is there already";
   if (!record.target.empty()) return fmt::format("it is on its way to {}", record.target);
   if (owner == nullptr || owner->is_silent) return "it has no worker that answers";
-  const std::string_view refusal = target.refusal(record.is_replicated);
+  const std::string_view refusal = target.refusal(record.is_replicated, owner);
   return refusal.empty() ? std::string() : fmt::format("{} {}", target.id(), refusal);
 }
 
@@ -86,9 +86,10 @@ void migrate_pipeline(Services& services, const CallPtr& call) {
   const std::string id = program_to_migrate(services, *call);
   if (id.empty()) return;
   const std::string target_id = text_member(json_in(call->body), "target_worker_id");
-  const cluster::View view = services.cluster->coordinator().view();
+  const cluster::View view = services.cluster->coordinator().machines();
   const cluster::MachineView* const target = view.machine(target_id);
-  const cluster::PlacementView* const placement = view.placement_of(id);
+  const std::optional<cluster::Located> located = services.cluster->coordinator().locate(id);
+  const cluster::PlacementView* const placement = located ? &located->placement : nullptr;
   if (target == nullptr) return refuse_unknown_worker(*call, target_id);
   if (placement == nullptr) return call->refuse(404, "pipeline_not_found", "the pipeline has been removed");
   if (const std::string why = why_not_to(*placement, *target, view); !why.empty())

@@ -11,11 +11,9 @@ namespace {
 constexpr std::uint64_t drain_seconds_default = 300;
 constexpr std::int64_t drain_look_interval = 50 * ns_per_ms;
 
-std::vector<const cluster::PlacementView*> placed_on(const cluster::View& view, const std::string& machine) {
-  std::vector<const cluster::PlacementView*> own;
-  for (const cluster::PlacementView& each : view.placements) {
-    if (each.program && each.record->machine == machine) own.push_back(&each);
-  }
+std::vector<cluster::PlacementView> placed_on(const cluster::Coordinator& coordinator, const std::string& machine) {
+  std::vector<cluster::PlacementView> own = coordinator.placements_at(machine);
+  std::erase_if(own, [&machine](const cluster::PlacementView& each) { return each.record->machine != machine; });
   return own;
 }
 
@@ -26,7 +24,7 @@ std::string why_it_stays(const cluster::PlacementView& placement, const cluster:
   if (record.has_files) return "it uses local files";
   const cluster::MachineView* const owner = view.machine(record.machine);
   if (owner != nullptr && owner->is_silent && !record.is_replicated) return cluster::trouble_of(placement, owner);
-  const std::optional<Error> lack = cluster::lack_of_machines(view, record.is_replicated);
+  const std::optional<Error> lack = cluster::lack_of_machines(view, record.is_replicated, owner);
   return lack ? lack->message() : std::string();
 }
 
@@ -34,22 +32,22 @@ void await_drained(Services& services, const Call& call, std::size_t before, std
   cluster::Coordinator& coordinator = services.cluster->coordinator();
   const std::string& id = call.parameters.front();
   for (;; coordinator.scheduler().pause(drain_look_interval)) {
-    const cluster::View view = coordinator.view();
-    const std::vector<const cluster::PlacementView*> left = placed_on(view, id);
+    const cluster::View view = coordinator.machines();
+    const std::vector<cluster::PlacementView> left = placed_on(coordinator, id);
     const bool is_stuck =
-        std::ranges::none_of(left, [&view](const auto* each) { return why_it_stays(*each, view).empty(); });
+        std::ranges::none_of(left, [&view](const auto& each) { return why_it_stays(each, view).empty(); });
     std::vector<cluster::Migration> own = coordinator.migrations().all();
     std::erase_if(own, [&id](const cluster::Migration& each) { return each.source != id; });
     const bool is_settled = is_stuck && std::ranges::all_of(own, &cluster::Migration::is_over);
     if (!is_settled && services.clock.now() < end && !services.cluster->ends_soon()) continue;
     JsonList staying;
-    for (const cluster::PlacementView* const each : left) {
-      const std::string why = why_it_stays(*each, view);
+    for (const cluster::PlacementView& each : left) {
+      const std::string why = why_it_stays(each, view);
       staying.add(JsonObject()
-                      .set("pipeline_name", each->program->name)
-                      .set("reason", !why.empty()             ? why
-                                     : !each->trouble.empty() ? each->trouble
-                                                              : "it has not moved yet")
+                      .set("pipeline_name", each.program->name)
+                      .set("reason", !why.empty()            ? why
+                                     : !each.trouble.empty() ? each.trouble
+                                                             : "it has not moved yet")
                       .set("moves", why.empty()));
     }
     JsonObject text;
@@ -66,13 +64,13 @@ void refuse_unknown_worker(const Call& call, std::string_view id) {
   call.refuse(404, "worker_not_found", fmt::format("Worker not found: {}", id));
 }
 
-JsonObject worker_json(const Cluster& cluster, const cluster::MachineView& machine, const cluster::View& view) {
+JsonObject worker_json(Cluster& cluster, const cluster::MachineView& machine) {
   const tenancy::Machine& record = *machine.record;
   JsonList names;
   std::size_t running = 0;
-  for (const cluster::PlacementView* const each : placed_on(view, record.id)) {
-    names.add(each->program->name);
-    running += each->runs() && !machine.is_silent ? 1U : 0U;
+  for (const cluster::PlacementView& each : placed_on(cluster.coordinator(), record.id)) {
+    names.add(each.program->name);
+    running += each.runs() && !machine.is_silent ? 1U : 0U;
   }
   JsonObject text;
   text.set("id", record.id)
@@ -93,10 +91,9 @@ JsonObject worker_json(const Cluster& cluster, const cluster::MachineView& machi
 void list_workers(Services& services, const CallPtr& call) {
   const Result<Page> page = Page::of(*call);
   if (!page) return call->refuse(400, "invalid_limit", page.error().message());
-  const cluster::View view = services.cluster->coordinator().view();
+  const cluster::View view = services.cluster->coordinator().machines();
   JsonList list;
-  for (const cluster::MachineView& each : page->cut(view.machines))
-    list.add(worker_json(*services.cluster, each, view));
+  for (const cluster::MachineView& each : page->cut(view.machines)) list.add(worker_json(*services.cluster, each));
   call->answer(200, JsonObject()
                         .set_json("workers", list.text())
                         .set("total", view.machines.size())
@@ -105,15 +102,15 @@ void list_workers(Services& services, const CallPtr& call) {
 }
 
 void show_worker(Services& services, const CallPtr& call) {
-  const cluster::View view = services.cluster->coordinator().view();
+  const cluster::View view = services.cluster->coordinator().machines();
   const cluster::MachineView* const machine = view.machine(call->parameters.front());
   if (machine == nullptr) return refuse_unknown_worker(*call, call->parameters.front());
   const std::map<std::string, std::string> groups = groups_by_program(*services.cluster);
   JsonList pipelines;
   std::uint64_t outputs = 0, errors = 0;
-  for (const cluster::PlacementView* const each : placed_on(view, machine->id())) {
-    const tenancy::Program& program = *each->program;
-    const hosting::Status status = cluster::status_of(*each, machine);
+  for (const cluster::PlacementView& each : placed_on(services.cluster->coordinator(), machine->id())) {
+    const tenancy::Program& program = *each.program;
+    const hosting::Status status = cluster::status_of(each, machine);
     outputs += status.outputs;
     errors += status.bad_records;
     JsonObject text;
@@ -126,7 +123,7 @@ void show_worker(Services& services, const CallPtr& call) {
   JsonList types;
   for (const catalog::ConnectorDescriptor* const type : services.cluster->parts().compiler.catalog().connectors())
     types.add(type->name);
-  JsonObject text = worker_json(*services.cluster, *machine, view);
+  JsonObject text = worker_json(*services.cluster, *machine);
   text.set("last_heartbeat", date_text(services.clock.date() - machine->silence))
       .set_json("pipelines", pipelines.text());
   text.set("capabilities", JsonObject()
@@ -151,12 +148,12 @@ void forget_worker(Services& services, const CallPtr& call) {
 void drain_worker(Services& services, const CallPtr& call) {
   cluster::Coordinator& coordinator = services.cluster->coordinator();
   const std::string& id = call->parameters.front();
-  const cluster::View view = coordinator.view();
+  const cluster::View view = coordinator.machines();
   if (view.machine(id) == nullptr) return refuse_unknown_worker(*call, id);
   const auto seconds =
       static_cast<std::int64_t>(count_member(json_in(call->body), "timeout_secs", drain_seconds_default));
   coordinator.change(
-      tenancy::DrainMachine{.id = id}, [&services, call, before = placed_on(view, id).size(),
+      tenancy::DrainMachine{.id = id}, [&services, call, before = placed_on(coordinator, id).size(),
                                         end = services.clock.now() + seconds * ns_per_s](const Result<void>& written) {
         if (!written) return call->refuse(written.error());
         answer_later(services, call, [&services, call, before, end] { await_drained(services, *call, before, end); });
@@ -166,7 +163,7 @@ void drain_worker(Services& services, const CallPtr& call) {
 void rescale(Services& services, const CallPtr& call) {
   const std::size_t wanted = count_member(json_in(call->body), "target_workers", 0);
   if (wanted == 0) return call->refuse(400, "invalid_request", "`target_workers` is 1 at least");
-  std::vector<cluster::MachineView> ready = services.cluster->coordinator().view().machines;
+  std::vector<cluster::MachineView> ready = services.cluster->coordinator().machines().machines;
   std::erase_if(ready, [](const cluster::MachineView& each) { return status_word(each) != "ready"; });
   std::ranges::stable_sort(ready, std::greater(), &cluster::MachineView::programs);
   std::vector<std::string_view> drained;

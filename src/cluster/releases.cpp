@@ -1,9 +1,9 @@
-#include "server/release.h"
+#include "cluster/releases.h"
 
 #include <array>
 #include <charconv>
 
-namespace varpulis::server {
+namespace varpulis::cluster {
 
 bool is_later_release(std::string_view one, std::string_view other) {
   const auto numbers_of = [](std::string_view text) {
@@ -18,4 +18,4 @@ bool is_later_release(std::string_view one, std::string_view other) {
   return numbers_of(one) > numbers_of(other);
 }
 
-}  // namespace varpulis::server
+}  // namespace varpulis::cluster

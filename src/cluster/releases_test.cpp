@@ -1,8 +1,8 @@
-#include "server/release.h"
+#include "cluster/releases.h"
 
 #include <gtest/gtest.h>
 
-namespace varpulis::server {
+namespace varpulis::cluster {
 namespace {
 
 TEST(Release, is_compared_by_its_numbers) {
@@ -14,4 +14,4 @@ TEST(Release, is_compared_by_its_numbers) {
 }
 
 }  // namespace
-}  // namespace varpulis::server
+}  // namespace varpulis::cluster

@@ -1,0 +1,94 @@
+// The views of a coordinator: of all, of machines, of one program, and of what a round has to look at.
+#include "cluster/coordinator/coordinator.h"
+
+namespace varpulis::cluster {
+
+PlacementView Coordinator::view_of(const std::shared_ptr<const tenancy::Placement>& record,
+                                   const tenancy::Contents& contents) const {
+  PlacementView view{.record = record, .program = contents.program_of(*record)};
+  view.wish = wish_for(view.program.get(), contents.tenants.find(record->owner).get(), scheduler_.date());
+  view.at_owner = roster_.task(record->machine, record->number, record->generation);
+  if (!record->target.empty())
+    view.at_target = roster_.task(record->target, record->target_number, record->generation + 1);
+  const MutexLock lock(mutex_);
+  if (const auto found = failures_.find(record->id); found != failures_.end()) {
+    view.failures = found->second.count;
+    view.may_try = scheduler_.now() >= found->second.next_at;
+    view.trouble = found->second.trouble;
+  }
+  return view;
+}
+
+View Coordinator::machines_in(const tenancy::Contents& contents) const {
+  View view;
+  const std::int64_t now = scheduler_.now();
+  for (auto& record : contents.machines.beginning_with({})) {
+    MachineView& machine = view.machines.emplace_back(roster_.view(std::move(record), now));
+    machine.programs = contents.placed.of(machine.id()).placements.size();
+  }
+  return view;
+}
+
+View Coordinator::machines() const {
+  View view;
+  registry_.read([&](const tenancy::Contents& contents) { view = machines_in(contents); });
+  return view;
+}
+
+View Coordinator::view() const {
+  View view;
+  registry_.read([&](const tenancy::Contents& contents) {
+    view = machines_in(contents);
+    view.placements.reserve(contents.placements.of({}).size());
+    for (const auto& placement : contents.placements.of({})) view.placements.push_back(view_of(placement, contents));
+  });
+  return view;
+}
+
+std::vector<PlacementView> Coordinator::placements_at(std::string_view machine) const {
+  std::vector<PlacementView> all;
+  registry_.read([&](const tenancy::Contents& contents) {
+    for (const auto& placement : contents.placed.of(machine).placements) all.push_back(view_of(placement, contents));
+  });
+  return all;
+}
+
+View Coordinator::agenda() const {
+  View view;
+  registry_.read([&](const tenancy::Contents& contents) {
+    view = machines_in(contents);
+    tenancy::PlacementSet due = contents.placed.unsettled();
+    for (const auto& [id, own] : contents.placed.by_machine()) {
+      if (!is_at_rest(view.machine(id))) due.insert(own.placements.begin(), own.placements.end());
+    }
+    view.placements.reserve(due.size());
+    for (const auto& placement : due) {
+      view.placements.push_back(view_of(placement, contents));
+      if (placement->generation == 0 && options_.policy.strategy == Strategy::spread)
+        view.spread.try_emplace(placement->owner, contents.placed.machines_of(placement->owner));
+    }
+  });
+  return view;
+}
+
+std::optional<Coordinator::Located> Coordinator::locate(std::string_view program) const {
+  std::shared_ptr<const tenancy::Program> record;
+  registry_.read([&](const tenancy::Contents& contents) { record = contents.programs.find(program); });
+  std::optional<Located> found =
+      record ? locate_placement(tenancy::placement_id(record->id, record->number)) : std::nullopt;
+  return found && found->placement.program ? found : std::nullopt;
+}
+
+std::optional<Coordinator::Located> Coordinator::locate_placement(std::string_view id) const {
+  std::optional<Located> found;
+  registry_.read([&](const tenancy::Contents& contents) {
+    const std::shared_ptr<const tenancy::Placement> placement = contents.placements.find(id);
+    if (!placement) return;
+    found = Located{.placement = view_of(placement, contents), .machine = {}};
+    if (auto machine = contents.machines.find(placement->machine))
+      found->machine = roster_.view(std::move(machine), scheduler_.now());
+  });
+  return found;
+}
+
+}  // namespace varpulis::cluster
