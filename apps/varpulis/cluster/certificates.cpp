@@ -1,32 +1,36 @@
 #include "apps/varpulis/cluster/certificates.h"
 
 #include <openssl/pem.h>
+#include <openssl/rand.h>
+#include <openssl/sha.h>
 #include <openssl/x509v3.h>
+
+#include "apps/varpulis/cli/random_text.h"
+#include "base/time.h"
+#include "net/ip_address.h"
 
 namespace varpulis::app {
 namespace {
 
 using OwnedKey = std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)>;
 using OwnedCertificate = std::unique_ptr<X509, decltype(&X509_free)>;
+using CertificateExtensions = std::vector<std::pair<int, std::string>>;
 
-constexpr long seconds_per_day = 24L * 60 * 60, valid_days = 20L * 365;
+constexpr long seconds_per_day = 24L * 60 * 60;
+constexpr std::int64_t single_coordinator_life = 20L * 365 * seconds_per_day * ns_per_s;
 
 struct Certified {
-  OwnedKey key{EVP_PKEY_Q_keygen(nullptr, nullptr, "EC", "P-256"), &EVP_PKEY_free};
+  OwnedKey key{nullptr, &EVP_PKEY_free};
   OwnedCertificate certificate{X509_new(), &X509_free};
 };
 
 /// `issuer` may be `made` itself.
-bool certify(const Certified& made, const Certified& issuer, long serial, const std::string& name,
-             const std::vector<std::pair<int, std::string>>& extensions) {
+bool certify(const Certified& made, const Certified& issuer, std::uint64_t serial, const std::string& name,
+             const CertificateExtensions& extensions) {
   X509* const own = made.certificate.get();
-  if (own == nullptr || !made.key) return false;
   const std::vector<unsigned char> letters(name.begin(), name.end());
-  // A day back: the clocks of machines differ.
   bool is_fine = X509_set_version(own, X509_VERSION_3) == 1 &&
-                 ASN1_INTEGER_set(X509_get_serialNumber(own), serial) == 1 &&
-                 X509_gmtime_adj(X509_getm_notBefore(own), -seconds_per_day) != nullptr &&
-                 X509_gmtime_adj(X509_getm_notAfter(own), valid_days * seconds_per_day) != nullptr &&
+                 ASN1_INTEGER_set_uint64(X509_get_serialNumber(own), serial) == 1 &&
                  X509_set_pubkey(own, made.key.get()) == 1 &&
                  X509_NAME_add_entry_by_txt(X509_get_subject_name(own), "CN", MBSTRING_ASC, letters.data(),
                                             static_cast<int>(letters.size()), -1, 0) == 1 &&
@@ -38,7 +42,35 @@ bool certify(const Certified& made, const Certified& issuer, long serial, const 
         X509V3_EXT_conf_nid(nullptr, &context, kind, value.c_str()), &X509_EXTENSION_free);
     is_fine = is_fine && extension && X509_add_ext(own, extension.get(), -1) == 1;
   }
-  return is_fine && X509_sign(own, issuer.key.get(), EVP_sha256()) > 0;
+  return is_fine && X509_sign(own, issuer.key.get(), nullptr) > 0;
+}
+
+/// Ed25519 takes any 32 bytes as a key and signs without chance: all machines make the same certificate, byte for byte.
+bool make_authority(Certified& made, const Authority& of) {
+  const std::string text = fmt::format("{} {}", of.engine, of.key);
+  std::array<unsigned char, SHA256_DIGEST_LENGTH> seed{};
+  if (EVP_Digest(text.data(), text.size(), seed.data(), nullptr, EVP_sha256(), nullptr) != 1) return false;
+  made.key.reset(EVP_PKEY_new_raw_private_key(EVP_PKEY_ED25519, nullptr, seed.data(), seed.size()));
+  X509* const own = made.certificate.get();
+  return own != nullptr && made.key && ASN1_TIME_set_string_X509(X509_getm_notBefore(own), "20000101000000Z") == 1 &&
+         ASN1_TIME_set_string_X509(X509_getm_notAfter(own), "99991231235959Z") == 1 &&
+         certify(made, made, 1, fmt::format("Varpulis cluster: {}", of.engine),
+                 {{NID_basic_constraints, "critical,CA:TRUE"},
+                  {NID_key_usage, "critical,keyCertSign"},
+                  {NID_subject_key_identifier, "hash"}});
+}
+
+bool make_holder(Certified& made, const Certified& authority, std::int64_t life, const std::string& name,
+                 CertificateExtensions extensions) {
+  made.key.reset(EVP_PKEY_Q_keygen(nullptr, nullptr, "EC", "P-256"));
+  extensions.emplace_back(NID_authority_key_identifier, "keyid");
+  X509* const own = made.certificate.get();
+  std::array<unsigned char, sizeof(std::uint64_t)> serial{};
+  // A day back: the clocks of machines differ.
+  return own != nullptr && made.key && RAND_bytes(serial.data(), serial.size()) == 1 &&
+         X509_gmtime_adj(X509_getm_notBefore(own), -seconds_per_day) != nullptr &&
+         X509_gmtime_adj(X509_getm_notAfter(own), life / ns_per_s) != nullptr &&
+         certify(made, authority, std::bit_cast<std::uint64_t>(serial) | 2U, name, extensions);
 }
 
 /// Empty: it has failed.
@@ -59,22 +91,37 @@ std::string key_text(const Certified& of) {
 
 }  // namespace
 
-Result<Certificates> make_certificates() {
-  const Certified authority, server, client;
-  const std::string name(nats_certified_name);
-  const bool are_made =
-      certify(authority, authority, 1, "Varpulis cluster",
-              {{NID_basic_constraints, "critical,CA:TRUE"},
-               {NID_key_usage, "critical,keyCertSign"},
-               {NID_subject_key_identifier, "hash"}}) &&
-      certify(server, authority, 2, name, {{NID_subject_alt_name, "DNS:" + name}, {NID_ext_key_usage, "serverAuth"}}) &&
-      certify(client, authority, 3, "Varpulis machine", {{NID_ext_key_usage, "clientAuth"}});
-  if (!are_made) return Error(ErrorCode::internal, "OpenSSL cannot make the certificates for nats-server");
-  return Certificates{.authority = certificate_text(authority),
+Result<std::string> authority_key_of(std::string_view secret) {
+  constexpr std::uint64_t rounds = 1U << 15U, block_size = 8, memory_max = 64U << 20U;
+  constexpr std::array<unsigned char, 8> salt{'v', 'a', 'r', 'p', 'u', 'l', 'i', 's'};
+  std::array<unsigned char, 32> key{};
+  if (EVP_PBE_scrypt(secret.data(), secret.size(), salt.data(), salt.size(), rounds, block_size, 1, memory_max,
+                     key.data(), key.size()) != 1)
+    return Error(ErrorCode::unavailable,
+                 "the key of the cluster's authority cannot be derived: 32 MB of memory are missing");
+  return fmt::format("{:02x}", fmt::join(key, ""));
+}
+
+Result<Certificates> issue_certificates(const Authority& authority, const std::string& host, std::int64_t life) {
+  std::string names = fmt::format("DNS:{}", nats_certified_name);
+  if (!host.empty()) names += fmt::format(",{}:{}", net::IpAddress::parse(host) ? "IP" : "DNS", host);
+  Certified issuer, server, client;
+  const bool are_made = make_authority(issuer, authority) &&
+                        make_holder(server, issuer, life, "Varpulis engine",
+                                    {{NID_subject_alt_name, names}, {NID_ext_key_usage, "serverAuth,clientAuth"}}) &&
+                        make_holder(client, issuer, life, "Varpulis machine", {{NID_ext_key_usage, "clientAuth"}});
+  if (!are_made)
+    return Error(ErrorCode::internal, fmt::format("OpenSSL cannot make the certificates for {}", authority.engine));
+  return Certificates{.authority = certificate_text(issuer),
                       .server = certificate_text(server),
                       .server_key = key_text(server),
                       .client = certificate_text(client),
                       .client_key = key_text(client)};
+}
+
+Result<Certificates> make_certificates() {
+  return issue_certificates({.key = random_text() + random_text(), .engine = "nats-server"}, {},
+                            single_coordinator_life);
 }
 
 }  // namespace varpulis::app

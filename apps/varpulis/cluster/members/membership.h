@@ -2,6 +2,7 @@
 // A coordinator as one of several: its way to the etcd that they share, and what it knows of the others.
 #include "apps/varpulis/cli/command_line.h"
 #include "apps/varpulis/cluster/certificates.h"
+#include "base/clock.h"
 #include "cluster/transport/etcd_client.h"
 
 namespace varpulis::app {

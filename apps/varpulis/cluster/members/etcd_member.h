@@ -1,0 +1,69 @@
+#pragma once
+// The membership of a coordinator that runs a member of etcd itself.
+#include "apps/varpulis/cluster/members/admission.h"
+#include "apps/varpulis/cluster/members/etcd_process.h"
+#include "cluster/threads.h"
+
+namespace varpulis::app {
+
+class EtcdMember final : public Membership {
+ public:
+  struct Setup {
+    MemberSettings settings;
+    MemberFile file;
+    std::string authority_key;
+    EtcdProcess::Options process;
+  };
+  /// Begins at once. The certificates of etcd are in the folder.
+  EtcdMember(Parts parts, Setup setup);
+  ~EtcdMember() override;
+  EtcdMember(const EtcdMember&) = delete;
+  EtcdMember& operator=(const EtcdMember&) = delete;
+
+  [[nodiscard]] cluster::EtcdClient& etcd() override { return shared_; }
+  [[nodiscard]] Member own() const override { return settings_.own; }
+  [[nodiscard]] std::vector<Member> members() const override;
+  [[nodiscard]] std::size_t size() const override { return settings_.size; }
+  [[nodiscard]] Condition condition() const override;
+  [[nodiscard]] std::string card() const override { return card_of(settings_.own, file()); }
+  [[nodiscard]] Result<Certificates> nats_certificates() const override;
+
+ private:
+  void keep_membership();
+  void keep_etcd_small();
+  [[nodiscard]] Result<void> renew_certificate();
+  [[nodiscard]] Result<void> keep_running();
+  [[nodiscard]] Result<void> become_member();
+  [[nodiscard]] Result<void> look_at_own();
+  [[nodiscard]] Result<void> look_at_others();
+  /// On the disk first.
+  [[nodiscard]] Result<void> remember(const MemberFile& file);
+  void point_clients(const MemberFile& file);
+  void note(const Result<void>& outcome);
+  [[nodiscard]] MemberFile file() const;
+
+  const Parts parts_;
+  const MemberSettings settings_;
+  const std::string authority_key_;
+  const std::int64_t certificate_life_, compaction_interval_;
+
+  mutable Mutex mutex_;
+  MemberFile file_ VARPULIS_GUARDED_BY(mutex_);
+  Condition condition_ VARPULIS_GUARDED_BY(mutex_) = {.trouble = "etcd has not started yet"};
+
+  cluster::Threads threads_;
+  /// The former is for the coordinator, and leads nowhere until it is a member.
+  cluster::EtcdClient shared_, client_;
+  cluster::HttpPool coordinators_;
+  const std::shared_ptr<cluster::Signal> membership_ends_ = threads_.signal(), upkeep_ends_ = threads_.signal();
+  std::atomic<bool> ends_ = false;
+
+  // Of the thread that keeps the membership.
+  EtcdAdmin admin_{client_, threads_};
+  Admission admission_{settings_, client_, coordinators_, threads_};
+  EtcdProcess etcd_;
+  std::int64_t certified_at_, fine_at_, told_at_ = 0;
+  std::string last_end_, told_;
+};
+
+}  // namespace varpulis::app

@@ -1,0 +1,22 @@
+#include "apps/varpulis/cluster/members/etcd_tls.h"
+
+#include "apps/varpulis/backup/backup_store.h"
+#include "apps/varpulis/cluster/certificates.h"
+#include "apps/varpulis/cluster/small_objects.h"
+#include "net/address.h"
+
+namespace varpulis::app {
+
+net::Tls etcd_tls_in(const std::string& folder) {
+  return {.ca_file = folder + "/etcd-authority.pem", .certificate_file = folder + "/etcd.pem", .key_file = {}};
+}
+
+Result<void> certify_for_etcd(const std::string& folder, const std::string& authority_key, const std::string& host,
+                              std::int64_t life) {
+  VARPULIS_TRY(const Certificates made, issue_certificates({.key = authority_key, .engine = "etcd"}, host, life));
+  const std::unique_ptr<ObjectStore> store = folder_store(folder);
+  VARPULIS_CHECK(write_object(*store, "etcd-authority.pem", made.authority));
+  return write_object(*store, "etcd.pem", made.server + made.server_key);
+}
+
+}  // namespace varpulis::app

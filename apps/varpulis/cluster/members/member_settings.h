@@ -1,0 +1,22 @@
+#pragma once
+// What the options say about a coordinator's place among the others.
+#include "apps/varpulis/cluster/members/membership.h"
+
+namespace varpulis::app {
+
+/// Of a cluster that machines join one by one.
+inline constexpr std::size_t coordinators_wanted = 3;
+
+struct MemberSettings {
+  Member own;  // its ports are 0 unless they were given
+  std::size_t size = coordinators_wanted;
+  std::vector<std::string> peers = {};  // the URLs of other coordinators
+  /// So many of them have to say that there is no cluster, before this one founds it; none: it never does.
+  std::optional<std::size_t> witnesses = {};
+};
+[[nodiscard]] Result<MemberSettings> member_settings_of(const Invocation& invocation);
+
+/// Without node and ports. `url` counts unless --advertise-address is given; without both it is by --bind and --port.
+[[nodiscard]] Result<Member> own_member(const Invocation& invocation, const std::string& url = {});
+
+}  // namespace varpulis::app
