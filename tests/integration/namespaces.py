@@ -1,0 +1,55 @@
+"""Machines as network namespaces at one switch. They have no way to any other network, and go with the test."""
+import pathlib
+import shutil
+import subprocess
+import unittest
+
+from connectors import wait_until
+
+NEEDED = ("unshare", "nsenter", "setpriv", "ip")
+
+
+def has_namespaces() -> bool:
+    trial = "ip link add switch type bridge && ip link add one type veth peer name other"
+    return all(map(shutil.which, NEEDED)) and subprocess.run(["unshare", "--net", "--uts", "sh", "-c", trial], capture_output=True, check=False).returncode == 0
+
+
+class Namespace:
+    """A network and a host name of its own."""
+
+    def __init__(self, test: unittest.TestCase, name: str) -> None:
+        self.name = name
+        self.holder = subprocess.Popen(["setpriv", "--pdeathsig", "KILL", "unshare", "--net", "--uts", "sleep", "infinity"], stdin=subprocess.DEVNULL)
+        test.addCleanup(self.holder.wait)
+        test.addCleanup(self.holder.kill)
+        # Until then it is in the namespaces of the test.
+        wait_until(lambda: pathlib.Path(f"/proc/{self.holder.pid}/comm").read_text() == "sleep\n", f"the namespace {name}")
+        self.run(f"hostname {name} && ip link set lo up")
+
+    def inside(self, *command: str) -> list[str]:
+        """The command, as it is run there; its process stays the same."""
+        return ["nsenter", "--target", str(self.holder.pid), "--net", "--uts", *command]
+
+    def run(self, script: str) -> None:
+        subprocess.run(self.inside("sh", "-ec", script), check=True, stdin=subprocess.DEVNULL, timeout=60)
+
+
+class Network:
+    """Its machines have the addresses 10.0.0.1, 10.0.0.2 and so on, each at its device `eth0`."""
+
+    def __init__(self, test: unittest.TestCase, *names: str) -> None:
+        if not has_namespaces():
+            test.skipTest("network namespaces cannot be made here")
+        self.switch = Namespace(test, "switch")
+        self.switch.run("ip link add switch type bridge && ip link set switch up")
+        self.machines = {name: Namespace(test, name) for name in names}
+        for number, machine in enumerate(self.machines.values(), 1):
+            self.switch.run(f"ip link add to-{machine.name} type veth peer name eth0 netns {machine.holder.pid} && ip link set to-{machine.name} master switch up")
+            machine.run(f"ip address add 10.0.0.{number}/24 dev eth0 && ip link set eth0 up")
+
+    def unplug(self, name: str) -> None:
+        """What is sent to it, or by it, is lost without a word."""
+        self.switch.run(f"ip link set to-{name} nomaster")
+
+    def plug_in(self, name: str) -> None:
+        self.switch.run(f"ip link set to-{name} master switch")
