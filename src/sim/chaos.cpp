@@ -22,6 +22,10 @@ class Chaos {
     // With only some kinds in a run, each of them comes often enough to meet itself.
     std::vector<Act> acts;
     for (std::int64_t left = world_.about(3, 12); left > 0; --left) acts.push_back(all[world_.below(std::size(all))]);
+    constexpr Act of_three[] = {&Chaos::lose_majority,    &Chaos::doubt,  &Chaos::crash_in_change,
+                                &Chaos::part_coordinator, &Chaos::depose, &Chaos::stop_leader};
+    for (std::size_t left = simulation_.site().etcd ? (acts.size() + 1) / 2 : 0; left > 0; --left)
+      acts.push_back(of_three[world_.below(std::size(of_three))]);
     for (const std::string& program : simulation_.programs())
       simulation_.clients().send({.program = program, .requests = 5, .gap = 3 * ns_per_s});
     simulation_.run_for(world_.about(5 * ns_per_ms, ns_per_s));
@@ -42,7 +46,11 @@ class Chaos {
     const std::string& owner = simulation_.placement_of(program_)->machine;
     return owner.empty() || world_.one_in(3) ? one_of(simulation_.workers()) : owner;
   }
-  [[nodiscard]] std::string some_machine() { return world_.one_in(4) ? CoordinatorProcess::machine : some_worker(); }
+  /// Mostly the leader.
+  [[nodiscard]] std::string some_coordinator() {
+    return world_.one_in(4) ? one_of(simulation_.coordinators()) : simulation_.leading();
+  }
+  [[nodiscard]] std::string some_machine() { return world_.one_in(4) ? some_coordinator() : some_worker(); }
 
   void note(std::string_view what, std::string_view whom) {
     world_.count(what);
@@ -74,7 +82,7 @@ class Chaos {
   void crash(const std::string& machine) {
     strike(machine, [this, machine] {
       if (simulation_.process_of(machine).is_dead()) return;
-      const bool is_worker = machine != CoordinatorProcess::machine, loses_power = is_worker && world_.one_in(2);
+      const bool is_worker = simulation_.site().workers.contains(machine), loses_power = is_worker && world_.one_in(2);
       note(!is_worker    ? "faults: coordinator crashes"
            : loses_power ? "faults: worker loses power"
                          : "faults: worker crashes",
@@ -105,8 +113,8 @@ class Chaos {
     send_some();
     simulation_.run_for(world_.about(ns_per_ms, 100 * ns_per_ms));
     note("faults: all sleep for minutes", worker);
-    std::vector<Process*> asleep{&simulation_.clients().process(),
-                                 &simulation_.process_of(CoordinatorProcess::machine)};
+    std::vector<Process*> asleep{&simulation_.clients().process()};
+    for (const std::string& each : simulation_.coordinators()) asleep.push_back(&simulation_.process_of(each));
     for (const std::string& each : simulation_.workers()) asleep.push_back(&simulation_.process_of(each));
     for (Process* const process : asleep) process->suspend(!world_.one_in(4));
     simulation_.run_for(cluster::Stream::duplicate_window + ns_per_s);
@@ -117,7 +125,7 @@ class Chaos {
   void part(const std::string& worker) {
     strike(worker, [this, worker] {
       const std::uint64_t kinds = 1 + world_.below(15);
-      if ((kinds & 1U) != 0) cut("faults: partition worker-coordinator", worker, CoordinatorProcess::machine);
+      if ((kinds & 1U) != 0) cut("faults: partition worker-coordinator", worker, some_coordinator());
       if ((kinds & 2U) != 0) cut("faults: partition worker-stream", worker, StreamServer::machine);
       if ((kinds & 4U) != 0) cut("faults: partition worker-store", worker, Site::store_machine);
       for (const std::string& other : simulation_.workers()) {
@@ -187,7 +195,7 @@ class Chaos {
   void endanger(const std::string& other) {
     if (world_.one_in(2)) return;
     const std::string worker = world_.one_in(2) ? other : some_worker();
-    const std::string machine = world_.one_in(4) ? CoordinatorProcess::machine : worker;
+    const std::string machine = world_.one_in(4) ? some_coordinator() : worker;
     const std::uint64_t kind = world_.below(9);
     if (kind < 3) crash(machine);
     else if (kind == 3) suspend(machine);
@@ -201,7 +209,7 @@ class Chaos {
     const std::string target = one_of(simulation_.workers());
     const bool spreads = world_.one_in(8);
     note(spreads ? "asked: rebalance" : "asked: move", program_ + " to " + target);
-    simulation_.operate([=, program = program_](CoordinatorProcess& coordinator) {
+    simulation_.operate([=, program = program_](Leader& coordinator) {
       spreads ? coordinator.rebalance() : coordinator.move(program, target);
     });
     simulation_.clients().send({.program = program_, .requests = 4, .gap = 20 * ns_per_ms});
@@ -226,10 +234,81 @@ class Chaos {
 
   void reload() {
     note("asked: reload", program_);
-    simulation_.operate([program = program_, version = ++version_](CoordinatorProcess& coordinator) {
+    simulation_.operate([program = program_, version = ++version_](Leader& coordinator) {
       coordinator.reload(program, source_of(version));
     });
     endanger(some_worker());
+  }
+
+  // With three coordinators.
+  void lose_majority() {
+    strike(simulation_.leading(), [this] {
+      note("faults: etcd without a majority", KeyServer::machine);
+      KeyServer& keys = simulation_.site().etcd->keys;
+      keys.set_majority(false);
+      later([&keys] { keys.set_majority(true); });
+    });
+    move();
+  }
+
+  void doubt() {
+    note("faults: etcd leaves transactions in doubt", KeyServer::machine);
+    KeyServer& keys = simulation_.site().etcd->keys;
+    keys.set_doubt(static_cast<std::uint64_t>(world_.about(1, 8)));
+    later([&keys] { keys.set_doubt(0); });
+    move();
+  }
+
+  void crash_in_change() {
+    const std::string leader = simulation_.leading();
+    simulation_.process_of(leader).set_trap(Edge::disk, static_cast<std::uint64_t>(world_.about(1, 8)), [this, leader] {
+      note("faults: leader crashes in a change", leader);
+      simulation_.crash(leader, false);
+      later([this, leader] { simulation_.start(leader); });
+    });
+    world_.one_in(3) ? reload() : move();
+  }
+
+  void part_coordinator() {
+    const std::string machine = some_coordinator();
+    strike(machine, [this, machine] {
+      const std::uint64_t kinds = 1 + world_.below(3);
+      if ((kinds & 1U) != 0) cut("faults: partition coordinator-etcd", machine, KeyServer::machine);
+      for (const std::string& other : simulation_.coordinators()) {
+        if ((kinds & 2U) != 0 && other != machine) cut("faults: partition coordinator-coordinator", machine, other);
+      }
+    });
+  }
+
+  void stop_leader() {
+    const std::string leader = simulation_.leading();
+    note("asked: stop of the leader", leader);
+    simulation_.site().coordinators.at(leader)->stop();
+    later([this, leader] { simulation_.start(leader); });
+  }
+
+  /// The leader wakes up behind the changes of its successor, believes that it still leads, and answers a worker.
+  void depose() {
+    Leader& old = *simulation_.site().leader;
+    const std::string machine = simulation_.leading(), worker = one_of(simulation_.workers());
+    if (!old.leads()) return;
+    note("faults: leader paused beyond its term", machine);
+    old.process().suspend(true);
+    simulation_.run_for(world_.about(12 * ns_per_s, 20 * ns_per_s));
+    simulation_.operate([worker, program = program_](Leader& leader) { leader.move(program, worker); });
+    simulation_.run_for(world_.about(10 * ns_per_ms, 2 * ns_per_s));
+    const bool lures = world_.one_in(2);
+    if (lures) simulation_.lure(worker, machine);
+    if (!world_.one_in(4)) cut("faults: partition coordinator-etcd", machine, KeyServer::machine);
+    if (world_.one_in(2)) old.process().spawn([&old, worker, program = program_] { old.move(program, worker); });
+    old.process().go_on();
+    later([=, this] {
+      for (const std::string& other : simulation_.coordinators()) {
+        if (!lures || other == machine) continue;
+        network_.mend(worker, other);
+        network_.mend(other, worker);
+      }
+    });
   }
 
   Simulation& simulation_;
@@ -244,7 +323,11 @@ class Chaos {
 
 Outcome run_by_chance(const World::Options& options, Plans& plans) {
   World world(options);
-  const Simulation::Options shape{.workers = 2 + world.below(2), .has_storage = !world.one_in(6)};
+  Simulation::Options shape{.workers = 2 + world.below(2), .has_storage = !world.one_in(6)};
+  if (options.without ? options.without >= Rule::terms_fence_directory : world.one_in(3)) shape.coordinators = 3;
+  // Small transactions, so that most changes take several.
+  if (world.one_in(2)) shape.operations_max = 2 + world.below(2);
+  if (world.one_in(4)) shape.bytes_max = 128;
   Simulation simulation(world, plans, shape);
   for (std::uint64_t left = 1 + world.below(2); left > 0; --left) {
     simulation.deploy({.program = fmt::format("p{}", left),

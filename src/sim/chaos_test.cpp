@@ -45,9 +45,10 @@ TEST(Chaos, violates_nothing) {
 /// The scenarios know where to look. This shows that chance gets there, too.
 TEST(Chaos, finds_that_a_rule_is_missing) {
   constexpr std::uint64_t seeds_max = 10'000;
-  for (const Rule rule : {Rule::failover_needs_stream, Rule::owner_over_lower_only, Rule::journal_fences_input,
-                          Rule::sinks_fence_output, Rule::state_remembers_keys, Rule::target_syncs_first,
-                          Rule::answers_are_entries, Rule::named_checkpoints_only}) {
+  for (const Rule rule :
+       {Rule::failover_needs_stream, Rule::owner_over_lower_only, Rule::journal_fences_input, Rule::sinks_fence_output,
+        Rule::state_remembers_keys, Rule::target_syncs_first, Rule::answers_are_entries, Rule::named_checkpoints_only,
+        Rule::terms_fence_directory, Rule::workers_respect_terms, Rule::staged_changes_are_finished}) {
     std::uint64_t seed = 1;
     while (seed <= seeds_max && run_by_chance({.seed = seed, .without = rule}, testing::plans()).violations.empty())
       ++seed;

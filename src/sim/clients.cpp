@@ -1,6 +1,5 @@
 #include "sim/clients.h"
 
-#include "sim/coordinator_process.h"
 #include "sim/worker_process.h"
 
 namespace varpulis::sim {
@@ -43,12 +42,10 @@ bool Clients::ask_worker(const Series& series, const hosting::ForwardedRequest& 
 }
 
 bool Clients::ask_coordinator(const std::string& program, const hosting::ForwardedRequest& request) {
-  CoordinatorProcess* const to = site_.coordinator;
-  const auto serve = [to, program, request](const auto& reply) { to->deliveries().take(program, request, {}, reply); };
-  const auto ask = [&](const auto& done) {
-    site_.network.ask<hosting::Taken>({.from = process_, .to = &to->process()}, serve, done);
+  const auto serve = [program, request](Leader& leader, const auto& reply) {
+    leader.deliveries().take(program, request, {}, reply);
   };
-  return process_.awaited<hosting::Taken>(ask).ok();
+  return process_.awaited<hosting::Taken>([&](const auto& done) { gateway_.ask<hosting::Taken>(serve, done); }).ok();
 }
 
 }  // namespace varpulis::sim

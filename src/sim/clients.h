@@ -1,7 +1,7 @@
 #pragma once
 // Those who send events. Each request has a key, and is sent again until it is acknowledged.
 #include "hosting/forwarded_request.h"
-#include "sim/site.h"
+#include "sim/coordinator_process.h"
 
 namespace varpulis::sim {
 
@@ -21,7 +21,8 @@ class Clients {
     std::string worker = {};       // that is asked first, by a client that believes the program to be there
   };
 
-  explicit Clients(Site& site) : site_(site), process_(site.world, machine), connections_(site, process_) {}
+  explicit Clients(Site& site)
+      : site_(site), process_(site.world, machine), connections_(site, process_), gateway_(site, process_) {}
 
   /// One more client begins to send.
   void send(Series series);
@@ -38,6 +39,7 @@ class Clients {
   Site& site_;
   Process process_;
   Connections connections_;
+  Gateway gateway_;
   std::size_t sending_ = 0;
   std::int64_t events_ = 0;
   std::map<std::string, std::map<std::int64_t, Sent>> sent_;

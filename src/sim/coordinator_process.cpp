@@ -1,105 +1,91 @@
 #include "sim/coordinator_process.h"
 
-namespace varpulis::sim {
+#include "sim/directories.h"
 
-CoordinatorProcess::CoordinatorProcess(Site& site, tenancy::Contents& directory, bool has_storage, std::string run)
-    : world_(site.world),
-      directory_(directory),
-      process_(site.world, machine),
-      connections_(site, process_),
-      coordinator_(*this, process_,
-                   {.welcome = {.cluster = "simulated",
-                                .report_interval = report_interval,
-                                .storage = has_storage ? std::optional(cluster::StorageAccess()) : std::nullopt},
-                    .policy = {.strategy = static_cast<cluster::Strategy>(site.world.below(3)), .timeout = timeout},
-                    .storage = has_storage ? &connections_.storage() : nullptr,
-                    .tell =
-                        [this](bool /*is_trouble*/, const std::string& sentence) {
-                          if (!process_.is_dead()) world_.trace(machine, "{}", sentence);
-                        }}),
-      deliveries_(coordinator_, connections_, std::move(run)) {
-  coordinator_.start([this] { deliveries_.look_after(); });
+namespace varpulis::sim {
+namespace {
+
+void count_placement(World& world, const tenancy::Command& command, const tenancy::Placement& before) {
+  if (const auto* const end = std::get_if<tenancy::EndMove>(&command))
+    world.count(!end->has_moved ? "moves called off" : before.is_replicated ? "moves, replicated" : "moves, on disks");
+  if (const auto* const place = std::get_if<tenancy::Place>(&command); place != nullptr && before.generation > 0)
+    world.count(place->machine == before.machine ? "starts on the same machine" : "takeovers by another machine");
+}
+
+Watch placement_watch(Process& process) {
+  return [&process](const tenancy::Command& command, const std::vector<tenancy::Change>& changes,
+                    const tenancy::Contents& contents) {
+    for (const tenancy::Change& change : changes) {
+      const auto* const after = std::get_if<std::shared_ptr<const tenancy::Placement>>(&change);
+      const auto before = after != nullptr ? contents.placements.find((*after)->id) : nullptr;
+      if (!before) continue;
+      count_placement(process.world(), command, *before);
+      process.world().trace(process.machine(), "{} is on {} as generation {}, number {}{}{}", before->program,
+                            (*after)->machine, (*after)->generation, (*after)->number,
+                            (*after)->target.empty() ? "" : ", and moves to ", (*after)->target);
+    }
+  };
+}
+
+}  // namespace
+
+CoordinatorProcess::CoordinatorProcess(Site& site, const std::string& machine, Options options)
+    : site_(site), options_(std::move(options)), process_(site.world, machine) {
+  if (site.etcd) {
+    cluster::EtcdStoreOptions store = site.etcd->store;
+    store.process = options_.run;
+    candidate_.emplace(process_, site.etcd->keys.connect(process_),
+                       Candidate::Options{.name = machine,
+                                          .store = std::move(store),
+                                          .lead = [this](cluster::OpenedStore opened) { lead(std::move(opened)); }});
+    return;
+  }
+  terms_.push_back(std::make_unique<Leader>(
+      site, process_, std::make_unique<DiskDirectory>(process_, site.directory, placement_watch(process_)),
+      Leader::Options{.has_storage = options_.has_storage, .run = options_.run}));
+  site.leader = terms_.back().get();
+}
+
+void CoordinatorProcess::lead(cluster::OpenedStore opened) {
+  std::unique_ptr<tenancy::Store> store = site_.etcd->witness.watch(std::move(opened.store), opened.term);
+  Result<tenancy::Contents> contents = store->read();
+  if (!contents && contents.error().code() != ErrorCode::unavailable) site_.world.violate(contents.error().message());
+  if (!contents || process_.is_dead()) return;
+  site_.world.count("terms");
+  site_.world.trace(process_.machine(), "leads, in term {}", opened.term);
+  Leader& own = *terms_.emplace_back(std::make_unique<Leader>(
+      site_, process_,
+      std::make_unique<StoredDirectory>(process_, std::move(store), std::move(*contents), placement_watch(process_)),
+      Leader::Options{
+          .has_storage = options_.has_storage, .run = fmt::format("term {}", opened.term), .term = opened.term}));
+  if (site_.leader == nullptr || site_.leader->coordinator().options().term < opened.term) site_.leader = &own;
+  candidate_->wait_for_end(opened.term);
+  site_.world.trace(process_.machine(), "ends term {}", opened.term);
+  own.end();
 }
 
 void CoordinatorProcess::crash() {
   process_.die();
-  // Not at once: the crash may strike within a call of these.
+  stop();
+}
+
+void CoordinatorProcess::stop() {
+  if (std::exchange(ends_, true)) return;
+  if (candidate_) return candidate_->stop([this] { process_.die(); });
+  // Not at once: a crash may strike within a call of the coordinator.
   process_.post([this] {
-    coordinator_.stop();
-    deliveries_.close();
+    terms_.back()->end();
+    process_.die();
   });
 }
 
-void CoordinatorProcess::apply(tenancy::Command command, cluster::Done<void> done) {
-  written_at_ = std::max(written_at_, process_.now()) + world_.about(ns_per_ms / 2, 20 * ns_per_ms);
-  process_.after(written_at_ - process_.now(),
-                 [this, bytes = tenancy::to_bytes(command), done = std::move(done)] { done(commit(bytes)); });
+Leader* CoordinatorProcess::leader() const {
+  return !terms_.empty() && terms_.back()->leads() ? terms_.back().get() : nullptr;
 }
 
-Result<void> CoordinatorProcess::commit(const std::string& bytes) {
-  const Error died(ErrorCode::io, "the process has died");
-  if (!process_.touch(Edge::disk)) return died;
-  VARPULIS_TRY(const tenancy::Command command, tenancy::command_of(bytes));
-  VARPULIS_TRY(const std::vector<tenancy::Change> changes, tenancy::changes_of(command, directory_));
-  for (const tenancy::Change& change : changes) {
-    const auto* const after = std::get_if<std::shared_ptr<const tenancy::Placement>>(&change);
-    if (const auto before = after != nullptr ? directory_.placements.find((*after)->id) : nullptr) {
-      note(command, *before);
-      world_.trace(machine, "{} is on {} as generation {}, number {}{}{}", before->program, (*after)->machine,
-                   (*after)->generation, (*after)->number, (*after)->target.empty() ? "" : ", and moves to ",
-                   (*after)->target);
-    }
-    directory_.take(change);
-  }
-  return process_.touch(Edge::disk) ? Result<void>() : died;
-}
-
-void CoordinatorProcess::note(const tenancy::Command& command, const tenancy::Placement& before) {
-  if (const auto* const end = std::get_if<tenancy::EndMove>(&command))
-    world_.count(!end->has_moved ? "moves called off" : before.is_replicated ? "moves, replicated" : "moves, on disks");
-  if (const auto* const place = std::get_if<tenancy::Place>(&command); place != nullptr && before.generation > 0)
-    world_.count(place->machine == before.machine ? "starts on the same machine" : "takeovers by another machine");
-}
-
-Result<void> CoordinatorProcess::write(const tenancy::Command& command) {
-  return process_.awaited<void>([&](const auto& done) { coordinator_.change(command, done); });
-}
-
-void CoordinatorProcess::move(const std::string& program, const std::string& target) {
-  const cluster::View view = coordinator_.view();
-  const cluster::PlacementView* const placement = view.placement_of(program);
-  const cluster::MachineView* const there = view.machine(target);
-  if (placement == nullptr || there == nullptr || placement->record->machine == target) return;
-  if (there->refusal(placement->record->is_replicated).empty())
-    static_cast<void>(coordinator_.carry_out(cluster::relocation(*placement, target, cluster::Reason::manual)));
-}
-
-void CoordinatorProcess::rebalance() {
-  const cluster::View view = coordinator_.view();
-  for (const cluster::Action& action : cluster::plan_rebalance(view)) static_cast<void>(coordinator_.carry_out(action));
-}
-
-/// As RemoteWorkers::reload().
-void CoordinatorProcess::reload(const std::string& program, const std::string& source) {
-  if (!reloading_.insert(program).second) return;
-  const auto proposal = static_cast<std::uint64_t>(process_.date());
-  coordinator_.workloads().propose(program, proposal, source);
-  coordinator_.wake();
-  for (const std::int64_t end = process_.now() + 2 * timeout; process_.wait_until(process_.now() + 20 * ns_per_ms);) {
-    const std::optional<cluster::Coordinator::Located> located = coordinator_.locate(program);
-    if (!located) break;
-    const cluster::TaskReport* const report = located->placement.at_owner.get();
-    if (report != nullptr && report->concluded == proposal) break;
-    if (report != nullptr && report->prepared == proposal) {
-      static_cast<void>(write(tenancy::ChangeProgram{
-          .id = program, .changed_at = process_.date(), .name = {}, .source = source, .is_stopped = {}, .reason = {}}));
-      break;
-    }
-    if (process_.now() >= end || !cluster::status_of(located->placement, located->owner()).is_active()) break;
-  }
-  coordinator_.workloads().propose(program, 0, {});
-  coordinator_.wake();
-  reloading_.erase(program);
+CoordinatorProcess* CoordinatorProcess::known_leader() const {
+  const std::string machine = candidate_ ? candidate_->leader() : std::string();
+  return machine.empty() || machine == process_.machine() ? nullptr : site_.coordinators.at(machine);
 }
 
 }  // namespace varpulis::sim

@@ -1,44 +1,77 @@
 #pragma once
-// One start of the coordinator: the real one with its deliveries, over a directory whose writes take time.
-#include "cluster/coordinator/deliveries.h"
-#include "sim/site.h"
+// One start of a coordinator. The only one leads all the time; one of three stands by until it is elected.
+#include "sim/candidate.h"
+#include "sim/leader.h"
 
 namespace varpulis::sim {
 
-class CoordinatorProcess final : cluster::Registry {
+class CoordinatorProcess {
  public:
-  static constexpr const char* machine = "coordinator";
-  /// Shorter than the defaults, so that a short run has failovers.
-  static constexpr std::int64_t report_interval = 2 * ns_per_s, timeout = 5 * ns_per_s;
-
-  /// `directory` is what its disk has. `run` as for cluster::Deliveries.
-  CoordinatorProcess(Site& site, tenancy::Contents& directory, bool has_storage, std::string run);
+  struct Options {
+    bool has_storage = true;
+    std::string run;  // a word that no other process has had
+  };
+  CoordinatorProcess(Site& site, const std::string& machine, Options options);
 
   void crash();
+  /// As on SIGTERM. It is dead a little later.
+  void stop();
+  [[nodiscard]] bool ends() const { return ends_; }
   [[nodiscard]] Process& process() { return process_; }
-  [[nodiscard]] cluster::Coordinator& coordinator() { return coordinator_; }
-  [[nodiscard]] cluster::Deliveries& deliveries() { return deliveries_; }
-
-  // What operators ask for. These wait, and do nothing where it cannot be done now.
-  void move(const std::string& program, const std::string& target);
-  void rebalance();
-  void reload(const std::string& program, const std::string& source);
-  [[nodiscard]] Result<void> write(const tenancy::Command& command);
+  /// Null: it stands by.
+  [[nodiscard]] Leader* leader() const;
+  /// To which it passes requests on; null: it knows none.
+  [[nodiscard]] CoordinatorProcess* known_leader() const;
 
  private:
-  void read(const std::function<void(const tenancy::Contents& contents)>& look) const override { look(directory_); }
-  void apply(tenancy::Command command, cluster::Done<void> done) override;
-  [[nodiscard]] Result<void> commit(const std::string& bytes);
-  void note(const tenancy::Command& command, const tenancy::Placement& before);
+  void lead(cluster::OpenedStore opened);
 
-  World& world_;
-  tenancy::Contents& directory_;
+  Site& site_;
+  const Options options_;
   Process process_;
-  Connections connections_;
-  std::int64_t written_at_ = 0;  // when the last command will be
-  std::set<std::string> reloading_;
-  cluster::Coordinator coordinator_;
-  cluster::Deliveries deliveries_;
+  bool ends_ = false;
+  std::optional<Candidate> candidate_;
+  std::vector<std::unique_ptr<Leader>> terms_;
+};
+
+/// The way of a worker or a client to the leader: by one of the coordinators, and after a failure by the next one.
+class Gateway {
+ public:
+  Gateway(Site& site, Process& process)
+      : site_(site), process_(process), turn_(site.world.below(site.coordinator_machines.size())) {}
+
+  /// The one that is asked next.
+  [[nodiscard]] const std::string& machine() const {
+    return site_.coordinator_machines[turn_ % site_.coordinator_machines.size()];
+  }
+
+  template <typename T>
+  void ask(std::function<void(Leader& leader, const cluster::Done<T>& reply)> serve, cluster::Done<T> done) {
+    const auto answer = [serve = std::move(serve)](CoordinatorProcess& asked, const cluster::Done<T>& reply) {
+      if (asked.leader() != nullptr) serve(*asked.leader(), reply);
+      else reply(Error(ErrorCode::unavailable, "not the leader"));
+    };
+    CoordinatorProcess* const first = site_.coordinators.at(machine());
+    site_.network.ask<T>(
+        {.from = process_, .to = &first->process()},
+        [&site = site_, first, answer](const cluster::Done<T>& reply) {
+          CoordinatorProcess* const next = first->leader() != nullptr ? nullptr : first->known_leader();
+          if (next == nullptr) return answer(*first, reply);
+          site.world.count("requests passed on to the leader");
+          site.network.ask<T>(
+              {.from = first->process(), .to = &next->process()},
+              [next, answer](const cluster::Done<T>& back) { answer(*next, back); }, reply);
+        },
+        [this, turn = turn_, done = std::move(done)](Result<T> given) {
+          if (!given && given.error().code() != ErrorCode::not_found && turn == turn_) ++turn_;
+          done(std::move(given));
+        });
+  }
+
+ private:
+  Site& site_;
+  Process& process_;
+  std::size_t turn_;
 };
 
 }  // namespace varpulis::sim

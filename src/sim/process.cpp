@@ -38,10 +38,10 @@ class FiberSignal final : public cluster::Signal, public std::enable_shared_from
 
 }  // namespace
 
-Process::Process(World& world, std::string machine)
+Process::Process(World& world, std::string machine, bool has_true_speed)
     : world_(world),
       machine_(std::move(machine)),
-      speed_percent_(world.one_in(2) ? 100 : world.about(70, 140)),
+      speed_percent_(has_true_speed || world.one_in(2) ? 100 : world.about(70, 140)),
       date_at_zero_(some_date - world.about(ns_per_ms, ns_per_hour)),
       shown_(world.about(ns_per_s, ns_per_hour)),
       shown_at_(world.timeline().now()) {}

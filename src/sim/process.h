@@ -16,7 +16,7 @@ enum class Edge : std::uint8_t { disk, network, stream, store, sink, lookup };
 class Process final : public cluster::Scheduler, public Clock {
  public:
   /// The speed of its clock and its time of day are drawn.
-  Process(World& world, std::string machine);
+  Process(World& world, std::string machine, bool has_true_speed = false);
 
   [[nodiscard]] std::int64_t now() override;
   [[nodiscard]] std::int64_t date() override { return date_at_zero_ + now(); }

@@ -2,38 +2,14 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "sim/testing/story.h"
+#include "sim/testing/scenario.h"
 
 namespace varpulis::sim {
 namespace {
 
-using ::testing::Contains;
-using ::testing::ContainsRegex;
-using ::testing::IsEmpty;
+using testing::expect_rule_to_matter;
+using testing::Scenario;
 using testing::Story;
-
-struct Scenario {
-  Rule rule;
-  bool is_replicated = true, writes_to_table = true;
-  const char* violation = "";  // without the rule; a regular expression
-};
-
-/// With several seeds, so that neither end hangs on the luck of one.
-void expect_rule_to_matter(const Scenario& scenario, const std::function<void(Story& story)>& tell) {
-  const auto violations = [&](const World::Options& options) {
-    // A directory that is wrong about where the state lies is what the first rule is about.
-    const bool is_replicated = scenario.is_replicated || options.without == Rule::failover_needs_stream;
-    Story story(options, is_replicated, scenario.writes_to_table);
-    tell(story);
-    return story.cluster.finish().violations;
-  };
-  for (std::uint64_t seed = 1; seed <= 5; ++seed) {
-    EXPECT_THAT(violations({.seed = seed}), IsEmpty()) << "seed " << seed;
-    const std::vector<std::string> without = violations({.seed = seed, .without = scenario.rule});
-    EXPECT_THAT(without, Contains(ContainsRegex(scenario.violation))) << "seed " << seed;
-    if (seed == 1 && !without.empty()) fmt::print("without the rule: {}\n", without.front());
-  }
-}
 
 TEST(Rules, programs_fail_over_only_with_jetstream) {
   const Scenario scenario{.rule = Rule::failover_needs_stream,
@@ -44,7 +20,7 @@ TEST(Rules, programs_fail_over_only_with_jetstream) {
     // The window is not empty then.
     while (story.cluster.clients().sent_to("p").size() % 3 == 0) story.send(1);
     story.cluster.crash(story.first, true);
-    story.cluster.run_for(4 * CoordinatorProcess::timeout);
+    story.cluster.run_for(4 * Leader::timeout);
   });
 }
 
@@ -54,7 +30,7 @@ TEST(Rules, an_owners_record_is_written_only_over_a_lower_generation) {
     story.fall_asleep_at(Edge::stream, [] {});
     story.send(3);
     // Else the coordinator would hear of the theft, and raise the generation once more.
-    story.cluster.part(story.second, CoordinatorProcess::machine);
+    story.cluster.part(story.second, story.cluster.leading());
     story.wake_up_unaware();
     story.cluster.run_for(3 * ns_per_s);
     story.begin_to_send(1, story.first);
@@ -66,7 +42,7 @@ TEST(Rules, the_journal_fences_what_comes_in) {
   const Scenario scenario{.rule = Rule::journal_fences_input, .writes_to_table = false, .violation = "runs twice"};
   expect_rule_to_matter(scenario, [](Story& story) {
     story.send(3);
-    story.cluster.part(story.first, CoordinatorProcess::machine);
+    story.cluster.part(story.first, story.cluster.leading());
     story.until_it_runs_on(story.second);
     story.send(3);
     story.send(3, story.first);
@@ -91,7 +67,7 @@ TEST(Rules, the_state_remembers_idempotency_keys) {
     story.cluster.site().network.cut(story.first, Clients::machine);
     story.begin_to_send(1, story.first);
     story.cluster.run_for(ns_per_s);
-    story.cluster.operate([&](CoordinatorProcess& coordinator) { coordinator.move("p", story.second); });
+    story.cluster.operate([&](Leader& coordinator) { coordinator.move("p", story.second); });
     story.until_it_runs_on(story.second);
     EXPECT_FALSE(story.cluster.clients().are_done());
   });
@@ -104,7 +80,7 @@ TEST(Rules, the_target_syncs_before_the_directory_is_written) {
   expect_rule_to_matter(scenario, [](Story& story) {
     // So many that not all of them reach the disk by themselves.
     story.send(16);
-    story.cluster.operate([&](CoordinatorProcess& coordinator) { coordinator.move("p", story.second); });
+    story.cluster.operate([&](Leader& coordinator) { coordinator.move("p", story.second); });
     story.until([&] { return story.cluster.placement_of("p")->machine == story.second; });
     story.cluster.crash(story.second, true);
   });
@@ -131,7 +107,7 @@ TEST(Rules, a_checkpoint_counts_only_when_a_record_names_it) {
     story.cluster.process_of(story.first).go_on();
     story.cluster.run_for(3 * ns_per_s);
     story.cluster.crash(story.second, true);
-    story.cluster.run_for(4 * CoordinatorProcess::timeout);
+    story.cluster.run_for(4 * Leader::timeout);
   });
 }
 

@@ -36,7 +36,11 @@ void Simulation::end_faults() {
   set_stream_nearly_full(false);
   for (const std::string& program : programs_) receiver_of(program).is_down = false;
   std::vector<std::string> machines = workers_;
-  machines.emplace_back(CoordinatorProcess::machine);
+  machines.insert(machines.end(), coordinators().begin(), coordinators().end());
+  if (site_.etcd) {
+    site_.etcd->keys.set_majority(true);
+    site_.etcd->keys.set_doubt(0);
+  }
   for (const std::string& machine : machines) {
     process_of(machine).remove_trap();
     process_of(machine).go_on();
@@ -45,12 +49,14 @@ void Simulation::end_faults() {
   }
   // Behind what operators have asked for before.
   run_for(look_interval);
-  for (const std::string& worker : workers_) write(tenancy::DrainMachine{.id = worker, .is_draining = false});
-  for (const std::string& program : programs_) set_paused(program, false);
+  for (const std::string& worker : workers_) insist(tenancy::DrainMachine{.id = worker, .is_draining = false});
+  for (const std::string& program : programs_)
+    insist(tenancy::ChangeProgram{.id = program, .name = {}, .source = {}, .is_stopped = false, .reason = {}});
 }
 
 std::string Simulation::unrest_of(const std::string& program) const {
-  const std::optional<cluster::Coordinator::Located> located = site_.coordinator->coordinator().locate(program);
+  if (!site_.leader->leads()) return "no coordinator leads";
+  const std::optional<cluster::Located> located = site_.leader->coordinator().locate(program);
   const tenancy::Placement& record = *located->placement.record;
   if (!record.target.empty()) return "its move does not end";
   if (!located->placement.runs() || !runs_on(program, record.machine))
@@ -86,14 +92,14 @@ bool Simulation::settle() {
 void Simulation::remove_programs() {
   // A worker may still wait for a request that was lost. One that is silent at the removal can leave a checkpoint in
   // the store, which nothing takes away.
-  run_for(3 * CoordinatorProcess::timeout);
+  run_for(3 * Leader::timeout);
   std::vector<std::string> states;
   for (const std::string& program : programs_) {
     states.push_back(placement_of(program)->id);
-    write(tenancy::RemoveProgram{.id = program});
+    insist(tenancy::RemoveProgram{.id = program});
   }
   const auto is_stored = [this](const std::string& state) {
-    return directory_.placements.find(state) || !site_.checkpoints[state].bytes.empty() ||
+    return site_.directory.placements.find(state) || !site_.checkpoints[state].bytes.empty() ||
            site_.stream.messages_of(cluster::entries_subject(state)) > 0;
   };
   const auto keeps = [this](const std::string& worker) {
@@ -109,7 +115,7 @@ void Simulation::remove_programs() {
 
 void Simulation::end_processes() {
   clients_.process().die();
-  site_.coordinator->crash();
+  for (const auto& [machine, coordinator] : site_.coordinators) coordinator->crash();
   for (const auto& [machine, worker] : site_.workers) worker->crash(false);
   if (!run_until([this] { return world().timeline().fibers() == 0; })) world().violate("a thread never ends");
 }

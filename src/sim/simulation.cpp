@@ -1,5 +1,6 @@
 #include "sim/simulation.h"
 
+#include "cluster/etcd/directory_rows.h"
 #include "hosting/identity.h"
 
 namespace varpulis::sim {
@@ -7,25 +8,49 @@ namespace {
 
 constexpr const char* only_tenant = "tenant";
 
+std::vector<std::string> coordinator_names(std::size_t count) {
+  std::vector<std::string> names;
+  while (names.size() < count) names.push_back(fmt::format("c{}", names.size() + 1));
+  return names;
+}
+
 }  // namespace
 
 Simulation::Simulation(World& world, Plans& plans, const Options& options)
-    : site_{.world = world, .plans = plans}, has_storage_(options.has_storage), others_(world), clients_(site_) {
+    : site_{.world = world, .plans = plans, .coordinator_machines = coordinator_names(options.coordinators)},
+      has_storage_(options.has_storage),
+      others_(world),
+      clients_(site_) {
   tenancy::Tenant tenant;
   tenant.id = tenant.name = only_tenant;
-  directory_.take(std::make_shared<const tenancy::Tenant>(tenant));
-  start(CoordinatorProcess::machine);
+  site_.directory.take(std::make_shared<const tenancy::Tenant>(tenant));
+  if (options.coordinators > 1) open_etcd(options);
+  for (const std::string& machine : coordinators()) start(machine);
   while (workers_.size() < options.workers) {
     const std::string& worker = workers_.emplace_back(fmt::format("w{}", workers_.size() + 1));
     folders_.try_emplace(worker, world.below(UINT64_MAX));
     start(worker);
   }
+  if (!run_until([this] { return site_.leader != nullptr; })) world.violate("no coordinator is elected");
+}
+
+void Simulation::open_etcd(const Options& options) {
+  // NOLINTNEXTLINE(modernize-make-unique): its parts cannot be moved.
+  site_.etcd.reset(new Etcd{.keys = KeyServer(world(), site_.network, {.operations_max = options.operations_max}),
+                            .witness = Witness(world(), site_.directory),
+                            .store = {.process = {},
+                                      .goes_on = nullptr,
+                                      .operations_max = options.operations_max,
+                                      .bytes_max = options.bytes_max}});
+  for (const auto& [key, value] : cluster::RowWriter().rows_of(cluster::changes_that_make(site_.directory)))
+    site_.etcd->keys.put(key, value.value_or(""));
 }
 
 void Simulation::write_at_once(const tenancy::Command& command) {
-  const Result<std::vector<tenancy::Change>> changes = tenancy::changes_of(command, directory_);
-  for (const tenancy::Change& change : changes.value()) directory_.take(change);
-  site_.coordinator->coordinator().wake();
+  if (site_.etcd) return insist(command);
+  const Result<std::vector<tenancy::Change>> changes = tenancy::changes_of(command, site_.directory);
+  for (const tenancy::Change& change : changes.value()) site_.directory.take(change);
+  site_.leader->coordinator().wake();
 }
 
 void Simulation::deploy(const Deployment& deployment) {
@@ -40,14 +65,25 @@ void Simulation::deploy(const Deployment& deployment) {
   write_at_once(tenancy::AddPlacement{.program = program.id, .is_replicated = deployment.is_replicated});
 }
 
-void Simulation::operate(std::function<void(CoordinatorProcess& coordinator)> work) {
-  CoordinatorProcess& coordinator = *site_.coordinator;
-  if (!coordinator.process().is_dead())
-    coordinator.process().spawn([&coordinator, work = std::move(work)] { work(coordinator); });
+void Simulation::operate(std::function<void(Leader& coordinator)> work) {
+  Leader& leader = *site_.leader;
+  if (leader.leads()) leader.process().spawn([&leader, work = std::move(work)] { work(leader); });
 }
 
 void Simulation::write(tenancy::Command command) {
-  operate([command = std::move(command)](CoordinatorProcess& to) { static_cast<void>(to.write(command)); });
+  operate([command = std::move(command)](Leader& to) { static_cast<void>(to.write(command)); });
+}
+
+void Simulation::insist(const tenancy::Command& command) {
+  const auto answer = std::make_shared<std::optional<Result<void>>>();
+  for (int left = 10; left > 0 && run_until([this] { return site_.leader->leads(); }); --left) {
+    answer->reset();
+    operate([command, answer](Leader& to) { answer->emplace(to.write(command)); });
+    if (!run_until([&answer] { return answer->has_value(); })) break;
+    if (**answer || (*answer)->error().code() != ErrorCode::unavailable) return;
+    run_for(ns_per_s);
+  }
+  world().violate("no coordinator takes a change");
 }
 
 void Simulation::set_paused(const std::string& program, bool is_paused) {
@@ -55,12 +91,14 @@ void Simulation::set_paused(const std::string& program, bool is_paused) {
 }
 
 void Simulation::start(const std::string& machine) {
-  if (machine == CoordinatorProcess::machine) {
-    if (site_.coordinator != nullptr && !site_.coordinator->process().is_dead()) return;
-    coordinators_.push_back(
-        std::make_unique<CoordinatorProcess>(site_, directory_, has_storage_, std::to_string(coordinators_.size())));
-    site_.coordinator = coordinators_.back().get();
-    set_stream_nearly_full(is_stream_nearly_full_);
+  if (is_coordinator(machine)) {
+    CoordinatorProcess*& coordinator = site_.coordinators[machine];
+    if (coordinator != nullptr && !coordinator->ends()) return;
+    if (coordinator != nullptr) coordinator->crash();
+    coordinators_.push_back(std::make_unique<CoordinatorProcess>(
+        site_, machine,
+        CoordinatorProcess::Options{.has_storage = has_storage_, .run = std::to_string(coordinators_.size())}));
+    coordinator = coordinators_.back().get();
   } else {
     WorkerProcess*& worker = site_.workers[machine];
     if (worker != nullptr && !worker->ends()) return;
@@ -75,17 +113,24 @@ void Simulation::start(const std::string& machine) {
 void Simulation::crash(const std::string& machine, bool loses_power) {
   if (process_of(machine).is_dead()) return;
   world().trace(machine, "{}", loses_power ? "loses power" : "crashes");
-  if (machine == CoordinatorProcess::machine) site_.coordinator->crash();
+  if (is_coordinator(machine)) site_.coordinators.at(machine)->crash();
   else site_.workers.at(machine)->crash(loses_power);
 }
 
 Process& Simulation::process_of(const std::string& machine) const {
-  return machine == CoordinatorProcess::machine ? site_.coordinator->process() : site_.workers.at(machine)->process();
+  return is_coordinator(machine) ? site_.coordinators.at(machine)->process() : site_.workers.at(machine)->process();
 }
 
 void Simulation::part(const std::string& one, const std::string& other) {
   site_.network.cut(one, other);
   site_.network.cut(other, one);
+}
+
+void Simulation::lure(const std::string& worker, const std::string& coordinator) {
+  for (const std::string& other : coordinators()) {
+    if (other != coordinator) part(worker, other);
+  }
+  world().timeline().run_until(ns_per_minute, [&] { return site_.workers.at(worker)->listens_to() == coordinator; });
 }
 
 void Simulation::set_disk_full(const std::string& worker, bool is_full) {
@@ -95,7 +140,10 @@ void Simulation::set_disk_full(const std::string& worker, bool is_full) {
 }
 
 void Simulation::set_stream_nearly_full(bool is_full) {
-  site_.coordinator->coordinator().workloads().set_stream_full(is_stream_nearly_full_ = is_full);
+  site_.is_stream_nearly_full = is_full;
+  for (const auto& [machine, process] : site_.coordinators) {
+    if (process->leader() != nullptr) process->leader()->coordinator().workloads().set_stream_full(is_full);
+  }
 }
 
 void Simulation::run_for(std::int64_t time) {
@@ -111,7 +159,8 @@ Receiver& Simulation::receiver_of(const std::string& program) {
 }
 
 std::shared_ptr<const tenancy::Placement> Simulation::placement_of(const std::string& program) const {
-  return directory_.placements.find(tenancy::placement_id(program, directory_.programs.find(program)->number));
+  return site_.directory.placements.find(
+      tenancy::placement_id(program, site_.directory.programs.find(program)->number));
 }
 
 bool Simulation::runs_on(const std::string& program, const std::string& worker) const {

@@ -19,6 +19,8 @@ class Simulation {
   struct Options {
     std::size_t workers = 3;  // w1, w2, ...
     bool has_storage = true;
+    std::size_t coordinators = 1;  // c1, c2, ...; more than one have their directory in etcd
+    std::size_t operations_max = 128, bytes_max = std::size_t{1} << 20U;  // as in cluster::EtcdStoreOptions
   };
   /// All machines start. `world` and `plans` outlive it.
   Simulation(World& world, Plans& plans, const Options& options);
@@ -29,18 +31,22 @@ class Simulation {
     bool writes_to_table = true;  // as in Receiver
   };
   void deploy(const Deployment& deployment);
-  /// Has `work` done on a thread of the coordinator, unless that is dead.
-  void operate(std::function<void(CoordinatorProcess& coordinator)> work);
+  /// Has `work` done on a thread of the leader, unless there is none.
+  void operate(std::function<void(Leader& coordinator)> work);
   void write(tenancy::Command command);
+  /// Again and again, until a leader has written or refused it.
+  void insist(const tenancy::Command& command);
   void set_paused(const std::string& program, bool is_paused);
 
-  // Of workers and the coordinator.
+  // Of workers and coordinators.
   /// Unless it runs. One that is stopping is killed first.
   void start(const std::string& machine);
   void crash(const std::string& machine, bool loses_power);
   [[nodiscard]] Process& process_of(const std::string& machine) const;
   /// Both ways.
   void part(const std::string& one, const std::string& other);
+  /// Parts the worker from the other coordinators, and runs until it waits for a workload of this one.
+  void lure(const std::string& worker, const std::string& coordinator);
   void set_disk_full(const std::string& worker, bool is_full);
   /// At 80 %: the coordinator tells the workers.
   void set_stream_nearly_full(bool is_full);
@@ -56,6 +62,9 @@ class Simulation {
   [[nodiscard]] Clients& clients() { return clients_; }
   [[nodiscard]] Receiver& receiver_of(const std::string& program);
   [[nodiscard]] const std::vector<std::string>& workers() const { return workers_; }
+  [[nodiscard]] const std::vector<std::string>& coordinators() const { return site_.coordinator_machines; }
+  /// The machine of the last term.
+  [[nodiscard]] const std::string& leading() const { return site_.leader->process().machine(); }
   [[nodiscard]] const std::vector<std::string>& programs() const { return programs_; }
   [[nodiscard]] std::shared_ptr<const tenancy::Placement> placement_of(const std::string& program) const;
   /// Whether it takes events on that machine.
@@ -64,6 +73,8 @@ class Simulation {
   [[nodiscard]] bool is_settling() const { return is_settling_; }
 
  private:
+  void open_etcd(const Options& options);
+  [[nodiscard]] bool is_coordinator(const std::string& machine) const { return !folders_.contains(machine); }
   void write_at_once(const tenancy::Command& command);
   // settling.cpp
   void end_faults();
@@ -76,13 +87,12 @@ class Simulation {
   Site site_;
   const bool has_storage_;
   OtherSides others_;
-  tenancy::Contents directory_;
   std::map<std::string, StateFolder> folders_;
   std::vector<std::string> workers_, programs_;
   std::vector<std::unique_ptr<CoordinatorProcess>> coordinators_;  // all that have been started
   std::vector<std::unique_ptr<WorkerProcess>> worker_processes_;   // likewise
   Clients clients_;
-  bool is_stream_nearly_full_ = false, is_settling_ = false;
+  bool is_settling_ = false;
 };
 
 }  // namespace varpulis::sim

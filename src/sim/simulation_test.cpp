@@ -19,14 +19,14 @@ TEST(Simulation, has_the_program_of_a_dead_machine_go_on_soon_after_the_timeout)
   const std::int64_t died_at = story.world.timeline().now();
   story.cluster.crash(story.first, true);
   story.send(1);
-  EXPECT_LT(story.world.timeline().now() - died_at, 3 * CoordinatorProcess::timeout);
+  EXPECT_LT(story.world.timeline().now() - died_at, 3 * Leader::timeout);
   EXPECT_THAT(story.cluster.finish().violations, IsEmpty());
 }
 
 TEST(Simulation, has_programs_go_on_without_the_coordinator) {
   Story story({}, true, true);
   story.send(3);
-  story.cluster.crash(CoordinatorProcess::machine, false);
+  story.cluster.crash(story.cluster.leading(), false);
   story.cluster.run_for(5 * ns_per_minute);
   story.send(3, story.first);
   const Outcome outcome = story.cluster.finish();
@@ -54,7 +54,7 @@ TEST(Simulation, fences_a_machine_that_was_forgotten_while_it_slept) {
   Story story({}, true, false);
   story.send(3);
   story.fall_asleep_at(Edge::lookup, [&] { story.begin_to_send(1); });
-  story.cluster.operate([&](CoordinatorProcess& own) { EXPECT_TRUE(own.coordinator().forget(story.first)); });
+  story.cluster.operate([&](Leader& own) { EXPECT_TRUE(own.coordinator().forget(story.first)); });
   story.send(3);
   EXPECT_THAT(story.cluster.finish().violations, IsEmpty());
 }
@@ -64,7 +64,7 @@ TEST(Simulation, lets_the_version_before_take_up_the_journal) {
     Story story({.seed = seed}, false, true);
     story.send(10);
     story.cluster.crash(story.first, false);
-    story.cluster.operate([](CoordinatorProcess& coordinator) { coordinator.reload("p", source_of(2)); });
+    story.cluster.operate([](Leader& coordinator) { coordinator.reload("p", source_of(2)); });
     story.cluster.start(story.first);
     story.cluster.run_for(ns_per_s);
     Outcome outcome = story.cluster.finish();

@@ -1,7 +1,5 @@
 #include "sim/worker_process.h"
 
-#include "sim/coordinator_process.h"
-
 namespace varpulis::sim {
 
 WorkerProcess::WorkerProcess(Site& site, const std::string& machine, StateFolder& folder, std::string token)
@@ -11,6 +9,7 @@ WorkerProcess::WorkerProcess(Site& site, const std::string& machine, StateFolder
       endpoint_{.url = machine, .token = std::move(token)},
       ending_(process_.signal()),
       connections_(site, process_),
+      gateway_(site, process_),
       disk_(disk_of(folder, process_)) {
   process_.spawn([this] { live(); });
 }
@@ -89,11 +88,9 @@ Result<void> WorkerProcess::start_agent() {
 /// `serve` gets the coordinator and a Done, whose answer comes back as bytes.
 template <typename T, typename Serve>
 void WorkerProcess::ask_coordinator(Serve serve, cluster::Done<T> done) {
-  CoordinatorProcess* const to = site_.coordinator;
-  site_.network.ask<std::string>(
-      {.from = process_, .to = &to->process()},
-      [to, serve = std::move(serve)](const cluster::Done<std::string>& reply) {
-        serve(to->coordinator(), [reply](const Result<T>& answer) {
+  gateway_.ask<std::string>(
+      [serve = std::move(serve)](Leader& leader, const cluster::Done<std::string>& reply) {
+        serve(leader.coordinator(), [reply](const Result<T>& answer) {
           reply(answer ? Result<std::string>(cluster::wire_bytes(*answer)) : answer.error());
         });
       },
@@ -122,11 +119,14 @@ void WorkerProcess::report(const std::string& machine, const cluster::Report& re
 
 void WorkerProcess::await_workload(const std::string& machine, const std::string& known,
                                    cluster::Done<std::optional<cluster::Workload>> done) {
+  listens_to_ = gateway_.machine();
   ask_coordinator<std::optional<cluster::Workload>>(
       [machine, known](cluster::Coordinator& coordinator, const auto& reply) {
         coordinator.await_workload(machine, known, reply);
       },
       [this, done = std::move(done)](Result<std::optional<cluster::Workload>> workload) {
+        listens_to_.clear();
+        if (workload && *workload && site_.world.lacks(Rule::workers_respect_terms)) (*workload)->term = 0;
         if (workload && *workload && site_.world.lacks(Rule::failover_needs_stream)) {
           for (cluster::Task& task : (*workload)->tasks) task.is_replicated = false;
         }

@@ -2,8 +2,8 @@
 // One start of a worker: the real agent and ledger, over a simulated runner.
 #include "cluster/calls.h"
 #include "cluster/worker/agent.h"
+#include "sim/coordinator_process.h"
 #include "sim/runner.h"
-#include "sim/site.h"
 
 namespace varpulis::sim {
 
@@ -21,6 +21,8 @@ class WorkerProcess final : cluster::Uplink {
   [[nodiscard]] Process& process() { return process_; }
   [[nodiscard]] const cluster::Endpoint& endpoint() const { return endpoint_; }
   [[nodiscard]] bool ends() const { return ends_; }
+  /// The coordinator whose answer with a workload it waits for; empty: none.
+  [[nodiscard]] const std::string& listens_to() const { return listens_to_; }
   /// Null: it has not come so far.
   [[nodiscard]] Runner* runner() { return runner_ ? &*runner_ : nullptr; }
   [[nodiscard]] const cluster::Ledger* ledger() const { return ledger_.get(); }
@@ -46,6 +48,8 @@ class WorkerProcess final : cluster::Uplink {
   const std::shared_ptr<cluster::Signal> ending_;
   bool ends_ = false;
   Connections connections_;
+  Gateway gateway_;
+  std::string listens_to_;
   const std::unique_ptr<journal::Disk> disk_;
   std::unique_ptr<journal::Journal> journal_;
   std::optional<journal::SharedJournal> shared_;

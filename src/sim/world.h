@@ -23,6 +23,10 @@ enum class Rule : std::uint8_t {
   target_syncs_first,      // the sync of an import does nothing
   answers_are_entries,     // an import gets the entries of answers empty
   named_checkpoints_only,  // the store gives the object that was written last, whichever is asked for
+  // Of several coordinators.
+  terms_fence_directory,        // etcd does not compare the revision of the directory's head
+  workers_respect_terms,        // workloads come without their term
+  staged_changes_are_finished,  // whoever reads the head finds nothing staged
 };
 
 /// How often things have happened, by their names.

@@ -8,7 +8,9 @@ namespace {
 constexpr std::int64_t round_interval = 250 * ns_per_ms;
 constexpr std::int64_t retry_first = 100 * ns_per_ms, retry_last = 20 * ns_per_s, retry_after_success = ns_per_s;
 constexpr std::int64_t failures_remembered = ns_per_minute;  // behind the time for the next attempt
-constexpr std::size_t removals_max = 8;                      // at a time
+/// A round looks at each machine, and each machine wakes the rounds: without a pause, a thousand would keep a core busy.
+constexpr std::int64_t pause_per_machine = 20'000, pause_least = ns_per_ms;
+constexpr std::size_t removals_max = 8;  // at a time
 
 }  // namespace
 
@@ -111,11 +113,13 @@ void Coordinator::keep_looking(const std::function<void()>& looked) {
   for (std::int64_t last = scheduler_.now(); !ends_; woken_->wait(interval)) {
     const std::int64_t begun = scheduler_.now();
     if (begun - std::exchange(last, begun) > interval + options_.policy.timeout / 2) roster_.excuse(begun);
-    look();
+    const auto pause = static_cast<std::int64_t>(look()) * pause_per_machine;
     if (looked) looked();
     forget_failures(begun);
-    const MutexLock lock(mutex_);
+    MutexLock lock(mutex_);
     round_times_.add(static_cast<double>(scheduler_.now() - begun) / 1e9);
+    lock.unlock();
+    if (pause >= pause_least) scheduler_.pause(std::min(pause, interval));
   }
 }
 
@@ -126,7 +130,7 @@ void Coordinator::forget_failures(std::int64_t now) {
   std::erase_if(failures_, [now](const auto& each) { return now - each.second.next_at > failures_remembered; });
 }
 
-void Coordinator::look() {
+std::size_t Coordinator::look() {
   shorten_waits();
   const View before = agenda();
   tell_silence(before);
@@ -152,6 +156,7 @@ void Coordinator::look() {
                                                 each.source.empty() ? "a forgotten machine" : each.source, each.target,
                                                 name(each.reason), (each.ended - each.begun) / ns_per_ms));
   }
+  return before.machines.size();
 }
 
 void Coordinator::tell_silence(const View& view) {

@@ -75,7 +75,8 @@ class Coordinator {
   static constexpr double round_bounds[] = {0.0001, 0.0005, 0.001, 0.005, 0.01, 0.05, 0.1};
 
   void keep_looking(const std::function<void()>& looked);
-  void look();
+  /// One round. Gives the number of machines.
+  [[nodiscard]] std::size_t look();
   void tell_silence(const View& view);
   void begin(const Action& action, Done<std::string> done);
   void note_failure(const std::string& placement, std::string trouble, bool is_of_start);

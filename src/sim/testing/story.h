@@ -9,8 +9,9 @@ namespace varpulis::sim::testing {
 /// One program on two workers.
 class Story {
  public:
-  Story(const World::Options& options, bool is_replicated, bool writes_to_table)
-      : world(options), cluster(world, plans(), {.workers = 2}) {
+  Story(const World::Options& options, bool is_replicated, bool writes_to_table,
+        const Simulation::Options& shape = {.workers = 2})
+      : world(options), cluster(world, plans(), shape) {
     cluster.run_for(ns_per_s);
     cluster.deploy({.program = "p", .is_replicated = is_replicated, .writes_to_table = writes_to_table});
     until([this] { return !cluster.placement_of("p")->machine.empty(); });
@@ -39,7 +40,7 @@ class Story {
   }
   /// It does not hear that the program is another one's.
   void wake_up_unaware() {
-    cluster.part(first, CoordinatorProcess::machine);
+    cluster.part(first, cluster.leading());
     cluster.process_of(first).go_on();
   }
 
