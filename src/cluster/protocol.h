@@ -43,8 +43,7 @@ struct Welcome {
   std::string cluster;
   std::int64_t report_interval = 5 * ns_per_s;
   std::string own_tenant = {};
-  std::optional<StorageAccess> storage = {};   // none: states stay on the disks of their machines
-  std::vector<std::string> coordinators = {};  // their URLs, the leader's first; empty: there is only this one
+  std::optional<StorageAccess> storage = {};  // none: states stay on the disks of their machines
 
   bool operator==(const Welcome&) const = default;
 };
@@ -145,7 +144,7 @@ auto members(Wire /*wire*/, A<StorageAccess> auto& of) {
   return std::tie(of.servers, of.authority, of.certificate, of.key, of.checkpoints, of.s3_url);
 }
 auto members(Wire /*wire*/, A<Welcome> auto& of) {
-  return std::tie(of.cluster, of.report_interval, of.own_tenant, of.storage, of.coordinators);
+  return std::tie(of.cluster, of.report_interval, of.own_tenant, of.storage);
 }
 auto members(Wire /*wire*/, A<ModelFile> auto& of) { return std::tie(of.name, of.hash); }
 auto members(Wire /*wire*/, A<Task> auto& of) {

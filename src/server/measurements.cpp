@@ -3,6 +3,7 @@
 #include <set>
 
 #include "server/cluster/condition.h"
+#include "server/cluster/peers.h"
 #include "server/services.h"
 
 namespace varpulis::server {
@@ -118,8 +119,10 @@ Measurements measure(Services& services, std::string_view tenant) {
   all.process.server->requests = services.reports.counts();
   all.process.server->websocket_connections = services.sockets;
   all.process.server->connections = services.connections.numbers();
-  if (services.cluster != nullptr) all.process.cluster = measure_cluster(*services.cluster);
-  else add_machine(all.process, services.worker.own_numbers(), services.clock.now());
+  if (services.cluster != nullptr) {
+    all.process.cluster = measure_cluster(*services.cluster);
+    all.process.peers = measure_peers(services.cluster->parts().peers);
+  } else add_machine(all.process, services.worker.own_numbers(), services.clock.now());
   if (services.exports) all.process.exports = services.exports();
   return all;
 }

@@ -10,6 +10,8 @@
 #include "net/http_head.h"
 #include "server/body.h"
 #include "server/callers.h"
+#include "server/cluster/cluster.h"
+#include "server/cluster/peers.h"
 #include "server/cluster/proxy.h"
 #include "server/editors.h"
 #include "server/request_text.h"
@@ -21,7 +23,10 @@ namespace {
 constexpr std::string_view page_headers = "authorization, content-type, idempotency-key, traceparent, x-admin-key, x-api-key, x-org-id, x-request-id";
 
 /// The operator's monitors ask them often, and from everywhere.
-bool is_probe(const Route& route) { return route.path.starts_with("/health") || route.path == "/ready" || route.path == "/metrics"; }
+bool is_probe(const Route& route) {
+  return route.path.starts_with("/health") || route.path == "/ready" || route.path == "/metrics" ||
+         route.path.starts_with("/raft/");
+}
 
 /// What became of a call. An answer 201 says by what id the new thing is known.
 void note_answer(tenancy::AuditEntry& entry, const net::HttpAnswer& answer) {
@@ -119,9 +124,13 @@ std::optional<net::HttpAnswer> Server::turn_away(const FoundRoute& found, const 
 }
 
 std::string Server::client_of(const net::HttpRequest& request) const {
-  const bool may_be_passed_on = services_.cluster != nullptr && !options_.administrator_key.empty();
-  if (may_be_passed_on && net::is_same_secret(request.headers[proxy_key_header], options_.administrator_key))
-    return std::string(request.headers[client_address_header]);
+  if (const std::string_view shown = services_.cluster == nullptr ? "" : request.headers[proxy_key_header];
+      !shown.empty()) {
+    const Peers* const peers = services_.cluster->parts().peers;
+    if (net::is_same_secret(shown, options_.administrator_key) ||
+        (peers != nullptr && net::is_same_secret(shown, peers->secret())))
+      return std::string(request.headers[client_address_header]);
+  }
   return client_address(request.peer, request.headers.all("X-Forwarded-For"), options_.settings.proxies);
 }
 

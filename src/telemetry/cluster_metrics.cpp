@@ -52,9 +52,24 @@ template <std::uint64_t StreamNumbers::* Member>
 void add_of_stream(const ClusterNumbers& cluster, Samples& samples) {
   if (cluster.stream) samples.add({}, *cluster.stream.*Member);
 }
-template <std::uint64_t Value>
-void add_constant(const ClusterNumbers& /*cluster*/, Samples& samples) {
-  samples.add({}, Value);
+template <std::uint64_t PeerNumbers::* Member>
+void add_of_peers(const Everything& all, Samples& samples) {
+  if (all.process.peers) samples.add({}, *all.process.peers.*Member);
+}
+void add_coordinators(const Everything& all, Samples& samples) {
+  if (!all.process.peers) return;
+  for (const auto& [name, is_well] : all.process.peers->coordinators)
+    samples.add({{"coordinator", name}}, is_well ? 1U : 0U);
+}
+
+template <std::uint64_t PeerNumbers::* Member>
+constexpr Metric peer_metric(std::string_view name, MetricKind kind, std::string_view help) {
+  return {.group = cluster_group,
+          .name = name,
+          .kind = kind,
+          .labels = "",
+          .help = help,
+          .of_process = &add_of_peers<Member>};
 }
 
 template <void (*Add)(const ClusterNumbers& cluster, Samples& samples)>
@@ -110,10 +125,21 @@ constexpr Metric cluster_metric_table[] = {
     cluster_metric<add_of_stream<&StreamNumbers::restarts>>(
         "varpulis_cluster_jetstream_restarts_total", MetricKind::counter, "",
         "How often the coordinator has had to start nats-server again."),
-    cluster_metric<add_constant<2>>("varpulis_cluster_raft_role", MetricKind::gauge, "",
-                                    "2, for the leader: there is one coordinator."),
-    cluster_metric<add_constant<0>>("varpulis_cluster_raft_term", MetricKind::gauge, "", "0: it elects nothing."),
-    cluster_metric<add_constant<0>>("varpulis_cluster_raft_commit_index", MetricKind::gauge, "", "0, likewise."),
+    peer_metric<&PeerNumbers::role>(
+        "varpulis_cluster_raft_role", MetricKind::gauge,
+        "2: it leads; 1: it is about to; 0: it stands by, and has only the metrics from here on."),
+    peer_metric<&PeerNumbers::term>("varpulis_cluster_raft_term", MetricKind::gauge,
+                                    "How often another coordinator has begun to lead."),
+    peer_metric<&PeerNumbers::commit_index>("varpulis_cluster_raft_commit_index", MetricKind::gauge,
+                                            "Of its member of etcd."),
+    peer_metric<&PeerNumbers::etcd_restarts>("varpulis_cluster_etcd_restarts_total", MetricKind::counter,
+                                             "How often it has had to start that again."),
+    {.group = cluster_group,
+     .name = "varpulis_cluster_coordinator_up",
+     .kind = MetricKind::gauge,
+     .labels = "coordinator",
+     .help = "0: that one does not answer this one, or has trouble with etcd.",
+     .of_process = &add_coordinators},
 };
 
 }  // namespace

@@ -94,6 +94,13 @@ struct ClusterNumbers {
   std::optional<StreamNumbers> stream = {};  // none: the cluster has none
 };
 
+/// Of a coordinator among the others.
+struct PeerNumbers {
+  std::uint64_t role = 0;  // 0: it stands by; 1: it is about to lead; 2: it leads
+  std::uint64_t term = 0, commit_index = 0, etcd_restarts = 0;
+  std::vector<std::pair<std::string, bool>> coordinators = {};  // by name: whether it is well
+};
+
 struct ProcessNumbers {
   std::string version;
   std::chrono::steady_clock::time_point now;
@@ -102,7 +109,8 @@ struct ProcessNumbers {
   std::vector<ExportNumbers> exports = {};
   std::optional<ServerNumbers> server = {};  // none: the process runs one program
   std::uint64_t clock_jumps = 0;
-  std::optional<ClusterNumbers> cluster = {};  // none: it is no coordinator
+  std::optional<ClusterNumbers> cluster = {};  // none: it is no coordinator that leads
+  std::optional<PeerNumbers> peers = {};       // none: it is no coordinator
 };
 
 }  // namespace varpulis::telemetry

@@ -25,9 +25,9 @@ class Member(Machine):
     """A coordinator or a worker. Its log goes to a file, since that of a pipe would fill up."""
 
     def __init__(self, test: Program, name: str, command: str, *options: str, key: str = "", keeps_state: bool = True,
-                 variables: dict[str, str] | None = None, tls: ssl.SSLContext | None = None) -> None:
+                 variables: dict[str, str] | None = None, tls: ssl.SSLContext | None = None, port: int = 0) -> None:
         self.test, self.name, self.key, self.tls, self.variables = test, name, key, tls, variables or {}
-        self.port = free_port()
+        self.port = port or free_port()
         self.url = f"{'https' if tls else 'http'}://127.0.0.1:{self.port}"
         self.arguments = [command, "--port", str(self.port), *(["--state-dir", name] if keeps_state and "--state-dir" not in options else []),
                           *(["--api-key", key] if key else []), *options]

@@ -25,6 +25,30 @@ std::uint64_t journal_bytes_of(const Invocation& invocation) {
   return static_cast<std::uint64_t>(invocation.integer("journal-size")) << 20U;
 }
 
+server::Cluster::Options cluster_options_of(const Invocation& invocation) {
+  using cluster::Strategy;
+  const std::string placement = invocation.text("placement");
+  return {.coordinator = {.welcome = {.cluster = {}, .report_interval = invocation.duration_ns("heartbeat-interval")},
+                          .policy = {.strategy = placement == "spread"         ? Strategy::spread
+                                                 : placement == "least-loaded" ? Strategy::least_loaded
+                                                                               : Strategy::round_robin,
+                                     .timeout = invocation.duration_ns("heartbeat-timeout")},
+                          .tell = nullptr},
+          .check_connectors = nullptr,
+          .run = random_digits(8),
+          .scaling = {.workers_min = static_cast<std::uint64_t>(invocation.integer("scaling-min-workers")),
+                      .workers_max = static_cast<std::uint64_t>(invocation.integer("scaling-max-workers")),
+                      .up_threshold = invocation.real("scaling-up-threshold"),
+                      .down_threshold = invocation.real("scaling-down-threshold"),
+                      .webhook = invocation.text("scaling-webhook-url")},
+          .chat = {.endpoint = invocation.text("llm-endpoint"),
+                   .model = invocation.text("llm-model"),
+                   .key = invocation.text("llm-api-key"),
+                   .provider = invocation.text("llm-provider")}};
+}
+
+}  // namespace
+
 Result<void> check_coordinator_options(const Invocation& invocation) {
   if (invocation.duration_ns("heartbeat-interval") <= 0 ||
       invocation.duration_ns("heartbeat-timeout") < 2 * invocation.duration_ns("heartbeat-interval"))
@@ -55,30 +79,6 @@ Result<void> check_coordinator_options(const Invocation& invocation) {
   return {};
 }
 
-server::Cluster::Options cluster_options_of(const Invocation& invocation) {
-  using cluster::Strategy;
-  const std::string placement = invocation.text("placement");
-  return {.coordinator = {.welcome = {.cluster = {}, .report_interval = invocation.duration_ns("heartbeat-interval")},
-                          .policy = {.strategy = placement == "spread"         ? Strategy::spread
-                                                 : placement == "least-loaded" ? Strategy::least_loaded
-                                                                               : Strategy::round_robin,
-                                     .timeout = invocation.duration_ns("heartbeat-timeout")},
-                          .tell = nullptr},
-          .check_connectors = nullptr,
-          .run = random_digits(8),
-          .scaling = {.workers_min = static_cast<std::uint64_t>(invocation.integer("scaling-min-workers")),
-                      .workers_max = static_cast<std::uint64_t>(invocation.integer("scaling-max-workers")),
-                      .up_threshold = invocation.real("scaling-up-threshold"),
-                      .down_threshold = invocation.real("scaling-down-threshold"),
-                      .webhook = invocation.text("scaling-webhook-url")},
-          .chat = {.endpoint = invocation.text("llm-endpoint"),
-                   .model = invocation.text("llm-model"),
-                   .key = invocation.text("llm-api-key"),
-                   .provider = invocation.text("llm-provider")}};
-}
-
-}  // namespace
-
 Coordination::Coordination(const Parts& parts)
     : parts_(parts),
       folder_(parts.invocation.has("state-dir")
@@ -98,6 +98,7 @@ Result<std::unique_ptr<Coordination>> Coordination::open(const Parts& parts, con
   cluster::Welcome& welcome = options.coordinator.welcome;
   VARPULIS_TRY(welcome.cluster, own->find_id());
   welcome.own_tenant = own_tenant;
+  if (parts.term != nullptr) options.coordinator.term = parts.term->number;
   if (parts.invocation.has("checkpoint-store")) {
     VARPULIS_TRY(welcome.storage, own->open_storage(welcome.cluster));
     options.coordinator.storage = &own->storage_->storage();
@@ -113,24 +114,27 @@ Result<std::unique_ptr<Coordination>> Coordination::open(const Parts& parts, con
   options.check_connectors = [parts, permissions = std::move(permissions)](const plan::Plan& plan) {
     return hosting::check_connectors(plan, parts.catalog, parts.clock, permissions);
   };
-  own->cluster_ = std::make_unique<server::Cluster>(server::Cluster::Parts{.directory = parts.directory,
-                                                                           .compiler = parts.compiler,
-                                                                           .files = parts.files,
-                                                                           .scheduler = own->threads_,
-                                                                           .link = own->link_,
-                                                                           .outside = own->outside_},
-                                                    std::move(options));
+  own->cluster_ = std::make_unique<server::Cluster>(
+      server::Cluster::Parts{.directory = parts.directory,
+                             .compiler = parts.compiler,
+                             .files = parts.files,
+                             .scheduler = own->threads_,
+                             .link = own->link_,
+                             .outside = own->outside_,
+                             .peers = parts.term == nullptr ? nullptr : &parts.term->peers},
+      std::move(options));
   if (own->storage_) VARPULIS_CHECK(own->await_stream());
   return own;
 }
 
 Result<std::string> Coordination::find_id() {
-  if (folder_.empty()) return std::string(transient_cluster) + random_digits(8);
-  const std::unique_ptr<ObjectStore> store = folder_store(folder_);
-  Result<std::string> id = read_object(*store, "id");
+  if (folder_.empty() && parts_.term == nullptr) return std::string(transient_cluster) + random_digits(8);
+  const std::unique_ptr<ObjectStore> own = parts_.term == nullptr ? folder_store(folder_) : nullptr;
+  ObjectStore& store = own ? *own : parts_.term->shared;
+  Result<std::string> id = read_object(store, "id");
   if (id || id.error().code() != ErrorCode::not_found) return id;
-  std::string drawn = random_digits(8);
-  VARPULIS_CHECK(write_object(*store, "id", drawn));
+  std::string drawn = (folder_.empty() ? std::string(transient_cluster) : std::string()) + random_digits(8);
+  VARPULIS_CHECK(write_object(store, "id", drawn));
   return drawn;
 }
 

@@ -3,6 +3,7 @@
 #include "apps/varpulis/cli/session.h"
 #include "apps/varpulis/cluster/cluster_storage.h"
 #include "apps/varpulis/cluster/nats_process.h"
+#include "apps/varpulis/cluster/term.h"
 #include "cluster/threads.h"
 #include "cluster/transport/http_link.h"
 #include "server/cluster/cluster.h"
@@ -12,6 +13,8 @@ namespace varpulis::app {
 
 /// In front of the id of a cluster whose coordinator keeps nothing.
 inline constexpr std::string_view transient_cluster = "in-memory-";
+
+[[nodiscard]] Result<void> check_coordinator_options(const Invocation& invocation);
 
 /// On the main thread.
 class Coordination {
@@ -26,6 +29,7 @@ class Coordination {
     tenancy::Directory& directory;
     const server::Compiler& compiler;
     const server::TenantFiles& files;
+    Term* term = nullptr;  // null: it is the only coordinator
   };
   [[nodiscard]] static Result<std::unique_ptr<Coordination>> open(const Parts& parts, const std::string& own_tenant,
                                                                   catalog::PermissionsPtr permissions);

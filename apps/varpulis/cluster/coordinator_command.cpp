@@ -1,8 +1,8 @@
 #include "apps/varpulis/backup/backup_store.h"
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/cluster/cluster_storage.h"
+#include "apps/varpulis/cluster/coordinator_run.h"
 #include "apps/varpulis/cluster/worker_run.h"
-#include "apps/varpulis/server/server_run.h"
 
 namespace varpulis::app {
 namespace {
@@ -164,11 +164,9 @@ Command coordinator_command() {
                     "--checkpoint-store /mnt/shared/varpulis"}},
       .options = server_options_of_coordinator(),
       .failure = "the address is taken, the folder or the store cannot be used, or nats-server cannot run",
-      .run = [](const Invocation& invocation, Session& session) {
-        return ServerRun(invocation, session, Role::coordinator).go();
-      }};
-  for (const std::vector<Option>& options :
-       {storage_options(), placement_options(), machine_tls_options(), chat_options()})
+      .run = &run_coordinator};
+  for (const std::vector<Option>& options : {storage_options(), membership_options(), leadership_options(),
+                                             placement_options(), machine_tls_options(), chat_options()})
     command.options.insert(command.options.end(), options.begin(), options.end());
   return command;
 }

@@ -2,6 +2,7 @@
 // What one of several coordinators has while it leads. Each term is like a start of a single coordinator.
 #include "apps/varpulis/cluster/members/membership.h"
 #include "journal/object_store.h"
+#include "server/cluster/peers.h"
 
 namespace varpulis::app {
 
@@ -9,8 +10,11 @@ namespace varpulis::app {
 struct Term {
   std::uint64_t number = 0;
   Membership& membership;
+  const server::Peers& peers;
   journal::ObjectStore& shared;  // in place of the folder `coordinator` of a single one
-  std::string secret;            // which the coordinators show each other
+  std::string folder;            // --state-dir, or a temporary one; absolute
+  /// False: it is over. Any thread.
+  std::function<bool()> goes_on;
 };
 
 }  // namespace varpulis::app

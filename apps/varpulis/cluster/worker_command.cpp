@@ -1,6 +1,5 @@
 // `varpulis server --coordinator URL`: its options, and its folder.
-#include <filesystem>
-
+#include "apps/varpulis/cli/temporary_folder.h"
 #include "apps/varpulis/cluster/worker_run.h"
 #include "apps/varpulis/server/server_parts.h"
 #include "apps/varpulis/server/server_sign_in.h"
@@ -28,10 +27,10 @@ std::vector<Option> worker_options() {
   std::vector<Option> options{
       {.name = "coordinator",
        .kind = ValueKind::text,
-       .value_name = "URL",
+       .value_name = "URLS",
        .environment = "VARPULIS_COORDINATOR",
-       .summary =
-           "Be a worker of this cluster, with its --api-key: run what is placed here, and pass requests on to there"},
+       .summary = "Be a worker of the cluster that has this coordinator, or these, with its --api-key: run what is "
+                  "placed here, and pass requests on"},
       {.name = "worker-id",
        .kind = ValueKind::text,
        .value_name = "NAME",
@@ -68,21 +67,11 @@ int run_worker(const Invocation& invocation, Session& session) {
     return WorkerRun(invocation, session, invocation.text("state-dir"), {}).go().value_or(exit_failed);
   // States move from disk to disk, so there has to be a folder.
   for (std::string id;;) {
-    std::error_code error;
-    const std::filesystem::path folder =
-        std::filesystem::temp_directory_path(error) / ("varpulis-worker-" + random_digits(8));
-    if (!error && std::filesystem::create_directory(folder, error))
-      std::filesystem::permissions(folder, std::filesystem::perms::owner_all, error);
-    if (error)
-      return fail(session,
-                  Error(ErrorCode::io,
-                        fmt::format("cannot make a temporary folder: {}: name one by --state-dir", error.message())));
-    auto run = std::make_unique<WorkerRun>(invocation, session, folder, id);
-    const std::optional<int> code = run->go();
-    id = run->id();
-    run.reset();
-    std::filesystem::remove_all(folder, error);
-    if (code) return *code;
+    const Result<TemporaryFolder> folder = TemporaryFolder::make(session);
+    if (!folder) return fail(session, folder.error());
+    WorkerRun run(invocation, session, folder->path(), id);
+    if (const std::optional<int> code = run.go()) return *code;
+    id = run.id();
   }
 }
 

@@ -8,6 +8,7 @@
 #include "apps/varpulis/backup/backup_store.h"
 #include "apps/varpulis/cli/version.h"
 #include "apps/varpulis/cluster/coordination.h"
+#include "apps/varpulis/cluster/members/own_addresses.h"
 #include "apps/varpulis/server/server_limits.h"
 #include "apps/varpulis/server/server_parts.h"
 #include "base/text_file.h"
@@ -21,14 +22,12 @@ namespace {
 constexpr std::int64_t worker_look_interval = 200 * ns_per_ms, enrol_pause_first = 100 * ns_per_ms,
                        enrol_pause_max = 2 * ns_per_s;
 
-std::string host_name() {
-  std::array<char, 256> name{};
-  return ::gethostname(name.data(), name.size() - 1) == 0 ? name.data() : "localhost";
-}
-
-std::string url_of_coordinator(const Invocation& invocation) {
-  const std::string url = invocation.text("coordinator");
-  return url.substr(0, url.find_last_not_of('/') + 1);
+/// One at least.
+std::vector<std::string> urls_of_coordinators(const Invocation& invocation) {
+  std::vector<std::string> urls = listed(invocation, "coordinator");
+  for (std::string& url : urls) url.erase(url.find_last_not_of('/') + 1);
+  if (urls.empty()) urls.emplace_back();
+  return urls;
 }
 
 }  // namespace
@@ -43,7 +42,7 @@ WorkerRun::WorkerRun(const Invocation& invocation, Session& session, std::string
       clock_(session.interrupted),
       program_clock_(never_),
       pool_(loop_, machine_tls_of(invocation)),
-      uplink_(pool_, url_of_coordinator(invocation), key_),
+      uplink_(pool_, urls_of_coordinators(invocation), key_),
       files_(folder_) {}
 
 WorkerRun::~WorkerRun() {
@@ -82,12 +81,12 @@ std::optional<int> WorkerRun::go() {
 }
 
 Result<void> WorkerRun::open() {
-  const Result<net::HttpUrl> url = net::HttpUrl::parse(url_of_coordinator(invocation_));
-  if (url) coordinator_ = *url;
-  if (!url || coordinator_.target != "/")
-    return Error(ErrorCode::invalid_argument,
-                 "--coordinator is an address without a path, such as http://10.0.0.1:9100");
-  if (coordinator_.server.tls) coordinator_.server.tls = machine_tls_of(invocation_);
+  for (const std::string& each : urls_of_coordinators(invocation_)) {
+    if (const Result<net::HttpUrl> url = net::HttpUrl::parse(each); !url || url->target != "/")
+      return Error(ErrorCode::invalid_argument,
+                   "--coordinator is an address without a path, such as http://10.0.0.1:9100, or several with commas "
+                   "between them");
+  }
   VARPULIS_TRY(telemetry_, ServerTelemetry::open(invocation_, session_, program_clock_, loop_, &fill_by_chance));
   const std::string bind = invocation_.text("bind");
   VARPULIS_TRY(const bool is_local, net::is_loopback(bind));
@@ -103,7 +102,23 @@ Result<void> WorkerRun::open() {
   VARPULIS_CHECK(open_host(is_local));
   VARPULIS_CHECK(open_ledger());
   settings_watch_.emplace(invocation_, session_);
+  uplink_.set_named(ledger_->contents().coordinators);
+  named_ = uplink_.named();
   return open_fronts();
+}
+
+void WorkerRun::follow_coordinators() {
+  if (const std::string now = uplink_.url(); std::exchange(coordinator_, now) != now) {
+    if (Result<net::HttpUrl> url = net::HttpUrl::parse(now)) {
+      if (url->server.tls) url->server.tls = machine_tls_of(invocation_);
+      front_->lead_to(std::move(url->server));
+    }
+  }
+  const std::vector<std::string> named = uplink_.named();
+  if (std::exchange(named_, named) == named) return;
+  const Result<void> kept =
+      ledger_->change([&named](cluster::Ledger::Contents& contents) { contents.coordinators = named; });
+  if (!kept) tell("the addresses of the coordinators are not kept for the next start: " + kept.error().message());
 }
 
 Result<void> WorkerRun::open_host(bool is_local) {
@@ -140,7 +155,7 @@ Result<void> WorkerRun::open_host(bool is_local) {
 
 Result<void> WorkerRun::open_ledger() {
   if (invocation_.has("worker-id")) id_ = invocation_.text("worker-id");
-  const std::string host = host_name(),
+  const std::string host = own_host_name(),
                     drawn = fmt::format("{}-{}", host.substr(0, std::min<std::size_t>(host.find('.'), 40)),
                                         random_digits(2));
   VARPULIS_TRY(ledger_, cluster::Ledger::open(folder_store(fmt::format("{}/{}", folder_, worker_folder)),
@@ -162,33 +177,21 @@ Result<void> WorkerRun::open_fronts() {
   server::WorkerFront::Options options{.address = {.host = invocation_.text("bind"),
                                                    .port = static_cast<std::uint16_t>(invocation_.integer("port")),
                                                    .tls = tls},
-                                       .coordinator = coordinator_.server,
                                        .id = id_,
                                        .version = std::string(version()),
                                        .key = key_,
                                        .token = token_,
                                        .proxies = settings.proxies};
   VARPULIS_TRY(front_, server::WorkerFront::open(loop_, program_clock_, *worker_, options));
+  follow_coordinators();
   front_->start();
-  if (!invocation_.has("metrics") && !invocation_.gave("metrics-port") && !invocation_.gave("metrics-bind")) return {};
-  options.address = {.host = invocation_.text("metrics-bind"),
-                     .port = static_cast<std::uint16_t>(invocation_.integer("metrics-port")),
-                     .tls = {}};
+  const std::optional<net::Address> probes = probes_address_of(invocation_);
+  if (!probes) return {};
+  options.address = *probes;
   options.has_probes_alone = true;
   VARPULIS_TRY(probes_, server::WorkerFront::open(loop_, program_clock_, *worker_, std::move(options)));
   probes_->start();
   return {};
-}
-
-std::string WorkerRun::advertised_url() const {
-  const std::string_view scheme = invocation_.has("tls-cert") ? "https" : "http";
-  if (const std::string given = invocation_.text("advertise-address"); !given.empty())
-    return given.find("://") == std::string::npos ? fmt::format("{}://{}", scheme, given) : given;
-  const std::string bind = invocation_.text("bind");
-  const std::string host = bind == "0.0.0.0" || bind == "::"     ? host_name()
-                           : bind.find(':') == std::string::npos ? bind
-                                                                 : fmt::format("[{}]", bind);
-  return fmt::format("{}://{}:{}", scheme, host, front_->port());
 }
 
 Result<cluster::Welcome> WorkerRun::enrol(const cluster::Registration& registration) {
@@ -198,6 +201,7 @@ Result<cluster::Welcome> WorkerRun::enrol(const cluster::Registration& registrat
         threads_.awaited<cluster::Welcome>([&](const auto& done) { uplink_.enrol(registration, done); });
     if (welcome || (welcome.error().code() != ErrorCode::io && welcome.error().code() != ErrorCode::unavailable))
       return welcome;
+    follow_coordinators();
     if (std::exchange(told, welcome.error().message()) != welcome.error().message())
       tell(fmt::format("it waits for its coordinator: {}", told));
     if (!clock_.wait_until(clock_.now() + pause)) return Error(ErrorCode::cancelled, "the worker stops");
@@ -208,8 +212,9 @@ Result<void> WorkerRun::open_storage(const cluster::Welcome& welcome) {
   if (!welcome.storage) return {};
   const cluster::StorageAccess& access = *welcome.storage;
   VARPULIS_CHECK(check_store(access, welcome.cluster));
+  VARPULIS_TRY(const net::HttpUrl coordinator, net::HttpUrl::parse(uplink_.url()));
   VARPULIS_TRY(storage_, ClusterStorage::open(loop_, threads_, access, welcome.cluster,
-                                              fmt::format("{}/{}", folder_, worker_folder), coordinator_.server.host));
+                                              fmt::format("{}/{}", folder_, worker_folder), coordinator.server.host));
   // So that the first report has it.
   for (const std::int64_t end = threads_.now() + ns_per_s; threads_.now() < end && !storage_->stream().is_reachable();)
     threads_.pause(5 * ns_per_ms);
@@ -220,7 +225,7 @@ Result<void> WorkerRun::join() {
   const cluster::Ledger::Contents kept = ledger_->contents();
   const cluster::Registration registration{
       .machine = id_,
-      .endpoint = {.url = advertised_url(), .token = token_},
+      .endpoint = {.url = advertised_url(invocation_, front_->port()), .token = token_},
       .cores = std::max(std::thread::hardware_concurrency(), 1U),
       .programs_max = static_cast<std::uint64_t>(invocation_.integer("max-pipelines")),
       .disk = kept.disk,
@@ -293,7 +298,7 @@ void WorkerRun::greet() {
   session_.out.write(fmt::format("varpulis {} serves at {}://{}:{}\n", version(),
                                  invocation_.has("tls-cert") ? "https" : "http", invocation_.text("bind"),
                                  front_->port()));
-  session_.out.write(fmt::format("  worker: {} of {}\n", id_, url_of_coordinator(invocation_)));
+  session_.out.write(fmt::format("  worker: {} of {}\n", id_, fmt::join(urls_of_coordinators(invocation_), ", ")));
   session_.out.write(invocation_.has("state-dir")
                          ? fmt::format("  state:  {}\n", folder_)
                          : std::string("  state:  in a folder that is removed at the end: --state-dir keeps it\n"));
@@ -304,6 +309,7 @@ void WorkerRun::greet() {
 }
 
 void WorkerRun::look_after() {
+  follow_coordinators();
   for (const std::string& news : host_->look_after()) tell(news);
   for (const std::string& news : clock_news()) tell(news);
   if (!settings_watch_->is_due()) return;

@@ -36,7 +36,7 @@ class WorkerRun {
   [[nodiscard]] Result<void> open_ledger();
   [[nodiscard]] Result<void> open_host(bool is_local);
   [[nodiscard]] Result<void> open_fronts();
-  [[nodiscard]] std::string advertised_url() const;
+  void follow_coordinators();
   /// Tries until the coordinator answers. Errors: it refuses; `cancelled`, the worker is stopped.
   [[nodiscard]] Result<cluster::Welcome> enrol(const cluster::Registration& registration);
   [[nodiscard]] Result<void> join();
@@ -51,8 +51,9 @@ class WorkerRun {
   Session& session_;
   const std::string folder_, key_, token_;
   std::string id_, own_tenant_;
-  net::HttpUrl coordinator_;
-  RunClock clock_;  // for waiting until the worker is stopped
+  std::string coordinator_;         // the URL to which the front passes requests on
+  std::vector<std::string> named_;  // the coordinators, as in the ledger
+  RunClock clock_;                  // for waiting until the worker is stopped
   std::atomic<bool> never_ = false, is_orphan_ = false;
   RunClock program_clock_;
   // Each outlives those behind it.

@@ -40,6 +40,15 @@ std::vector<std::string> troubles_in(const data::Map& status) {
   if (const std::optional<data::Map> stream = object_member(status, "jetstream");
       stream && !text_member(*stream, "trouble").empty())
     troubles.push_back("JetStream: " + text_member(*stream, "trouble"));
+  const std::vector<data::Map> coordinators = objects_member(status, "coordinators");
+  if (const std::int64_t wanted = number_member(status, "coordinators_wanted"); std::ssize(coordinators) < wanted)
+    troubles.push_back(fmt::format("{} of {} coordinators have joined: the cluster does not survive a machine yet",
+                                   coordinators.size(), wanted));
+  for (const data::Map& each : coordinators) {
+    if (!text_member(each, "trouble").empty())
+      troubles.push_back(
+          fmt::format("the coordinator {}: {}", text_member(each, "name"), text_member(each, "trouble")));
+  }
   for (const data::Map& each : workers) {
     if (!text_member(each, "trouble").empty())
       troubles.push_back(fmt::format("{}: {}", text_member(each, "id"), text_member(each, "trouble")));
@@ -77,6 +86,9 @@ std::string status_text(const data::Map& status, const std::vector<std::string>&
                        number_member(*stream, "bytes") >> 20U, number_member(*stream, "max_bytes") >> 20U);
   }
   for (const std::string& trouble : troubles) out += fmt::format("! {}\n", one_line(trouble));
+  out += table_of(
+      objects_member(status, "coordinators"),
+      {{"coordinator", text("name")}, {"role", text("role")}, {"version", text("version")}, {"address", text("url")}});
   out += table_of(workers, {{"worker", text("id")},
                             {"status", text("status")},
                             {"pipelines", number("pipelines_running")},

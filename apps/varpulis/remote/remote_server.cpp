@@ -20,7 +20,8 @@ constexpr std::size_t answer_bytes_max = std::size_t{256} << 20U;
 constexpr std::size_t unread_bytes_max = std::size_t{4} << 20U;  // of an answer that goes on; the server waits meanwhile
 constexpr std::chrono::milliseconds look_interval{50};           // at whether this program is to end
 constexpr std::chrono::milliseconds retry_first{250}, retry_last{15'000};
-constexpr int fine = 200, redirects = 300, refusals = 400, unauthorized = 401;
+constexpr int fine = 200, redirects = 300, refusals = 400, unauthorized = 401, not_leader = 421;
+constexpr std::chrono::seconds election_patience{30};
 
 bool can_be_key(std::string_view text) {
   return std::ranges::all_of(text, [](char c) { return c > 0x20 && c < 0x7f; });
@@ -182,10 +183,15 @@ Result<void> RemoteServer::wait_for_reply() {
 }
 
 Result<RemoteServer::Answer> RemoteServer::call(std::string_view method, std::string_view path, std::string_view body) {
-  work_->send(method, path, body, false);
-  VARPULIS_CHECK(wait_for_reply());
-  const MutexLock lock(work_->mutex);
-  return work_->understood();
+  // Coordinators that choose a leader have not carried it out.
+  for (const auto end = std::chrono::steady_clock::now() + election_patience;;) {
+    work_->send(method, path, body, false);
+    VARPULIS_CHECK(wait_for_reply());
+    MutexLock lock(work_->mutex);
+    if (work_->reply->status != not_leader || std::chrono::steady_clock::now() >= end) return work_->understood();
+    work_->reply.reset();
+    if (!work_->wait(lock, retry_first)) return ended();
+  }
 }
 
 Result<std::string> RemoteServer::exchange_bytes(std::string_view method, std::string_view path,

@@ -23,6 +23,18 @@ constexpr std::int64_t answering_share = 3;  // of --drain-timeout; the rest is 
 
 }  // namespace
 
+Result<void> check_access(const Invocation& invocation) {
+  const std::string bind = invocation.text("bind");
+  VARPULIS_TRY(const bool is_local, net::is_loopback(bind));
+  if (is_local || !invocation.text("api-key").empty() || invocation.has("allow-anonymous") ||
+      lets_people_sign_in(invocation))
+    return {};
+  return Error(ErrorCode::permission_denied,
+               fmt::format("everybody who reaches {} could deploy programs: set --api-key (or VARPULIS_API_KEY) or "
+                           "--admin-password, listen on 127.0.0.1, or say --allow-anonymous",
+                           bind));
+}
+
 ServerRun::ServerRun(const Invocation& invocation, Session& session, Role role)
     : invocation_(invocation),
       session_(session),
@@ -40,11 +52,29 @@ int ServerRun::go() {
     if (telemetry_) telemetry_->flush();
     return fail(session_, opened.error());
   }
+  return serve();
+}
+
+Result<int> ServerRun::lead(Leadership leadership) {
+  telemetry_ = &leadership.telemetry;
+  leadership_.emplace(std::move(leadership));
+  VARPULIS_CHECK(open());
+  // The file may have changed since the process has read it.
+  if (invocation_.has("config")) renew_settings();
+  return serve();
+}
+
+int ServerRun::serve() {
   if (coordination_) coordination_->cluster().start();
   server_->start();
   if (probes_) probes_->start();
-  greet();
-  tell_start();
+  if (leadership_) {
+    tell(fmt::format("it leads, in term {}; {}", leadership_->term.number, coordination_->survival()),
+         telemetry::LogLevel::info);
+  } else {
+    greet();
+    tell_start();
+  }
   look_after_programs();
   services_->programs.take_up();
   // Events for a program that still recovers wait behind its backlog; those of other programs need not.
@@ -59,8 +89,9 @@ int ServerRun::go() {
       services_->has_started = true;
     }
     look_after();
-  } while (clock_.wait_until(clock_.now() + (services_->has_started ? look_interval : start_interval)));
-  drain();
+  } while (clock_.wait_until(clock_.now() + (services_->has_started ? look_interval : start_interval)) &&
+           !is_deposed());
+  if (!is_deposed()) drain();
   return close();
 }
 
@@ -75,6 +106,7 @@ void ServerRun::look_after_programs() {
 }
 
 void ServerRun::look_after() {
+  if (leadership_) leadership_->look_after();
   look_after_programs();
   for (const std::string& news : services_->look_after()) tell(news);
   for (const std::string& news : clock_news()) tell(news);
@@ -126,20 +158,22 @@ Result<void> ServerRun::open() {
   VARPULIS_TRY(const std::optional<net::Tls> tls, tls_of(invocation_));
   VARPULIS_TRY(server::Server::Settings settings, settings_of(invocation_));
   loop_ = std::make_unique<net::Loop>();
-  VARPULIS_TRY(telemetry_, ServerTelemetry::open(invocation_, session_, program_clock_, *loop_, &fill_by_chance));
+  if (!leadership_) {
+    VARPULIS_TRY(own_telemetry_, ServerTelemetry::open(invocation_, session_, program_clock_, *loop_, &fill_by_chance));
+    telemetry_ = own_telemetry_.get();
+  }
+  VARPULIS_CHECK(check_access(invocation_));
   const std::string bind = invocation_.text("bind");
   VARPULIS_TRY(const bool is_local, net::is_loopback(bind));
-  if (!is_local && administrator_key_.empty() && !invocation_.has("allow-anonymous") && !lets_people_sign_in(invocation_)) {
-    return Error(ErrorCode::permission_denied,
-                 fmt::format("everybody who reaches {} could deploy programs: set --api-key (or VARPULIS_API_KEY) or --admin-password, listen on 127.0.0.1, or say --allow-anonymous", bind));
-  }
   tenancy::Tiers tiers;
   if (invocation_.has("quotas")) { VARPULIS_TRY(tiers, read_quotas(invocation_.text("quotas"))); }
   VARPULIS_CHECK(open_directory());
   // Every client that can deploy then runs on this machine, and reaches it anyway.
   VARPULIS_TRY(catalog::PermissionsPtr permissions, permissions_of(invocation_, is_local && administrator_key_.empty()));
   quotas_ = std::make_unique<server::Quotas>(*directory_, program_clock_, std::move(tiers));
-  const std::string folder = invocation_.has("state-dir") ? invocation_.text("state-dir") : std::string();
+  const std::string folder = leadership_                    ? leadership_->term.folder
+                             : invocation_.has("state-dir") ? invocation_.text("state-dir")
+                                                            : std::string();
   tenant_files_.emplace(folder);
   // A single server without the file has always passed over profiles.
   const bool has_profiles = role_ == Role::coordinator || !session_.credentials.empty();
@@ -161,7 +195,8 @@ Result<void> ServerRun::open() {
                                     .log = telemetry_->log(),
                                     .directory = *directory_,
                                     .compiler = *compiler_,
-                                    .files = *tenant_files_};
+                                    .files = *tenant_files_,
+                                    .term = leadership_ ? &leadership_->term : nullptr};
     VARPULIS_TRY(coordination_, Coordination::open(parts, own_tenant_, std::move(permissions)));
   } else {
     VARPULIS_CHECK(open_host(folder, std::move(permissions)));
@@ -193,6 +228,7 @@ Result<void> ServerRun::open() {
   server::Server::Options options{.http = {}, .administrator_key = administrator_key_, .settings = std::move(settings), .is_for_this_machine = services_->is_for_this_machine};
   options.http.address = {.host = bind, .port = static_cast<std::uint16_t>(invocation_.integer("port")), .tls = tls};
   VARPULIS_TRY(options.connections, connection_limits_of(invocation_));
+  if (leadership_) leadership_->free_ports();
   VARPULIS_TRY(server_, server::Server::open(*loop_, *services_, std::move(options)));
   const std::string own_address = fmt::format("{}://localhost:{}", tls ? "https" : "http", server_->port());
   VARPULIS_TRY(providers_, open_providers(invocation_, *services_, is_local ? own_address : std::string(), &fill_by_chance, *loop_));
@@ -227,16 +263,20 @@ Result<void> ServerRun::open_host(const std::string& folder, catalog::Permission
 }
 
 Result<void> ServerRun::open_probes() {
-  if (!invocation_.has("metrics") && !invocation_.gave("metrics-port") && !invocation_.gave("metrics-bind")) return {};
-  const std::string bind = invocation_.text("metrics-bind");
-  VARPULIS_TRY(const bool is_local, net::is_loopback(bind));
+  const std::optional<net::Address> address = probes_address_of(invocation_);
+  if (!address) return {};
+  VARPULIS_TRY(const bool is_local, net::is_loopback(address->host));
   server::Server::Options options{.http = {}, .is_for_this_machine = is_local, .has_probes_alone = true};
-  options.http.address = {.host = bind, .port = static_cast<std::uint16_t>(invocation_.integer("metrics-port"))};
+  options.http.address = *address;
   VARPULIS_TRY(probes_, server::Server::open(*loop_, *services_, std::move(options)));
   return {};
 }
 
 Result<void> ServerRun::open_directory() {
+  if (leadership_) {
+    VARPULIS_TRY(directory_, tenancy::Directory::open(std::move(leadership_->store)));
+    return {};
+  }
   std::string path;
   if (invocation_.has("state-dir")) {
     const std::string folder = invocation_.text("state-dir");
@@ -336,8 +376,11 @@ void ServerRun::drain() {
 }
 
 int ServerRun::close() {
-  tell("stopping: requests are answered, and pipelines save their state; once more ends at once",
-       telemetry::LogLevel::info);
+  // What waits for workers is refused at once, so that it is sent to the next leader.
+  if (is_deposed()) coordination_->close();
+  else
+    tell("stopping: requests are answered, and pipelines save their state; once more ends at once",
+         telemetry::LogLevel::info);
   const std::int64_t limit = invocation_.duration_ns("drain-timeout"), end = program_clock_.now() + limit;
   if (worker_) worker_->prepare_close();
   if (coordination_) coordination_->cluster().prepare_close();
@@ -356,7 +399,8 @@ int ServerRun::close() {
   providers_->clear();
   probes_.reset();
   server_.reset();
-  tell(closed.errors.empty() ? "stopped" : "stopped, with the errors above", telemetry::LogLevel::info);
+  if (!is_deposed() || session_.interrupted)
+    tell(closed.errors.empty() ? "stopped" : "stopped, with the errors above", telemetry::LogLevel::info);
   return closed.errors.empty() ? exit_fine : exit_failed;
 }
 

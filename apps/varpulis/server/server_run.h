@@ -22,6 +22,9 @@
 
 namespace varpulis::app {
 
+/// Errors: everybody could deploy programs, and that was not asked for.
+[[nodiscard]] Result<void> check_access(const Invocation& invocation);
+
 class ServerRun {
  public:
   /// Both outlive the run.
@@ -32,7 +35,20 @@ class ServerRun {
   /// Serves until it is stopped, and gives the exit code.
   [[nodiscard]] int go();
 
+  /// What a coordinator that stands by hands over when it begins to lead. All outlives the run.
+  struct Leadership {
+    Term& term;
+    std::unique_ptr<tenancy::Store> store;
+    ServerTelemetry& telemetry;
+    std::function<void()> free_ports;  // just before they are taken
+    std::function<void()> look_after;  // now and then, once it serves
+  };
+  /// As go(), and also ends with the term. Errors: it has not begun to serve.
+  [[nodiscard]] Result<int> lead(Leadership leadership);
+
  private:
+  [[nodiscard]] int serve();
+  [[nodiscard]] bool is_deposed() const { return leadership_ && !leadership_->term.goes_on(); }
   [[nodiscard]] Result<void> open();
   [[nodiscard]] Result<void> open_directory();
   [[nodiscard]] Result<void> open_host(const std::string& folder, catalog::PermissionsPtr permissions);
@@ -65,7 +81,9 @@ class ServerRun {
   RunClock program_clock_;  // for programs, which save their last checkpoints after that
   // Outlive all that speaks through them.
   std::unique_ptr<net::Loop> loop_;
-  std::unique_ptr<ServerTelemetry> telemetry_;
+  std::unique_ptr<ServerTelemetry> own_telemetry_;
+  ServerTelemetry* telemetry_ = nullptr;
+  std::optional<Leadership> leadership_;
   std::optional<SettingsWatch> settings_watch_;
   std::atomic<bool>* questioned_ = nullptr;  // null: SIGUSR1 is not watched
   std::unique_ptr<tenancy::Directory> directory_;

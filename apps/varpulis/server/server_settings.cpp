@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "apps/varpulis/cli/config_file.h"
+#include "apps/varpulis/cluster/members/own_addresses.h"
 #include "net/ip_address.h"
 
 namespace varpulis::app {
@@ -55,6 +56,25 @@ Result<std::optional<net::Tls>> tls_of(const Invocation& invocation) {
   if (!has_certificate && invocation.has("tls-ca-cert")) return wrong("--tls-ca-cert asks clients for certificates, which needs TLS: name --tls-cert and --tls-key too");
   if (!has_certificate) return std::optional<net::Tls>();
   return std::optional(net::Tls{.ca_file = invocation.has("tls-ca-cert") ? invocation.text("tls-ca-cert") : std::string(), .certificate_file = invocation.text("tls-cert"), .key_file = invocation.text("tls-key")});
+}
+
+std::optional<net::Address> probes_address_of(const Invocation& invocation) {
+  if (!invocation.has("metrics") && !invocation.gave("metrics-port") && !invocation.gave("metrics-bind"))
+    return std::nullopt;
+  return net::Address{.host = invocation.text("metrics-bind"),
+                      .port = static_cast<std::uint16_t>(invocation.integer("metrics-port")),
+                      .tls = {}};
+}
+
+std::string advertised_url(const Invocation& invocation, std::uint16_t port) {
+  const std::string_view scheme = invocation.has("tls-cert") ? "https" : "http";
+  if (const std::string given = invocation.text("advertise-address"); !given.empty())
+    return given.find("://") == std::string::npos ? fmt::format("{}://{}", scheme, given) : given;
+  const std::string bind = invocation.text("bind");
+  const std::string host = bind == "0.0.0.0" || bind == "::"     ? own_host_name()
+                           : bind.find(':') == std::string::npos ? bind
+                                                                 : fmt::format("[{}]", bind);
+  return fmt::format("{}://{}:{}", scheme, host, port);
 }
 
 Result<server::Server::Settings> settings_of(const Invocation& invocation) {

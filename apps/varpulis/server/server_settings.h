@@ -20,6 +20,10 @@ namespace varpulis::app {
 [[nodiscard]] std::vector<std::string> listed(const Invocation& invocation, std::string_view option);
 /// None: the server speaks in the clear. Errors: a certificate without its key, or authorities without a certificate.
 [[nodiscard]] Result<std::optional<net::Tls>> tls_of(const Invocation& invocation);
+/// Where `--metrics` wants a port of its own. None: it does not.
+[[nodiscard]] std::optional<net::Address> probes_address_of(const Invocation& invocation);
+/// By which other machines reach this one, which listens at `port`.
+[[nodiscard]] std::string advertised_url(const Invocation& invocation, std::uint16_t port);
 [[nodiscard]] Result<server::Server::Settings> settings_of(const Invocation& invocation);
 /// The same command with the file of --config as it is now.
 [[nodiscard]] Result<Invocation> read_again(const Invocation& before);

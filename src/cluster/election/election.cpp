@@ -68,16 +68,14 @@ void Election::keep_standing() {
 void Election::note(Lease::Record record) {
   const MutexLock lock(mutex_);
   if (record.version != seen_.version) seen_since_ = scheduler_.now();
-  if (record.holder != options_.name) leads_until_ = INT64_MIN;
+  if (!is_own(record)) leads_until_ = INT64_MIN;
   seen_ = std::move(record);
 }
 
 Result<void> Election::stand() {
   VARPULIS_TRY(Lease::Record record, lease_.read());
   note(record);
-  const std::string holder = standing().leader.holder;
-  // One with this name is from this process, or from the one before it.
-  return holder.empty() || holder == options_.name ? claim(std::move(record)) : Result<void>();
+  return is_own(record) || standing().leader.holder.empty() ? claim(std::move(record)) : Result<void>();
 }
 
 Result<void> Election::claim(Lease::Record record) {
@@ -87,7 +85,7 @@ Result<void> Election::claim(Lease::Record record) {
             .url = options_.url,
             .node = options_.node,
             .duration = options_.duration,
-            .transitions = record.transitions + (record.holder == options_.name ? 0 : 1),
+            .transitions = record.transitions + (is_own(record) ? 0 : 1),
             .version = record.version};
   VARPULIS_TRY(std::optional<std::string> version, lease_.write(record));
   if (!version) return {};
@@ -105,10 +103,10 @@ void Election::release() {
   {
     const MutexLock lock(mutex_);
     leads_until_ = INT64_MIN;
-    if (seen_.holder != options_.name) return;
+    if (!is_own(seen_)) return;
   }
   const Result<Lease::Record> record = lease_.read();
-  if (!record || record->holder != options_.name) return;
+  if (!record || !is_own(*record)) return;
   static_cast<void>(
       lease_.write({.duration = options_.duration, .transitions = record->transitions, .version = record->version}));
 }

@@ -34,6 +34,10 @@ class Election {
   [[nodiscard]] Standing standing() const;
 
  private:
+  /// Of this process, or of the one before it.
+  [[nodiscard]] bool is_own(const Lease::Record& record) const {
+    return record.holder == options_.name && record.url == options_.url;
+  }
   void keep_standing();
   [[nodiscard]] Result<void> stand();
   [[nodiscard]] Result<void> claim(Lease::Record record);

@@ -11,17 +11,11 @@ using Json = nlohmann::json;
 using std::chrono::milliseconds;
 
 constexpr milliseconds uplink_patience{10'000};
+constexpr int not_leader_status = 421;
 
 std::string text_in(const Json& object, const char* name) {
   return object.is_object() && object.contains(name) && object[name].is_string() ? object[name].get<std::string>()
                                                                                  : std::string();
-}
-
-/// Of an answer in JSON with a member that has it in base64.
-template <typename Value>
-Result<Value> value_in(const Result<std::string>& answer, const char* name) {
-  if (!answer) return answer.error();
-  return wire_value<Value>(from_base64(text_in(Json::parse(*answer, nullptr, false), name), {}).value_or(""));
 }
 
 std::string path_of(const std::string& machine, std::string_view what) {
@@ -44,15 +38,57 @@ void HttpLink::send(const Endpoint& worker, std::string_view name, std::string b
       });
 }
 
-HttpUplink::HttpUplink(HttpPool& pool, std::string url, const std::string& key)
+HttpUplink::HttpUplink(HttpPool& pool, std::vector<std::string> urls, const std::string& key)
     : pool_(pool),
-      url_(std::move(url)),
-      credential_(key.empty() ? std::string() : fmt::format("x-api-key: {}\r\n", key)) {}
+      given_(urls),
+      credential_(key.empty() ? std::string() : fmt::format("x-api-key: {}\r\n", key)),
+      urls_(std::move(urls)) {}
+
+std::string HttpUplink::url() const {
+  const MutexLock lock(mutex_);
+  return urls_.front();
+}
+
+std::vector<std::string> HttpUplink::named() const {
+  const MutexLock lock(mutex_);
+  return named_;
+}
+
+void HttpUplink::set_named(std::vector<std::string> urls) {
+  const MutexLock lock(mutex_);
+  // A leader that this worker reaches only through another coordinator is not tried again and again.
+  if (urls == named_) return;
+  urls_ = named_ = std::move(urls);
+  for (const std::string& each : given_) {
+    if (std::ranges::find(urls_, each) == urls_.end()) urls_.push_back(each);
+  }
+}
+
+void HttpUplink::go_past(const std::string& url) {
+  const MutexLock lock(mutex_);
+  if (urls_.front() == url) std::ranges::rotate(urls_, urls_.begin() + 1);
+}
+
+template <typename Value>
+Result<Value> HttpUplink::value_in(const Result<std::string>& answer, const char* name) {
+  if (!answer) return answer.error();
+  const Json body = Json::parse(*answer, nullptr, false);
+  if (body.is_object() && body.contains("coordinators")) {
+    std::vector<std::string> urls;
+    for (const Json& each : body["coordinators"]) {
+      if (each.is_string()) urls.push_back(each.get<std::string>());
+    }
+    set_named(std::move(urls));
+  }
+  return wire_value<Value>(from_base64(text_in(body, name), {}).value_or(""));
+}
 
 void HttpUplink::ask(std::string path, std::string body, milliseconds timeout, Done<std::string> done) {
+  const std::string asked = url();
   pool_.send(
-      {.url = url_, .path = std::move(path), .headers = credential_, .body = std::move(body), .timeout = timeout},
-      [url = url_, done = std::move(done)](Result<HttpPool::Answer> answer) {
+      {.url = asked, .path = std::move(path), .headers = credential_, .body = std::move(body), .timeout = timeout},
+      [this, url = asked, done = std::move(done)](Result<HttpPool::Answer> answer) {
+        if (!answer || answer->status == not_leader_status) go_past(url);
         if (!answer) return done(answer.error());
         if (answer->status / 100 == 2) return done(std::move(answer->body));
         const Json refusal = Json::parse(answer->body, nullptr, false);
@@ -95,7 +131,7 @@ void HttpUplink::report(const std::string& machine, const Report& report, Done<s
   // One that is lost must not use up the time-out of the machine.
   ask(path_of(machine, "heartbeat"), fmt::format(R"({{"report": "{}"}})", to_base64(wire_bytes(report))),
       milliseconds(std::max<std::int64_t>(interval_ms_, 1'000)),
-      [done = std::move(done)](const Result<std::string>& answer) {
+      [this, done = std::move(done)](const Result<std::string>& answer) {
         done(value_in<std::vector<Share>>(answer, "shares"));
       });
 }

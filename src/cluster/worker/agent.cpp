@@ -97,9 +97,8 @@ Result<void> Agent::enrol_again() {
   Registration registration = options_.registration;
   registration.is_new_process = false;
   registration.cluster = options_.welcome.cluster;
-  VARPULIS_TRY(Welcome welcome,
+  VARPULIS_TRY(const Welcome welcome,
                parts_.scheduler.awaited<Welcome>([&](const auto& done) { uplink_.enrol(registration, done); }));
-  welcome.coordinators = options_.welcome.coordinators;  // the uplink follows them
   if (welcome != options_.welcome)
     parts_.tell("the coordinator has other settings now, which count here after a restart");
   enrolled_->raise();

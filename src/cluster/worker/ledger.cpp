@@ -6,7 +6,7 @@ namespace varpulis::cluster {
 
 auto members(Wire /*wire*/, A<Ledger::Entry> auto& of) { return std::tie(of.state, of.number); }
 auto members(Wire /*wire*/, A<Ledger::Contents> auto& of) {
-  return std::tie(of.form, of.machine, of.disk, of.cluster, of.programs, of.term);
+  return std::tie(of.form, of.machine, of.disk, of.cluster, of.programs, of.term, of.coordinators);
 }
 
 namespace {

@@ -3,6 +3,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "base/mutex.h"
 #include "journal/object_store.h"
@@ -21,7 +22,8 @@ class Ledger {
     std::uint64_t form = 1;
     std::string machine = {}, disk = {}, cluster = {};  // as in Registration
     std::map<std::string, Entry> programs = {};
-    std::uint64_t term = 0;  // the highest of a workload
+    std::uint64_t term = 0;                      // the highest of a workload
+    std::vector<std::string> coordinators = {};  // as they have last named themselves
   };
 
   /// A new one has the contents `fresh`.

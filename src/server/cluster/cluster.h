@@ -11,6 +11,7 @@
 
 namespace varpulis::server {
 
+class Peers;
 class Services;
 
 /// The NATS server that has the journals, as the coordinator has last seen it.
@@ -40,6 +41,7 @@ class Cluster {
     cluster::Scheduler& scheduler;
     cluster::Link& link;
     cluster::HttpPool& outside;
+    const Peers* peers = nullptr;  // null: there is no other coordinator
   };
   /// It outlives the threads of the scheduler.
   Cluster(const Parts& parts, Options options);

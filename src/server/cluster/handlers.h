@@ -90,6 +90,8 @@ void show_pipeline_metrics(Services& services, const CallPtr& call);
 void show_prometheus(Services& services, const CallPtr& call);
 void show_scaling(Services& services, const CallPtr& call);
 void show_raft(Services& services, const CallPtr& call);
+void show_raft_metrics(Services& services, const CallPtr& call);
+void show_raft_member(Services& services, const CallPtr& call);
 [[nodiscard]] std::string pipeline_metrics_json(Services& services);
 
 // routes/chat.cpp

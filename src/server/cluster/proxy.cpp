@@ -1,6 +1,9 @@
 #include "server/cluster/proxy.h"
 
+#include <charconv>
+
 #include "net/websocket.h"
+#include "server/awaited.h"
 #include "server/call.h"
 #include "server/request_text.h"
 
@@ -12,6 +15,9 @@ constexpr std::chrono::seconds socket_patience{10};
 constexpr std::size_t idle_lines_max = 32;
 constexpr std::size_t unsent_bytes_max = std::size_t{1} << 20U;
 constexpr std::uint64_t mark_bytes = std::uint64_t{64} << 10U, unreached_bytes_max = std::uint64_t{16} << 20U;
+// Clients have not shown who they are, and must leave room for the other machines.
+constexpr std::size_t passed_requests_max = 512;
+constexpr std::uint64_t passed_bytes_max = std::uint64_t{128} << 20U;
 constexpr std::uint16_t socket_going_away = 1001, socket_try_later = 1013;
 
 }  // namespace
@@ -19,7 +25,8 @@ constexpr std::uint16_t socket_going_away = 1001, socket_try_later = 1013;
 /// A connection to the coordinator, with one request at a time.
 class Proxy::Line final : public net::HttpClient::Events {
  public:
-  explicit Line(Proxy& proxy) : proxy_(proxy), client_(proxy.loop_, proxy.coordinator_, proxy_patience, *this) {}
+  Line(Proxy& proxy, const net::Address& coordinator)
+      : proxy_(proxy), client_(proxy.loop_, coordinator, proxy_patience, *this) {}
   virtual ~Line() = default;
 
   void send(std::uint64_t number, std::string request) {
@@ -58,9 +65,7 @@ class Proxy::Line final : public net::HttpClient::Events {
   void failed(const std::string& cause) override {
     if (auto own = proxy_.lines_.extract(number_)) proxy_.discard(std::move(own.mapped()));
     if (streams_) return proxy_.http_.end(number_);
-    proxy_.http_.answer(
-        number_, refusal(503, "unavailable", fmt::format("this worker does not reach its coordinator: {}", cause),
-                         "Retry-After: 1\r\n"));
+    proxy_.refuse(number_, cause);
   }
 
   Proxy& proxy_;
@@ -73,13 +78,13 @@ class Proxy::Line final : public net::HttpClient::Events {
 class Proxy::Socket final : public net::WebSocket::Events {
  public:
   /// `plain`: the same request without the wish for a WebSocket.
-  Socket(Proxy& proxy, std::uint64_t number, std::string_view target, std::string_view headers, std::string protocol,
-         std::string plain)
+  Socket(Proxy& proxy, const net::Address& coordinator, std::uint64_t number, std::string_view target,
+         std::string_view headers, std::string protocol, std::string plain)
       : proxy_(proxy),
         number_(number),
         protocol_(std::move(protocol)),
         plain_(std::move(plain)),
-        socket_(proxy.loop_, proxy.coordinator_, target, headers, socket_patience, *this) {}
+        socket_(proxy.loop_, coordinator, target, headers, socket_patience, *this) {}
   virtual ~Socket() = default;
 
   /// False: the coordinator does not keep up.
@@ -90,6 +95,7 @@ class Proxy::Socket final : public net::WebSocket::Events {
     return sent_ - reached_ <= unreached_bytes_max;
   }
   void read_on() { socket_.set_reading(true); }
+  [[nodiscard]] bool is_open() const { return is_open_; }
 
  private:
   void opened() override {
@@ -120,8 +126,8 @@ class Proxy::Socket final : public net::WebSocket::Events {
   std::uint64_t sent_ = 0, marked_ = 0, reached_ = 0;  // bytes
 };
 
-Proxy::Proxy(net::Loop& loop, net::HttpServer& http, net::Address coordinator, std::string key)
-    : loop_(loop), http_(http), coordinator_(std::move(coordinator)), key_(std::move(key)) {}
+Proxy::Proxy(net::Loop& loop, net::HttpServer& http, std::string_view role, std::string_view target)
+    : loop_(loop), http_(http), role_(role), target_(target) {}
 
 Proxy::~Proxy() = default;
 
@@ -129,7 +135,53 @@ void Proxy::discard(std::shared_ptr<void> connection) {
   loop_.post([connection = std::move(connection)] {});
 }
 
+void Proxy::refuse(std::uint64_t number, std::string_view cause) {
+  http_.answer(number, refusal(503, "unavailable", fmt::format("this {} does not reach {}: {}", role_, target_, cause),
+                               "Retry-After: 1\r\n"));
+}
+
+void Proxy::lead_to(std::optional<net::Address> coordinator, std::string key) {
+  coordinator_ = is_closed_ ? std::nullopt : std::move(coordinator);
+  key_ = std::move(key);
+  idle_.clear();
+  end_streams();
+  for (const auto& [number, line] : std::exchange(lines_, {}))
+    refuse(number, "it has not answered, and may have carried out the request");
+}
+
+void Proxy::close() {
+  static_cast<void>(awaited<bool>([this](const auto& done) {
+    loop_.post([this, done] {
+      is_closed_ = true;
+      lead_to(std::nullopt, {});
+      // Behind the connections that were discarded.
+      loop_.post([done] { done(true); });
+    });
+  }));
+}
+
+std::optional<net::HttpAnswer> Proxy::take_seat(const net::HttpRequest& request, std::uint64_t body_bytes_max) {
+  const std::string_view length = request.headers["Content-Length"];
+  std::uint64_t bytes = request.headers["Transfer-Encoding"].empty() ? 0 : body_bytes_max;
+  std::from_chars(length.data(), length.data() + length.size(), bytes);
+  bytes = std::min(bytes, body_bytes_max);
+  // One large body finds room beside small ones, and never keeps those out.
+  const std::uint64_t counted = std::min(bytes, passed_bytes_max / 2 + 1);
+  if (load_->requests >= passed_requests_max || load_->body_bytes + counted > passed_bytes_max)
+    return refusal(503, "unavailable",
+                   fmt::format("this {} passes on as many requests as it can: try again, or ask {}", role_, target_),
+                   "Retry-After: 1\r\n");
+  ++load_->requests;
+  load_->body_bytes += counted;
+  *request.seat = std::shared_ptr<void>(load_.get(), [load = load_, counted](void* /*own*/) {
+    --load->requests;
+    load->body_bytes -= counted;
+  });
+  return std::nullopt;
+}
+
 void Proxy::pass_on(std::uint64_t number, const net::HttpRequest& request, std::string_view client) {
+  if (!coordinator_) return refuse(number, "it starts, or stops");
   // In front, since the first header of a name counts.
   std::string headers = fmt::format("{}: {}\r\n{}: {}\r\n", proxy_key_header, key_.empty() ? "none" : key_,
                                     client_address_header, client) +
@@ -144,11 +196,13 @@ void Proxy::pass_on(std::uint64_t number, const net::HttpRequest& request, std::
   std::string protocol = std::ranges::find(offered, socket_protocol) == offered.end()
                              ? std::string()
                              : fmt::format("Sec-WebSocket-Protocol: {}\r\n", socket_protocol);
-  sockets_[number] = std::make_shared<Socket>(*this, number, target, headers, std::move(protocol), std::move(whole));
+  sockets_[number] =
+      std::make_shared<Socket>(*this, *coordinator_, number, target, headers, std::move(protocol), std::move(whole));
 }
 
 void Proxy::send(std::uint64_t number, std::string request) {
-  if (idle_.empty()) idle_.push_back(std::make_shared<Line>(*this));
+  if (!coordinator_) return refuse(number, "it starts, or stops");
+  if (idle_.empty()) idle_.push_back(std::make_shared<Line>(*this, *coordinator_));
   const std::shared_ptr<Line> line = lines_[number] = std::move(idle_.back());
   idle_.pop_back();
   line->send(number, std::move(request));
@@ -171,9 +225,11 @@ void Proxy::message(std::uint64_t number, std::string_view text) {
   http_.close(number, socket_try_later, "the coordinator does not take messages that fast");
 }
 
-void Proxy::end_all() {
-  for (const auto& [number, socket] : std::exchange(sockets_, {}))
-    http_.close(number, socket_going_away, "the worker stops");
+void Proxy::end_streams() {
+  for (const auto& [number, socket] : std::exchange(sockets_, {})) {
+    if (socket->is_open()) http_.close(number, socket_going_away, "this machine stops, or another one leads");
+    else refuse(number, "it has not answered");
+  }
   std::vector<std::uint64_t> streams;
   for (const auto& [number, line] : lines_) {
     if (line->streams()) streams.push_back(number);

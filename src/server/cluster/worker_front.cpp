@@ -1,37 +1,20 @@
 #include "server/cluster/worker_front.h"
 
-#include <charconv>
-
 #include "cluster/transport/http_link.h"
 #include "net/credentials.h"
-#include "server/awaited.h"
+#include "server/cluster/own_probes.h"
 #include "server/json_text.h"
 #include "server/measurements.h"
 #include "server/origin.h"
 #include "server/request_limits.h"
 #include "server/route.h"
-#include "telemetry/metrics.h"
 
 namespace varpulis::server {
 namespace {
 
-// Clients have not shown who they are, and must leave room for the other machines.
-constexpr std::size_t front_connections_max = 1024, passed_requests_max = 512;
-constexpr std::uint64_t passed_bytes_max = std::uint64_t{128} << 20U;
-
-bool is_own_probe(const net::HttpRequest& request) {
-  constexpr std::array<std::string_view, 6> paths{"/health",       "/health/live", "/health/started",
-                                                  "/health/ready", "/ready",       "/metrics"};
-  return (request.method == "GET" || request.method == "HEAD") && std::ranges::find(paths, request.path) != paths.end();
-}
+constexpr std::size_t front_connections_max = 1024;
 
 bool is_call(const net::HttpRequest& request) { return request.path.starts_with(cluster::calls_path); }
-
-bool shows_key(const net::HttpRequest& request, const std::string& key) {
-  return net::is_same_secret(request.headers["x-api-key"], key) ||
-         net::is_same_secret(request.headers["x-admin-key"], key) ||
-         net::is_same_secret(request.headers["Authorization"], "Bearer " + key);
-}
 
 }  // namespace
 
@@ -46,58 +29,32 @@ Result<std::unique_ptr<WorkerFront>> WorkerFront::open(net::Loop& loop, Clock& c
                                                     .body_bytes_max = 2 * Route::state_body},
                                                    *front));
   *front->answering_ = front->http_.get();
-  front->proxy_ = std::make_unique<Proxy>(loop, *front->http_, own.coordinator, own.key);
+  front->proxy_ = std::make_unique<Proxy>(loop, *front->http_, "worker", "its coordinator");
   return front;
 }
 
 WorkerFront::~WorkerFront() {
-  static_cast<void>(awaited<bool>([this](const auto& done) {
-    loop_.post([this, done] {
-      *answering_ = nullptr;
-      proxy_.reset();
-      // Behind the connections that the proxy has discarded.
-      loop_.post([done] { done(true); });
-    });
-  }));
+  loop_.post([answering = answering_] { *answering = nullptr; });
+  if (proxy_) proxy_->close();
   http_.reset();
+}
+
+void WorkerFront::lead_to(net::Address coordinator) {
+  loop_.post([this, coordinator = std::move(coordinator)] { proxy_->lead_to(coordinator, options_.key); });
 }
 
 void WorkerFront::prepare_close() {
   ends_soon_ = true;
-  loop_.post([this] { proxy_->end_all(); });
+  loop_.post([this] { proxy_->end_streams(); });
 }
 
 std::optional<net::HttpAnswer> WorkerFront::check(const net::HttpRequest& request) {
-  if (is_own_probe(request)) {
-    if (request.path != "/metrics" || options_.has_probes_alone || options_.key.empty() ||
-        shows_key(request, options_.key))
-      return std::nullopt;
-    return refusal(401, "invalid_api_key",
-                   "the metrics of a worker need the key of the cluster; those of pipelines are at the coordinator");
-  }
+  if (is_own_probe(request)) return options_.has_probes_alone ? std::nullopt : check_probe(request, options_.key);
   if (options_.has_probes_alone) return refusal(404, "not_found", "there is no such path");
-  if (!is_call(request)) return take_seat(request);
+  if (!is_call(request)) return proxy_->take_seat(request, Route::large_body);
   if (!net::is_same_secret(request.headers[cluster::token_header], options_.token))
     return refusal(401, "invalid_token", "it is another process than the one that was meant");
-  *request.seat = load_;
-  return std::nullopt;
-}
-
-std::optional<net::HttpAnswer> WorkerFront::take_seat(const net::HttpRequest& request) {
-  const std::string_view length = request.headers["Content-Length"];
-  std::uint64_t bytes = request.headers["Transfer-Encoding"].empty() ? 0 : Route::large_body;
-  std::from_chars(length.data(), length.data() + length.size(), bytes);
-  bytes = std::min<std::uint64_t>(bytes, Route::large_body);
-  if (load_->requests >= passed_requests_max || load_->body_bytes + bytes > passed_bytes_max)
-    return refusal(503, "unavailable",
-                   "this worker passes on as many requests as it can: try again, or ask the coordinator",
-                   "Retry-After: 1\r\n");
-  ++load_->requests;
-  load_->body_bytes += bytes;
-  *request.seat = std::shared_ptr<void>(load_.get(), [load = load_, bytes](void* /*own*/) {
-    --load->requests;
-    load->body_bytes -= bytes;
-  });
+  *request.seat = answering_;
   return std::nullopt;
 }
 
@@ -108,7 +65,7 @@ std::size_t WorkerFront::body_bytes_max(const net::HttpRequest& request) {
 void WorkerFront::handle(std::uint64_t number, net::HttpRequest&& request) {
   if (is_own_probe(request)) return http_->answer(number, probe(request));
   const cluster::CallService* const calls = calls_;
-  if (!proxy_ || (is_call(request) && calls == nullptr))
+  if (*answering_ == nullptr || (is_call(request) && calls == nullptr))
     return http_->answer(number, refusal(503, "unavailable", "the worker starts, or stops", "Retry-After: 1\r\n"));
   if (!is_call(request))
     return proxy_->pass_on(number, request,
@@ -124,17 +81,11 @@ void WorkerFront::handle(std::uint64_t number, net::HttpRequest&& request) {
     http_->answer(number, refusal(404, "not_found", fmt::format("the release {} has no such call", options_.version)));
 }
 
-void WorkerFront::drained(std::uint64_t number) {
-  if (proxy_) proxy_->drained(number);
-}
+void WorkerFront::drained(std::uint64_t number) { proxy_->drained(number); }
 
-void WorkerFront::gone(std::uint64_t number) {
-  if (proxy_) proxy_->gone(number);
-}
+void WorkerFront::gone(std::uint64_t number) { proxy_->gone(number); }
 
-void WorkerFront::message(std::uint64_t number, std::string_view text) {
-  if (proxy_) proxy_->message(number, text);
-}
+void WorkerFront::message(std::uint64_t number, std::string_view text) { proxy_->message(number, text); }
 
 net::HttpAnswer WorkerFront::probe(const net::HttpRequest& request) const {
   const auto answer = [](int status, const JsonObject& text) {
@@ -172,9 +123,7 @@ net::HttpAnswer WorkerFront::metrics() const {
                                     .server = telemetry::ServerNumbers(),
                                     .clock_jumps = clock_.jumps()};
   add_machine(process, worker_.own_numbers(), clock_.now());
-  return {.body = telemetry::metrics_text({}, process),
-          .headers = {},
-          .content_type = "text/plain; version=0.0.4; charset=utf-8"};
+  return metrics_answer(process);
 }
 
 }  // namespace varpulis::server

@@ -12,7 +12,7 @@ namespace varpulis::server {
 class WorkerFront final : net::HttpHandler {
  public:
   struct Options {
-    net::Address address, coordinator;
+    net::Address address;
     std::string id, version;
     std::string key = {};    // of the cluster; empty: it has none
     std::string token = {};  // as in cluster::Endpoint
@@ -29,6 +29,8 @@ class WorkerFront final : net::HttpHandler {
 
   [[nodiscard]] std::uint16_t port() const { return http_->port(); }
   void start() { http_->start(); }
+  /// Where the requests of clients go from now on.
+  void lead_to(net::Address coordinator);
   /// The worker has registered. `calls` outlives it.
   void serve(const cluster::CallService& calls) { calls_ = &calls; }
   /// From now on it is not ready, and streams end.
@@ -36,12 +38,6 @@ class WorkerFront final : net::HttpHandler {
   [[nodiscard]] Result<void> renew_certificate() { return http_->renew_certificate(); }
 
  private:
-  /// Of the requests that are passed on.
-  struct Load {
-    std::size_t requests = 0;
-    std::uint64_t body_bytes = 0;
-  };
-
   WorkerFront(net::Loop& loop, Clock& clock, const hosting::Worker& worker, Options options)
       : loop_(loop), clock_(clock), worker_(worker), options_(std::move(options)), started_at_(clock.now()) {}
 
@@ -52,7 +48,6 @@ class WorkerFront final : net::HttpHandler {
   void gone(std::uint64_t number) override;
   void message(std::uint64_t number, std::string_view text) override;
 
-  [[nodiscard]] std::optional<net::HttpAnswer> take_seat(const net::HttpRequest& request);
   [[nodiscard]] net::HttpAnswer probe(const net::HttpRequest& request) const;
   [[nodiscard]] net::HttpAnswer metrics() const;
 
@@ -64,7 +59,6 @@ class WorkerFront final : net::HttpHandler {
   std::atomic<const cluster::CallService*> calls_ = nullptr;
   std::atomic<bool> ends_soon_ = false;
   // Of the network thread.
-  const std::shared_ptr<Load> load_ = std::make_shared<Load>();
   const std::shared_ptr<net::HttpServer*> answering_ = std::make_shared<net::HttpServer*>();  // null: it has ended
   std::unique_ptr<Proxy> proxy_;
   std::unique_ptr<net::HttpServer> http_;

@@ -12,7 +12,7 @@ constexpr Route cluster_table[] = {
      .summary = "Machines, pipelines of all tenants and JetStream, each with its trouble: what `varpulis cluster "
                 "status` shows.",
      .gives =
-         R"({id: text, workers: [Worker], pipelines: [{id: text, name: text, tenant_id: text, worker_id: text, status: text, survives: "its machine" | "its process", generation: int, events_processed: int, moves_to?: text, trouble?: text}], jetstream?: {up: bool, bytes: int, max_bytes: int, restarts: int, pid?: int, trouble?: text}})",
+         R"({id: text, workers: [Worker], pipelines: [{id: text, name: text, tenant_id: text, worker_id: text, status: text, survives: "its machine" | "its process", generation: int, events_processed: int, moves_to?: text, trouble?: text}], coordinators?: [{node: int, name: text, url: text, role: "leader" | "candidate" | "follower" | "learner" | "unknown", version: text, trouble?: text}], coordinators_wanted?: int, jetstream?: {up: bool, bytes: int, max_bytes: int, restarts: int, pid?: int, trouble?: text}})",
      .handle = &show_cluster_status},
     {.method = "GET",
      .path = "/api/v1/cluster/summary",
@@ -53,9 +53,25 @@ constexpr Route cluster_table[] = {
      .path = "/api/v1/cluster/raft",
      .access = Access::open,
      .pace = Pace::quick,
-     .summary = "That there is one coordinator, which elects nothing.",
-     .gives = "{enabled: bool, this_node_id: int, leader_id?: int, term: int, commit_index: int, nodes: [any]}",
+     .summary = "The coordinators, and which one leads. Each answers this itself.",
+     .gives = "{enabled: bool, this_node_id: int, leader_id?: int, term: int, commit_index: int, nodes: [{id: int, "
+              "address: text, role: text, is_current: bool}]}",
      .handle = &show_raft},
+    {.method = "GET",
+     .path = "/raft/metrics",
+     .access = Access::open,
+     .pace = Pace::quick,
+     .summary = "How this coordinator is among the others; `current_leader` is null until one leads and answers.",
+     .gives =
+         R"({id: int, state: "Leader" | "Candidate" | "Follower" | "Learner", current_term: int, current_leader?: int, last_applied: int, last_log_index: int, membership: any, healthy: bool})",
+     .handle = &show_raft_metrics},
+    {.method = "GET",
+     .path = "/raft/member",
+     .access = Access::open,
+     .pace = Pace::quick,
+     .summary = "Where the engines of this coordinator listen, for another one that joins.",
+     .gives = "any",
+     .handle = &show_raft_member},
 
     {.method = "GET",
      .path = "/api/v1/cluster/workers",

@@ -1,6 +1,7 @@
 // The cluster as a whole.
 #include "server/cluster/condition.h"
 #include "server/cluster/handlers.h"
+#include "server/cluster/peers.h"
 #include "server/overview_json.h"
 #include "telemetry/metrics.h"
 
@@ -53,6 +54,7 @@ void show_cluster_status(Services& services, const CallPtr& call) {
   text.set("id", services.cluster->coordinator().options().welcome.cluster)
       .set_json("workers", workers.text())
       .set_json("pipelines", pipelines.text());
+  if (const Peers* const peers = services.cluster->parts().peers) add_coordinators(peers->standing(), text);
   if (const std::optional<EngineStatus> engine = services.cluster->engine()) {
     JsonObject stream;
     stream.set("up", engine->is_up)
@@ -159,7 +161,8 @@ void show_prometheus(Services& services, const CallPtr& call) {
   const telemetry::ProcessNumbers process{.version = services.version,
                                           .now = {},
                                           .usage = telemetry::process_usage(),
-                                          .cluster = measure_cluster(*services.cluster)};
+                                          .cluster = measure_cluster(*services.cluster),
+                                          .peers = measure_peers(services.cluster->parts().peers)};
   call->client->answer(*call, {.status = 200,
                                .body = telemetry::metrics_text({}, process),
                                .headers = call->headers,
@@ -170,9 +173,17 @@ void show_scaling(Services& services, const CallPtr& call) {
   call->answer(200, services.cluster->scaling().of(services.cluster->coordinator().view()).json(services.clock.date()));
 }
 
-void show_raft(Services& /*services*/, const CallPtr& call) {
-  call->answer(
-      200, R"({"enabled": false, "this_node_id": 0, "leader_id": null, "term": 0, "commit_index": 0, "nodes": []})");
+void show_raft(Services& services, const CallPtr& call) {
+  call->answer(200, raft_status_json(services.cluster->parts().peers));
+}
+
+void show_raft_metrics(Services& services, const CallPtr& call) {
+  call->answer(200, raft_metrics_json(services.cluster->parts().peers));
+}
+
+void show_raft_member(Services& services, const CallPtr& call) {
+  if (const Peers* const peers = services.cluster->parts().peers) return call->answer(200, peers->card());
+  call->refuse(409, "no_peers", "this coordinator was started as the only one: --raft-peers makes it one of several");
 }
 
 }  // namespace varpulis::server

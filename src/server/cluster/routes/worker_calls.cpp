@@ -6,6 +6,7 @@
 #include "server/alerts/alert_store.h"
 #include "server/cluster/handlers.h"
 #include "server/cluster/json_members.h"
+#include "server/cluster/peers.h"
 
 namespace varpulis::server {
 namespace {
@@ -39,6 +40,11 @@ std::vector<cluster::Share> shares_for(Services& services, const std::string& ma
   return shares;
 }
 
+void add_coordinator_urls(const Services& services, JsonObject& text) {
+  if (const Peers* const peers = services.cluster->parts().peers)
+    text.set_json("coordinators", coordinator_urls_json(peers->standing()));
+}
+
 }  // namespace
 
 void register_worker(Services& services, const CallPtr& call) {
@@ -59,12 +65,13 @@ void register_worker(Services& services, const CallPtr& call) {
     return call->refuse(400, "invalid_request", "`api_key` has one line");
   call->entry->target = registration.machine;
   services.cluster->coordinator().enrol(
-      registration, [call, id = registration.machine](const Result<cluster::Welcome>& welcome) {
+      registration, [&services, call, id = registration.machine](const Result<cluster::Welcome>& welcome) {
         if (!welcome) return call->refuse(welcome.error());
         JsonObject text;
         text.set("worker_id", id)
             .set("status", "registered")
             .set("heartbeat_interval_secs", std::max<std::int64_t>(welcome->report_interval / ns_per_s, 1));
+        add_coordinator_urls(services, text);
         call->answer(201, text.set("welcome", to_base64(cluster::wire_bytes(*welcome))).text());
       });
 }
@@ -84,6 +91,7 @@ void hear_worker(Services& services, const CallPtr& call) {
   if (!events) return refuse_unknown_worker(*call, machine);
   JsonObject text;
   text.set("acknowledged", true);
+  add_coordinator_urls(services, text);
   if (report)
     text.set("shares", to_base64(cluster::wire_bytes(shares_for(services, machine, *report, std::move(*events)))));
   call->answer(200, text.text());

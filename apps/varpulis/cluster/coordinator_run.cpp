@@ -1,0 +1,268 @@
+#include "apps/varpulis/cluster/coordinator_run.h"
+
+#include <filesystem>
+
+#include "apps/varpulis/cli/temporary_folder.h"
+#include "apps/varpulis/cli/version.h"
+#include "apps/varpulis/cluster/foreign_etcd.h"
+#include "apps/varpulis/cluster/small_objects.h"
+#include "apps/varpulis/server/server_limits.h"
+#include "apps/varpulis/server/server_run.h"
+#include "cluster/election/etcd_lease.h"
+#include "cluster/etcd/etcd_objects.h"
+#include "cluster/etcd/etcd_store.h"
+
+namespace varpulis::app {
+namespace {
+
+constexpr std::int64_t standby_interval = 25 * ns_per_ms;
+constexpr std::int64_t standby_answering_share = 3;  // of --drain-timeout, as in a server
+
+}  // namespace
+
+std::vector<Option> leadership_options() {
+  return {{.name = "advertise-address",
+           .kind = ValueKind::text,
+           .value_name = "URL",
+           .environment = "VARPULIS_ADVERTISE_ADDRESS",
+           .summary = "How the other machines reach it, where it is one of several; without it as in --raft-peers, by "
+                      "--bind, or by the name of its host"},
+          {.name = "lease-time",
+           .kind = ValueKind::duration,
+           .value_name = "TIME",
+           .default_value = "10s",
+           .environment = "VARPULIS_LEASE_TIME",
+           .summary = "Another coordinator leads when the leader has been silent for so long"},
+          {.name = "etcd",
+           .kind = ValueKind::text,
+           .value_name = "URLS",
+           .environment = "VARPULIS_ETCD",
+           .summary = "Share the directory with other coordinators by these members of etcd 3.4 or later, with commas "
+                      "between them, and run none"},
+          {.name = "etcd-prefix",
+           .kind = ValueKind::text,
+           .value_name = "TEXT",
+           .default_value = "varpulis/",
+           .environment = "VARPULIS_ETCD_PREFIX",
+           .summary = "What its keys there begin with"}};
+}
+
+int run_coordinator(const Invocation& invocation, Session& session) {
+  if (invocation.gave("etcd-prefix") && !invocation.has("etcd"))
+    return fail(session, Error(ErrorCode::invalid_argument, "--etcd-prefix belongs to --etcd"));
+  if (!has_peers(invocation) && !invocation.has("etcd")) {
+    if (invocation.gave("lease-time"))
+      return fail(session, Error(ErrorCode::invalid_argument,
+                                 "--lease-time is for one of several coordinators: name them by --raft-peers"));
+    return ServerRun(invocation, session, Role::coordinator).go();
+  }
+  if (invocation.has("state-dir"))
+    return CoordinatorRun(invocation, session, std::filesystem::absolute(invocation.text("state-dir"))).go();
+  const Result<TemporaryFolder> folder = TemporaryFolder::make(session);
+  return folder ? CoordinatorRun(invocation, session, folder->path()).go() : fail(session, folder.error());
+}
+
+CoordinatorRun::CoordinatorRun(const Invocation& invocation, Session& session, std::string folder)
+    : invocation_(invocation),
+      session_(session),
+      folder_(std::move(folder)),
+      clock_(session.interrupted),
+      engine_clock_(never_),
+      pool_(loop_, machine_tls_of(invocation)) {}
+
+CoordinatorRun::~CoordinatorRun() {
+  close_fronts(0);
+  if (election_) election_->stop();
+  pool_.close();
+  membership_.reset();
+  threads_.join();
+}
+
+int CoordinatorRun::go() {
+  Result<void> fine = open();
+  if (fine) {
+    greet();
+    election_->start();
+  }
+  while (fine && clock_.wait_until(clock_.now() + standby_interval)) {
+    const std::uint64_t tenure = election_->tenure();
+    if (tenure == 0) {
+      stand_by();
+      continue;
+    }
+    const Result<int> code = lead(tenure);
+    if (session_.interrupted) return code ? *code : exit_fine;
+    // What is wrong with this machine or its options does not pass by waiting.
+    if (!code && code.error().code() != ErrorCode::unavailable && election_->tenure() == tenure) {
+      fine = code.error();
+      break;
+    }
+    tell(true, code ? "it does not lead any more, and stands by" : "it cannot lead: " + code.error().message());
+    election_->resign();
+    fine = open_fronts();
+  }
+  if (!fine) {
+    if (telemetry_) telemetry_->flush();
+    return fail(session_, fine.error());
+  }
+  election_->stop();
+  for (server::StandbyFront* const front : {front_.get(), probes_.get()}) {
+    if (front != nullptr) front->prepare_close();
+  }
+  static_cast<void>(engine_clock_.wait_until(engine_clock_.now() + invocation_.duration_ns("drain-delay")));
+  close_fronts(invocation_.duration_ns("drain-timeout") / standby_answering_share);
+  tell(false, "stopped");
+  return exit_fine;
+}
+
+/// A mistake shows at the start, and not on the day on which this coordinator has to lead.
+Result<void> CoordinatorRun::check_options() const {
+  const auto misused = [](std::string message) { return Error(ErrorCode::invalid_argument, std::move(message)); };
+  VARPULIS_CHECK(check_coordinator_options(invocation_));
+  VARPULIS_CHECK(check_access(invocation_));
+  VARPULIS_CHECK(connection_limits_of(invocation_));
+  if (invocation_.integer("port") == 0) return misused("--port 0: the other coordinators have to know its port");
+  if (invocation_.duration_ns("lease-time") < ns_per_s) return misused("--lease-time is 1s at least");
+  if (std::error_code error; std::filesystem::exists(std::filesystem::path(folder_) / directory_file, error))
+    return misused(fmt::format(
+        "{} is the --state-dir of a single coordinator or server, whose directory is not in etcd: take an empty one",
+        folder_));
+  return {};
+}
+
+Result<void> CoordinatorRun::open() {
+  VARPULIS_TRY(telemetry_, ServerTelemetry::open(invocation_, session_, engine_clock_, loop_, &fill_by_chance));
+  VARPULIS_CHECK(check_options());
+  VARPULIS_CHECK(prepare_state_folder(folder_, Role::coordinator));
+  Membership::Parts parts{.invocation = invocation_,
+                          .clock = engine_clock_,
+                          .loop = loop_,
+                          .scheduler = threads_,
+                          .folder = fmt::format("{}/{}", folder_, coordinator_folder),
+                          .tell = [this](bool is_trouble, const std::string& sentence) { tell(is_trouble, sentence); },
+                          .leads =
+                              [this] {
+                                const cluster::Election* const election = standing_election_;
+                                return election != nullptr && election->tenure() != 0;
+                              }};
+  VARPULIS_TRY(membership_,
+               invocation_.has("etcd") ? open_foreign_etcd(std::move(parts)) : open_membership(std::move(parts)));
+  shared_ = cluster::etcd_objects(membership_->etcd(), threads_, std::string(coordinator_folder));
+  VARPULIS_CHECK(open_election());
+  peers_.emplace(*membership_, *election_, pool_, engine_clock_);
+  settings_watch_.emplace(invocation_, session_);
+  // The signal would end a process that does not watch it.
+  if (session_.catch_question != nullptr) session_.catch_question();
+  return open_fronts();
+}
+
+Result<void> CoordinatorRun::open_election() {
+  lease_ = cluster::etcd_lease(membership_->etcd(), threads_);
+  const Member own = membership_->own();
+  standing_election_ = &election_.emplace(
+      *lease_, threads_,
+      cluster::Election::Options{.name = own.name, .url = own.url, .duration = invocation_.duration_ns("lease-time")});
+  return {};
+}
+
+Result<void> CoordinatorRun::open_fronts() {
+  if (front_) return {};
+  VARPULIS_TRY(const std::optional<net::Tls> tls, tls_of(invocation_));
+  VARPULIS_TRY(const server::Server::Settings settings, settings_of(invocation_));
+  server::StandbyFront::Options options{.address = {.host = invocation_.text("bind"),
+                                                    .port = static_cast<std::uint16_t>(invocation_.integer("port")),
+                                                    .tls = tls},
+                                        .leader_tls = machine_tls_of(invocation_),
+                                        .version = std::string(version()),
+                                        .key = invocation_.text("api-key"),
+                                        .proxies = settings.proxies,
+                                        .started_at = started_at_};
+  VARPULIS_TRY(front_, server::StandbyFront::open(loop_, engine_clock_, *peers_, options));
+  const std::optional<net::Address> probes = probes_address_of(invocation_);
+  if (!probes) return {};
+  options.address = *probes;
+  options.has_probes_alone = true;
+  VARPULIS_TRY(probes_, server::StandbyFront::open(loop_, engine_clock_, *peers_, std::move(options)));
+  return {};
+}
+
+void CoordinatorRun::close_fronts(std::int64_t patience) {
+  if (front_ && patience > 0) front_->finish(patience);
+  probes_.reset();
+  front_.reset();
+}
+
+void CoordinatorRun::greet() {
+  session_.out.write(fmt::format("varpulis {} serves at {}://{}:{}\n", version(),
+                                 invocation_.has("tls-cert") ? "https" : "http", invocation_.text("bind"),
+                                 invocation_.integer("port")));
+  session_.out.write(fmt::format("  cluster: {}, one of several coordinators\n", membership_->own().name));
+  session_.out.write(invocation_.has("state-dir")
+                         ? fmt::format("  state:  {}\n", invocation_.text("state-dir"))
+                         : std::string("  state:  in a folder that is removed at the end: --state-dir keeps it\n"));
+  session_.out.flush();
+}
+
+void CoordinatorRun::stand_by() {
+  peers_->look_after();
+  front_->look_after();
+  for (const std::string& news : clock_news()) tell(true, news);
+  if (settings_watch_->is_due()) {
+    if (const Result<void> renewed = front_->renew_certificate(); !renewed)
+      tell(true, "the certificate stays as before: " + renewed.error().message());
+  }
+  const server::PeerStanding now = peers_->standing();
+  if (now.has_leader() && secret_read_at_ != now.transitions && find_secret(false)) secret_read_at_ = now.transitions;
+  const std::string news = now.holder                ? fmt::format("{} leads", now.holder->name)
+                           : now.own.trouble.empty() ? "no coordinator leads"
+                                                     : "no coordinator leads that this one knows of";
+  if (std::exchange(told_, news) != news && election_->tenure() == 0)
+    tell(!now.holder, now.own.trouble.empty() ? news : fmt::format("{}: {}", news, now.own.trouble));
+}
+
+Result<void> CoordinatorRun::find_secret(bool may_draw) {
+  Result<std::string> secret = read_object(*shared_, "secret");
+  if (!secret && secret.error().code() == ErrorCode::not_found && may_draw) {
+    secret = random_digits(16);
+    VARPULIS_CHECK(write_object(*shared_, "secret", *secret));
+  }
+  if (!secret) return secret.error();
+  peers_->set_secret(std::move(*secret));
+  return {};
+}
+
+Result<int> CoordinatorRun::lead(std::uint64_t tenure) {
+  std::atomic<bool> is_deposed = false;
+  const auto goes_on = [this, tenure, &is_deposed] { return !is_deposed && election_->tenure() == tenure; };
+  VARPULIS_TRY(cluster::OpenedStore opened,
+               cluster::open_etcd_store(membership_->etcd(), threads_,
+                                        {.process = random_digits(16), .goes_on = goes_on, .deposed = [&is_deposed] {
+                                           is_deposed = true;
+                                         }}));
+  VARPULIS_CHECK(find_secret(true));
+  Term term{.number = opened.term,
+            .membership = *membership_,
+            .peers = *peers_,
+            .shared = *shared_,
+            .folder = folder_,
+            .goes_on = goes_on};
+  told_.clear();
+  ServerRun run(invocation_, session_, Role::coordinator);
+  Result<int> code = run.lead({.term = term,
+                               .store = std::move(opened.store),
+                               .telemetry = *telemetry_,
+                               .free_ports = [this] { close_fronts(0); },
+                               .look_after =
+                                   [this] {
+                                     peers_->set_serving(true);
+                                     peers_->look_after();
+                                   }});
+  peers_->set_serving(false);
+  return code;
+}
+
+void CoordinatorRun::tell(bool is_trouble, std::string_view sentence) {
+  telemetry_->log().write(is_trouble ? telemetry::LogLevel::warn : telemetry::LogLevel::info, "cluster", sentence);
+}
+
+}  // namespace varpulis::app

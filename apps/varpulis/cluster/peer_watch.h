@@ -1,0 +1,49 @@
+#pragma once
+// What a coordinator knows of the others: from the lease, from its membership, and by asking each one.
+#include <map>
+
+#include "apps/varpulis/cluster/members/membership.h"
+#include "cluster/election/election.h"
+#include "server/cluster/peers.h"
+
+namespace varpulis::app {
+
+/// Any thread.
+class PeerWatch final : public server::Peers {
+ public:
+  /// All outlive it, and it outlives the answers of the pool.
+  PeerWatch(const Membership& membership, const cluster::Election& election, cluster::HttpPool& pool, Clock& clock)
+      : membership_(membership), election_(election), pool_(pool), clock_(clock) {}
+
+  /// Asks those that are due. Several times a second.
+  void look_after();
+  /// This coordinator answers as the leader.
+  void set_serving(bool serves) { serves_ = serves; }
+  void set_secret(std::string secret);
+
+  [[nodiscard]] server::PeerStanding standing() const override;
+  [[nodiscard]] std::string card() const override { return membership_.card(); }
+  [[nodiscard]] std::string secret() const override;
+
+ private:
+  struct Heard {
+    server::CoordinatorView peer = {.trouble = "it has not answered yet"};
+    std::int64_t asked_at = INT64_MIN;
+    bool is_asked = false;
+  };
+
+  [[nodiscard]] server::CoordinatorView own_view(const Membership::Condition& condition,
+                                                 const std::string& lease_trouble) const;
+  void ask(const std::string& url, std::int64_t interval);
+
+  const Membership& membership_;
+  const cluster::Election& election_;
+  cluster::HttpPool& pool_;
+  Clock& clock_;
+  std::atomic<bool> serves_ = false;
+  mutable Mutex mutex_;
+  std::map<std::string, Heard> heard_ VARPULIS_GUARDED_BY(mutex_);  // by URL
+  std::string secret_ VARPULIS_GUARDED_BY(mutex_);
+};
+
+}  // namespace varpulis::app

@@ -1,0 +1,129 @@
+#include "server/cluster/standby_front.h"
+
+#include "net/credentials.h"
+#include "server/awaited.h"
+#include "server/cluster/own_probes.h"
+#include "server/request_limits.h"
+#include "server/route.h"
+#include "telemetry/metrics.h"
+
+namespace varpulis::server {
+namespace {
+
+constexpr std::size_t standby_connections_max = 1024;
+
+bool is_about_peers(const net::HttpRequest& request) {
+  return (request.method == "GET" || request.method == "HEAD") &&
+         (request.path == raft_metrics_path || request.path == raft_member_path || request.path == raft_status_path);
+}
+
+/// The request has not been carried out, so any client may send it again.
+net::HttpAnswer not_leader(std::string_view why) { return refusal(421, "not_leader", why, "Retry-After: 1\r\n"); }
+
+}  // namespace
+
+Result<std::unique_ptr<StandbyFront>> StandbyFront::open(net::Loop& loop, Clock& clock, const Peers& peers,
+                                                         Options options) {
+  std::unique_ptr<StandbyFront> front(new StandbyFront(loop, clock, peers, std::move(options)));
+  VARPULIS_TRY(front->http_, net::HttpServer::open(loop,
+                                                   {.address = front->options_.address,
+                                                    .connections_max = standby_connections_max,
+                                                    .makes_room = true,
+                                                    .body_bytes_max = Route::state_body},
+                                                   *front));
+  front->proxy_ = std::make_unique<Proxy>(loop, *front->http_, "coordinator", "the leader");
+  front->http_->start();
+  return front;
+}
+
+StandbyFront::~StandbyFront() {
+  if (proxy_) proxy_->close();
+  http_.reset();
+}
+
+void StandbyFront::look_after() {
+  loop_.post([this] { static_cast<void>(follow_leader()); });
+}
+
+void StandbyFront::finish(std::int64_t limit) {
+  const auto is_busy = [this](const auto& done) { loop_.post([this, done] { done(http_->busy() > 0); }); };
+  loop_.post([this] {
+    http_->stop_accepting();
+    proxy_->end_streams();
+  });
+  for (const std::int64_t end = clock_.now() + limit; awaited<bool>(is_busy) && clock_.now() < end;)
+    static_cast<void>(clock_.wait_until(clock_.now() + 5 * ns_per_ms));
+}
+
+std::string StandbyFront::follow_leader() {
+  const PeerStanding standing = peers_.standing();
+  const std::string secret = peers_.secret();
+  const bool is_elsewhere = standing.holder && standing.holder->url != standing.own.url && !secret.empty();
+  if (const std::string url = is_elsewhere ? standing.holder->url : std::string(); url != leader_url_) {
+    leader_url_ = url;
+    Result<net::HttpUrl> parsed = net::HttpUrl::parse(url);
+    if (parsed && parsed->server.tls) parsed->server.tls = options_.leader_tls;
+    proxy_->lead_to(parsed ? std::optional(parsed->server) : std::nullopt, secret);
+  }
+  if (is_elsewhere && standing.has_leader()) return {};
+  if (standing.holder)
+    return fmt::format("the coordinator {} is about to lead, or does not answer: try again", standing.holder->name);
+  return "no coordinator leads, as far as this one knows: try again, or ask another one. One leads when most of them "
+         "run and reach each other";
+}
+
+std::optional<net::HttpAnswer> StandbyFront::check(const net::HttpRequest& request) {
+  if (is_own_probe(request)) return options_.has_probes_alone ? std::nullopt : check_probe(request, options_.key);
+  if (is_about_peers(request)) return std::nullopt;
+  if (options_.has_probes_alone) return refusal(404, "not_found", "there is no such path");
+  return proxy_->take_seat(request, body_bytes_max(request));
+}
+
+std::size_t StandbyFront::body_bytes_max(const net::HttpRequest& request) {
+  // Of a path that is none the leader's answer is to be read.
+  const Route* const route = find_route(request.method, request.path, true).route;
+  return route == nullptr ? Route::small_body : route->body_bytes_max;
+}
+
+void StandbyFront::handle(std::uint64_t number, net::HttpRequest&& request) {
+  if (is_own_probe(request) || is_about_peers(request)) return http_->answer(number, probe(request));
+  if (const std::string why = follow_leader(); !why.empty()) return http_->answer(number, not_leader(why));
+  const std::string_view shown = request.headers[proxy_key_header];
+  // Two that each take the other for the leader would pass it to and fro.
+  if (!shown.empty() && net::is_same_secret(shown, peers_.secret()))
+    return http_->answer(number, not_leader("another coordinator leads now: try again"));
+  const bool is_from_worker = !options_.key.empty() && net::is_same_secret(shown, options_.key);
+  proxy_->pass_on(number, request,
+                  is_from_worker
+                      ? std::string(request.headers[client_address_header])
+                      : client_address(request.peer, request.headers.all("X-Forwarded-For"), options_.proxies));
+}
+
+net::HttpAnswer StandbyFront::probe(const net::HttpRequest& request) {
+  const auto answer = [](int status, std::string text) {
+    return net::HttpAnswer{.status = status, .body = std::move(text), .headers = {}};
+  };
+  if (request.path == raft_metrics_path) return answer(200, raft_metrics_json(&peers_));
+  if (request.path == raft_status_path) return answer(200, raft_status_json(&peers_));
+  if (request.path == raft_member_path) return answer(200, peers_.card());
+  if (request.path == "/metrics") {
+    return metrics_answer({.version = options_.version,
+                           .now = {},
+                           .usage = telemetry::process_usage(),
+                           .clock_jumps = clock_.jumps(),
+                           .peers = measure_peers(&peers_)});
+  }
+  JsonObject text;
+  if (request.path == "/health/live") return answer(200, text.set("status", "ok").text());
+  if (request.path == "/health/started") return answer(200, text.set("status", "started").text());
+  const std::string why = ends_soon_ ? "it stops" : follow_leader();
+  if (request.path == "/health") {
+    const bool is_well = why.empty() && peers_.standing().own.trouble.empty();
+    text.set("status", is_well ? "up" : "degraded").set("role", "standby").set("version", options_.version);
+    return answer(200, text.set("uptime_seconds", (clock_.now() - options_.started_at) / ns_per_s).text());
+  }
+  text.set("status", why.empty() ? "ready" : "not_ready").set("role", "standby");
+  return why.empty() ? answer(200, text.text()) : answer(503, text.set("reason", why).text());
+}
+
+}  // namespace varpulis::server
