@@ -1,20 +1,34 @@
 """Servers for tests: each in a folder and on a port of its own on this machine, stopped at the end."""
 import abc
+import itertools
 import os
 import pathlib
 import pwd
 import signal
-import socket
 import subprocess
 import tempfile
+import threading
 import time
+from collections.abc import Iterator
 from typing import Any
+
+from port_blocks import SIZE, is_free, port_block
+
+
+def own_ports() -> Iterator[int]:
+    """They come again after 500, when their servers have long ended."""
+    blocks = (range(first, first + SIZE) for first in (port_block() for _ in range(5)))
+    return itertools.cycle(itertools.chain.from_iterable(blocks))
+
+
+PORTS = own_ports()
+PORTS_GUARD = threading.Lock()
 
 
 def free_port() -> int:
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return int(probe.getsockname()[1])
+    """Neither an outgoing connection nor another test takes it before its server starts, or while that starts anew."""
+    with PORTS_GUARD:
+        return next(port for port in PORTS if is_free(port))
 
 
 def account() -> dict[str, Any]:
