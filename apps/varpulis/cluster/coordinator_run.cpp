@@ -11,6 +11,7 @@
 #include "cluster/election/etcd_lease.h"
 #include "cluster/etcd/etcd_objects.h"
 #include "cluster/etcd/etcd_store.h"
+#include "cluster/etcd/term_watch.h"
 
 namespace varpulis::app {
 namespace {
@@ -247,13 +248,15 @@ Result<int> CoordinatorRun::lead(std::uint64_t tenure) {
             .folder = folder_,
             .goes_on = goes_on};
   told_.clear();
+  cluster::TermWatch watch(membership_->etcd(), opened.term);
   ServerRun run(invocation_, session_, Role::coordinator);
   Result<int> code = run.lead({.term = term,
                                .store = std::move(opened.store),
                                .telemetry = *telemetry_,
                                .free_ports = [this] { close_fronts(0); },
                                .look_after =
-                                   [this] {
+                                   [this, &watch, &is_deposed] {
+                                     if (watch.is_over(threads_.now())) is_deposed = true;
                                      peers_->set_serving(true);
                                      peers_->look_after();
                                    }});

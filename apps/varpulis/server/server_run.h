@@ -19,6 +19,7 @@
 #include "server/server.h"
 #include "server/trials.h"
 #include "tenancy/directory.h"
+#include "tenancy/store.h"
 
 namespace varpulis::app {
 
