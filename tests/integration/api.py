@@ -22,6 +22,7 @@ class Answer(NamedTuple):
 
 class Api:
     """`varpulis server` in the folder of a test, on a port of its own."""
+    patience: float = 60  # seconds, for an answer
 
     def __init__(self, test: Program, *options: str, key: str = "", port: int | None = 0, tls: ssl.SSLContext | None = None, variables: dict[str, str] | None = None) -> None:
         self.test, self.key, self.options, self.tls, self.variables = test, key, options, tls, variables or {}
@@ -65,7 +66,7 @@ class Api:
             sent.setdefault("content-type", "application/json")
         request = urllib.request.Request(self.url + path, data=data, method=method, headers=sent)
         try:
-            with urllib.request.urlopen(request, timeout=60, context=self.tls) as answer:
+            with urllib.request.urlopen(request, timeout=self.patience, context=self.tls) as answer:
                 return Answer(answer.status, json.loads(answer.read() or "null"), {name.lower(): value for name, value in answer.headers.items()})
         except urllib.error.HTTPError as error:
             with error:

@@ -254,7 +254,7 @@ class SettingUp(Program):
         self.assertEqual(cluster.sums(1, 2, 3), [6])
         for worker in cluster.workers.values():
             worker.stop()
-        self.assertEqual(list(pathlib.Path(self.folder.name).glob("varpulis-worker-*")), [])
+        self.assertEqual(list(pathlib.Path(self.folder.name).glob("varpulis-*")), [])
 
     def test_mistakes_are_named(self) -> None:
         cluster = Cluster(self, workers=1, key="secret")

@@ -6,6 +6,7 @@ import signal
 import ssl
 import subprocess
 import time
+from collections.abc import Sequence
 from typing import Any
 
 from api import Answer
@@ -25,10 +26,13 @@ class Member(Machine):
     """A coordinator or a worker. Its log goes to a file, since that of a pipe would fill up."""
 
     def __init__(self, test: Program, name: str, command: str, *options: str, key: str = "", keeps_state: bool = True,
-                 variables: dict[str, str] | None = None, tls: ssl.SSLContext | None = None, port: int = 0) -> None:
+                 variables: dict[str, str] | None = None, tls: ssl.SSLContext | None = None, port: int = 0,
+                 host: str = "127.0.0.1", inside: Sequence[str] = ()) -> None:
+        """`inside` is a command that runs it elsewhere, where it has the address `host`."""
+        self.inside = inside
         self.test, self.name, self.key, self.tls, self.variables = test, name, key, tls, variables or {}
         self.port = port or free_port()
-        self.url = f"{'https' if tls else 'http'}://127.0.0.1:{self.port}"
+        self.url = f"{'https' if tls else 'http'}://{host}:{self.port}"
         self.arguments = [command, "--port", str(self.port), *(["--state-dir", name] if keeps_state and "--state-dir" not in options else []),
                           *(["--api-key", key] if key else []), *options]
         self.log = pathlib.Path(test.path(f"{name}.log"))
@@ -38,8 +42,8 @@ class Member(Machine):
 
     def launch(self) -> None:
         with self.log.open("a") as log:
-            self.process = subprocess.Popen([self.test.program, *without_taken_away(self.arguments)], stdin=subprocess.DEVNULL, stdout=log, stderr=log, text=True,
-                                            cwd=self.test.folder.name, env=os.environ | {"TMPDIR": self.test.folder.name} | self.variables)
+            self.process = subprocess.Popen([*self.inside, self.test.program, *without_taken_away(self.arguments)], stdin=subprocess.DEVNULL, stdout=log, stderr=log,
+                                            text=True, cwd=self.test.folder.name, env=os.environ | {"TMPDIR": self.test.folder.name} | self.variables)
 
     def wait_for_start(self, until: str = "/health/started") -> None:
         def has_started() -> bool:

@@ -131,7 +131,7 @@ class EtcdThatRunsAlready(Program):
         cluster = Coordinators(self, count=1, workers=0, etcd=etcd, key=KEY)
         tenant = cluster.call("POST", "/api/v1/tenants", {"name": "many"}, x_admin_key=KEY).json
         for number in range(150):
-            answer = cluster.call("POST", "/api/v1/keys", {"name": f"key {number}"}, x_api_key=tenant["api_key"])
+            answer = cluster.call("POST", f"/api/v1/orgs/{tenant['id']}/api-keys", {"name": f"key {number}"}, x_admin_key=KEY)
             self.assertEqual(answer.status, 201, answer)
 
         def keys() -> int:

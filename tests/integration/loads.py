@@ -22,10 +22,10 @@ from receiver import Receiver
 from sources import installed
 
 RULES = """
-connector Broker = mqtt(host: "127.0.0.1", port: {broker})
-connector Dice = http(url: "http://127.0.0.1:{dice}/")
-connector Hook = http(url: "http://127.0.0.1:{hook}/")
-connector Db = database(url: "postgres://ann@127.0.0.1:{database}/postgres")
+connector Broker = mqtt(host: "{host}", port: {broker})
+connector Dice = http(url: "http://{host}:{dice}/")
+connector Hook = http(url: "http://{host}:{hook}/")
+connector Db = database(url: "postgres://ann@{host}:{database}/postgres")
 
 stream Sums = Order .partition_by(k) .window(4) .aggregate(n: first(n), total: sum(n))
     .emit(kind: "sum", n: n, value: total) .to(Db, table: "results") .to(Hook)
@@ -41,6 +41,8 @@ KEYS, BATCH, READINGS_AHEAD = 3, 4, 800
 class Load(Program):
     seed = 1
     machines: Sequence[Machine]  # that take events
+    host = "127.0.0.1"           # at which they reach the other servers
+    patience: float = 60         # seconds, in which one of them has to acknowledge an event
 
     def setUp(self) -> None:
         super().setUp()
@@ -73,10 +75,10 @@ class Load(Program):
                     answer = chance.choice(self.machines).post("events-batch", {"events": events}, **headers)
                 except (OSError, http.client.HTTPException):
                     return False
-                self.assertIn(answer.status, (200, 404, 503), answer)
+                self.assertIn(answer.status, (200, 404, 421, 503), answer)
                 return bool(answer.status == 200)
 
-            wait_until(is_acknowledged, "an answer")
+            wait_until(is_acknowledged, "an answer", self.patience)
             self.answered_at.append(time.monotonic())
             sent += BATCH
         return sent
@@ -99,7 +101,7 @@ class Load(Program):
 
     def repeats_under(self, storm: Callable[[], object]) -> int:
         """Checks all rows that come of the load while `storm` runs. Gives how many the web server has got again."""
-        self.machines[0].deploy(RULES.format(**self.ports))
+        self.machines[0].deploy(RULES.format(host=self.host, **self.ports))
         wait_until(lambda: "SUBACK" in pathlib.Path(self.broker.home.name, "log").read_text(), "the subscription")
         with concurrent.futures.ThreadPoolExecutor() as pool:
             loads = pool.submit(self.send_orders), pool.submit(self.send_readings)
@@ -123,7 +125,7 @@ class Load(Program):
             return [(key, (row["kind"], row["n"], row["value"])) for key, row in rows]
 
         try:
-            wait_until(lambda: min(len(in_table()), len({row for _, row in at_hook()})) >= len(expected), "the last rows")
+            wait_until(lambda: min(len(in_table()), len({row for _, row in at_hook()})) >= len(expected), "the last rows", self.patience)
         finally:
             table, posted = in_table(), at_hook()
             self.assertNotIn("being dropped", pathlib.Path(self.broker.home.name, "log").read_text())
