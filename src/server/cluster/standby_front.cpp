@@ -3,6 +3,7 @@
 #include "net/credentials.h"
 #include "server/awaited.h"
 #include "server/cluster/own_probes.h"
+#include "server/end_http.h"
 #include "server/request_limits.h"
 #include "server/route.h"
 #include "telemetry/metrics.h"
@@ -38,7 +39,7 @@ Result<std::unique_ptr<StandbyFront>> StandbyFront::open(net::Loop& loop, Clock&
 
 StandbyFront::~StandbyFront() {
   if (proxy_) proxy_->close();
-  http_.reset();
+  end_http(http_);
 }
 
 void StandbyFront::look_after() {

@@ -3,6 +3,7 @@
 #include "cluster/transport/http_link.h"
 #include "net/credentials.h"
 #include "server/cluster/own_probes.h"
+#include "server/end_http.h"
 #include "server/json_text.h"
 #include "server/measurements.h"
 #include "server/origin.h"
@@ -36,7 +37,7 @@ Result<std::unique_ptr<WorkerFront>> WorkerFront::open(net::Loop& loop, Clock& c
 WorkerFront::~WorkerFront() {
   loop_.post([answering = answering_] { *answering = nullptr; });
   if (proxy_) proxy_->close();
-  http_.reset();
+  end_http(http_);
 }
 
 void WorkerFront::lead_to(net::Address coordinator) {
