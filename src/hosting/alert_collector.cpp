@@ -35,6 +35,7 @@ void AlertCollector::use(std::shared_ptr<const plan::Plan> plan) {
   key_fields_.clear();
   matches_.clear();
   match_order_.clear();
+  forgotten_ = {};
   for (const plan::Stage& stage : plan_->stages) {
     for (const catalog::BoundOperator& each : stage.operators) {
       if (const catalog::PatternPtr pattern = each.spec->pattern())
@@ -85,6 +86,7 @@ std::optional<ShownEvent> AlertCollector::input_at(std::uint64_t root) const {
 }
 
 void AlertCollector::alert(std::string_view stream, std::uint64_t root, EventTime time, std::string_view message) {
+  forgotten_.take(root);
   Finding* about = find(root, stream);
   if (about == nullptr) about = add({.stream = std::string(stream), .root = root, .time = time});
   if (about == nullptr) return;
@@ -97,6 +99,7 @@ void AlertCollector::output(const data::Rows& rows, std::size_t begin, std::size
   if (by_root_.empty() && matches_.empty()) return;
   for (std::size_t row = begin; row < begin + count; ++row) {
     if (Finding* const about = find(rows.root(row), rows.type_of(row))) add_result(*about, rows, row);
+    else if (forgotten_.take(rows.root(row))) ++missed_;
   }
 }
 
@@ -111,12 +114,16 @@ void AlertCollector::write(std::size_t sink, const data::Rows& rows, std::size_t
                                    ? data::display(*ShownEvent::of(rows, row).fields.find("stream"))
                                    : std::string(rows.type_of(row));
     if (Finding* const about = find(rows.root(row), stream)) add_told(*about, name);
+    else if (forgotten_.take(rows.root(row))) ++missed_;
   }
 }
 
 void AlertCollector::end_epoch(bool may_be_repeated) {
   epoch_ = nullptr;
-  for (; match_order_.size() > waiting_max; match_order_.pop_front()) matches_.erase(match_order_.front());
+  for (; match_order_.size() > waiting_max; match_order_.pop_front()) {
+    matches_.erase(match_order_.front());
+    forgotten_.add(match_order_.front());
+  }
   if (findings_.empty() && missed_ == 0) return;
   Alerts alerts{.program = program_, .missed = std::exchange(missed_, 0), .may_be_repeated = may_be_repeated};
   for (const Finding& finding : findings_) {

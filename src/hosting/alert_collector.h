@@ -5,6 +5,7 @@
 #include <unordered_map>
 
 #include "hosting/alert_text.h"
+#include "hosting/forgotten_roots.h"
 #include "plan/plan.h"
 
 namespace varpulis::hosting {
@@ -45,6 +46,7 @@ class AlertCollector {
   const data::Epoch* epoch_ = nullptr;
   std::unordered_map<std::uint64_t, MatchPtr> matches_;  // by root
   std::deque<std::uint64_t> match_order_;
+  ForgottenRoots forgotten_;  // a result of one of them is an alert that is missed
   std::deque<Finding> findings_;
   std::unordered_multimap<std::uint64_t, Finding*> by_root_;
   std::uint64_t missed_ = 0;

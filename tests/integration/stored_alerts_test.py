@@ -199,6 +199,18 @@ class HowLong(Program):
         self.assertTrue(900_000 < kept["bytes"] <= 1 << 20, kept)
         self.assertEqual((machines(api, limit=1000), kept["missed"]), (names[kept["removed"]:][::-1], 0))
 
+    def test_matches_that_wait_in_too_great_numbers_are_counted(self) -> None:
+        api = Api(self)
+        api.deploy("stream Pairs = Open as a -> Close where id == a.id as b .select(id: a.id)\n"
+                   "stream Late = Pairs .watermark(out_of_order: 1m) .distinct(id) .where(id >= 100) .emit(id: id)")
+        send(api, *(event(kind, 0, id=number) for number in range(1300) for kind in ("Open", "Close")))
+        self.assertEqual((alerts(api), page(api)["kept"]["missed"]), ([], 0))
+        send(api, event("Open", 600, id=-1), event("Close", 600, id=-1))
+        # Of the 300 that were given up, the first 100 would have been no alerts.
+        self.assertEqual((len(alerts(api, limit=1000)), page(api)["kept"]["missed"]), (1000, 200))
+        assert api.process.stderr is not None
+        self.assertTrue(any("too many of its matches wait" in line for line in api.process.stderr))
+
     @tries("--alert-days")
     def test_old_ones_go(self) -> None:
         api = Api(self, "--state-dir", "state", "--alert-days", "2")
