@@ -3,6 +3,7 @@
 #include <charconv>
 
 #include "base/time.h"
+#include "server/history/history_term.h"
 
 namespace varpulis::server {
 
@@ -12,11 +13,12 @@ Result<void> Audit::keep_in(const std::string& folder) {
   return {};
 }
 
-void Audit::add(tenancy::AuditEntry entry, std::function<void()> done) {
+void Audit::add(tenancy::AuditEntry entry, std::function<void()> done,
+                std::function<void(const std::string&)> unshared) {
   entry.at = clock_.date();
   {
     const MutexLock lock(mutex_);
-    waiting_.push_back({.entry = std::move(entry), .done = std::move(done)});
+    waiting_.push_back({.entry = std::move(entry), .done = std::move(done), .unshared = std::move(unshared)});
   }
   work_.add([this] { write(); });
 }
@@ -44,23 +46,46 @@ void Audit::add_denied(tenancy::AuditEntry entry) {
 
 void Audit::write() {
   std::vector<Waiting> waiting;
+  Result<void> shared;
   {
     const MutexLock writing(writing_);
     {
       const MutexLock lock(mutex_);
       waiting = std::exchange(waiting_, {});
     }
-    for (const Waiting& each : waiting) {
-      const Result<void> written = write(each.entry);
-      if (written) continue;
-      const MutexLock lock(mutex_);
-      ++lost_;
-      trouble_ = written.error().message();
+    if (history_ != nullptr) {
+      shared = share(waiting);
+    } else {
+      for (const Waiting& each : waiting) {
+        if (const Result<void> written = write(each.entry); !written) note_loss(1, written.error());
+      }
     }
   }
   for (const Waiting& each : waiting) {
-    if (each.done) each.done();
+    if (!shared && each.unshared) {
+      each.unshared(
+          fmt::format("this may have been done, but the audit log could not record it: {}; look before you repeat it",
+                      shared.error().message()));
+    } else if (each.done) {
+      each.done();
+    }
   }
+}
+
+Result<void> Audit::share(const std::vector<Waiting>& waiting) {
+  if (waiting.empty()) return {};
+  std::vector<tenancy::AuditEntry> entries;
+  entries.reserve(waiting.size());
+  for (const Waiting& each : waiting) entries.push_back(each.entry);
+  Result<void> added = history_->add(entries);
+  if (!added) note_loss(entries.size(), added.error());
+  return added;
+}
+
+void Audit::note_loss(std::size_t entries, const Error& cause) {
+  const MutexLock lock(mutex_);
+  lost_ += entries;
+  trouble_ = cause.message();
 }
 
 Result<void> Audit::write(const tenancy::AuditEntry& entry) {
@@ -74,6 +99,7 @@ Result<void> Audit::write(const tenancy::AuditEntry& entry) {
 
 Result<tenancy::AuditPage> Audit::read(const tenancy::AuditFilter& filter, std::size_t entries_max, std::string_view from) {
   write();
+  if (history_ != nullptr) return history_->read_audit(filter, entries_max, from);
   if (log_) return log_->read(filter, entries_max, from);
   const MutexLock writing(writing_);
   return read_memory(filter, entries_max, from);

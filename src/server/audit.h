@@ -14,6 +14,8 @@
 
 namespace varpulis::server {
 
+class HistoryTerm;
+
 /// Any thread.
 class Audit {
  public:
@@ -26,9 +28,13 @@ class Audit {
 
   /// Before the first entry: they are kept in files of this folder, not in memory.
   [[nodiscard]] Result<void> keep_in(const std::string& folder);
+  /// Likewise: they are kept for all coordinators. `history` outlives it.
+  void keep_in(HistoryTerm& history) { history_ = &history; }
 
   /// Writes an entry, and then calls `done`, on another thread. What can't be written is told by take_trouble().
-  void add(tenancy::AuditEntry entry, std::function<void()> done);
+  /// Where the other coordinators may lack it, `unshared` is called instead, with a sentence for the caller.
+  void add(tenancy::AuditEntry entry, std::function<void()> done,
+           std::function<void(const std::string&)> unshared = nullptr);
   /// A caller was refused: the key has no such right, or there is none.
   void add_denied(tenancy::AuditEntry entry);
 
@@ -42,17 +48,21 @@ class Audit {
   struct Waiting {
     tenancy::AuditEntry entry;
     std::function<void()> done;
+    std::function<void(const std::string&)> unshared;
   };
   struct Denials {
     std::size_t written = 0, left_out = 0;
   };
   void write();
+  [[nodiscard]] Result<void> share(const std::vector<Waiting>& waiting);
+  void note_loss(std::size_t entries, const Error& cause);
   [[nodiscard]] Result<void> write(const tenancy::AuditEntry& entry) VARPULIS_REQUIRES(writing_);
   [[nodiscard]] Result<tenancy::AuditPage> read_memory(const tenancy::AuditFilter& filter, std::size_t entries_max,
                                                        std::string_view from) const VARPULIS_REQUIRES(writing_);
 
   hosting::WorkQueue& work_;
   Clock& clock_;
+  HistoryTerm* history_ = nullptr;
 
   Mutex writing_;  // taken before mutex_
   std::unique_ptr<journal::Disk> disk_;

@@ -14,6 +14,7 @@
 #include "server/cluster/peers.h"
 #include "server/cluster/proxy.h"
 #include "server/editors.h"
+#include "server/end_http.h"
 #include "server/request_text.h"
 #include "server/trials.h"
 
@@ -102,7 +103,7 @@ Server::~Server() {
   }
   for (const std::uint64_t number : open) gone(number);
   if (services_.editors != nullptr) services_.editors->drain();
-  http_.reset();
+  end_http(http_);
 }
 
 std::optional<net::HttpAnswer> Server::authorize(const Route& route, const net::HttpRequest& request, Call& call) const {
@@ -334,7 +335,14 @@ void Server::answer(const Call& call, net::HttpAnswer answer) {
     const Result<Body> body = Body::parse(call.body);
     if (const Result<std::string> name = body ? body->text("name") : Result<std::string>(body.error())) call.entry->target = *name;
   }
-  services_.audit.add(std::move(*call.entry), [this, number = call.number, answer = std::move(answer)] { send_answer(number, answer); });
+  const auto unshared = [this, number = call.number, headers = call.headers](const std::string& sentence) {
+    net::HttpAnswer refused = refusal(503, "unavailable", sentence);
+    refused.headers += headers;
+    send_answer(number, std::move(refused));
+  };
+  services_.audit.add(
+      std::move(*call.entry), [this, number = call.number, answer = std::move(answer)] { send_answer(number, answer); },
+      unshared);
 }
 
 void Server::send_answer(std::uint64_t number, net::HttpAnswer answer) {

@@ -6,6 +6,7 @@
 #include "base/text_file.h"
 #include "server/alerts/alert_store.h"
 #include "server/cluster/cluster.h"
+#include "server/history/history_term.h"
 #include "tenancy/confined.h"
 
 namespace varpulis::server {
@@ -77,6 +78,7 @@ std::vector<std::string> Services::look_after() {
   programs.end_closed();
   if (is_ready && !is_disk_full()) programs.retry_after_full_disk();
   global_programs.spread();
+  if (history != nullptr) history->look_after();
   if (now - saved_at_ >= save_interval) {
     saved_at_ = now;
     if (const Result<void> saved = quotas.save(); !saved) news.push_back(fmt::format("what tenants have used is not saved yet: {}", saved.error().message()));

@@ -27,6 +27,7 @@ namespace varpulis::server {
 class AlertStore;
 class Cluster;
 class Editors;
+class HistoryTerm;
 class Trials;
 
 class Services {
@@ -113,7 +114,8 @@ class Services {
   SignIn* sign_in = nullptr;            // set before the first request, like the next ones
   SignInProviders* providers = nullptr;
   AlertStore* alerts = nullptr;
-  Cluster* cluster = nullptr;  // null: the server is no coordinator
+  Cluster* cluster = nullptr;      // null: the server is no coordinator
+  HistoryTerm* history = nullptr;  // null: it is not one of several coordinators
   Trials* trials = nullptr;
   Editors* editors = nullptr;
   bool has_playground = false;          // clients without a key may try programs

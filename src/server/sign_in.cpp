@@ -114,7 +114,7 @@ Result<SignIn::SignedIn> SignIn::begin(const UserPtr& user, std::string_view met
     session = std::move(begun.session);
     ++changes_;
   }
-  keep();
+  VARPULIS_CHECK(keep());
   return signed_in(user, session);
 }
 
@@ -163,20 +163,20 @@ Result<SignIn::SignedIn> SignIn::renew(const std::string& session_id) {
   return signed_in(user, session);
 }
 
-void SignIn::sign_out(const std::string& session_id) {
+Result<void> SignIn::sign_out(const std::string& session_id) {
   {
     const MutexLock lock(mutex_);
     if (sessions_.end(session_id)) ++changes_;
   }
-  keep();
+  return keep();
 }
 
-void SignIn::end_all(const std::string& user_id, std::string_view kept_session) {
+Result<void> SignIn::end_all(const std::string& user_id, std::string_view kept_session) {
   {
     const MutexLock lock(mutex_);
     if (sessions_.end_all(user_id, kept_session) > 0) ++changes_;
   }
-  keep();
+  return keep();
 }
 
 Result<UserPtr> SignIn::add(tenancy::User user, std::string_view password) {
@@ -198,7 +198,7 @@ Result<void> SignIn::change(const tenancy::User& user, const Change& change, std
     VARPULIS_TRY(command.password_hash, stored(*change.password));
   }
   VARPULIS_CHECK(directory_.apply_and_wait(command));
-  if (change.password || change.is_disabled.value_or(false)) end_all(user.id, kept_session);
+  if (change.password || change.is_disabled.value_or(false)) return end_all(user.id, kept_session);
   return {};
 }
 
@@ -220,15 +220,15 @@ Result<void> SignIn::keep_administrator(const std::string& password) {
   return change(*user, {.role = Role::admin, .is_disabled = false, .password = is_same ? std::optional<std::string>() : password});
 }
 
-void SignIn::keep() {
-  if (!settings_.keep) return;
+Result<void> SignIn::keep() {
+  if (!settings_.keep) return {};
   const auto changes = [this] {
     const MutexLock lock(mutex_);
     return changes_;
   };
   const std::uint64_t wanted = changes();
   const MutexLock keeping(keeping_);
-  if (kept_ >= wanted) return;  // by another thread, meanwhile
+  if (kept_ >= wanted) return {};  // by another thread, meanwhile
   std::string text;
   std::uint64_t now = 0;
   {
@@ -239,16 +239,17 @@ void SignIn::keep() {
   const Result<void> kept = settings_.keep(text);
   if (kept) {
     kept_ = now;
-    return;
+    return {};
   }
   const MutexLock lock(mutex_);
   trouble_ = fmt::format("who is signed in is not kept for the next start: {}", kept.error().message());
+  return settings_.is_shared ? Error(ErrorCode::unavailable, trouble_) : Result<void>();
 }
 
 std::string SignIn::look_after(bool at_once) {
   if (const std::int64_t now = clock_.now(); at_once || now - looked_at_ >= keep_interval) {
     looked_at_ = now;
-    keep();
+    static_cast<void>(keep());
   }
   const MutexLock lock(mutex_);
   return std::exchange(trouble_, {});

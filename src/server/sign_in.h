@@ -34,6 +34,8 @@ class SignIn {
     identity::SessionLimits limits;
     /// Keeps them for the next start.
     std::function<Result<void>(const std::string& text)> keep = nullptr;
+    /// Other coordinators go by what is kept: a session has not ended before that.
+    bool is_shared = false;
     std::string own_tenant;  // in which users of the server as a whole work
     bool allows_registration = false;
     std::function<tenancy::Quota(std::string_view tier)> quota_of = nullptr;  // for tenants of self-registered users
@@ -58,7 +60,8 @@ class SignIn {
   [[nodiscard]] Result<SignedIn> with_new_account(const std::string& name, std::string_view password, std::string email, std::string organisation);
   /// The same session with a token that has the user's name and role of today.
   [[nodiscard]] Result<SignedIn> renew(const std::string& session_id);
-  void sign_out(const std::string& session_id);
+  /// After an error it has ended here, but may be open again under the next leader.
+  [[nodiscard]] Result<void> sign_out(const std::string& session_id);
 
   struct Known {
     UserPtr user;
@@ -98,8 +101,9 @@ class SignIn {
   [[nodiscard]] Result<UserPtr> insert(tenancy::User user, std::string_view password);
   [[nodiscard]] Result<SignedIn> begin(const UserPtr& user, std::string_view method);
   [[nodiscard]] SignedIn signed_in(const UserPtr& user, const identity::Session& session) const;
-  void end_all(const std::string& user_id, std::string_view kept_session);
-  void keep();
+  [[nodiscard]] Result<void> end_all(const std::string& user_id, std::string_view kept_session);
+  /// What fails is told by look_after(), and is an error where sessions are shared.
+  [[nodiscard]] Result<void> keep();
 
   tenancy::Directory& directory_;
   Clock& clock_;

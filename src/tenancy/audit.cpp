@@ -145,13 +145,19 @@ Result<std::unique_ptr<AuditLog>> AuditLog::open(journal::Disk& disk, std::strin
   return std::unique_ptr<AuditLog>(new AuditLog(std::move(state)));
 }
 
-Result<void> AuditLog::add(const AuditEntry& entry) {
+Result<void> AuditLog::add(const AuditEntry& entry) { return add_all({&entry, 1}); }
+
+Result<void> AuditLog::add_all(std::span<const AuditEntry> entries) {
+  if (entries.empty()) return {};
   std::shared_ptr<State::Newest> file;
   std::uint64_t end = 0;
   {
     const MutexLock lock(state_->guard);
-    VARPULIS_CHECK(state_->write(entry));
-    file = state_->newest;
+    for (const AuditEntry& entry : entries) {
+      VARPULIS_CHECK(state_->write(entry));
+      if (file && file != state_->newest) VARPULIS_CHECK(file->file->sync());
+      file = state_->newest;
+    }
     end = state_->files.rbegin()->second;
   }
   const MutexLock syncing(file->syncing);

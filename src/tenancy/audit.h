@@ -2,6 +2,7 @@
 // The audit log of changes and attempts: a line of JSON for each (audit_entry.h), in files audit-00000001.jsonl and so
 // on of one folder, the greatest number being the newest.
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -43,6 +44,8 @@ class AuditLog {
 
   /// On disk when it returns; many threads share one sync. After an error the entry is perhaps there, and the next one is tried anew.
   [[nodiscard]] Result<void> add(const AuditEntry& entry);
+  /// Likewise, with one sync for all.
+  [[nodiscard]] Result<void> add_all(std::span<const AuditEntry> entries);
 
   /// The newest entries of a kind, at most `entries_max`. `from`: what an earlier page names as its next; anything else is `invalid_argument`.
   [[nodiscard]] Result<AuditPage> read(const AuditFilter& filter, std::size_t entries_max, std::string_view from = {}) const;

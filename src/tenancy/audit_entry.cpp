@@ -25,10 +25,16 @@ std::string shortened(std::string_view text) {
   return fmt::format("{} ... ({} bytes more)", text.substr(0, size), text.size() - size);
 }
 
+/// What was read from a line is written the same again.
+bool is_too_long(std::string_view text) {
+  constexpr std::size_t note_bytes_max = 40;
+  return text.size() > audit_text_bytes_max + (text.ends_with(" bytes more)") ? note_bytes_max : 0);
+}
+
 void append_text(std::string& out, std::string_view text) {
   // A byte that is no character would make the line unreadable as JSON.
   constexpr JsonEscapes escapes = {.is_escaped = [](char32_t c) { return c == 0xfffd || acts(c); }};
-  append_json_text(out, text.size() > audit_text_bytes_max ? shortened(text) : text, escapes);
+  append_json_text(out, is_too_long(text) ? shortened(text) : text, escapes);
 }
 
 void append_member(std::string& out, std::string_view name, std::string_view text) {

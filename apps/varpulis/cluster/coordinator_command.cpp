@@ -2,6 +2,8 @@
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/cluster/cluster_storage.h"
 #include "apps/varpulis/cluster/coordinator_run.h"
+#include "apps/varpulis/cluster/history_options.h"
+#include "apps/varpulis/cluster/kubernetes_options.h"
 #include "apps/varpulis/cluster/worker_run.h"
 
 namespace varpulis::app {
@@ -165,8 +167,9 @@ Command coordinator_command() {
       .options = server_options_of_coordinator(),
       .failure = "the address is taken, the folder or the store cannot be used, or nats-server cannot run",
       .run = &run_coordinator};
-  for (const std::vector<Option>& options : {storage_options(), membership_options(), leadership_options(),
-                                             placement_options(), machine_tls_options(), chat_options()})
+  for (const std::vector<Option>& options :
+       {storage_options(), membership_options(), leadership_options(), history_options(), kubernetes_options(),
+        placement_options(), machine_tls_options(), chat_options()})
     command.options.insert(command.options.end(), options.begin(), options.end());
   return command;
 }

@@ -5,6 +5,8 @@
 #include "apps/varpulis/cli/temporary_folder.h"
 #include "apps/varpulis/cli/version.h"
 #include "apps/varpulis/cluster/foreign_etcd.h"
+#include "apps/varpulis/cluster/history_options.h"
+#include "apps/varpulis/cluster/kubernetes_options.h"
 #include "apps/varpulis/cluster/small_objects.h"
 #include "apps/varpulis/server/server_limits.h"
 #include "apps/varpulis/server/server_run.h"
@@ -51,10 +53,14 @@ std::vector<Option> leadership_options() {
 int run_coordinator(const Invocation& invocation, Session& session) {
   if (invocation.gave("etcd-prefix") && !invocation.has("etcd"))
     return fail(session, Error(ErrorCode::invalid_argument, "--etcd-prefix belongs to --etcd"));
-  if (!has_peers(invocation) && !invocation.has("etcd")) {
-    if (invocation.gave("lease-time"))
-      return fail(session, Error(ErrorCode::invalid_argument,
-                                 "--lease-time is for one of several coordinators: name them by --raft-peers"));
+  const bool is_among_several = has_peers(invocation) || invocation.has("etcd");
+  if (const Result<void> fine = check_kubernetes_options(invocation, is_among_several); !fine)
+    return fail(session, fine.error());
+  if (!is_among_several) {
+    for (const std::string_view name : {"lease-time", "history-size", "history-wait"}) {
+      if (invocation.gave(name))
+        return fail(session, fmt::format("--{} is for one of several coordinators: name them by --raft-peers", name));
+    }
     return ServerRun(invocation, session, Role::coordinator).go();
   }
   if (invocation.has("state-dir"))
@@ -74,6 +80,8 @@ CoordinatorRun::CoordinatorRun(const Invocation& invocation, Session& session, s
 CoordinatorRun::~CoordinatorRun() {
   close_fronts(0);
   if (election_) election_->stop();
+  if (history_) history_->stop();
+  history_threads_.join();
   pool_.close();
   membership_.reset();
   threads_.join();
@@ -83,6 +91,7 @@ int CoordinatorRun::go() {
   Result<void> fine = open();
   if (fine) {
     greet();
+    history_->start();
     election_->start();
   }
   while (fine && clock_.wait_until(clock_.now() + standby_interval)) {
@@ -149,8 +158,12 @@ Result<void> CoordinatorRun::open() {
   VARPULIS_TRY(membership_,
                invocation_.has("etcd") ? open_foreign_etcd(std::move(parts)) : open_membership(std::move(parts)));
   shared_ = cluster::etcd_objects(membership_->etcd(), threads_, std::string(coordinator_folder));
+  history_.emplace(membership_->etcd(), history_threads_,
+                   mirror_options_of(invocation_, folder_, [this](bool is_trouble, const std::string& sentence) {
+                     tell(is_trouble, sentence);
+                   }));
   VARPULIS_CHECK(open_election());
-  peers_.emplace(*membership_, *election_, pool_, engine_clock_);
+  peers_.emplace(*membership_, *election_, *history_, pool_, engine_clock_);
   settings_watch_.emplace(invocation_, session_);
   // The signal would end a process that does not watch it.
   if (session_.catch_question != nullptr) session_.catch_question();
@@ -158,11 +171,16 @@ Result<void> CoordinatorRun::open() {
 }
 
 Result<void> CoordinatorRun::open_election() {
-  lease_ = cluster::etcd_lease(membership_->etcd(), threads_);
+  if (invocation_.has("ha")) {
+    VARPULIS_TRY(server::KubernetesAccess access, kubernetes_access(invocation_, session_.environment));
+    lease_ = server::kubernetes_lease(loop_, threads_, std::move(access));
+  } else {
+    lease_ = cluster::etcd_lease(membership_->etcd(), threads_);
+  }
   const Member own = membership_->own();
   standing_election_ = &election_.emplace(
       *lease_, threads_,
-      cluster::Election::Options{.name = own.name, .url = own.url, .duration = invocation_.duration_ns("lease-time")});
+      cluster::Election::Options{.name = own.name, .url = own.url, .duration = lease_time_of(invocation_)});
   return {};
 }
 
@@ -245,6 +263,7 @@ Result<int> CoordinatorRun::lead(std::uint64_t tenure) {
             .membership = *membership_,
             .peers = *peers_,
             .shared = *shared_,
+            .history = *history_,
             .folder = folder_,
             .goes_on = goes_on};
   told_.clear();

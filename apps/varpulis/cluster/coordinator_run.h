@@ -6,6 +6,7 @@
 #include "cluster/threads.h"
 #include "library/run_clock.h"
 #include "server/cluster/standby_front.h"
+#include "server/history/history.h"
 
 namespace varpulis::app {
 
@@ -58,6 +59,8 @@ class CoordinatorRun {
   std::optional<cluster::Election> election_;
   std::unique_ptr<Membership> membership_;
   std::unique_ptr<journal::ObjectStore> shared_;
+  cluster::Threads history_threads_{engine_clock_};  // which end before the membership
+  std::optional<server::History> history_;
   cluster::HttpPool pool_;
   std::optional<PeerWatch> peers_;
   std::unique_ptr<server::StandbyFront> front_, probes_;  // null while it leads

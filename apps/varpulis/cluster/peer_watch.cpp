@@ -35,7 +35,8 @@ server::CoordinatorView PeerWatch::own_view(const Membership::Condition& conditi
                                          : PeerRole::follower,
           .trouble = !condition.trouble.empty() ? condition.trouble
                      : condition.is_learner     ? "its member of etcd has no vote yet"
-                                                : lease_trouble};
+                     : !lease_trouble.empty()   ? lease_trouble
+                                                : history_.trouble()};
 }
 
 server::PeerStanding PeerWatch::standing() const {

@@ -5,6 +5,7 @@
 #include "apps/varpulis/cluster/members/membership.h"
 #include "cluster/election/election.h"
 #include "server/cluster/peers.h"
+#include "server/history/history.h"
 
 namespace varpulis::app {
 
@@ -12,8 +13,9 @@ namespace varpulis::app {
 class PeerWatch final : public server::Peers {
  public:
   /// All outlive it, and it outlives the answers of the pool.
-  PeerWatch(const Membership& membership, const cluster::Election& election, cluster::HttpPool& pool, Clock& clock)
-      : membership_(membership), election_(election), pool_(pool), clock_(clock) {}
+  PeerWatch(const Membership& membership, const cluster::Election& election, const server::History& history,
+            cluster::HttpPool& pool, Clock& clock)
+      : membership_(membership), election_(election), history_(history), pool_(pool), clock_(clock) {}
 
   /// Asks those that are due. Several times a second.
   void look_after();
@@ -38,6 +40,7 @@ class PeerWatch final : public server::Peers {
 
   const Membership& membership_;
   const cluster::Election& election_;
+  const server::History& history_;
   cluster::HttpPool& pool_;
   Clock& clock_;
   std::atomic<bool> serves_ = false;

@@ -1,18 +1,2 @@
 #pragma once
-// Objects that are read and written in one piece.
-#include "journal/object_store.h"
-
-namespace varpulis::app {
-
-[[nodiscard]] inline Result<std::string> read_object(journal::ObjectStore& store, const std::string& name) {
-  std::string text;
-  const auto append = [&text](std::string_view bytes) -> Result<void> { return text += bytes, Result<void>(); };
-  VARPULIS_CHECK(store.read(name, append));
-  return text;
-}
-
-[[nodiscard]] inline Result<void> write_object(journal::ObjectStore& store, const std::string& name, std::string text) {
-  return store.write(name, [&text]() -> Result<std::string> { return std::exchange(text, {}); });
-}
-
-}  // namespace varpulis::app
+#include "journal/small_objects.h"

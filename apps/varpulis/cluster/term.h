@@ -4,6 +4,10 @@
 #include "journal/object_store.h"
 #include "server/cluster/peers.h"
 
+namespace varpulis::server {
+class History;
+}
+
 namespace varpulis::app {
 
 /// All outlives the term.
@@ -12,7 +16,8 @@ struct Term {
   Membership& membership;
   const server::Peers& peers;
   journal::ObjectStore& shared;  // in place of the folder `coordinator` of a single one
-  std::string folder;            // --state-dir, or a temporary one; absolute
+  server::History& history;
+  std::string folder;  // --state-dir, or a temporary one; absolute
   /// False: it is over. Any thread.
   std::function<bool()> goes_on;
 };

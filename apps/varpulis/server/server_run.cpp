@@ -175,6 +175,7 @@ Result<void> ServerRun::open() {
                              : invocation_.has("state-dir") ? invocation_.text("state-dir")
                                                             : std::string();
   tenant_files_.emplace(folder);
+  VARPULIS_CHECK(open_history());
   // A single server without the file has always passed over profiles.
   const bool has_profiles = role_ == Role::coordinator || !session_.credentials.empty();
   compiler_.emplace(session_.catalog, *tenant_files_, permissions,
@@ -183,7 +184,8 @@ Result<void> ServerRun::open() {
       *directory_, program_clock_,
       server::AlertStore::Options{.folder = folder,
                                   .days = invocation_.integer("alert-days"),
-                                  .bytes_max = static_cast<std::uint64_t>(invocation_.integer("max-alerts")) << 20U});
+                                  .bytes_max = static_cast<std::uint64_t>(invocation_.integer("max-alerts")) << 20U,
+                                  .history = history_.get()});
   if (alerts_->options().days > 0) compiler_->record_matches();
   const std::shared_ptr<const net::Egress> egress = permissions->egress;
   VARPULIS_CHECK(make_own_tenant());
@@ -208,7 +210,9 @@ Result<void> ServerRun::open() {
   services_->own_tenant = own_tenant_;
   services_->alerts = &*alerts_;
   if (coordination_) services_->cluster = &coordination_->cluster();
-  if (!folder.empty()) VARPULIS_CHECK(services_->audit.keep_in(folder + "/audit"));
+  services_->history = history_.get();
+  if (history_) services_->audit.keep_in(*history_);
+  else if (!folder.empty()) VARPULIS_CHECK(services_->audit.keep_in(folder + "/audit"));
   VARPULIS_CHECK(invocation_.has("console-dir") ? services_->console.read_folder(invocation_.text("console-dir"))
                                                 : services_->console.read_archive(server::built_in_console()));
   services_->version = version();
@@ -284,6 +288,17 @@ Result<void> ServerRun::open_directory() {
     path = fmt::format("{}/{}", folder, directory_file);
   }
   VARPULIS_TRY(directory_, tenancy::Directory::open(path));
+  return {};
+}
+
+Result<void> ServerRun::open_history() {
+  if (!leadership_) return {};
+  const Term& term = leadership_->term;
+  VARPULIS_TRY(history_, server::HistoryTerm::begin({.history = term.history,
+                                                     .directory = *directory_,
+                                                     .files = *tenant_files_,
+                                                     .term = term.number,
+                                                     .goes_on = term.goes_on}));
   return {};
 }
 

@@ -16,6 +16,7 @@
 #include "net/loop.h"
 #include "server/alerts/alert_store.h"
 #include "server/editors.h"
+#include "server/history/history_term.h"
 #include "server/server.h"
 #include "server/trials.h"
 #include "tenancy/directory.h"
@@ -52,6 +53,7 @@ class ServerRun {
   [[nodiscard]] bool is_deposed() const { return leadership_ && !leadership_->term.goes_on(); }
   [[nodiscard]] Result<void> open();
   [[nodiscard]] Result<void> open_directory();
+  [[nodiscard]] Result<void> open_history();
   [[nodiscard]] Result<void> open_host(const std::string& folder, catalog::PermissionsPtr permissions);
   [[nodiscard]] Result<void> make_own_tenant();
   [[nodiscard]] Result<void> find_own_key();
@@ -89,7 +91,8 @@ class ServerRun {
   std::atomic<bool>* questioned_ = nullptr;  // null: SIGUSR1 is not watched
   std::unique_ptr<tenancy::Directory> directory_;
   std::unique_ptr<server::Quotas> quotas_;  // which programs ask as long as they run
-  std::optional<server::AlertStore> alerts_;  // likewise
+  std::unique_ptr<server::HistoryTerm> history_;  // null: it is not one of several coordinators
+  std::optional<server::AlertStore> alerts_;      // which programs use as long as they run
   std::optional<server::TenantFiles> tenant_files_;
   std::optional<server::Compiler> compiler_;
   // A coordinator has the last one, and a server the two others.

@@ -8,6 +8,7 @@
 #include "base/text_file.h"
 #include "identity/github.h"
 #include "identity/oidc.h"
+#include "server/history/history_term.h"
 #include "server/sign_in_providers.h"
 
 namespace varpulis::app {
@@ -26,9 +27,13 @@ Result<void> write_private_file(const std::string& path, std::string_view text) 
   return Error(ErrorCode::io, fmt::format("cannot write {}: {}", path, std::strerror(error)));
 }
 
-/// What signs tokens: that of the options, else one that the state folder keeps, else a new one.
-Result<std::string> token_secret(const Invocation& invocation, const tenancy::Chance& chance) {
-  if (invocation.has("jwt-secret")) return invocation.text("jwt-secret");
+/// Null: this is not one of several coordinators.
+server::SignInShelf* shelf_of(const server::Services& services) {
+  return services.history == nullptr ? nullptr : &services.history->sign_in();
+}
+
+/// What signs tokens: one that the state folder keeps, else a new one.
+Result<std::string> own_token_secret(const Invocation& invocation, const tenancy::Chance& chance) {
   const std::string path = invocation.has("state-dir") ? invocation.text("state-dir") + "/token-secret" : std::string();
   if (!path.empty()) {
     Result<std::string> kept = read_file(path);
@@ -42,9 +47,20 @@ Result<std::string> token_secret(const Invocation& invocation, const tenancy::Ch
   return secret;
 }
 
+/// That of the options, else that of the first leader, else the own one.
+Result<std::string> token_secret(const Invocation& invocation, const tenancy::Chance& chance,
+                                 server::SignInShelf* shelf) {
+  if (invocation.has("jwt-secret")) return invocation.text("jwt-secret");
+  if (shelf == nullptr) return own_token_secret(invocation, chance);
+  if (Result<std::string> kept = shelf->secret(); kept || kept.error().code() != ErrorCode::not_found) return kept;
+  VARPULIS_TRY(std::string secret, own_token_secret(invocation, chance));
+  VARPULIS_CHECK(shelf->keep_secret(secret));
+  return secret;
+}
+
 /// The sessions open when the server ended.
-identity::Sessions kept_sessions(const std::string& path, const identity::SessionLimits& limits, Clock& clock, Session& session) {
-  const Result<std::string> text = read_file(path);
+identity::Sessions kept_sessions(const Result<std::string>& text, const identity::SessionLimits& limits, Clock& clock,
+                                 Session& session) {
   if (!text && text.error().code() == ErrorCode::not_found) return identity::Sessions(limits);
   Result<identity::Sessions> sessions = text ? identity::Sessions::read(*text, std::chrono::sys_seconds(std::chrono::seconds(clock.date() / ns_per_s)), limits) : Result<identity::Sessions>(text.error());
   if (sessions) return std::move(sessions).value();
@@ -119,7 +135,8 @@ bool lets_people_sign_in(const Invocation& invocation) { return invocation.has("
 Result<std::unique_ptr<server::SignIn>> open_sign_in(const Invocation& invocation, Session& session, const server::Services& services, const tenancy::Chance& chance) {
   hide(invocation, session);
   server::SignIn::Settings settings;
-  VARPULIS_TRY(settings.secret, token_secret(invocation, chance));
+  server::SignInShelf* const shelf = shelf_of(services);
+  VARPULIS_TRY(settings.secret, token_secret(invocation, chance, shelf));
   settings.limits = {.idle = seconds_of(invocation, "session-idle-timeout"),
                      .absolute = seconds_of(invocation, "session-absolute-timeout"),
                      .per_user_max = static_cast<std::size_t>(invocation.integer("max-sessions"))};
@@ -127,9 +144,15 @@ Result<std::unique_ptr<server::SignIn>> open_sign_in(const Invocation& invocatio
   settings.quota_of = [&tiers = services.quotas.tiers](std::string_view tier) { return tiers.quota_of(tier); };
   settings.allows_registration = invocation.has("allow-registration");
   identity::Sessions sessions(settings.limits);
-  if (invocation.has("state-dir")) {
+  if (shelf != nullptr) {
+    const Result<std::string> text = shelf->sessions();
+    if (!text && text.error().code() == ErrorCode::unavailable) return text.error();
+    sessions = kept_sessions(text, settings.limits, services.clock, session);
+    settings.keep = [shelf](const std::string& kept) { return shelf->keep_sessions(kept); };
+    settings.is_shared = true;
+  } else if (invocation.has("state-dir")) {
     const std::string path = invocation.text("state-dir") + "/sessions";
-    sessions = kept_sessions(path, settings.limits, services.clock, session);
+    sessions = kept_sessions(read_file(path), settings.limits, services.clock, session);
     settings.keep = [path](const std::string& text) { return write_file(path, text); };
   }
   VARPULIS_TRY(std::unique_ptr<server::SignIn> sign_in, server::SignIn::open(services.directory, services.clock, chance, std::move(sessions), std::move(settings)));

@@ -4,42 +4,41 @@
 
 #include "base/clock.h"
 #include "hosting/work_queue.h"
-#include "server/alerts/alert_table.h"
-#include "tenancy/directory.h"
+#include "server/alerts/alert_file.h"
 
 namespace varpulis::server {
+
+class HistoryTerm;
 
 /// Programs never wait for it: what it cannot take is counted as missed. Any thread.
 class AlertStore final : public hosting::AlertOutlet {
  public:
   static constexpr std::size_t waiting_bytes_max = std::size_t{64} << 20U;
   static constexpr std::uint64_t memory_bytes_max = std::uint64_t{16} << 20U;  // of a tenant, without a folder
-  static constexpr std::uint64_t free_bytes_min = std::uint64_t{64} << 20U;    // of the disk: the rest is the journal's
 
   struct Options {
     std::string folder;  // empty: in memory
     std::int64_t days = 0;
-    std::uint64_t bytes_max = 0;  // of a tenant
+    std::uint64_t bytes_max = 0;     // of a tenant
+    HistoryTerm* history = nullptr;  // of one of several coordinators, which has the file; it outlives the store
   };
-  /// Both outlive it. The file is opened when it is first needed.
+  /// Both outlive it.
   AlertStore(const tenancy::Directory& directory, Clock& clock, Options options);
   virtual ~AlertStore() = default;
 
   [[nodiscard]] bool has_room() const override { return waiting_bytes_ < waiting_bytes_max; }
   void add(hosting::Alerts alerts) override;
   void secure() override;
-  /// Waits until what was added survives the process.
-  void write();
+  /// From a worker. Waits until they survive the process, and among several coordinators this machine. After an error the
+  /// worker has to bring them again.
+  [[nodiscard]] Result<void> take(std::vector<hosting::Alerts> all);
 
-  struct Found {
-    AlertTable::Page page;
-    AlertTable::Totals totals;
-  };
+  using Found = AlertFile::Found;
   /// With all that was added before. Alerts of programs that are gone may still be among them.
   [[nodiscard]] Result<Found> search(const std::string& tenant, const AlertQuery& query);
   [[nodiscard]] Result<std::optional<StoredAlert>> find(const std::string& tenant, std::int64_t number);
   /// The number of the last one; 0: there is none. Does not wait.
-  [[nodiscard]] std::int64_t newest(const std::string& tenant) const;
+  [[nodiscard]] std::int64_t newest(const std::string& tenant) const { return file_.newest(tenant); }
   [[nodiscard]] const Options& options() const { return options_; }
 
   /// About once a second: has what is too old removed, and what belongs to programs that are gone. Gives a sentence
@@ -47,38 +46,34 @@ class AlertStore final : public hosting::AlertOutlet {
   [[nodiscard]] std::string look_after();
 
  private:
-  struct Waiting {
-    std::string tenant;
-    std::uint64_t version = 0;
-    hosting::Alerts alerts;
-  };
+  using Waiting = AlertChange::Addition;
   struct Version {
     std::shared_ptr<const tenancy::Program> program;
     std::uint64_t number = 0;
   };
 
-  [[nodiscard]] std::string path() const;
-  [[nodiscard]] bool is_there() const VARPULIS_REQUIRES(writing_);
-  [[nodiscard]] Result<void> open() VARPULIS_REQUIRES(writing_);
-  void write_waiting() VARPULIS_REQUIRES(writing_);
-  [[nodiscard]] Result<void> insert(const std::vector<Waiting>& all) VARPULIS_REQUIRES(writing_);
-  [[nodiscard]] Result<void> sweep() VARPULIS_REQUIRES(writing_);
-  void note_newest() VARPULIS_REQUIRES(writing_);
+  /// None: they are not to be stored.
+  [[nodiscard]] std::optional<Waiting> addition_of(hosting::Alerts alerts);
+  [[nodiscard]] AlertChange empty_change() const { return {.date = clock_.date(), .bytes_max = options_.bytes_max}; }
+  [[nodiscard]] Result<void> make(const AlertChange& change);
+  /// Waits until what was added survives the process.
+  void write();
+  [[nodiscard]] Result<void> settle();
+  [[nodiscard]] Result<void> sweep();
   void tell(std::string text);
 
   const tenancy::Directory& directory_;
   Clock& clock_;
   const Options options_;
+  const std::unique_ptr<AlertFile> own_file_;  // null: the history has it
+  AlertFile& file_;
 
-  Mutex writing_;  // taken before mutex_
-  std::optional<AlertTable> table_ VARPULIS_GUARDED_BY(writing_);
+  Mutex writing_;                                                                   // taken before mutex_
   std::map<std::string, hosting::Alerts> unwritten_ VARPULIS_GUARDED_BY(writing_);  // by tenant: only `missed`
-  bool is_synced_ VARPULIS_GUARDED_BY(writing_) = true;
 
   mutable Mutex mutex_;
   std::vector<Waiting> waiting_ VARPULIS_GUARDED_BY(mutex_);
   std::map<std::string, Version> versions_ VARPULIS_GUARDED_BY(mutex_);
-  std::map<std::string, std::int64_t> newest_ VARPULIS_GUARDED_BY(mutex_);
   std::string trouble_ VARPULIS_GUARDED_BY(mutex_);
   std::optional<std::int64_t> told_at_ VARPULIS_GUARDED_BY(mutex_);
   std::atomic<std::size_t> waiting_bytes_ = 0;

@@ -194,6 +194,20 @@ Result<void> AlertTable::remove_tenant(const std::string& tenant) {
   return execute_with(database_, "DELETE FROM tenants WHERE id = ?", tenant);
 }
 
+Result<Replica::Place> AlertTable::place() {
+  Replica::Place place;
+  VARPULIS_TRY(const std::int64_t tables, database_.number("SELECT count(*) FROM sqlite_master WHERE name = 'place'"));
+  if (tables == 0) return place;
+  VARPULIS_TRY(tenancy::Statement row, database_.prepare("SELECT log, number FROM place"));
+  VARPULIS_CHECK(next_row(row, place.log, place.number));
+  return place;
+}
+
+Result<void> AlertTable::set_place(const Replica::Place& place) {
+  VARPULIS_CHECK(database_.execute("CREATE TABLE IF NOT EXISTS place (log TEXT, number INTEGER); DELETE FROM place"));
+  return execute_with(database_, "INSERT INTO place VALUES (?, ?)", place.log, place.number);
+}
+
 Result<AlertTable::Page> AlertTable::search(const std::string& tenant, const AlertQuery& query) {
   Page page;
   const auto totals = tenants_.find(tenant);

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "hosting/alerts.h"
+#include "server/history/replica.h"
 #include "tenancy/database.h"
 
 namespace varpulis::server {
@@ -63,6 +64,10 @@ class AlertTable {
   [[nodiscard]] Result<void> remove_program(const std::string& program, std::size_t alerts_max);
   /// One that has no programs here.
   [[nodiscard]] Result<void> remove_tenant(const std::string& tenant);
+
+  /// Only the file of one of several coordinators has one, in a table of its own.
+  [[nodiscard]] Result<Replica::Place> place();
+  [[nodiscard]] Result<void> set_place(const Replica::Place& place);
 
   [[nodiscard]] Result<Page> search(const std::string& tenant, const AlertQuery& query);
   [[nodiscard]] Result<std::optional<StoredAlert>> find(const std::string& tenant, std::int64_t number);

@@ -43,7 +43,9 @@ std::optional<CoordinatorView> peer_in_raft_metrics(const std::string& json) {
   if (state == raft_states.end()) return std::nullopt;
   return CoordinatorView{
       .role = static_cast<CoordinatorView::Role>(state - raft_states.begin()),
-      .trouble = member(body, "healthy") == true ? "" : "it has trouble with etcd or the lease: see its log"};
+      .trouble = member(body, "healthy") == true
+                     ? ""
+                     : "it has trouble with etcd, the lease or its copy of alerts and audit log: see its log"};
 }
 
 std::string raft_status_json(const Peers* peers) {

@@ -43,8 +43,9 @@ void sign_in(Services& services, const CallPtr& call) {
 
 void sign_out(Services& services, const CallPtr& call) {
   if (!user_of(services, *call)) return;
-  services.sign_in->sign_out(call->caller.session_id);
+  const Result<void> ended = services.sign_in->sign_out(call->caller.session_id);
   call->client->end_outdated();
+  if (!ended) return call->refuse(ended.error());
   call->answer(200, R"({"ok": true})", set_session_cookie({}));
 }
 

@@ -127,7 +127,9 @@ class Conversation final : public std::enable_shared_from_this<Conversation> {
           entry.outcome = streams.error().code() == ErrorCode::permission_denied ? tenancy::AuditEntry::Outcome::denied : tenancy::AuditEntry::Outcome::failure;
           entry.detail = streams.error().message();
         }
-        own->services_.audit.add(std::move(entry), [own, answer] { own->say(answer); });
+        own->services_.audit.add(
+            std::move(entry), [own, answer] { own->say(answer); },
+            [own](const std::string& sentence) { own->fail(sentence); });
       });
     });
     if (!is_taken) fail("the server is busy: try again");

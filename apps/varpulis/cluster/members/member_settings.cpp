@@ -67,6 +67,8 @@ Result<Member> own_member(const Invocation& invocation, const std::string& url) 
   VARPULIS_TRY(const net::HttpUrl parsed, net::HttpUrl::parse(own.url));
   own.host = parsed.server.host;
   own.name = invocation.has("node-name") ? invocation.text("node-name") : parsed.server.text();
+  if (!invocation.has("node-name") && invocation.has("ha") && invocation.has("coordinator-id"))
+    own.name = invocation.text("coordinator-id");
   return own;
 }
 

@@ -8,6 +8,7 @@
 #include "data/fingerprint.h"
 #include "server/cluster/handlers.h"
 #include "server/cluster/json_members.h"
+#include "server/history/history_term.h"
 #include "server/list_answer.h"
 #include "server/overview_json.h"
 
@@ -33,9 +34,10 @@ Result<void> store_model(Services& services, const Json& body, tenancy::Model& m
     std::tie(model.size, model.hash) = std::tie(before->size, before->hash);
   if (!bytes->empty()) {
     VARPULIS_TRY(const std::string path, services.cluster->parts().files.place_of(model.tenant, model.file()));
-    VARPULIS_CHECK(write_file(path, *bytes));
     model.size = bytes->size();
     model.hash = data::fingerprint(*bytes);
+    if (services.history != nullptr) VARPULIS_CHECK(services.history->models().put(model, *bytes));
+    VARPULIS_CHECK(write_file(path, *bytes));
   }
   return services.directory.apply_and_wait(tenancy::Put<tenancy::Model>{.record = model});
 }

@@ -117,8 +117,8 @@ void take_results(Services& services, const CallPtr& call) {
 void take_alerts(Services& services, const CallPtr& call) {
   auto all = cluster::wire_value<std::vector<hosting::Alerts>>(call->body);
   if (!all) return call->refuse(all.error());
-  for (hosting::Alerts& alerts : *all) services.alerts->add(std::move(alerts));
-  services.alerts->write();
+  if (const Result<void> taken = services.alerts->take(std::move(*all)); !taken)
+    return call->refuse(503, "unavailable", taken.error().message());
   call->answer(200, R"({"acknowledged": true})");
 }
 

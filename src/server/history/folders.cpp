@@ -1,0 +1,25 @@
+#include "server/history/folders.h"
+
+#include <filesystem>
+
+#include <fmt/format.h>
+
+namespace varpulis::server {
+
+Result<void> make_empty_folder(const std::string& folder) {
+  std::error_code error;
+  std::filesystem::remove_all(folder, error);
+  if (!error) std::filesystem::create_directories(folder, error);
+  if (!error) std::filesystem::permissions(folder, std::filesystem::perms::owner_all, error);
+  if (error) return Error(ErrorCode::io, fmt::format("cannot make the folder {}: {}", folder, error.message()));
+  return {};
+}
+
+Result<void> move_if_there(const std::string& from, const std::string& to) {
+  std::error_code error;
+  if (std::filesystem::exists(from, error)) std::filesystem::rename(from, to, error);
+  if (error) return Error(ErrorCode::io, fmt::format("cannot move {} to {}: {}", from, to, error.message()));
+  return {};
+}
+
+}  // namespace varpulis::server
