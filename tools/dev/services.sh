@@ -1,14 +1,30 @@
 # usage: ./dev services [name]
-# try the connectors with real servers, also killed ones, and run the programs of their pages; or only the tests that match the name
+# try the connectors with real servers, also killed ones, and run the programs of their pages, then the long trials of a cluster; or only the tests that match the name
 exec </dev/null
-tests=()
+tests=() trials=() failed=0
 for file in tests/integration/{*connector*,postgres_cdc}_test.py; do
   test=$(basename "$file" _test.py)
   [[ $test != *${1:-}* ]] || tests+=("$test")
 done
-[ ${#tests[@]} -gt 0 ] || fail "no test of a connector matches '$1'"
-require build clients services
-kafka_server
-amazon_server
-build dev varpulis clients/all
-exec python3 tools/dev/shared/run_tests.py --preset dev --no-scenarios "^varpulis_($(IFS='|'; echo "${tests[*]}"))\$"
+for file in tests/integration/*_trial.py; do
+  [[ $(basename "$file" .py) != *${1:-}* ]] || trials+=("$file")
+done
+[ $((${#tests[@]} + ${#trials[@]})) -gt 0 ] || fail "no test of a connector and no trial matches '$1'"
+if [ ${#tests[@]} -gt 0 ]; then
+  require build clients services
+  kafka_server
+  amazon_server
+  build dev varpulis clients/all
+  python3 tools/dev/shared/run_tests.py --preset dev --no-scenarios "^varpulis_($(IFS='|'; echo "${tests[*]}"))\$" || failed=1
+fi
+if [ ${#trials[@]} -gt 0 ]; then
+  require build
+  . tools/dev/shared/engines.sh
+  engines || fail "nats-server or etcd could not be built, which the trials need"
+  build dev varpulis
+  for file in "${trials[@]}"; do
+    say "$file"
+    python3 "$file" build/dev/apps/varpulis/varpulis -v || failed=1
+  done
+fi
+exit $failed
