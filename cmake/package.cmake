@@ -18,7 +18,7 @@ pipes, and emits what they find, with the events that it was made of.")
 set(CPACK_COMPONENT_DEVELOPMENT_DESCRIPTION
   "The engine as a C++ library, to be linked into other programs: a header, a static archive and a CMake package.")
 set(CPACK_COMPONENT_CLUSTER_DESCRIPTION
-  "For pipelines that survive their machine: the nats-server that a coordinator runs, and services for a coordinator and a worker.")
+  "For pipelines that survive their machine: the nats-server and the etcd that a coordinator runs, and services for a machine, a coordinator and a worker.")
 set(CPACK_RESOURCE_FILE_LICENSE ${PROJECT_SOURCE_DIR}/LICENSE)
 set(CPACK_STRIP_FILES ON)
 set(CPACK_COMPONENTS_ALL program development)

@@ -5,6 +5,7 @@ import sqlite3
 import subprocess
 
 from clusters import NATS_SERVER
+from port_blocks import port_block
 from program import Program, main
 from sources import installed
 
@@ -52,14 +53,14 @@ class Install(Program):
         self.verify_service("varpulis@.service", "varpulis@plant.service")
 
     def test_the_cluster_finds_its_engine_and_has_services(self) -> None:
-        if not NATS_SERVER.with_suffix(".copyright").exists():
-            self.skipTest("nats-server is missing")
+        if not all(NATS_SERVER.with_name(f"{engine}.copyright").exists() for engine in ("nats-server", "etcd")):
+            self.skipTest("nats-server or etcd is missing")
         build = pathlib.Path(Program.program).parents[2]
         subprocess.run(["cmake", "--install", build, "--prefix", self.prefix, "--component", "cluster"], stdout=subprocess.DEVNULL, check=True)
         script = pathlib.Path(__file__).resolve().parents[1] / "packages/try_cluster.sh"
-        done = subprocess.run([script, self.prefix, str(free_port()), str(free_port())], capture_output=True, text=True, timeout=120, check=False)
+        done = subprocess.run([script, self.prefix, str(free_port()), str(free_port()), str(port_block())], capture_output=True, text=True, timeout=240, check=False)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-        for name in ("varpulis-coordinator.service", "varpulis-worker.service"):
+        for name in ("varpulis-coordinator.service", "varpulis-worker.service", "varpulis-machine.service"):
             self.verify_service(name, name)
 
     def test_no_debug_information(self) -> None:

@@ -11,6 +11,7 @@ FIRST, END = 20000, 32000
 
 def is_free(port: int) -> bool:
     with contextlib.suppress(OSError), socket.socket() as probe:
+        probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         probe.bind(("127.0.0.1", port))
         return True
     return False

@@ -1,12 +1,15 @@
 #!/usr/bin/env bash
-# usage: try_cluster.sh PREFIX [PORT NATS_PORT]
+# usage: try_cluster.sh PREFIX [PORT NATS_PORT MACHINE_PORT]
 # The program and the cluster are installed below PREFIX: a coordinator finds its nats-server there, and a pipeline survives its machine.
 set -euo pipefail
-prefix=$1 port=${2:-19100} nats_port=${3:-19122}
+prefix=$1 port=${2:-19100} nats_port=${3:-19122} machine_port=${4:-19200}
 varpulis=$prefix/bin/varpulis
 
 grep -q 'Contained: .*/nats-server/' "$prefix/share/doc/varpulis-cluster/nats-server.copyright"
 grep -q 'Apache License' "$prefix/share/doc/varpulis-cluster/nats-server.copyright"
+grep -q 'Contained: go.etcd.io/etcd/server/' "$prefix/share/doc/varpulis-cluster/etcd.copyright"
+grep -q '^EnvironmentFile=/etc/varpulis/machine.env' "$prefix/lib/systemd/system/varpulis-machine.service"
+grep -q '^VARPULIS_JOIN_TOKEN=$' "$prefix/share/varpulis/machine.env"
 for role in coordinator worker; do
   grep -q "^EnvironmentFile=/etc/varpulis/$role.env" "$prefix/lib/systemd/system/varpulis-$role.service"
   grep -q '^VARPULIS_API_KEY=$' "$prefix/share/varpulis/$role.env"
@@ -18,7 +21,7 @@ trap 'status=$?; kill $(jobs -p) || true; wait; [ $status = 0 ] || cat log; rm -
 
 # await <expression>: until the status of the cluster has it.
 await() {
-  for _ in $(seq 150); do
+  for _ in $(seq 400); do
     "$varpulis" cluster status >status 2>&1 || true
     if grep -qE "$1" status; then return; fi
     sleep 0.2
@@ -39,4 +42,8 @@ await 'hot +running +first +its machine'
 "$varpulis" server --coordinator "$VARPULIS_SERVER" --port 0 --state-dir second --worker-id second >>log 2>&1 &
 { kill -KILL "$first"; wait "$first" || true; } 2>>log
 await 'hot +running +second +its machine'
+
+# A machine finds its etcd there.
+"$varpulis" cluster init --state-dir machine --address 127.0.0.1 --port "$machine_port" --worker-port $((machine_port + 1)) >>log 2>&1 &
+VARPULIS_SERVER=http://127.0.0.1:$machine_port await '^1 of 1 workers'
 echo "the cluster in $prefix: a pipeline has survived its machine"

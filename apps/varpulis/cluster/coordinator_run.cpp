@@ -7,6 +7,7 @@
 #include "apps/varpulis/cluster/foreign_etcd.h"
 #include "apps/varpulis/cluster/history_options.h"
 #include "apps/varpulis/cluster/kubernetes_options.h"
+#include "apps/varpulis/cluster/members/member_settings.h"
 #include "apps/varpulis/cluster/small_objects.h"
 #include "apps/varpulis/server/server_limits.h"
 #include "apps/varpulis/server/server_run.h"
@@ -51,6 +52,7 @@ std::vector<Option> leadership_options() {
 }
 
 int run_coordinator(const Invocation& invocation, Session& session) {
+  if (const Result<void> fine = check_stray_membership_options(invocation); !fine) return fail(session, fine.error());
   if (invocation.gave("etcd-prefix") && !invocation.has("etcd"))
     return fail(session, Error(ErrorCode::invalid_argument, "--etcd-prefix belongs to --etcd"));
   const bool is_among_several = has_peers(invocation) || invocation.has("etcd");

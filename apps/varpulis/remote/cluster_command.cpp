@@ -1,6 +1,7 @@
 // `varpulis cluster status`, `drain`, `forget`, `move` and `rebalance`.
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/cli/session.h"
+#include "apps/varpulis/cluster/machine/machine_command.h"
 #include "apps/varpulis/remote/answer_members.h"
 #include "apps/varpulis/remote/remote_options.h"
 #include "apps/varpulis/text/text_table.h"
@@ -167,6 +168,7 @@ Result<int> run_action(const Invocation& invocation, Session& session) {
 }
 
 int run_cluster_command(const Invocation& invocation, Session& session) {
+  if (const std::optional<int> code = run_machine_action(invocation, session)) return *code;
   const std::string& action = invocation.positionals.front();
   const std::string_view names = action == "move"                          ? " PIPELINE WORKER"
                                  : action == "drain" || action == "forget" ? " WORKER"
@@ -187,30 +189,36 @@ int run_cluster_command(const Invocation& invocation, Session& session) {
 }  // namespace
 
 Command cluster_command() {
-  return {.name = "cluster",
-          .summary = "See how a cluster is, empty a machine, or forget one",
-          .description =
-              "`status` shows machines, pipelines and trouble. `drain WORKER` moves its pipelines away while they run, "
-              "and waits for that. `forget WORKER` takes "
-              "one out that is empty, or off for good. `move PIPELINE WORKER` and `rebalance` move pipelines, too. "
-              "--server is any machine of the cluster; without it "
-              "the coordinator on this one.",
-          .examples = {{"how it is", "varpulis cluster status"},
-                       {"before a machine is serviced", "varpulis cluster drain worker-1"}},
-          .positionals = {{.name = "ACTION",
-                           .kind = ValueKind::choice,
-                           .summary = "What to do",
-                           .required = true,
-                           .choices = {"status", "drain", "forget", "move", "rebalance"}},
-                          {.name = "NAME",
-                           .kind = ValueKind::text,
-                           .summary = "The worker; for `move` the pipeline first",
-                           .repeated = true}},
-          .options = with_remote_options({{.name = "json", .summary = "The status as a JSON object"},
-                                          {.name = "yes", .summary = "Forget it although states are lost with it"}}),
-          .failure = "the cluster cannot be asked or refuses, or pipelines stay on the machine that is drained",
-          .found = "`status` has found trouble",
-          .run = &run_cluster_command};
+  return {
+      .name = "cluster",
+      .summary = "Found or join a cluster, see how it is, empty a machine, or forget one",
+      .description =
+          "`init` founds a cluster on this machine, and `join TOKEN` adds this machine to one. Both go on to run its "
+          "worker, and on the first three machines a coordinator, as `start` does later. `token` prints the token "
+          "again.\n\n"
+          "`status` shows machines, pipelines and trouble. `drain WORKER` moves its pipelines away while they run, "
+          "and waits for that. `forget WORKER` takes "
+          "one out that is empty, or off for good. `move PIPELINE WORKER` and `rebalance` move pipelines, too. "
+          "--server is any machine of the cluster; without it "
+          "the coordinator on this one.",
+      .examples = {{"on the first machine", "varpulis cluster init"},
+                   {"how it is", "varpulis cluster status"},
+                   {"before a machine is serviced", "varpulis cluster drain worker-1"}},
+      .positionals = {{.name = "ACTION",
+                       .kind = ValueKind::choice,
+                       .summary = "What to do",
+                       .required = true,
+                       .choices = {"init", "join", "start", "token", "status", "drain", "forget", "move", "rebalance"}},
+                      {.name = "NAME",
+                       .kind = ValueKind::text,
+                       .summary = "The worker; for `move` the pipeline first; for `join` the token",
+                       .repeated = true}},
+      .options = with_remote_options(
+          with_machine_options({{.name = "json", .summary = "The status as a JSON object"},
+                                {.name = "yes", .summary = "Forget it although states are lost with it"}})),
+      .failure = "the cluster cannot be asked or refuses, or pipelines stay on the machine that is drained",
+      .found = "`status` has found trouble",
+      .run = &run_cluster_command};
 }
 
 }  // namespace varpulis::app

@@ -1,8 +1,6 @@
 #include "apps/varpulis/cluster/members/member_settings.h"
 
 #include "apps/varpulis/cli/version.h"
-#include "apps/varpulis/cluster/members/member_keys.h"
-#include "apps/varpulis/cluster/members/own_addresses.h"
 #include "apps/varpulis/server/server_settings.h"
 #include "net/http_client.h"
 #include "net/listener.h"
@@ -57,11 +55,9 @@ Result<void> check_membership_options(const Invocation& invocation) {
 }  // namespace
 
 Result<Member> own_member(const Invocation& invocation, const std::string& url) {
-  const std::string bind = invocation.text("bind");
-  std::string given = invocation.has("advertise-address") ? invocation.text("advertise-address") : url;
-  if (given.empty())
-    given = url_at(own_scheme(invocation), bind == "0.0.0.0" || bind == "::" ? own_host_name() : bind,
-                   static_cast<unsigned>(invocation.integer("port")));
+  const std::string given = url.empty() || invocation.has("advertise-address")
+                                ? advertised_url(invocation, static_cast<std::uint16_t>(invocation.integer("port")))
+                                : url;
   Member own{.release = std::string(version())};
   VARPULIS_TRY(own.url, coordinator_url(invocation, "advertise-address", given));
   VARPULIS_TRY(const net::HttpUrl parsed, net::HttpUrl::parse(own.url));
@@ -96,6 +92,17 @@ Result<MemberSettings> member_settings_of(const Invocation& invocation) {
 bool has_peers(const Invocation& invocation) {
   return std::ranges::any_of(std::array{"raft", "raft-peers", "raft-join"},
                              [&invocation](const char* name) { return invocation.has(name); });
+}
+
+Result<void> check_stray_membership_options(const Invocation& invocation) {
+  if (has_peers(invocation)) return {};
+  for (const Option& option : membership_options()) {
+    // The variable of the program may be set for the whole machine. A name also serves with --etcd.
+    if (option.name == "etcd-server" || (option.name == "node-name" && invocation.has("etcd"))) continue;
+    if (invocation.gave(option.name))
+      return wrong_membership(fmt::format("--{} is for a coordinator with --raft or --raft-peers", option.name));
+  }
+  return {};
 }
 
 std::vector<Option> membership_options() {

@@ -15,6 +15,8 @@ struct MemberSettings {
   std::optional<std::size_t> witnesses = {};
 };
 [[nodiscard]] Result<MemberSettings> member_settings_of(const Invocation& invocation);
+/// Errors: an option is given that does nothing for a coordinator without peers.
+[[nodiscard]] Result<void> check_stray_membership_options(const Invocation& invocation);
 
 /// Without node and ports. `url` counts unless --advertise-address is given; without both it is by --bind and --port.
 [[nodiscard]] Result<Member> own_member(const Invocation& invocation, const std::string& url = {});

@@ -1,0 +1,84 @@
+#include "apps/varpulis/cluster/machine/machine_command.h"
+
+#include "apps/varpulis/cluster/machine/machine_setup.h"
+#include "cluster/scheduler.h"
+
+namespace varpulis::app {
+namespace {
+
+/// What is wrong with the words; empty: nothing.
+std::string machine_misuse(const Invocation& invocation, bool is_machine_action) {
+  const std::string& action = invocation.positionals.front();
+  const std::vector<Option> own = with_machine_options({});
+  for (const Option& option : invocation.command->options) {
+    // Variables are set for other commands, too.
+    if (!invocation.gave(option.name) || !option.environment.empty()) continue;
+    const bool is_own = std::ranges::find(own, option.name, &Option::name) != own.end();
+    const bool fits = !is_own                    ? !is_machine_action
+                      : option.name == "replace" ? action == "join"
+                      : action == "token"        ? option.name == "state-dir"
+                                                 : is_machine_action;
+    if (!fits) return fmt::format("--{} does nothing for `varpulis cluster {}`", option.name, action);
+  }
+  if (is_machine_action && invocation.positionals.size() > (action == "join" ? 2U : 1U))
+    return fmt::format("it is `varpulis cluster {}{} [OPTIONS]`", action, action == "join" ? " TOKEN" : "");
+  return {};
+}
+
+Option machine_port_option(std::string_view name, std::string_view default_value, std::string_view summary) {
+  return {.name = name,
+          .kind = ValueKind::integer,
+          .value_name = "N",
+          .default_value = default_value,
+          .summary = summary,
+          .minimum = 1,
+          .maximum = 65532};
+}
+
+Option machine_text_option(std::string_view name, std::string_view value_name, std::string_view summary) {
+  return {.name = name, .kind = ValueKind::text, .value_name = value_name, .summary = summary};
+}
+
+}  // namespace
+
+std::vector<Option> with_machine_options(std::vector<Option> own) {
+  own.insert(
+      own.end(),
+      {{.name = "state-dir",
+        .kind = ValueKind::directory,
+        .value_name = "DIR",
+        .summary = "For init, join, start and token: the folder of this machine, which also keeps the options below; "
+                   "without it ~/.local/state/varpulis/machine"},
+       machine_text_option("name", "NAME", "What this machine is called; without it after its host"),
+       machine_text_option("address", "HOST",
+                           "How the others reach it; without it by the first address of its own, or "
+                           "by that in the network of the cluster"),
+       machine_port_option("port", "9100", "Of its coordinator"),
+       machine_port_option("worker-port", "9000", "Of its worker"),
+       machine_port_option("engine-port", {},
+                           "The first of four for its etcd and its nats-server; without it free "
+                           "ones above --port, from 9120 for 9100"),
+       machine_text_option("checkpoint-store", "PLACE",
+                           "A folder that all machines share, or s3://BUCKET/PREFIX; "
+                           "without it as in the token, or in JetStream"),
+       machine_text_option("coordinator-options", "WORDS",
+                           "Further options of `varpulis coordinator`, with spaces "
+                           "between them"),
+       machine_text_option("worker-options", "WORDS", "The same for its worker, `varpulis server`"),
+       machine_text_option("replace", "NAME", "For join: take the place of this machine, which is lost for good")});
+  return own;
+}
+
+std::optional<int> run_machine_action(const Invocation& invocation, Session& session) {
+  const std::string& action = invocation.positionals.front();
+  const bool is_own = action == "init" || action == "join" || action == "start" || action == "token";
+  if (const std::string misuse = machine_misuse(invocation, is_own); !misuse.empty()) {
+    session.error.write(fmt::format("Error: {}\n", misuse));
+    return exit_usage;
+  }
+  if (!is_own) return std::nullopt;
+  const Result<void> done = action == "token" ? print_token(invocation, session) : run_machine(invocation, session);
+  return done ? exit_fine : fail(session, done.error());
+}
+
+}  // namespace varpulis::app

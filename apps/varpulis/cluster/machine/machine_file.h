@@ -1,0 +1,35 @@
+#pragma once
+// What a machine of `varpulis cluster init` or `join` keeps, so that it starts again without any option.
+#include "apps/varpulis/cluster/members/membership.h"
+
+namespace varpulis::app {
+
+/// All that a further machine needs: the contents of a token.
+struct Invitation {
+  std::string secret, key;
+  std::string store;  // of checkpoints
+  std::vector<Member> coordinators = {};
+
+  bool operator==(const Invitation&) const = default;
+};
+/// One word.
+[[nodiscard]] std::string token_of(const Invitation& invitation);
+/// Its coordinators have only the addresses of their engines.
+[[nodiscard]] Result<Invitation> read_token(std::string_view token);
+
+struct MachineFile {
+  std::string id;  // by which it finds its place among the coordinators again
+  Invitation cluster = {};
+  bool has_joined = false;  // or has drawn the secret
+  std::uint64_t node = 0;   // of its coordinator; 0: it has none
+  std::string name = {}, address = {};
+  std::int64_t port = 0, worker_port = 0, engine_port = 0;
+  std::string coordinator_options = {}, worker_options = {};
+
+  bool operator==(const MachineFile&) const = default;
+};
+/// None: the folder is no machine yet.
+[[nodiscard]] Result<std::optional<MachineFile>> read_machine_file(const std::string& folder);
+[[nodiscard]] Result<void> write_machine_file(const std::string& folder, const MachineFile& file);
+
+}  // namespace varpulis::app

@@ -1,0 +1,37 @@
+#pragma once
+// The one process of a machine: it keeps a coordinator and a worker running, each as the release that is installed then.
+#include "apps/varpulis/cluster/machine/machine_children.h"
+
+namespace varpulis::app {
+
+/// What to say on further machines, and to use the cluster.
+[[nodiscard]] std::string invitation_text(const MachineFile& machine, const std::string& url);
+/// Puts `varpulis cluster start` for this folder in the place of this process. Returns only where that fails.
+[[nodiscard]] Error start_anew(const std::string& folder, Session& session);
+
+/// On the main thread.
+class MachineRun {
+ public:
+  /// `clock` is never interrupted. It and `session` outlive the run.
+  MachineRun(MachineFile machine, std::string folder, Clock& clock, Session& session);
+  /// Until it is interrupted. Errors: a child cannot start.
+  [[nodiscard]] Result<void> go();
+
+ private:
+  [[nodiscard]] Result<void> look_after(EngineProcess& child);
+  /// From its coordinator.
+  [[nodiscard]] Result<void> learn_coordinators();
+  void stop_children();
+  void tell(const std::string& sentence);
+
+  MachineFile machine_;
+  const std::string folder_;
+  Clock& clock_;
+  Session& session_;
+  const std::int64_t began_at_;
+  const MachineChildren children_{machine_, folder_, session_};
+  std::optional<EngineProcess> coordinator_;  // none: the machine has a worker alone
+  EngineProcess worker_;
+};
+
+}  // namespace varpulis::app

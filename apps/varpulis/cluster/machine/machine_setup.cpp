@@ -1,0 +1,243 @@
+#include "apps/varpulis/cluster/machine/machine_setup.h"
+
+#include <filesystem>
+
+#include <fcntl.h>
+#include <sys/file.h>
+#include <unistd.h>
+
+#include "apps/varpulis/cli/random_text.h"
+#include "apps/varpulis/cluster/machine/machine_run.h"
+#include "apps/varpulis/cluster/machine/seats.h"
+#include "apps/varpulis/cluster/members/member_file.h"
+#include "apps/varpulis/cluster/members/own_addresses.h"
+#include "cluster/threads.h"
+#include "library/run_clock.h"
+#include "net/ip_address.h"
+
+namespace varpulis::app {
+namespace {
+
+constexpr std::int64_t join_pause = 500 * ns_per_ms;
+
+Error machine_refusal(std::string message) { return {ErrorCode::invalid_argument, std::move(message)}; }
+
+Error no_machine_in(const std::string& folder) {
+  return machine_refusal(
+      fmt::format("{} is no machine of a cluster: `varpulis cluster init` founds one, `varpulis cluster "
+                  "join TOKEN` joins one, and --state-dir names another folder",
+                  folder));
+}
+
+Result<std::string> machine_folder_of(const Invocation& invocation, const Session& session) {
+  const std::string home = session.environment("HOME").value_or("");
+  if (!invocation.has("state-dir") && home.empty())
+    return machine_refusal("HOME is not set: name a folder by --state-dir");
+  std::error_code error;
+  return std::filesystem::absolute(
+             invocation.has("state-dir") ? invocation.text("state-dir") : home + "/.local/state/varpulis/machine",
+             error)
+      .string();
+}
+
+/// For as long as this program runs.
+Result<void> lock_machine_folder(const std::string& folder) {
+  const int descriptor = ::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  if (descriptor >= 0 && ::flock(descriptor, LOCK_EX | LOCK_NB) == 0) return {};
+  const int cause = errno;
+  if (descriptor >= 0) ::close(descriptor);
+  return machine_refusal(
+      cause == EWOULDBLOCK
+          ? fmt::format("the machine of {} runs already: a second one needs another --state-dir", folder)
+          : fmt::format("cannot lock {}: {}", folder, std::generic_category().message(cause)));
+}
+
+/// Before a machine takes a seat that it could not fill.
+Result<void> check_engines(const MachineFile& machine, const Session& session) {
+  for (const auto& [name, option, variable] : {std::tuple("etcd", "--etcd-server", "VARPULIS_ETCD_SERVER"),
+                                               {"nats-server", "--nats", "VARPULIS_NATS_SERVER"}}) {
+    if (machine.coordinator_options.find(option) == std::string::npos &&
+        find_engine(name, session.environment(variable).value_or("")).empty())
+      return Error(
+          ErrorCode::not_found,
+          fmt::format("{} is missing: install the package varpulis-cluster, or name it by {}", name, variable));
+  }
+  return {};
+}
+
+class MachineSetup {
+ public:
+  MachineSetup(const Invocation& invocation, Session& session, std::string folder)
+      : invocation_(invocation),
+        session_(session),
+        action_(invocation.positionals.front()),
+        folder_(std::move(folder)) {}
+
+  Result<void> go() {
+    VARPULIS_CHECK(open());
+    VARPULIS_CHECK(take_options());
+    if (!machine_.has_joined || machine_.node != 0) VARPULIS_CHECK(check_engines(machine_, session_));
+    VARPULIS_CHECK(MachineChildren(machine_, folder_, session_).check());
+    if (machine_.has_joined) ask_for_news();
+    else if (action_ == "init") machine_.has_joined = true;
+    else VARPULIS_CHECK(join());
+    if (session_.interrupted) return {};
+    VARPULIS_CHECK(write_machine_file(folder_, machine_));
+    // Every user could read the token, or the key, in the command line of this process.
+    if (invocation_.positionals.size() > 1 || gave_key()) return start_anew(folder_, session_);
+    return MachineRun(machine_, folder_, clock_, session_).go();
+  }
+
+ private:
+  [[nodiscard]] bool gave_key() const {
+    return invocation_.has("api-key") && session_.environment("VARPULIS_API_KEY") != invocation_.text("api-key");
+  }
+
+  Result<std::optional<Invitation>> given_invitation() const {
+    if (action_ != "join") return std::optional<Invitation>();
+    const std::string token = invocation_.positionals.size() > 1
+                                  ? invocation_.positionals[1]
+                                  : session_.environment("VARPULIS_JOIN_TOKEN").value_or("");
+    if (token.empty()) return std::optional<Invitation>();
+    VARPULIS_TRY(Invitation invitation, read_token(token));
+    return std::optional(std::move(invitation));
+  }
+
+  Result<void> open() {
+    VARPULIS_TRY(const std::optional<Invitation> invitation, given_invitation());
+    VARPULIS_TRY(const std::optional<MachineFile> kept, read_machine_file(folder_));
+    const bool is_member = kept && kept->has_joined;
+    if (!is_member && action_ == "start") return no_machine_in(folder_);
+    if (!is_member && action_ == "join" && !invitation)
+      return machine_refusal("join needs the token that `varpulis cluster init` has printed, or VARPULIS_JOIN_TOKEN");
+    if (is_member && invitation && invitation->secret != kept->cluster.secret)
+      return machine_refusal(fmt::format(
+          "{} is a machine of another cluster: remove it, with all that it knows, or name another --state-dir",
+          folder_));
+    VARPULIS_CHECK(make_private_folder(folder_));
+    VARPULIS_CHECK(lock_machine_folder(folder_));
+    if (is_member) return machine_ = *kept, Result<void>();
+    // An attempt that was broken off may have taken a seat.
+    machine_ = {.id = kept ? kept->id : random_text(),
+                .cluster = invitation.value_or(
+                    Invitation{.secret = random_text(),
+                               .key = invocation_.has("api-key") ? invocation_.text("api-key") : random_text(),
+                               .store = "jetstream"}),
+                .node = invitation ? 0U : 1U,
+                .name = own_host_name(),
+                .address = own_address_near(invitation ? invitation->coordinators.front().host : std::string()),
+                .port = invocation_.integer("port"),
+                .worker_port = invocation_.integer("worker-port")};
+    return {};
+  }
+
+  Result<void> take_options() {
+    if (invocation_.has("name") && machine_.has_joined && invocation_.text("name") != machine_.name)
+      return machine_refusal(
+          fmt::format("--name: the machine of {} is called {}, and stays so", folder_, machine_.name));
+    for (const auto& [name, place] : {std::pair("name", &machine_.name),
+                                      {"address", &machine_.address},
+                                      {"checkpoint-store", &machine_.cluster.store},
+                                      {"coordinator-options", &machine_.coordinator_options},
+                                      {"worker-options", &machine_.worker_options}}) {
+      if (invocation_.has(name)) *place = invocation_.text(name);
+    }
+    for (const auto& [name, place] : {std::pair("port", &machine_.port),
+                                      {"worker-port", &machine_.worker_port},
+                                      {"engine-port", &machine_.engine_port}}) {
+      if (invocation_.has(name)) *place = invocation_.integer(name);
+    }
+    // The variable may be left over from the use of another server.
+    if (gave_key()) machine_.cluster.key = invocation_.text("api-key");
+    if (std::string& store = machine_.cluster.store; store != "jetstream" && !store.starts_with("s3://")) {
+      std::error_code error;
+      store = std::filesystem::absolute(store, error).string();
+    }
+    if (machine_.name.empty() || machine_.name.find_first_not_of(name_letters) != std::string::npos)
+      return machine_refusal(
+          fmt::format("--name: `{}` will not do: a name has letters, digits, `.`, `_` and `-`", machine_.name));
+    if (machine_.address.empty())
+      return machine_refusal(
+          "this machine has no address that others could reach: name one by --address, such as "
+          "127.0.0.1 for a trial");
+    if (machine_.address == "0.0.0.0" || machine_.address == "::" ||
+        (machine_.address.find_first_not_of(name_letters) != std::string::npos &&
+         !net::IpAddress::parse(machine_.address)))
+      return machine_refusal(fmt::format("--address: {} is no name or number of one machine", machine_.address));
+    return {};
+  }
+
+  /// Waits for the cluster.
+  Result<void> join() {
+    VARPULIS_CHECK(write_machine_file(folder_, machine_));
+    VARPULIS_TRY(const std::unique_ptr<Seats> seats, Seats::open(clock_, folder_, machine_.cluster));
+    for (bool has_told = false; !session_.interrupted;
+         static_cast<void>(clock_.wait_until(clock_.now() + join_pause))) {
+      const Result<void> joined = take_seat(*seats);
+      if (joined || joined.error().code() != ErrorCode::unavailable) return joined;
+      if (!std::exchange(has_told, true))
+        note(
+            fmt::format("waiting for the cluster: {}. If the machines of this token are gone, `varpulis cluster token` "
+                        "on one that runs prints a newer one",
+                        joined.error().message()));
+    }
+    return {};
+  }
+
+  Result<void> take_seat(Seats& seats) {
+    VARPULIS_TRY(machine_.node, seats.take(machine_, invocation_.text("replace")));
+    VARPULIS_TRY(machine_.cluster.coordinators, seats.coordinators());
+    machine_.has_joined = true;
+    return {};
+  }
+
+  /// Of the time in which it was off. Without an answer it starts with what it knows: the others may be waiting for it.
+  void ask_for_news() {
+    if (machine_.cluster.coordinators.empty()) return;
+    const Result<std::unique_ptr<Seats>> seats = Seats::open(clock_, folder_, machine_.cluster);
+    if (!seats) return;
+    Result<std::vector<Member>> coordinators = (*seats)->coordinators();
+    if (!coordinators) return;
+    machine_.cluster.coordinators = std::move(*coordinators);
+    if (const Result<std::string> successor = (*seats)->successor_of(machine_); successor && !successor->empty()) {
+      note(
+          fmt::format("{} has taken the place of this machine among the coordinators: it goes on as a worker, and "
+                      "{}/coordinator can be removed",
+                      *successor, folder_));
+      machine_.node = 0;
+    }
+  }
+
+  void note(const std::string& sentence) {
+    session_.error.write(fmt::format("note: {}\n", sentence));
+    session_.error.flush();
+  }
+
+  static constexpr std::string_view name_letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
+
+  const Invocation& invocation_;
+  Session& session_;
+  const std::string action_, folder_;
+  const std::atomic<bool> never_ = false;
+  RunClock clock_{never_};
+  MachineFile machine_;
+};
+
+}  // namespace
+
+Result<void> run_machine(const Invocation& invocation, Session& session) {
+  VARPULIS_TRY(std::string folder, machine_folder_of(invocation, session));
+  return MachineSetup(invocation, session, std::move(folder)).go();
+}
+
+Result<void> print_token(const Invocation& invocation, Session& session) {
+  VARPULIS_TRY(const std::string folder, machine_folder_of(invocation, session));
+  VARPULIS_TRY(const std::optional<MachineFile> machine, read_machine_file(folder));
+  if (!machine || !machine->has_joined) return no_machine_in(folder);
+  if (machine->cluster.coordinators.empty())
+    return Error(ErrorCode::unavailable, "the cluster is not founded yet: its first coordinator has to start");
+  session.out.write(invitation_text(*machine, MachineChildren(*machine, folder, session).url()));
+  return {};
+}
+
+}  // namespace varpulis::app

@@ -1,0 +1,183 @@
+"""`varpulis cluster init`, `join`, `start` and `token`, with all machines on this one.
+
+usage: machine_test.py PROGRAM
+"""
+import contextlib
+import json
+import os
+import pathlib
+import re
+import signal
+import subprocess
+import tarfile
+import unittest
+from collections.abc import Callable
+from typing import Any
+
+from clusters import NATS_SERVER
+from connectors import wait_until
+from coordinators import ETCD
+from port_blocks import is_free, port_block
+from program import Program, main
+
+ENGINES = {"VARPULIS_NATS_SERVER": str(NATS_SERVER), "VARPULIS_ETCD_SERVER": str(ETCD)}
+
+
+class Host:
+    """A machine, with its own ports and folder."""
+
+    def __init__(self, test: Program, name: str) -> None:
+        self.test, self.name, self.port = test, name, port_block()
+        self.options = ["--name", name, "--address", "127.0.0.1", "--port", str(self.port), "--worker-port", str(self.port + 1)]
+        self.log = pathlib.Path(test.path(f"{name}.log"))
+
+    def launch(self, *arguments: str, program: str = "", **variables: str) -> "Host":
+        with self.log.open("w") as log:
+            self.process = subprocess.Popen([program or self.test.program, "cluster", *arguments, "--state-dir", self.name], cwd=self.test.folder.name,
+                                            env=os.environ | ENGINES | {"VARPULIS_LEASE_TIME": "5s"} | variables, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+        self.test.addCleanup(self.kill)
+        return self
+
+    def kill(self) -> None:
+        self.process.kill()
+        self.process.wait()
+
+    def await_saying(self, pattern: str) -> str:
+        with contextlib.suppress(TimeoutError):
+            wait_until(lambda: self.process.poll() is not None or bool(re.search(pattern, self.log.read_text())), pattern, 120)
+        found = re.search(pattern, self.log.read_text())
+        assert found, (pattern, self.log.read_text())
+        return found[0]
+
+    def children(self) -> dict[str, int]:
+        """By their commands."""
+        found = {}
+        for pid in pathlib.Path(f"/proc/{self.process.pid}/task/{self.process.pid}/children").read_text().split():
+            with contextlib.suppress(OSError, IndexError):
+                found[pathlib.Path(f"/proc/{pid}/cmdline").read_text().split("\0")[1]] = int(pid)
+        return found
+
+
+@unittest.skipIf(not NATS_SERVER.exists() or not ETCD.exists(), "nats-server or etcd is missing")
+class Machines(Program):
+    def refusal(self, *arguments: str, code: int = 1) -> str:
+        return self.run_program("cluster", *arguments, code=code, env=ENGINES).stderr
+
+    def await_status(self, at: Host, is_so: Callable[[dict[str, Any]], bool], what: str) -> None:
+        def holds() -> bool:
+            done = subprocess.run([self.program, "cluster", "status", "--json", "--server", f"http://127.0.0.1:{at.port}", "--api-key", "of-the-machines"],
+                                  capture_output=True, text=True, check=False, timeout=120)
+            return done.returncode in (0, 3) and is_so(json.loads(done.stdout))
+
+        try:
+            wait_until(holds, what, 120)
+        except TimeoutError:
+            self.fail(f"{what}\n{at.log.read_text()}")
+
+    def test_three_of_those_that_join_at_once_have_a_coordinator(self) -> None:
+        first = Host(self, "first")
+        token = first.launch("init", *first.options, "--api-key", "of-the-machines").await_saying(r"varpulis1\.\S+(?=\n)")
+        others = [Host(self, name) for name in ("a", "b", "c")]
+        others[0].launch("join", *others[0].options, VARPULIS_JOIN_TOKEN=token)
+        for each in others[1:]:
+            each.launch("join", token, *each.options)
+        roles = {each.await_saying(r"(?<= runs )(coordinator \d|a worker)"): each for each in others}
+        self.assertEqual(sorted(roles), ["a worker", "coordinator 2", "coordinator 3"])
+        second, third = roles["coordinator 2"], roles["coordinator 3"]
+
+        def is_whole(status: dict[str, Any], *hosts: Host) -> bool:
+            return sorted(each["name"] for each in status["coordinators"] if "trouble" not in each) == sorted(each.name for each in hosts)
+
+        self.await_status(first, lambda status: is_whole(status, first, second, third) and len(status["workers"]) == 4, "four machines")
+        for each in (first, *others):
+            for pid in (each.process.pid, *each.children().values()):
+                self.assertNotRegex(pathlib.Path(f"/proc/{pid}/cmdline").read_text(), r"varpulis1\.|of-the-machines")
+        self.assertEqual(list(roles["a worker"].children()), ["server"])
+
+        again = Host(self, "again")
+        place = (token, *again.options[2:], "--state-dir", "again")
+        self.assertIn(f"say --replace {third.name}", self.refusal("join", *place, "--name", third.name))
+        self.assertIn(f"{third.name} still runs", self.refusal("join", *place, "--name", "again", "--replace", third.name))
+        self.assertIn("no machine with a coordinator is called nobody", self.refusal("join", *place, "--name", "again", "--replace", "nobody"))
+        self.assertIn("runs already", self.refusal("start", "--state-dir", "first"))
+
+        third.kill()
+        wait_until(lambda: is_free(third.port + 20), "its etcd to end with it")
+        again.launch("join", token, *again.options, "--replace", third.name).await_saying("again runs coordinator 3")
+        self.await_status(first, lambda status: is_whole(status, first, second, again), "the successor")
+        third.launch("start").await_saying(f"(?s)again has taken the place of this machine.*{third.name} runs a worker")
+
+    def test_one_machine_starts_again_as_it_was_and_as_the_installed_release(self) -> None:
+        first, installed = Host(self, "first"), pathlib.Path(self.path("varpulis"))
+        installed.symlink_to(self.program)
+        first.launch("init", *first.options, "--worker-options", "--max-pipelines 7", program=str(installed), VARPULIS_API_KEY="of-the-machines")
+        invitation = first.await_saying(r"(?s)On each further machine.*API_KEY=of-the-machines\n")
+        self.assertEqual(self.run_program("cluster", "token", "--state-dir", "first").stdout, invitation)
+        self.assertEqual(os.stat(self.path("first")).st_mode & 0o777, 0o700)
+
+        def has_worker(status: dict[str, Any]) -> bool:
+            return [(each["id"], each["status"], each["max_pipelines"]) for each in status["workers"]] == [("first", "ready", 7)]
+
+        self.await_status(first, has_worker, "the worker")
+        before = first.children()
+        os.kill(before["server"], signal.SIGKILL)
+        first.await_saying("the worker was ended by signal 9; it is started again")
+        wait_until(lambda: first.children().get("server") not in (None, before["server"]), "another worker")
+        self.assertEqual(first.children()["coordinator"], before["coordinator"])
+
+        installed.unlink()
+        self.path("varpulis", f'#!/bin/sh\necho "the new release: $1"\nexec {self.program} "$@"\n')
+        installed.chmod(0o755)
+        first.process.send_signal(signal.SIGHUP)
+        first.await_saying("(?s)the new release: cluster.*first runs coordinator 1")
+        self.await_status(first, has_worker, "the worker after SIGHUP")
+        self.assertNotEqual(first.children()["coordinator"], before["coordinator"])
+        first.process.terminate()
+        self.assertEqual(first.process.wait(150), 0)
+        self.assertTrue(all(is_free(first.port + each) for each in (0, 1, 20)))
+
+        first.launch("init", VARPULIS_API_KEY="of-another-server")
+        self.await_status(first, has_worker, "the worker after the same command")
+        self.assertEqual(self.run_program("cluster", "token", "--state-dir", "first").stdout, invitation)
+        self.assertNotIn("founded", first.log.read_text())
+
+        other = Host(self, "other")
+        taken = (*other.options[:6], "--worker-port", str(first.port + 1), "--state-dir", "other")
+        self.assertRegex(self.refusal("init", *taken), "(?s)is in use already.*the worker has ended with 1")
+        token = invitation.split()[7]
+        self.assertIn("is a machine of another cluster", self.refusal("join", token, "--state-dir", "other"))
+        self.assertIn("no whole token", self.refusal("join", token[:-4], "--state-dir", "new"))
+
+    def test_a_machine_that_an_earlier_release_has_stored(self) -> None:
+        (example,) = (pathlib.Path(__file__).resolve().parents[1] / "stored").glob("*/machine.tar.gz")
+        with tarfile.open(example) as archive:
+            archive.extractall(self.folder.name)
+        printed, authority = pathlib.Path(self.path("token.txt")).read_text(), pathlib.Path(self.path("first/coordinator/coordinator/etcd-authority.pem"))
+        self.assertEqual(self.run_program("cluster", "token", "--state-dir", "first").stdout, printed)
+        # Releases with different authorities could not be one cluster.
+        before = authority.read_text()
+        authority.unlink()
+        first = Host(self, "first")
+        first.launch("join", printed.split()[7], *first.options, "--engine-port", str(first.port + 20)).await_saying("has lost the data of etcd")
+        self.assertEqual(authority.read_text(), before)
+
+    def test_wrong_words(self) -> None:
+        here = ("--state-dir", "new", "--address", "127.0.0.1")
+        for arguments, code, refusal in (
+                (("start", *here), 1, "is no machine of a cluster"),
+                (("token", "--state-dir", "new"), 1, "is no machine of a cluster"),
+                (("join", *here), 1, "join needs the token"),
+                (("init", *here, "--name", "a b"), 1, "a name has letters"),
+                (("init", "--state-dir", "new", "--address", "http://here"), 1, "is no name or number of one machine"),
+                (("init", *here, "--worker-options", "--colour"), 1, "--worker-options: "),
+                (("init", *here, "--replace", "first"), 2, "--replace does nothing for `varpulis cluster init`"),
+                (("init", *here, "--json"), 2, "--json does nothing"),
+                (("init", "now", *here), 2, "it is `varpulis cluster init [OPTIONS]`"),
+                (("status", "--address", "127.0.0.1"), 2, "--address does nothing for `varpulis cluster status`")):
+            with self.subTest(arguments):
+                self.assertIn(refusal, self.refusal(*arguments, code=code))
+        self.assertIn("etcd is missing", self.run_program("cluster", "init", *here, code=1, env={"VARPULIS_ETCD_SERVER": "nothing"}).stderr)
+
+
+if __name__ == "__main__":
+    main()
