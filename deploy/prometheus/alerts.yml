@@ -115,8 +115,8 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: The coordinator of a cluster does not answer
-          description: "{{ $labels.instance }}: events over HTTP are refused, and nothing fails over."
+          summary: A coordinator does not answer
+          description: "{{ $labels.instance }}: if it is the only one, events over HTTP are refused, and nothing fails over."
           runbook: docs/runbook/alerts.md#varpuliscoordinatordown
 
       - alert: VarpulisWorkerSilent
@@ -204,7 +204,42 @@ groups:
           runbook: docs/runbook/alerts.md#varpulisworkercutofffromjetstream
 
   - name: varpulis_raft
-    rules: [] # There is one coordinator, which elects nothing.
+    rules:
+      - alert: VarpulisNoLeader
+        expr: max by (job) (varpulis_cluster_raft_role) < 2
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: No coordinator leads
+          description: "Events over HTTP are refused, and nothing fails over."
+          runbook: docs/runbook/alerts.md#varpulisnoleader
+
+      - alert: VarpulisCoordinatorMissing
+        expr: varpulis_cluster_coordinator_up == 0 and on (job, instance) varpulis_cluster_raft_role == 2
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: One of the coordinators is missing
+          description: "{{ $labels.instance }} {{ $labels.coordinator }}: the cluster does not survive a second loss."
+          runbook: docs/runbook/alerts.md#varpuliscoordinatormissing
+
+      - alert: VarpulisRaftLeaderChurn
+        expr: changes(varpulis_cluster_raft_role[15m]) > 4
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A coordinator leads on and off
+          description: "{{ $labels.instance }}: its role has changed {{ $value }} times in a quarter of an hour."
+          runbook: docs/runbook/alerts.md#varpulisraftleaderchurn
+
+      - alert: VarpulisRaftTermAdvancing
+        expr: max by (job) (delta(varpulis_cluster_raft_term[10m])) > 5
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The lead changes hands again and again
+          description: "Requests pause each time."
+          runbook: docs/runbook/alerts.md#varpulisrafttermadvancing
 
   - name: varpulis_connectors
     rules:

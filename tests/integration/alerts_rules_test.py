@@ -53,6 +53,7 @@ COORDINATOR, READY, FAILURES = 'up{role="coordinator"}', of_cluster('workers_tot
 HEALTHY_CLUSTER: Series = {
     COORDINATOR: stays(1), READY: stays(2), of_cluster("deployments_total"): stays(70), of_cluster("pipelines_waiting"): stays(0),
     of_cluster("jetstream_up"): stays(1), of_cluster("jetstream_bytes"): stays(1e9), of_cluster("jetstream_max_bytes"): stays(4e9),
+    of_cluster("raft_role"): stays(2), of_cluster("raft_term"): "1+0x40 2+0x19", of_cluster('coordinator_up{coordinator="c2"}'): stays(1),
     # One restart and two failures, shortly before the rules are asked.
     of_cluster("jetstream_restarts_total"): "0+0x44 1+0x15", FAILURES: "0+0x44 2+0x15",
     **{of_cluster(name, worker): stays(value) for worker in ("w1", "w2") for name, value in (("worker_up", 1), ("worker_reaches_jetstream", 1), ("worker_max_pipelines", 100))},
@@ -103,6 +104,10 @@ TROUBLE: list[tuple[Series, set[str]]] = [
     ({'varpulis_connections_refused_total{limit="key"}': grows(5)}, {"ConnectionsRefused"}),
     ({COORDINATOR: stays(0)}, {"CoordinatorDown"}),
     ({of_cluster("worker_up", "w1"): stays(0), of_cluster("worker_reaches_jetstream", "w1"): stays(0), READY: stays(1)}, {"WorkerSilent"}),
+    ({of_cluster("raft_role"): stays(0), of_cluster('coordinator_up{coordinator="c2"}'): stays(0)}, {"NoLeader"}),
+    ({of_cluster('coordinator_up{coordinator="c2"}'): stays(0)}, {"CoordinatorMissing"}),
+    ({of_cluster("raft_role"): "2 0 " * 24 + "2+0x12"}, {"RaftLeaderChurn"}),
+    ({of_cluster("raft_term"): grows(1)}, {"RaftTermAdvancing"}),
     ({READY: stays(0)}, {"NoWorkers"}),
     ({of_cluster("pipelines_waiting"): stays(1)}, {"PipelinesWaiting"}),
     ({of_cluster("deployments_total"): stays(170)}, {"WorkersNearlyFull"}),
