@@ -157,6 +157,22 @@ class EtcdThatRunsAlready(Program):
         names = [each["name"] for each in cluster.call("GET", "/api/v1/tenants", x_admin_key=KEY).json["tenants"]]
         self.assertEqual(names.count("once"), 1)
 
+    def test_a_directory_that_a_release_has_stored_opens(self) -> None:
+        etcd, key = Etcd(self), "the-key-of-the-example"
+        (example,) = (pathlib.Path(__file__).resolve().parents[1] / "stored").glob("*/directory.json")
+        for name, value in json.loads(example.read_text()).items():
+            ask_etcd(etcd, "kv/put", key=f"varpulis/{name}".encode(), value=base64.b64decode(value))
+        cluster = Coordinators(self, count=1, workers=0, etcd=etcd, key=key)
+
+        def names(path: str, kind: str) -> list[str]:
+            return sorted(each["name"] for each in cluster.call("GET", f"/api/v1/{path}", x_admin_key=key).json[kind])
+
+        self.assertEqual(names("tenants", "tenants"), ["acme", "default"])
+        self.assertEqual([names(f"cluster/{kind}", kind.replace("-", "_")) for kind in ("pipeline-groups", "connectors", "models")], [["plant"], ["Hook"], ["line"]])
+        self.assertEqual((cluster.placement()["worker_id"], cluster.placement()["generation"]), ("w1", 1))
+        self.assertEqual(len(cluster.call("GET", "/api/v1/pipelines/rules/versions").json["versions"]), 2)
+        self.assertEqual(cluster.call("POST", "/auth/login", {"username": "admin", "password": "the password of the example"}, x_api_key="").status, 200)
+
     def test_a_directory_of_a_later_release_is_left_alone(self) -> None:
         etcd = Etcd(self)
         head = b"\x01\x00\x00\x00\x7f"
