@@ -1,13 +1,12 @@
 // The operator asks: what is wrong, where, and what do I do?
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
 import { expect, markup, Server, test } from './fixture';
+import { launchWorkers } from './fixture/cluster';
 import { at, hot, reading } from './fixture/plant';
 import { reachesReceiver, startReceiver } from './fixture/receiver';
-import { binary } from './fixture/server';
 import { agree, button, goTo, panel, row } from './steps';
 
 const heat = (url: string) => `connector Desk = http(url: "${url}")
@@ -219,29 +218,13 @@ test('operator: from a cause to its remedy', async ({ page, server, north, south
 const inCluster = test.extend({
   server: async ({}, use) => {
     const coordinator = new Server([], true, 'coordinator');
-    const workers = [];
+    const ends = [];
     try {
       await coordinator.start();
-      for (const name of ['w1', 'w2']) {
-        const words = [
-          'server',
-          '--coordinator',
-          coordinator.url,
-          '--worker-id',
-          name,
-          '--port',
-          '0',
-          '--state-dir',
-          name,
-        ];
-        const env = { VARPULIS_API_KEY: coordinator.key };
-        const child = spawn(binary, words, { cwd: coordinator.folder, env, stdio: 'ignore' });
-        workers.push({ child, end: once(child, 'exit') });
-      }
+      ends.push(...launchWorkers(coordinator));
       await use(coordinator);
     } finally {
-      for (const { child } of workers) child.kill('SIGKILL');
-      await Promise.all(workers.map(({ end }) => end));
+      await Promise.all(ends.map((end) => end()));
       await coordinator.remove();
     }
   },

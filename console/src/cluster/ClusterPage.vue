@@ -11,11 +11,16 @@ import Empty from '@/frame/components/Empty.vue';
 import Page from '@/frame/components/Page.vue';
 import Panel from '@/frame/components/Panel.vue';
 import Words from '@/frame/components/Words.vue';
+import { confirmAndSend, notify } from '@/frame/dialogs';
 import { formatBytes } from '@/frame/numbers';
+import { useSession } from '@/frame/session';
 import { t } from '@/frame/texts';
+import CoordinatorsPanel from './CoordinatorsPanel.vue';
 import MachinePanel from './MachinePanel.vue';
+import MovesPanel from './MovesPanel.vue';
 
 const live = useLive();
+const session = useSession();
 const tenants = useTenantNames();
 const cluster = useAnswer(() => request('get', '/api/v1/cluster/status'));
 watch(
@@ -34,6 +39,17 @@ const pipelinesOn = (id: string) => cluster.data?.pipelines.filter(({ worker_id 
 const homeless = computed(() =>
   cluster.data?.pipelines.filter(({ worker_id }) => !workers.value.some(({ id }) => id === worker_id)),
 );
+
+async function rebalance(): Promise<void> {
+  const done = await confirmAndSend(request('post', '/api/v1/cluster/rebalance'), {
+    title: t('cluster.rebalance.title'),
+    text: t('cluster.rebalance.effect'),
+    action: t('cluster.rebalance.action'),
+  });
+  if (!done) return;
+  notify(t('cluster.rebalance.done', { count: done.migrations_started }));
+  await cluster.reload();
+}
 </script>
 
 <template>
@@ -42,7 +58,12 @@ const homeless = computed(() =>
       <Empty :icon="mdiServer" :text="t(`cluster.${absence}.text`)" />
     </Panel>
     <Panel v-else :title="t('cluster.whole')" :asked="cluster">
-      <template #actions><AskAgain @click="cluster.reload" /></template>
+      <template #actions>
+        <v-btn v-if="session.may('deploy') && ready.length > 1" variant="tonal" @click="rebalance">
+          {{ t('cluster.rebalance.action') }}
+        </v-btn>
+        <AskAgain @click="cluster.reload" />
+      </template>
       <p v-if="workers.length === 0"><Words :text="t('cluster.noWorkers')" /></p>
       <p v-else>{{ t('cluster.ready', { ready: ready.length, count: workers.length }) }}</p>
       <p v-if="!cluster.data!.jetstream" class="muted"><Words :text="t('cluster.noJetStream')" /></p>
@@ -61,6 +82,11 @@ const homeless = computed(() =>
         {{ t('cluster.homeless', { name }) }} <Words lang="en" :text="trouble ?? ''" />
       </p>
     </Panel>
+    <CoordinatorsPanel
+      v-if="cluster.data?.coordinators?.length"
+      :coordinators="cluster.data.coordinators"
+      :wanted="cluster.data.coordinators_wanted ?? 0"
+    />
     <MachinePanel
       v-for="worker in workers"
       :key="worker.id"
@@ -70,5 +96,6 @@ const homeless = computed(() =>
       :tenant-name="tenants.nameOf"
       @changed="cluster.reload"
     />
+    <MovesPanel v-if="cluster.data" :status="cluster.data" />
   </Page>
 </template>
