@@ -1,5 +1,4 @@
 // The operator asks: what is wrong, where, and what do I do?
-import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';

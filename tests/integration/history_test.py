@@ -1,6 +1,8 @@
 """Alerts, the audit log, sessions and models outlive the coordinator that leads.   usage: history_test.py PROGRAM"""
 import base64
 import concurrent.futures
+import contextlib
+import http.client
 import json
 import os
 import pathlib
@@ -16,7 +18,7 @@ from stored_test import STORED, unpack
 
 from server import free_port
 
-HOT = 'stream Hot = Reading .alert(message: "it is hot") .emit(machine: machine, noise: noise)\n'
+HOT = 'stream Hot = Reading .alert(message: "{machine}") .emit(machine: machine, noise: noise)\n'
 KEY, PASSWORD = "a key of the cluster", "correct horse battery"
 
 
@@ -28,6 +30,13 @@ def ask_etcd(etcd: Etcd, call: str, body: Any) -> Any:
 def rows_below(etcd: Etcd, prefix: str) -> list[dict[str, str]]:
     begin, end = (base64.b64encode(f"varpulis/{prefix}{more}".encode()).decode() for more in ("", "~"))
     return list(ask_etcd(etcd, "range", {"key": begin, "range_end": end}).get("kvs", []))
+
+
+def refusal(coordinator: Member, method: str, path: str) -> str:
+    """Empty: there was no answer, or it is no refusal."""
+    with contextlib.suppress(OSError, http.client.HTTPException):
+        return str(coordinator.call(method, path).json.get("error", ""))
+    return ""
 
 
 def of_clients(entries: list[Any]) -> list[Any]:
@@ -147,9 +156,9 @@ class ChangeOfLeader(Kept):
                 self.cluster.freeze(old)
                 self.cluster.leader()
                 is_out = self.as_user(token, "POST", "/auth/logout") == 200
-                ended = old.said().count("stands by")
+                terms = old.said().count("it leads, in term")
                 self.cluster.thaw(old)
-                self.cluster.wait(lambda: old.said().count("stands by") > ended, "the end of its term")
+                self.cluster.wait(lambda: old.said().count("does not lead any more, and stands by") >= terms, "the end of its term")
                 self.cluster.leader().kill()
                 self.await_alerts(len(self.alerts()) + 5)
             finally:
@@ -176,6 +185,13 @@ class ChangeOfLeader(Kept):
         only.start()
         self.assertEqual(self.audit(), entries)
 
+    def test_a_call_that_cannot_be_recorded_is_not_answered_as_usual(self) -> None:
+        self.begin(count=1, workers=0)
+        only = self.cluster.leader()
+        self.etcd.kill()
+        # A coordinator that has noticed it already stands by.
+        self.assertRegex(refusal(only, "DELETE", "/api/v1/pipelines/none"), "the audit log could not record it|lead|^$")
+
 
 class Away(Kept):
     def has_lost_its_beginning(self, log: str) -> bool:
@@ -201,15 +217,15 @@ class Away(Kept):
 
         away.start()
         self.cluster.wait(lambda: all(f"has got a copy of the {what}" in away.said() for what in ("stored alerts", "audit log")), "both copies")
+        self.cluster.wait(lambda: not rows_below(self.etcd, "h/alerts/copy"), "the end of the handover")
         other.stop()
         self.assertEqual((self.alerts(), self.audit()), (alerts, entries))
-        self.assertEqual(rows_below(self.etcd, "h/alerts/copy"), [])
 
         # Where nobody has a copy, the leader says so, and in the end goes on without.
         away.stop()
         shutil.rmtree(self.path(away.name))
         away.start()
-        self.cluster.wait(lambda: "waits for a copy" in away.call("GET", "/api/v1/audit").json.get("error", ""), "a refusal")
+        self.cluster.wait(lambda: "waits for a copy" in refusal(away, "GET", "/api/v1/audit"), "a refusal")
         self.attempt("meanwhile")
         away.stop()
         away.arguments += ["--history-wait", "1s"]

@@ -101,7 +101,7 @@ Result<bool> Handover::give(Letter question, const std::string& folder, const st
   const Result<Letter> accepted = exchange(question, reply_patience);
   Result<void> sent = accepted ? fill() : Result<void>();
   if (accepted && sent) sent = send(*accepted, folder);
-  if (!accepted || !sent) withdraw(question);
+  withdraw(question);
   VARPULIS_CHECK(sent);
   return accepted.ok();
 }

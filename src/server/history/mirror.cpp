@@ -200,9 +200,11 @@ void Mirror::keep_giving() {
     const MutexLock lock(replica_mutex_);
     return replica_.copy_to(folder);
   };
-  while (!ends_ && !giver_ended_->wait(mirror_interval)) {
+  constexpr std::int64_t letter_life = 15 * ns_per_minute;  // both of its writers may be gone
+  for (std::int64_t revision = 0, changed_at = 0; !ends_ && !giver_ended_->wait(mirror_interval);) {
     const Result<Handover::Letter> letter = giver.look();
-    if (letter) is_copy_wanted_ = letter->revision != 0;
+    if (letter && std::exchange(revision, letter->revision) != letter->revision) changed_at = scheduler_.now();
+    is_copy_wanted_ = revision != 0 && scheduler_.now() - changed_at < letter_life;
     if (!letter || !letter->is_question() || letter->asker == name_ || !catch_up()) continue;
     Result<bool> given = giver.give(*letter, folder, fill);
     if (const Result<void> emptied = make_empty_folder(folder); given && !emptied) given = emptied.error();
