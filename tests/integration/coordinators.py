@@ -50,7 +50,7 @@ class Coordinators:
     """c1, c2 and so on, with workers w1, w2 and so on. With `etcd` they use that one, and else run one each."""
 
     def __init__(self, test: Program, *options: str, count: int = 3, workers: int = 2, etcd: Etcd | None = None, survives: bool = False, key: str = "",
-                 timeout: float = 6, lease: float = 4, worker_options: tuple[str, ...] = ()) -> None:
+                 timeout: float = 6, lease: float = 6, worker_options: tuple[str, ...] = ()) -> None:
         if not ETCD.exists():
             test.skipTest("etcd is missing")
         self.test, self.key, self.worker_options = test, key, worker_options

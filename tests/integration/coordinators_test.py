@@ -3,6 +3,7 @@
 usage: coordinators_test.py PROGRAM
 """
 import base64
+import contextlib
 import json
 import pathlib
 import signal
@@ -76,7 +77,13 @@ class OwnEtcd(Program):
         others = [each for each in cluster.all if each is not last]
         for each in others:
             each.kill()
-        cluster.wait(lambda: cluster.raft(last).get("state") == "Follower", "the end of its term")
+
+        def stands_by() -> bool:
+            with contextlib.suppress(OSError):  # between its term and that
+                return last.call("GET", "/api/v1/pipelines").status == 421
+            return False
+
+        cluster.wait(stands_by, "the end of its term")
         answer = last.call("GET", "/api/v1/pipelines")
         self.assertEqual((answer.status, answer.json["code"]), (421, "not_leader"))
         self.assertEqual((last.call("GET", "/ready").status, last.call("GET", "/health").status), (503, 200))
@@ -118,7 +125,7 @@ class EtcdThatRunsAlready(Program):
         cluster.wait(lambda: worker.call("GET", "/api/v1/pipelines").status == 200, "an answer through the worker")
 
     def test_the_leader_sees_the_client_and_its_query(self) -> None:
-        cluster = Coordinators(self, "--trusted-proxies", "127.0.0.1", count=2, workers=0, etcd=Etcd(self), key=KEY)
+        cluster = Coordinators(self, "--trusted-proxies", "127.0.0.1", count=2, workers=0, etcd=Etcd(self), key=KEY, lease=60)
         for name in ("one", "two"):
             answer = cluster.standby().call("POST", "/api/v1/tenants", {"name": name}, x_admin_key=KEY, x_forwarded_for="192.0.2.7",
                                             x_varpulis_client="192.0.2.99")
@@ -128,7 +135,7 @@ class EtcdThatRunsAlready(Program):
 
     def test_a_change_of_more_than_one_transaction(self) -> None:
         etcd = Etcd(self, "--max-txn-ops", "128")
-        cluster = Coordinators(self, count=1, workers=0, etcd=etcd, key=KEY)
+        cluster = Coordinators(self, count=1, workers=0, etcd=etcd, key=KEY, lease=60)
         tenant = cluster.call("POST", "/api/v1/tenants", {"name": "many"}, x_admin_key=KEY).json
         for number in range(150):
             answer = cluster.call("POST", f"/api/v1/orgs/{tenant['id']}/api-keys", {"name": f"key {number}"}, x_admin_key=KEY)
