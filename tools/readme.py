@@ -28,6 +28,7 @@ UNTESTED = {
 }
 # Their sessions go on in several terminals at once. By page: what runs them.
 SERVED = {"docs/guide/three-machines.md": "tests/integration/guide_three_machines_test.py",
+          "docs/guide/cluster-backup.md": "tests/integration/guide_cluster_backup_test.py",
           "docs/guide/server.md": "tests/integration/server_guide_test.py", "docs/guide/cluster.md": "tests/integration/guide_cluster_test.py"}
 # Their `sh` blocks are for those who operate a server, and are run at one. By page: what runs them.
 OPERATED = {f"docs/runbook/{page}.md": "tests/integration/runbook_test.py" for page in ("backup", "does-not-start", "full-disk", "lost-keys", "memory", "way-back")}

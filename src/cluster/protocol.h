@@ -81,7 +81,8 @@ struct Workload {
   std::vector<Task> tasks = {};
   std::vector<std::string> followed = {};  // owners whose results have listeners
   bool is_stream_full = false;
-  std::uint64_t term = 0;  // of the coordinator (etcd/etcd_store.h); 0: it is the only one
+  std::uint64_t term = 0;               // of the coordinator (etcd/etcd_store.h); 0: it is the only one
+  std::optional<Welcome> welcome = {};  // as it is now: servers and certificates of JetStream change
 };
 
 struct TaskReport {
@@ -152,7 +153,7 @@ auto members(Wire /*wire*/, A<Task> auto& of) {
                   of.wish, of.is_new_attempt, of.leaves_as, of.comes_from, of.proposal, of.proposed_source, of.models);
 }
 auto members(Wire /*wire*/, A<Workload> auto& of) {
-  return std::tie(of.version, of.tasks, of.followed, of.is_stream_full, of.term);
+  return std::tie(of.version, of.tasks, of.followed, of.is_stream_full, of.term, of.welcome);
 }
 auto members(Wire /*wire*/, A<hosting::Status> auto& of) {
   return std::tie(of.state, of.failure, of.is_taking_up, of.events, of.outputs, of.bad_records, of.streams);

@@ -57,7 +57,8 @@ TEST(Routes, that_change_something_are_known_to_the_audit_log) {
                                              "/api/v1/cluster/workers/{id}/workload",
                                              "/api/v1/cluster/workers/{id}/results",
                                              "/api/v1/cluster/workers/{id}/alerts",
-                                             "/api/v1/cluster/workers/{id}/model"};
+                                             "/api/v1/cluster/workers/{id}/model",
+                                             "/api/v1/cluster/backup/{id}"};
   for (const Route* const route : all_routes(true))
     EXPECT_EQ(route->action.empty(), route->method == "GET" || others.contains(route->path))
         << route->method << route->path;

@@ -11,6 +11,7 @@ import unittest
 
 from api import Api
 from clusters import Cluster, Member
+from connectors import wait_until
 from program import Program
 from receiver import Receiver
 
@@ -186,6 +187,27 @@ class StoredServers(Program):
             self.assertEqual(cluster.sums(4, pipeline=name), [7])
         kept = [cluster.ask("GET", kind).json[kind.replace("-", "_")][0]["name"] for kind in ("pipeline-groups", "connectors", "models")]
         self.assertEqual(kept, ["plant", "Hook", "line"])
+
+    def test_a_backup_of_a_cluster_is_restored(self) -> None:
+        """`rules` has taken 1 and 2: one is in the checkpoint, the other in the journal alone."""
+        (example,) = STORED.glob("*/cluster-backup.tar.gz")
+        unpack(example, self.folder.name)
+        cluster = Cluster(self, workers=1, timeout=20)
+        cluster.command("cluster", "restore", "backup")
+        wait_until(lambda: "the pipelines here stop" in cluster.workers["w1"].said(), "the worker to begin anew")
+        cluster.wait_until_running()
+        self.assertEqual(cluster.sums(4), [7])
+        self.assertEqual(cluster.ask("GET", "models/line/download").json["data_base64"], "bGluZQ==")
+
+    def test_checkpoints_in_jetstream_are_read(self) -> None:
+        """`rules` has taken 1 and 2, likewise."""
+        (example,) = STORED.glob("*/jetstream-store.tar.gz")
+        unpack(example, self.folder.name)
+        cluster = Cluster(self, "--checkpoint-store", "jetstream", workers=0)
+        worker = cluster.workers["w2"] = Member(self, "w2", "server", "--coordinator", cluster.url, "--worker-id", "w2")
+        wait_until(lambda: cluster.placement()["worker_id"] == "w2", "the failover")
+        self.assertEqual(cluster.sums(4), [7])
+        self.assertNotIn("passed over", worker.said())
 
 
 if __name__ == "__main__":

@@ -4,11 +4,12 @@
 #include "apps/varpulis/cluster/certificates.h"
 #include "apps/varpulis/cluster/small_objects.h"
 #include "apps/varpulis/server/server_parts.h"
-#include "cluster/transport/nats_client.h"
+#include "cluster/transport/jetstream_store.h"
 
 namespace varpulis::app {
 
 Result<void> check_store(const cluster::StorageAccess& access, const std::string& cluster_id) {
+  if (access.checkpoints == cluster::jetstream_place) return {};
   VARPULIS_TRY(const std::unique_ptr<ObjectStore> store, open_object_store(access.checkpoints, access.s3_url));
   const Result<std::string> owner = read_object(*store, std::string(store_marker));
   if (owner && *owner == cluster_id) return {};
@@ -18,21 +19,8 @@ Result<void> check_store(const cluster::StorageAccess& access, const std::string
                            access.checkpoints, owner ? "it belongs to another cluster" : owner.error().message()));
 }
 
-ClusterStorage::ClusterStorage(net::Loop& loop, cluster::Scheduler& scheduler, std::vector<cluster::NatsServer> servers,
-                               const cluster::StorageAccess& access, const std::string& cluster_id)
-    : stream_(loop, std::move(servers), random_digits(8)),
-      storage_{.stream = stream_,
-               // Each time: where a folder is not mounted, checkpoints would count that no other machine has.
-               .open_store = [access, cluster_id](const std::string& state) -> Result<std::unique_ptr<ObjectStore>> {
-                 VARPULIS_CHECK(check_store(access, cluster_id));
-                 return open_object_store(fmt::format("{}/{}", access.checkpoints, state), access.s3_url);
-               },
-               .scheduler = scheduler} {}
-
-Result<std::unique_ptr<ClusterStorage>> ClusterStorage::open(net::Loop& loop, cluster::Scheduler& scheduler,
-                                                             const cluster::StorageAccess& access,
-                                                             const std::string& cluster_id, const std::string& folder,
-                                                             const std::string& coordinator) {
+Result<std::vector<cluster::NatsServer>> servers_of(const cluster::StorageAccess& access, const std::string& folder,
+                                                    const std::string& coordinator) {
   if (!access.authority.empty()) {
     const std::unique_ptr<ObjectStore> store = folder_store(folder);
     VARPULIS_CHECK(write_object(*store, "nats-authority.pem", access.authority));
@@ -49,7 +37,52 @@ Result<std::unique_ptr<ClusterStorage>> ClusterStorage::open(net::Loop& loop, cl
     }
     servers.push_back(std::move(server));
   }
-  return std::unique_ptr<ClusterStorage>(new ClusterStorage(loop, scheduler, std::move(servers), access, cluster_id));
+  if (servers.empty()) return Error(ErrorCode::invalid_argument, "no server of NATS is named");
+  return servers;
+}
+
+ClusterStorage::ClusterStorage(net::Loop& loop, cluster::Scheduler& scheduler,
+                               const std::vector<cluster::NatsServer>& servers, cluster::StorageAccess access,
+                               const std::string& cluster_id, std::string folder, std::string coordinator)
+    : folder_(std::move(folder)),
+      coordinator_(std::move(coordinator)),
+      access_(std::move(access)),
+      stream_(loop, servers, random_digits(8)),
+      checkpoints_(
+          access_.checkpoints != cluster::jetstream_place
+              ? nullptr
+              : std::make_unique<cluster::JetStream>(loop, servers, random_digits(8), cluster::JetStream::checkpoints)),
+      storage_{.stream = stream_,
+               .open_store = [this, first = access_,
+                              cluster_id](const std::string& state) -> Result<std::unique_ptr<ObjectStore>> {
+                 if (checkpoints_) return cluster::jetstream_store(*checkpoints_, storage_.scheduler, state);
+                 // Each time: where a folder is not mounted, checkpoints would count that no other machine has.
+                 VARPULIS_CHECK(check_store(first, cluster_id));
+                 return open_object_store(fmt::format("{}/{}", first.checkpoints, state), first.s3_url);
+               },
+               .scheduler = scheduler} {}
+
+Result<std::unique_ptr<ClusterStorage>> ClusterStorage::open(net::Loop& loop, cluster::Scheduler& scheduler,
+                                                             const cluster::StorageAccess& access,
+                                                             const std::string& cluster_id, const std::string& folder,
+                                                             const std::string& coordinator) {
+  VARPULIS_TRY(const std::vector<cluster::NatsServer> servers, servers_of(access, folder, coordinator));
+  return std::unique_ptr<ClusterStorage>(
+      new ClusterStorage(loop, scheduler, servers, access, cluster_id, folder, coordinator));
+}
+
+Result<void> ClusterStorage::renew(const cluster::StorageAccess& access) {
+  if (access == access_) return {};
+  VARPULIS_TRY(const std::vector<cluster::NatsServer> servers, servers_of(access, folder_, coordinator_));
+  stream_.set_servers(servers);
+  if (checkpoints_) checkpoints_->set_servers(servers);
+  access_ = access;
+  return {};
+}
+
+void ClusterStorage::close() {
+  stream_.close();
+  if (checkpoints_) checkpoints_->close();
 }
 
 std::vector<Option> machine_tls_options() {

@@ -13,23 +13,39 @@ inline constexpr std::string_view store_marker = "varpulis-cluster";
 /// Errors: on this machine the place is not the store of that cluster.
 [[nodiscard]] Result<void> check_store(const cluster::StorageAccess& access, const std::string& cluster_id);
 
+/// `folder` gets the keys; `coordinator` is its host.
+[[nodiscard]] Result<std::vector<cluster::NatsServer>> servers_of(const cluster::StorageAccess& access,
+                                                                  const std::string& folder,
+                                                                  const std::string& coordinator);
+
 class ClusterStorage {
  public:
-  /// `folder` gets the keys; `coordinator` is its host. `loop` and `scheduler` outlive it.
+  /// `folder` and `coordinator` as for servers_of(). `loop` and `scheduler` outlive it.
   [[nodiscard]] static Result<std::unique_ptr<ClusterStorage>> open(net::Loop& loop, cluster::Scheduler& scheduler,
                                                                     const cluster::StorageAccess& access,
                                                                     const std::string& cluster_id,
                                                                     const std::string& folder,
                                                                     const std::string& coordinator);
 
+  /// For the next connections: other servers, or a renewed certificate. One thread at a time.
+  [[nodiscard]] Result<void> renew(const cluster::StorageAccess& access);
+  /// As JetStream::close().
+  void close();
+
   [[nodiscard]] cluster::JetStream& stream() { return stream_; }
+  /// Null: they are in a folder, or in S3.
+  [[nodiscard]] cluster::JetStream* checkpoints() { return checkpoints_.get(); }
   [[nodiscard]] const cluster::Storage& storage() const { return storage_; }
 
  private:
-  ClusterStorage(net::Loop& loop, cluster::Scheduler& scheduler, std::vector<cluster::NatsServer> servers,
-                 const cluster::StorageAccess& access, const std::string& cluster_id);
+  ClusterStorage(net::Loop& loop, cluster::Scheduler& scheduler, const std::vector<cluster::NatsServer>& servers,
+                 cluster::StorageAccess access, const std::string& cluster_id, std::string folder,
+                 std::string coordinator);
 
+  const std::string folder_, coordinator_;
+  cluster::StorageAccess access_;
   cluster::JetStream stream_;
+  const std::unique_ptr<cluster::JetStream> checkpoints_;
   cluster::Storage storage_;
 };
 

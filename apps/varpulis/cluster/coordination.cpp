@@ -1,6 +1,7 @@
 #include "apps/varpulis/cluster/coordination.h"
 
 #include <filesystem>
+#include <sstream>
 
 #include "apps/varpulis/backup/backup_store.h"
 #include "apps/varpulis/cluster/small_objects.h"
@@ -12,17 +13,17 @@
 namespace varpulis::app {
 namespace {
 
-constexpr std::int64_t stream_look_interval = 250 * ns_per_ms, stream_start_patience = 5 * ns_per_s;
-constexpr double stream_full_from = 0.8, stream_free_from = 0.7;
-/// Beyond --journal-size, for what workers append until they hear that it is full. A stream without any room could not take the
-/// message that names a checkpoint, which alone makes room.
-constexpr std::uint64_t stream_reserve = std::uint64_t{256} << 20U;
-constexpr std::string_view stream_marker = "stream-was-made";
+constexpr const char* former_clusters_name = "former-clusters";  // their ids, a line each
 
 Error misused(std::string message) { return {ErrorCode::invalid_argument, std::move(message)}; }
 
-std::uint64_t journal_bytes_of(const Invocation& invocation) {
-  return static_cast<std::uint64_t>(invocation.integer("journal-size")) << 20U;
+Result<std::vector<std::string>> former_clusters_in(ObjectStore& marks) {
+  const Result<std::string> text = read_object(marks, former_clusters_name);
+  if (!text && text.error().code() != ErrorCode::not_found) return text.error();
+  std::vector<std::string> ids;
+  std::istringstream lines(text ? *text : std::string());
+  for (std::string id; std::getline(lines, id);) ids.push_back(id);
+  return ids;
 }
 
 server::Cluster::Options cluster_options_of(const Invocation& invocation) {
@@ -53,20 +54,7 @@ Result<void> check_coordinator_options(const Invocation& invocation) {
   if (invocation.duration_ns("heartbeat-interval") <= 0 ||
       invocation.duration_ns("heartbeat-timeout") < 2 * invocation.duration_ns("heartbeat-interval"))
     return misused("--heartbeat-timeout is twice --heartbeat-interval at least, so that one lost report moves nothing");
-  for (const std::string_view name : {"nats", "nats-server", "nats-port", "nats-replicas", "journal-size"}) {
-    if (invocation.gave(name) && !invocation.has("checkpoint-store"))
-      return misused(fmt::format(
-          "--{} belongs to --checkpoint-store: name a folder that all machines share, or s3://BUCKET/PREFIX", name));
-  }
-  for (const std::string_view name : {"nats-server", "nats-port"}) {
-    if (invocation.gave(name) && invocation.has("nats"))
-      return misused(fmt::format("--{} is for the coordinator's own nats-server, and with --nats it has none", name));
-  }
-  if (invocation.integer("nats-replicas") > 1 && !invocation.has("nats"))
-    return misused("--nats-replicas needs as many servers: name them by --nats");
-  if (invocation.has("checkpoint-store") && !invocation.has("state-dir"))
-    return misused(
-        "--checkpoint-store needs --state-dir: a coordinator that forgets its pipelines has no use for their states");
+  VARPULIS_CHECK(JournalService::check_options(invocation));
   if (invocation.real("scaling-up-threshold") <= invocation.real("scaling-down-threshold") ||
       invocation.real("scaling-down-threshold") < 0)
     return misused("--scaling-up-threshold is above --scaling-down-threshold, and that is 0 at least");
@@ -86,6 +74,7 @@ Coordination::Coordination(const Parts& parts)
                                               coordinator_folder)
                         .string()
                   : std::string()),
+      own_marks_(folder_store(folder_)),
       threads_(parts.clock),
       machines_(parts.loop, machine_tls_of(parts.invocation)),
       outside_(parts.loop, {}) {}
@@ -99,15 +88,7 @@ Result<std::unique_ptr<Coordination>> Coordination::open(const Parts& parts, con
   VARPULIS_TRY(welcome.cluster, own->find_id());
   welcome.own_tenant = own_tenant;
   if (parts.term != nullptr) options.coordinator.term = parts.term->number;
-  if (parts.invocation.has("checkpoint-store")) {
-    VARPULIS_TRY(welcome.storage, own->open_storage(welcome.cluster));
-    options.coordinator.storage = &own->storage_->storage();
-  } else if (std::error_code error; !own->folder_.empty() &&
-                                    std::filesystem::exists(fmt::format("{}/{}", own->folder_, stream_marker), error)) {
-    return misused(
-        "the states of this cluster's pipelines are in JetStream and a store of checkpoints: name that by "
-        "--checkpoint-store, as before");
-  }
+  VARPULIS_CHECK(own->open_storage(options));
   options.coordinator.tell = [raw = own.get()](bool is_trouble, const std::string& sentence) {
     raw->tell(is_trouble, sentence);
   };
@@ -121,16 +102,16 @@ Result<std::unique_ptr<Coordination>> Coordination::open(const Parts& parts, con
                              .scheduler = own->threads_,
                              .link = own->link_,
                              .outside = own->outside_,
-                             .peers = parts.term == nullptr ? nullptr : &parts.term->peers},
+                             .peers = parts.term == nullptr ? nullptr : &parts.term->peers,
+                             .store = parts.store},
       std::move(options));
-  if (own->storage_) VARPULIS_CHECK(own->await_stream());
+  if (own->journals_) VARPULIS_CHECK(own->journals_->start(*own->cluster_));
   return own;
 }
 
 Result<std::string> Coordination::find_id() {
   if (folder_.empty() && parts_.term == nullptr) return std::string(transient_cluster) + random_digits(8);
-  const std::unique_ptr<ObjectStore> own = parts_.term == nullptr ? folder_store(folder_) : nullptr;
-  ObjectStore& store = own ? *own : parts_.term->shared;
+  ObjectStore& store = marks();
   Result<std::string> id = read_object(store, "id");
   if (id || id.error().code() != ErrorCode::not_found) return id;
   std::string drawn = (folder_.empty() ? std::string(transient_cluster) : std::string()) + random_digits(8);
@@ -138,124 +119,49 @@ Result<std::string> Coordination::find_id() {
   return drawn;
 }
 
-Result<cluster::StorageAccess> Coordination::open_storage(const std::string& id) {
-  const Invocation& invocation = parts_.invocation;
-  std::string place = invocation.text("checkpoint-store");
-  if (!place.starts_with("s3://")) place = std::filesystem::absolute(place).lexically_normal();
-  place.erase(place.find_last_not_of('/') + 1);
-  VARPULIS_TRY(const std::unique_ptr<ObjectStore> store, open_object_store(place, invocation.text("s3-url")));
-  const Result<std::string> owner = read_object(*store, std::string(store_marker));
-  if (owner && *owner != id)
-    return misused(fmt::format("--checkpoint-store: {} belongs to another cluster: name another place", place));
-  if (!owner && owner.error().code() != ErrorCode::not_found) return owner.error();
-  if (std::error_code error; !owner && std::filesystem::exists(fmt::format("{}/{}", folder_, stream_marker), error))
-    return misused(fmt::format(
-        "--checkpoint-store: {} is not where this cluster has its checkpoints, or is not mounted: it lacks the file {}",
-        place, store_marker));
-  if (!owner) VARPULIS_CHECK(write_object(*store, std::string(store_marker), id));
-
-  cluster::StorageAccess access{.servers = listed(invocation, "nats")};
-  const std::string bind = invocation.text("bind");
-  if (!invocation.has("nats")) {
-    VARPULIS_TRY(
-        nats_, NatsProcess::open(parts_.clock, {.program = invocation.text("nats-server"),
-                                                .folder = folder_ + "/nats",
-                                                .bind = bind,
-                                                .port = static_cast<std::uint16_t>(invocation.integer("nats-port"))}));
-    access = nats_->access();
-  }
-  access.checkpoints = place;
-  access.s3_url = invocation.text("s3-url");
-  VARPULIS_TRY(storage_, ClusterStorage::open(parts_.loop, threads_, access, id, folder_,
-                                              bind == "0.0.0.0" || bind == "::" ? "127.0.0.1" : bind));
-  return access;
-}
-
-/// A server of our own that cannot run is an error at the start. One that takes long, or is another one's, is waited for later.
-Result<void> Coordination::await_stream() {
-  threads_.spawn([this] { watch_stream(); });
-  for (const std::int64_t end = threads_.now() + stream_start_patience;
-       threads_.now() < end && !cluster_->engine().value_or(server::EngineStatus()).is_up;
-       threads_.pause(10 * ns_per_ms)) {
-    if (!nats_) continue;
-    if (const std::string end_cause = nats_->look_after(); !end_cause.empty())
-      return Error(ErrorCode::unavailable, end_cause);
-    nats_pid_ = nats_->pid();
-  }
+Result<void> Coordination::open_storage(server::Cluster::Options& options) {
+  Term* const term = parts_.term;
+  const std::string folder = term == nullptr ? folder_ : fmt::format("{}/{}", term->folder, coordinator_folder);
+  if (folder.empty()) return {};
+  VARPULIS_TRY(options.coordinator.former_clusters, former_clusters_in(marks()));
+  options.note_former_cluster = [this, known = options.coordinator.former_clusters](const std::string& id) {
+    std::set<std::string> ids(known.begin(), known.end());
+    ids.insert(id);
+    return write_object(marks(), former_clusters_name, fmt::format("{}\n", fmt::join(ids, "\n")));
+  };
+  JournalService::Parts parts{
+      .invocation = parts_.invocation,
+      .clock = parts_.clock,
+      .loop = parts_.loop,
+      .threads = threads_,
+      .marks = marks(),
+      .member = term == nullptr ? nullptr : term->nats,
+      .folder = folder,
+      .tell = [this](bool is_trouble, const std::string& sentence) { tell(is_trouble, sentence); }};
+  VARPULIS_TRY(journals_, JournalService::open(std::move(parts), options.coordinator.welcome.cluster));
+  if (!journals_) return {};
+  options.coordinator.welcome.storage = journals_->access();
+  options.coordinator.storage = &journals_->storage();
+  options.coordinator.lack_of_storage = [this] { return journals_->lack(); };
   return {};
-}
-
-Result<std::uint64_t> Coordination::look_at_stream() {
-  cluster::JetStream& stream = storage_->stream();
-  Result<std::uint64_t> fill = threads_.awaited<std::uint64_t>([&](const auto& done) { stream.measure(done); });
-  if (fill ? is_set_up_ : fill.error().code() != ErrorCode::not_found) return fill;
-  // In an empty stream all pipelines would begin anew, without a word.
-  const std::unique_ptr<ObjectStore> store = folder_store(folder_);
-  if (!fill && read_object(*store, std::string(stream_marker))) {
-    return Error(ErrorCode::not_found, fmt::format("it has lost the stream with the journals: bring its data back, or "
-                                                   "remove {} to let all pipelines that start from now on begin anew",
-                                                   store->place_of(std::string(stream_marker))));
-  }
-  const cluster::JetStream::Settings settings{
-      .bytes_max = journal_bytes_of(parts_.invocation) + stream_reserve,
-      .replicas = static_cast<std::uint64_t>(parts_.invocation.integer("nats-replicas"))};
-  VARPULIS_CHECK(threads_.awaited<void>([&](const auto& done) { stream.set_up(settings, done); }));
-  VARPULIS_CHECK(write_object(*store, std::string(stream_marker), "The journals of this cluster are in JetStream.\n"));
-  is_set_up_ = true;
-  return threads_.awaited<std::uint64_t>([&](const auto& done) { stream.measure(done); });
-}
-
-void Coordination::watch_stream() {
-  cluster::Workloads& workloads = cluster_->coordinator().workloads();
-  server::EngineStatus status{.bytes_max = journal_bytes_of(parts_.invocation)};
-  bool has_told = false;
-  do {
-    const Result<std::uint64_t> fill = look_at_stream();
-    if (cluster_->ends_soon()) return;
-    if (std::exchange(has_told, !fill) != !fill)
-      tell(!fill, fill ? "JetStream answers again"
-                       : "JetStream does not work, and the pipelines in it take no events: " + fill.error().message());
-    status.is_up = fill.ok();
-    status.trouble = fill ? std::string() : fill.error().message();
-    status.pid = nats_pid_;
-    status.restarts = nats_restarts_;
-    if (fill) status.bytes = *fill;
-    const bool was_full = workloads.is_stream_full();
-    const bool is_full = static_cast<double>(status.bytes) >=
-                         (was_full ? stream_free_from : stream_full_from) * static_cast<double>(status.bytes_max);
-    if (is_full && fill)
-      status.trouble = "it is nearly full: events wait until checkpoints have made room; --journal-size gives more";
-    if (is_full != was_full) {
-      workloads.set_stream_full(is_full);
-      cluster_->coordinator().wake();
-      tell(is_full, is_full ? "JetStream: " + status.trouble : "JetStream has room again");
-    }
-    cluster_->set_engine(status);
-  } while (!closed_->wait(stream_look_interval));
 }
 
 void Coordination::look_after() {
   cluster_->look_after();
-  if (!nats_) return;
-  if (const std::string news = nats_->look_after(); !news.empty()) tell(true, news + "; it is started again");
-  nats_pid_ = nats_->pid();
-  nats_restarts_ = nats_->restarts();
+  if (journals_) journals_->look_after();
 }
 
 void Coordination::close() {
   if (cluster_) cluster_->close();
-  closed_->raise();
   machines_.close();
   outside_.close();
-  if (storage_) storage_->stream().close();
+  if (journals_) journals_->close();
   threads_.join();
 }
 
 std::string Coordination::survival() const {
-  if (!storage_) return "pipelines survive their process: with --checkpoint-store also their machine";
-  return fmt::format("pipelines survive their machine: JetStream {}, checkpoints in {}",
-                     nats_ ? "at port " + parts_.invocation.text("nats-port") : "of --nats",
-                     parts_.invocation.text("checkpoint-store"));
+  return journals_ ? journals_->survival()
+                   : "pipelines survive their process: with --checkpoint-store also their machine";
 }
 
 void Coordination::tell(bool is_trouble, const std::string& sentence) {

@@ -1,8 +1,7 @@
 #pragma once
 // What `varpulis coordinator` runs in place of programs: the cluster, and JetStream for it.
 #include "apps/varpulis/cli/session.h"
-#include "apps/varpulis/cluster/cluster_storage.h"
-#include "apps/varpulis/cluster/nats_process.h"
+#include "apps/varpulis/cluster/journal_service.h"
 #include "apps/varpulis/cluster/term.h"
 #include "cluster/threads.h"
 #include "cluster/transport/http_link.h"
@@ -29,7 +28,8 @@ class Coordination {
     tenancy::Directory& directory;
     const server::Compiler& compiler;
     const server::TenantFiles& files;
-    Term* term = nullptr;  // null: it is the only coordinator
+    Term* term = nullptr;                        // null: it is the only coordinator
+    cluster::ReplaceableStore* store = nullptr;  // as in server::Cluster::Parts
   };
   [[nodiscard]] static Result<std::unique_ptr<Coordination>> open(const Parts& parts, const std::string& own_tenant,
                                                                   catalog::PermissionsPtr permissions);
@@ -49,25 +49,19 @@ class Coordination {
   explicit Coordination(const Parts& parts);
 
   [[nodiscard]] Result<std::string> find_id();
-  [[nodiscard]] Result<cluster::StorageAccess> open_storage(const std::string& id);
-  [[nodiscard]] Result<void> await_stream();
-  /// Gives its bytes; sets it up first.
-  [[nodiscard]] Result<std::uint64_t> look_at_stream();
-  void watch_stream();
+  /// Small objects that the next start, or the next leader, has too.
+  [[nodiscard]] journal::ObjectStore& marks() { return parts_.term == nullptr ? *own_marks_ : parts_.term->shared; }
+  [[nodiscard]] Result<void> open_storage(server::Cluster::Options& options);
   void tell(bool is_trouble, const std::string& sentence);
 
   const Parts parts_;
   const std::string folder_;  // empty: nothing is kept
+  const std::unique_ptr<journal::ObjectStore> own_marks_;
   cluster::Threads threads_;
   cluster::HttpPool machines_, outside_;
   cluster::HttpLink link_{machines_};
-  std::unique_ptr<NatsProcess> nats_;        // null: there is none, or another one's
-  std::unique_ptr<ClusterStorage> storage_;  // null: states stay on their machines
+  std::unique_ptr<JournalService> journals_;  // null: states stay on their machines
   std::unique_ptr<server::Cluster> cluster_;
-  const std::shared_ptr<cluster::Signal> closed_ = threads_.signal();
-  bool is_set_up_ = false;  // of the thread that watches the stream
-  std::atomic<std::int64_t> nats_pid_ = 0;
-  std::atomic<std::uint64_t> nats_restarts_ = 0;
 };
 
 }  // namespace varpulis::app

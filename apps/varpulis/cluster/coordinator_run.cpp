@@ -63,7 +63,10 @@ int run_coordinator(const Invocation& invocation, Session& session) {
       if (invocation.gave(name))
         return fail(session, fmt::format("--{} is for one of several coordinators: name them by --raft-peers", name));
     }
-    return ServerRun(invocation, session, Role::coordinator).go();
+    for (;;) {
+      ServerRun run(invocation, session, Role::coordinator);
+      if (const int code = run.go(); !run.is_restored() || session.interrupted) return code;
+    }
   }
   if (invocation.has("state-dir"))
     return CoordinatorRun(invocation, session, std::filesystem::absolute(invocation.text("state-dir"))).go();
@@ -85,6 +88,7 @@ CoordinatorRun::~CoordinatorRun() {
   if (history_) history_->stop();
   history_threads_.join();
   pool_.close();
+  nats_.reset();
   membership_.reset();
   threads_.join();
 }
@@ -159,6 +163,14 @@ Result<void> CoordinatorRun::open() {
                               }};
   VARPULIS_TRY(membership_,
                invocation_.has("etcd") ? open_foreign_etcd(std::move(parts)) : open_membership(std::move(parts)));
+  VARPULIS_TRY(
+      nats_,
+      NatsMember::open({.invocation = invocation_,
+                        .clock = engine_clock_,
+                        .loop = loop_,
+                        .membership = *membership_,
+                        .folder = fmt::format("{}/{}/nats", folder_, coordinator_folder),
+                        .tell = [this](bool is_trouble, const std::string& sentence) { tell(is_trouble, sentence); }}));
   shared_ = cluster::etcd_objects(membership_->etcd(), threads_, std::string(coordinator_folder));
   history_.emplace(membership_->etcd(), history_threads_,
                    mirror_options_of(invocation_, folder_, [this](bool is_trouble, const std::string& sentence) {
@@ -267,7 +279,8 @@ Result<int> CoordinatorRun::lead(std::uint64_t tenure) {
             .shared = *shared_,
             .history = *history_,
             .folder = folder_,
-            .goes_on = goes_on};
+            .goes_on = goes_on,
+            .nats = nats_.get()};
   told_.clear();
   cluster::TermWatch watch(membership_->etcd(), opened.term);
   ServerRun run(invocation_, session_, Role::coordinator);

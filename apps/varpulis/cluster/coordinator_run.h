@@ -1,9 +1,11 @@
 #pragma once
 // One `varpulis coordinator` among several: it stands by, leads for a term, and stands by again.
+#include "apps/varpulis/cluster/nats_member.h"
 #include "apps/varpulis/cluster/peer_watch.h"
 #include "apps/varpulis/server/server_settings.h"
 #include "apps/varpulis/server/server_telemetry.h"
 #include "cluster/threads.h"
+#include "journal/object_store.h"
 #include "library/run_clock.h"
 #include "server/cluster/standby_front.h"
 #include "server/history/history.h"
@@ -58,6 +60,7 @@ class CoordinatorRun {
   std::unique_ptr<cluster::Lease> lease_;
   std::optional<cluster::Election> election_;
   std::unique_ptr<Membership> membership_;
+  std::unique_ptr<NatsMember> nats_;  // null: it runs no JetStream
   std::unique_ptr<journal::ObjectStore> shared_;
   cluster::Threads history_threads_{engine_clock_};  // which end before the membership
   std::optional<server::History> history_;

@@ -1,17 +1,20 @@
 #include "apps/varpulis/cluster/nats_process.h"
 
+#include <csignal>
+
 #include "apps/varpulis/backup/backup_store.h"
-#include "apps/varpulis/cluster/certificates.h"
 #include "apps/varpulis/cluster/small_objects.h"
 #include "apps/varpulis/remote/answer_members.h"
 #include "base/display_width.h"
 #include "base/text_file.h"
-#include "cluster/protocol.h"
+#include "net/connection.h"
 
 namespace varpulis::app {
 namespace {
 
 constexpr std::uint64_t store_bytes_max = std::uint64_t{1} << 50U;
+
+}  // namespace
 
 Result<std::string> find_nats_server(const std::string& given) {
   if (std::string found = find_engine("nats-server", given); !found.empty()) return found;
@@ -21,7 +24,29 @@ Result<std::string> find_nats_server(const std::string& given) {
                "later by --nats-server, or one that runs by --nats");
 }
 
-}  // namespace
+Result<Certificates> certificates_kept_in(const std::string& folder) {
+  const std::unique_ptr<ObjectStore> store = folder_store(folder);
+  // The authority comes last, so that all others are there when it is.
+  if (const Result<std::string> known = read_object(*store, "authority.pem"); !known) {
+    if (known.error().code() != ErrorCode::not_found) return known.error();
+    VARPULIS_TRY(const Certificates made, make_certificates());
+    for (const auto& [name, text] : {std::pair("server.pem", made.server + made.server_key),
+                                     {"client.pem", made.client},
+                                     {"client-key.pem", made.client_key},
+                                     {"authority.pem", made.authority}})
+      VARPULIS_CHECK(write_object(*store, name, text));
+  }
+  Certificates kept;
+  VARPULIS_TRY(kept.authority, read_object(*store, "authority.pem"));
+  VARPULIS_TRY(kept.server, read_object(*store, "server.pem"));  // with its key
+  VARPULIS_TRY(kept.client, read_object(*store, "client.pem"));
+  VARPULIS_TRY(kept.client_key, read_object(*store, "client-key.pem"));
+  return kept;
+}
+
+std::string with_port(const std::string& host, unsigned port) {
+  return net::Address{.host = host, .port = static_cast<std::uint16_t>(port)}.text();
+}
 
 NatsProcess::NatsProcess(Clock& clock, Options options)
     : options_(std::move(options)),
@@ -33,41 +58,40 @@ NatsProcess::NatsProcess(Clock& clock, Options options)
 
 Result<std::unique_ptr<NatsProcess>> NatsProcess::open(Clock& clock, Options options) {
   VARPULIS_TRY(options.program, find_nats_server(options.program));
-  std::unique_ptr<NatsProcess> process(new NatsProcess(clock, std::move(options)));
-  VARPULIS_CHECK(process->find_certificates());
-  VARPULIS_CHECK(write_file(process->path_of("nats.conf"), process->settings()));
-  process->access_.servers = {fmt::format("tls://:{}", process->options_.port)};
-  return process;
+  return std::unique_ptr<NatsProcess>(new NatsProcess(clock, std::move(options)));
 }
 
-Result<void> NatsProcess::find_certificates() {
+Result<void> NatsProcess::configure(const Certificates& certificates, const std::optional<Peers>& peers) {
   const std::unique_ptr<ObjectStore> store = folder_store(options_.folder);
-  // The authority comes last, so that all others are there when it is.
-  if (const Result<std::string> known = read_object(*store, "authority.pem"); !known) {
-    if (known.error().code() != ErrorCode::not_found) return known.error();
-    VARPULIS_TRY(const Certificates made, make_certificates());
-    for (const auto& [name, text] : {std::pair("server.pem", made.server + made.server_key),
-                                     {"client.pem", made.client},
-                                     {"client-key.pem", made.client_key},
-                                     {"authority.pem", made.authority}})
-      VARPULIS_CHECK(write_object(*store, name, text));
-  }
-  VARPULIS_TRY(access_.authority, read_object(*store, "authority.pem"));
-  VARPULIS_TRY(access_.certificate, read_object(*store, "client.pem"));
-  VARPULIS_TRY(access_.key, read_object(*store, "client-key.pem"));
+  VARPULIS_CHECK(write_object(*store, "server.pem", certificates.server + certificates.server_key));
+  VARPULIS_CHECK(write_object(*store, "authority.pem", certificates.authority));
+  VARPULIS_CHECK(write_object(*store, "nats.conf", settings(peers)));
+  process_.send(SIGHUP);
   return {};
 }
 
-std::string NatsProcess::settings() const {
+std::string NatsProcess::settings(const std::optional<Peers>& peers) const {
   const auto file = [this](std::string_view name) { return json_quoted(path_of(name)); };
-  std::string text = "# The coordinator writes this file at each start.\nserver_name: varpulis\n";
-  text += fmt::format("host: {}\nport: {}\n", json_quoted(options_.bind), options_.port);
+  // A busy machine takes longer than the two seconds that it would allow.
+  const std::string tls =
+      fmt::format("tls {{ cert_file: {0}, key_file: {0}, ca_file: {1}, verify: true, timeout: 10 }}\n",
+                  file("server.pem"), file("authority.pem"));
+  std::string text = "# The coordinator writes this file at each start.\n";
+  text += fmt::format("server_name: {}\nhost: {}\nport: {}\n", json_quoted(peers ? peers->name : "varpulis"),
+                      json_quoted(options_.bind), options_.port);
   text += fmt::format("log_file: {}\nlogfile_size_limit: 10MB\nlogfile_max_num: 3\n", file("nats.log"));
   // The stream has the limit that counts; with a lower one here, a stream that was larger before would not open.
-  text += fmt::format("jetstream {{\n  store_dir: {}\n  max_file_store: {}\n  sync_interval: always\n}}\n",
-                      file("data"), store_bytes_max);
-  return text + fmt::format("tls {{\n  cert_file: {0}\n  key_file: {0}\n  ca_file: {1}\n  verify: true\n}}\n",
-                            file("server.pem"), file("authority.pem"));
+  text += fmt::format("jetstream {{\n  store_dir: {}\n  max_file_store: {}\n  sync_interval: always\n}}\n{}",
+                      file("data"), store_bytes_max, tls);
+  if (!peers) return text;
+  text += fmt::format("accounts {{ SYS {{ users: [{{user: system, password: {}}}] }} }}\nsystem_account: SYS\n",
+                      json_quoted(peers->system_password));
+  text += fmt::format("cluster {{\n  name: varpulis\n  host: {}\n  port: {}\n  advertise: {}\n  {}",
+                      json_quoted(options_.bind), peers->port, json_quoted(with_port(peers->host, peers->port)), tls);
+  // Until a frozen server is dropped, it gets its share of the requests for reading.
+  text += "  ping_interval: 3s\n  ping_max: 3\n  routes: [\n";
+  for (const std::string& route : peers->routes) text += fmt::format("    {}\n", json_quoted("nats://" + route));
+  return text + "  ]\n}\n";
 }
 
 std::string NatsProcess::last_words() const {

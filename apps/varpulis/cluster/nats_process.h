@@ -1,26 +1,45 @@
 #pragma once
 // The nats-server of a coordinator: it ends with the coordinator, however that does, and is started again when it ends first.
+#include "apps/varpulis/cluster/certificates.h"
 #include "apps/varpulis/cluster/engine_process.h"
-#include "cluster/protocol.h"
 
 namespace varpulis::app {
 
-/// On the main thread: the kernel ends the child when the thread ends that has started it.
+/// `given`, or that of the package, or the one beside this program.
+[[nodiscard]] Result<std::string> find_nats_server(const std::string& given);
+/// Those of a single coordinator, which are made once.
+[[nodiscard]] Result<Certificates> certificates_kept_in(const std::string& folder);
+/// `host:port`, of an address of either kind.
+[[nodiscard]] std::string with_port(const std::string& host, unsigned port);
+
+/// On one thread, as EngineProcess.
 class NatsProcess {
  public:
   struct Options {
-    std::string program;  // empty: that of the package, or the one beside this program
+    std::string program;  // as for find_nats_server()
     std::string folder;   // for its data, settings, keys and log
     std::string bind;
     std::uint16_t port = 0;
   };
-  /// Writes its settings, and its certificates unless it has some. `clock` outlives it.
+  /// For a server of several.
+  struct Peers {
+    std::string name;                 // which no server with another folder has had
+    std::string host;                 // at which the others reach it
+    std::uint16_t port = 0;           // for them
+    std::vector<std::string> routes;  // all servers, as with_port() gives them
+    std::string system_password;      // of the user `system`, who may take servers out
+
+    bool operator==(const Peers&) const = default;
+  };
+  /// `clock` outlives it.
   [[nodiscard]] static Result<std::unique_ptr<NatsProcess>> open(Clock& clock, Options options);
 
+  /// Before the first look_after(). Later it takes other certificates and routes while it runs.
+  [[nodiscard]] Result<void> configure(const Certificates& certificates, const std::optional<Peers>& peers);
   /// Starts it, if it does not run and the last attempt is long enough ago. Gives why it has ended; empty: it has not.
   [[nodiscard]] std::string look_after() { return process_.look_after(); }
-  /// Without the checkpoints.
-  [[nodiscard]] const cluster::StorageAccess& access() const { return access_; }
+  /// The same, but it is not started.
+  [[nodiscard]] std::string notice_end() { return process_.notice_end(); }
   /// 0: it does not run.
   [[nodiscard]] pid_t pid() const { return process_.pid(); }
   [[nodiscard]] std::uint64_t restarts() const { return process_.restarts(); }
@@ -29,12 +48,10 @@ class NatsProcess {
   NatsProcess(Clock& clock, Options options);
 
   [[nodiscard]] std::string path_of(std::string_view name) const { return fmt::format("{}/{}", options_.folder, name); }
-  [[nodiscard]] Result<void> find_certificates();
-  [[nodiscard]] std::string settings() const;
+  [[nodiscard]] std::string settings(const std::optional<Peers>& peers) const;
   [[nodiscard]] std::string last_words() const;
 
   Options options_;
-  cluster::StorageAccess access_;
   EngineProcess process_;
 };
 

@@ -10,6 +10,8 @@ class History;
 
 namespace varpulis::app {
 
+class NatsMember;
+
 /// All outlives the term.
 struct Term {
   std::uint64_t number = 0;
@@ -20,6 +22,7 @@ struct Term {
   std::string folder;  // --state-dir, or a temporary one; absolute
   /// False: it is over. Any thread.
   std::function<bool()> goes_on;
+  NatsMember* nats = nullptr;  // null: the coordinators run no JetStream
 };
 
 }  // namespace varpulis::app

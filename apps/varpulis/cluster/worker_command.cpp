@@ -63,8 +63,10 @@ int run_worker(const Invocation& invocation, Session& session) {
     session.error.write(fmt::format("Error: --{} does nothing for a worker: give it to the coordinator\n", *name));
     return exit_usage;
   }
-  if (invocation.has("state-dir"))
-    return WorkerRun(invocation, session, invocation.text("state-dir"), {}).go().value_or(exit_failed);
+  while (invocation.has("state-dir")) {
+    WorkerRun run(invocation, session, invocation.text("state-dir"), {});
+    if (const std::optional<int> code = run.go(); code || !run.is_restored()) return code.value_or(exit_failed);
+  }
   // States move from disk to disk, so there has to be a folder.
   for (std::string id;;) {
     const Result<TemporaryFolder> folder = TemporaryFolder::make(session);

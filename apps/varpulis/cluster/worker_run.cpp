@@ -54,7 +54,7 @@ WorkerRun::~WorkerRun() {
   if (agent_) agent_->release();
   alerts_.stop();
   pool_.close();
-  if (storage_) storage_->stream().close();
+  if (storage_) storage_->close();
   threads_.join();
   // Programs call back into all that is declared behind them.
   if (worker_) static_cast<void>(worker_->close(0));
@@ -71,13 +71,19 @@ std::optional<int> WorkerRun::go() {
     return opened.error().code() == ErrorCode::cancelled ? exit_fine : fail(session_, opened.error());
   }
   do look_after();
-  while (!is_orphan_ && clock_.wait_until(clock_.now() + worker_look_interval));
+  while (!is_orphan_ && !is_restored_ && clock_.wait_until(clock_.now() + worker_look_interval));
   if (is_orphan_)
     tell(
         "the coordinator has been started anew without a --state-dir, and has forgotten its pipelines: they end here, "
         "too");
+  if (is_restored_) {
+    tell("the cluster has been restored from a backup: the pipelines here stop, and the worker registers anew");
+    // Their journals may be gone, for which their last checkpoints would wait.
+    agent_->freeze();
+    agent_->release();
+  }
   const int code = close();
-  return is_orphan_ ? std::nullopt : std::optional(code);
+  return is_orphan_ || (is_restored_ && !session_.interrupted) ? std::nullopt : std::optional(code);
 }
 
 Result<void> WorkerRun::open() {
@@ -234,9 +240,13 @@ Result<void> WorkerRun::join() {
       .labels = fmt::format("{}", fmt::join(listed(invocation_, "labels"), ","))};
   VARPULIS_TRY(const cluster::Welcome welcome, enrol(registration));
   VARPULIS_CHECK(open_storage(welcome));
-  if (kept.cluster.empty())
-    VARPULIS_CHECK(
-        ledger_->change([&welcome](cluster::Ledger::Contents& contents) { contents.cluster = welcome.cluster; }));
+  // A new folder, or one of the cluster whose backup this one has restored.
+  if (kept.cluster != welcome.cluster) {
+    VARPULIS_CHECK(ledger_->change([&welcome](cluster::Ledger::Contents& contents) {
+      contents.cluster = welcome.cluster;
+      contents.term = 0;
+    }));
+  }
   own_tenant_ = welcome.own_tenant;
   parts_.emplace(cluster::WorkerParts{.runner = *worker_,
                                       .scheduler = threads_,
@@ -269,7 +279,13 @@ Result<void> WorkerRun::join() {
           .take_shares =
               [this](const std::vector<cluster::Share>& shares) { allowances_.set(shares, program_clock_.now()); },
           .follow = [this](const std::vector<std::string>& owners) { relay_->follow(owners); },
-          .refused = [this, may_begin_anew] { is_orphan_ = may_begin_anew; }});
+          .refused = [this, may_begin_anew] { is_orphan_ = may_begin_anew; },
+          .take_storage =
+              [this](const cluster::StorageAccess& access) {
+                if (const Result<void> renewed = storage_ ? storage_->renew(access) : Result<void>(); !renewed)
+                  tell("the way to JetStream stays as before: " + renewed.error().message());
+              },
+          .restored = [this] { is_restored_ = true; }});
   const cluster::CallService& calls =
       calls_.emplace(cluster::CallService{.worker = *worker_, .agent = *agent_, .relay = *relay_});
   for (server::WorkerFront* const front : {front_.get(), probes_.get()}) {

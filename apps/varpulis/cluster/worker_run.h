@@ -29,6 +29,8 @@ class WorkerRun {
 
   /// Gives the exit code. None: its coordinator kept nothing and has been started anew, and this folder is of no use any more.
   [[nodiscard]] std::optional<int> go();
+  /// After go() has given none: a backup has been restored instead, and the worker begins anew in this folder.
+  [[nodiscard]] bool is_restored() const { return is_restored_; }
   [[nodiscard]] const std::string& id() const { return id_; }
 
  private:
@@ -54,7 +56,7 @@ class WorkerRun {
   std::string coordinator_;         // the URL to which the front passes requests on
   std::vector<std::string> named_;  // the coordinators, as in the ledger
   RunClock clock_;                  // for waiting until the worker is stopped
-  std::atomic<bool> never_ = false, is_orphan_ = false;
+  std::atomic<bool> never_ = false, is_orphan_ = false, is_restored_ = false;
   RunClock program_clock_;
   // Each outlives those behind it.
   net::Loop loop_;

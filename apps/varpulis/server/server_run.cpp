@@ -198,7 +198,8 @@ Result<void> ServerRun::open() {
                                     .directory = *directory_,
                                     .compiler = *compiler_,
                                     .files = *tenant_files_,
-                                    .term = leadership_ ? &leadership_->term : nullptr};
+                                    .term = leadership_ ? &leadership_->term : nullptr,
+                                    .store = store_};
     VARPULIS_TRY(coordination_, Coordination::open(parts, own_tenant_, std::move(permissions)));
   } else {
     VARPULIS_CHECK(open_host(folder, std::move(permissions)));
@@ -277,17 +278,22 @@ Result<void> ServerRun::open_probes() {
 }
 
 Result<void> ServerRun::open_directory() {
-  if (leadership_) {
-    VARPULIS_TRY(directory_, tenancy::Directory::open(std::move(leadership_->store)));
-    return {};
-  }
   std::string path;
-  if (invocation_.has("state-dir")) {
+  if (!leadership_ && invocation_.has("state-dir")) {
     const std::string folder = invocation_.text("state-dir");
     VARPULIS_CHECK(prepare_state_folder(folder, role_));
     path = fmt::format("{}/{}", folder, directory_file);
   }
-  VARPULIS_TRY(directory_, tenancy::Directory::open(path));
+  VARPULIS_TRY(std::unique_ptr<tenancy::Store> store,
+               leadership_ ? std::move(leadership_->store) : tenancy::open_sqlite_store(path));
+  cluster::ReplaceableStore* replaceable = nullptr;
+  if (role_ == Role::coordinator && (leadership_ || !path.empty())) {
+    auto wrapped = std::make_unique<cluster::ReplaceableStore>(std::move(store));
+    replaceable = wrapped.get();
+    store = std::move(wrapped);
+  }
+  VARPULIS_TRY(directory_, tenancy::Directory::open(std::move(store)));
+  store_ = replaceable;
   return {};
 }
 

@@ -47,10 +47,12 @@ class ServerRun {
   };
   /// As go(), and also ends with the term. Errors: it has not begun to serve.
   [[nodiscard]] Result<int> lead(Leadership leadership);
+  /// It has ended since a backup was restored, and has to begin anew.
+  [[nodiscard]] bool is_restored() const { return store_ != nullptr && store_->is_replaced(); }
 
  private:
   [[nodiscard]] int serve();
-  [[nodiscard]] bool is_deposed() const { return leadership_ && !leadership_->term.goes_on(); }
+  [[nodiscard]] bool is_deposed() const { return is_restored() || (leadership_ && !leadership_->term.goes_on()); }
   [[nodiscard]] Result<void> open();
   [[nodiscard]] Result<void> open_directory();
   [[nodiscard]] Result<void> open_history();
@@ -90,6 +92,7 @@ class ServerRun {
   std::optional<SettingsWatch> settings_watch_;
   std::atomic<bool>* questioned_ = nullptr;  // null: SIGUSR1 is not watched
   std::unique_ptr<tenancy::Directory> directory_;
+  cluster::ReplaceableStore* store_ = nullptr;  // which that owns; null: it is no coordinator, or keeps nothing
   std::unique_ptr<server::Quotas> quotas_;  // which programs ask as long as they run
   std::unique_ptr<server::HistoryTerm> history_;  // null: it is not one of several coordinators
   std::optional<server::AlertStore> alerts_;      // which programs use as long as they run

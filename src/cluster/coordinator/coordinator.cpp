@@ -41,7 +41,8 @@ void Coordinator::change(tenancy::Command command, Done<void> done) {
 }
 
 Result<void> Coordinator::check(const Registration& registration, const View& view) const {
-  if (!registration.cluster.empty() && registration.cluster != options_.welcome.cluster) {
+  if (!registration.cluster.empty() && registration.cluster != options_.welcome.cluster &&
+      std::ranges::count(options_.former_clusters, registration.cluster) == 0) {
     return Error(
         ErrorCode::already_exists,
         "its --state-dir belongs to another cluster: name the coordinator of that one, or take an empty folder");

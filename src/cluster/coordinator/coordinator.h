@@ -20,6 +20,10 @@ class Coordinator {
     /// A line for the log. Must not wait.
     std::function<void(bool is_trouble, const std::string& sentence)> tell;
     std::uint64_t term = 0;  // as in Workload
+    /// The ids of those whose backups it has restored: their workers may come.
+    std::vector<std::string> former_clusters = {};
+    /// Why JetStream takes no pipeline yet; empty, or null: there is no such cause. Must not wait.
+    std::function<std::string()> lack_of_storage = nullptr;
   };
   /// Both outlive it, and it outlives the threads of the scheduler.
   Coordinator(Registry& registry, Scheduler& scheduler, Options options);

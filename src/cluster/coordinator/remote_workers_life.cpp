@@ -54,6 +54,9 @@ Result<std::uint64_t> RemoteWorkers::ask_for_start(const hosting::Assignment& pr
   if (!located) {
     const bool has_files = !compiled.local_files.empty(),
                is_replicated = !has_files && coordinator_.options().storage != nullptr;
+    const auto& lack_of_storage = coordinator_.options().lack_of_storage;
+    if (const std::string lack = is_replicated && lack_of_storage ? lack_of_storage() : std::string(); !lack.empty())
+      return Error(ErrorCode::unavailable, "JetStream takes no pipeline yet: " + lack);
     if (const std::optional<Error> lack = lack_of_machines(coordinator_.machines(), is_replicated)) return *lack;
     const tenancy::AddPlacement command{
         .program = program.id, .is_replicated = is_replicated, .has_files = has_files, .affinity = program.affinity};

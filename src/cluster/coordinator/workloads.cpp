@@ -47,6 +47,18 @@ bool Workloads::is_stream_full() const {
   return is_stream_full_;
 }
 
+bool Workloads::set_welcome(Welcome welcome) {
+  const MutexLock lock(mutex_);
+  if (welcome_ == welcome) return false;
+  welcome_ = std::move(welcome);
+  return has_all_changed_ = true;
+}
+
+std::optional<Welcome> Workloads::welcome() const {
+  const MutexLock lock(mutex_);
+  return welcome_;
+}
+
 void Workloads::await(const std::string& machine, std::string known, std::int64_t end,
                       Done<std::optional<Workload>> done) {
   MutexLock lock(mutex_);
@@ -144,6 +156,7 @@ Workload Workloads::workload_of(const std::string& machine, const tenancy::Conte
   {
     const MutexLock lock(mutex_);
     workload.followed = followed_;
+    workload.welcome = welcome_;
     workload.is_stream_full = is_stream_full_;
     for (Task& task : workload.tasks) {
       task.is_new_attempt = new_attempts_.contains(task.program);

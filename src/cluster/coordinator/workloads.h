@@ -21,6 +21,9 @@ class Workloads {
   void set_followed(std::vector<std::string> owners);
   void set_stream_full(bool is_full);
   [[nodiscard]] bool is_stream_full() const;
+  /// False: it was that already.
+  bool set_welcome(Welcome welcome);
+  [[nodiscard]] std::optional<Welcome> welcome() const;
 
   /// As Uplink::await_workload(). `end`: when it is answered in any case.
   void await(const std::string& machine, std::string known, std::int64_t end, Done<std::optional<Workload>> done);
@@ -62,6 +65,7 @@ class Workloads {
   std::map<std::string, std::pair<std::uint64_t, std::string>> proposals_ VARPULIS_GUARDED_BY(mutex_);  // by program
   std::set<std::string> new_attempts_ VARPULIS_GUARDED_BY(mutex_);
   std::vector<std::string> followed_ VARPULIS_GUARDED_BY(mutex_);
+  std::optional<Welcome> welcome_ VARPULIS_GUARDED_BY(mutex_);
   bool is_stream_full_ VARPULIS_GUARDED_BY(mutex_) = false, is_closed_ VARPULIS_GUARDED_BY(mutex_) = false;
   // Since the last answer(): programs with another proposal or attempt, and whether what all machines get has changed.
   std::set<std::string> changed_ VARPULIS_GUARDED_BY(mutex_);

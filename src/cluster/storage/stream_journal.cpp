@@ -141,11 +141,7 @@ void StreamJournal::send() {
     if (next.is_last) message.next_entry = next.entry + 1;
     message.fragments.push_back(std::move(next));
   }
-  flight_ = Flight{.publication = {.subject = entries_subject(state_),
-                                   .id = fmt::format("{}-{}", message.claim, message.number),
-                                   .bytes = wire_bytes(message),
-                                   .expected = claim_.sequence,
-                                   .expected_subject = owner_subject(state_)},
+  flight_ = Flight{.publication = publication_of(state_, message),
                    .begun_entry = begun_entry,
                    .next_entry = message.next_entry,
                    .names = names_,
@@ -242,9 +238,18 @@ Result<std::unique_ptr<journal::ObjectStore>> StreamJournal::write_object(const 
     Result<std::unique_ptr<journal::ObjectStore>> store = storage_.open_store(state_);
     Result<void> written = store ? write_checkpoint(**store, name, checkpoint) : store.error();
     if (written) return store;
+    // Old checkpoints go when a new one counts, which a full store would keep from ever happening.
+    if (store && written.error().code() == ErrorCode::limit_exceeded) give_up_fallback(**store);
     if (storage_.scheduler.now() >= end)
       return std::move(written).error().during("saving a checkpoint for other machines");
   }
+}
+
+void StreamJournal::give_up_fallback(journal::ObjectStore& store) {
+  MutexLock lock(mutex_);
+  const NamedCheckpoint newest = stored_names_.newest;
+  lock.unlock();
+  static_cast<void>(remove_old_checkpoints(store, newest, newest));
 }
 
 Result<void> StreamJournal::keep_or_fail(const hosting::KeptCheckpoint& checkpoint) {

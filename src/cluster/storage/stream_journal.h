@@ -60,6 +60,8 @@ class StreamJournal final : public hosting::Replica, public std::enable_shared_f
   /// Gives the store that has it.
   [[nodiscard]] Result<std::unique_ptr<journal::ObjectStore>> write_object(const NamedCheckpoint& name,
                                                                            const hosting::KeptCheckpoint& checkpoint);
+  /// Removes the checkpoint before the newest one, which is only read where that is damaged.
+  void give_up_fallback(journal::ObjectStore& store);
   [[nodiscard]] Result<void> keep_or_fail(const hosting::KeptCheckpoint& checkpoint);
 
   const Storage& storage_;

@@ -9,6 +9,14 @@ constexpr std::int64_t takeover_patience = 30 * ns_per_s;  // with one request; 
 
 }  // namespace
 
+Stream::Publication publication_of(const std::string& state, const JournalMessage& message) {
+  return {.subject = entries_subject(state),
+          .id = fmt::format("{}-{}", message.claim, message.number),
+          .bytes = wire_bytes(message),
+          .expected = message.claim,
+          .expected_subject = owner_subject(state)};
+}
+
 template <typename T, typename Ask>
 Result<T> Takeover::patiently(const Ask& ask) {
   Scheduler& scheduler = storage_.scheduler;
@@ -83,7 +91,29 @@ Result<Claim> Takeover::claim() {
 }
 
 Result<Claim> Takeover::fetch(const OpenImport& open_import) {
-  VARPULIS_TRY(Claim claim, this->claim());
+  VARPULIS_TRY(const Claim claim, this->claim());
+  return import_state(claim, open_import);
+}
+
+Result<void> Takeover::copy(const OpenImport& open_import) {
+  VARPULIS_TRY(const auto last, patiently<std::optional<Stream::Message>>(
+                                    [&](const auto& done) { storage_.stream.last(entries_subject(state_), done); }));
+  VARPULIS_TRY(const JournalMessage message, last ? stored_value<JournalMessage>(last->bytes) : JournalMessage());
+  VARPULIS_CHECK(import_state({.sequence = last ? last->sequence : 0,
+                               .next_entry = message.next_entry,
+                               .newest = message.newest,
+                               .before = message.before},
+                              open_import));
+  return {};
+}
+
+Result<void> Takeover::append(const JournalMessage& message) {
+  const Stream::Publication publication = publication_of(state_, message);
+  VARPULIS_CHECK(patiently<std::uint64_t>([&](const auto& done) { storage_.stream.publish(publication, done); }));
+  return {};
+}
+
+Result<Claim> Takeover::import_state(Claim claim, const OpenImport& open_import) {
   VARPULIS_TRY(const std::unique_ptr<journal::ObjectStore> store, storage_.open_store(state_));
   for (;; claim.newest = claim.before) {
     VARPULIS_TRY(const std::unique_ptr<hosting::StateImport> import, open_import());

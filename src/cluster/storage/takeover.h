@@ -16,6 +16,9 @@ struct Claim {
   NamedCheckpoint newest = {}, before = {};
 };
 
+/// It is stored only while its claim is the last one.
+[[nodiscard]] Stream::Publication publication_of(const std::string& state, const JournalMessage& message);
+
 /// For one thread, which may wait. Errors: `unavailable` where a higher generation may succeed.
 class Takeover {
  public:
@@ -29,6 +32,10 @@ class Takeover {
   [[nodiscard]] Result<Claim> fetch(const OpenImport& open_import);
   /// Only fences: the machine has the state from a move.
   [[nodiscard]] Result<Claim> claim();
+  /// As fetch(), and the owner stays. Errors: also `invalid_data` where that has removed what was being read.
+  [[nodiscard]] Result<void> copy(const OpenImport& open_import);
+  /// After claim(), for who is no program.
+  [[nodiscard]] Result<void> append(const JournalMessage& message);
   /// With the generation OwnerRecord::retired: fences all owners for ever, and removes the state.
   [[nodiscard]] Result<void> retire();
 
@@ -46,6 +53,7 @@ class Takeover {
   [[nodiscard]] Result<std::uint64_t> write_owner();
   /// Gives each message from `from` up to the owner's record once.
   [[nodiscard]] Result<void> read_messages(std::uint64_t from, std::uint64_t claim, const Take& take);
+  [[nodiscard]] Result<Claim> import_state(Claim claim, const OpenImport& open_import);
   [[nodiscard]] Result<void> import_entries(const Claim& claim, hosting::StateImport& into);
 
   const Storage& storage_;

@@ -14,15 +14,13 @@ namespace {
 using Reply = NatsClient::Reply;
 using JsonValue = nlohmann::json;
 
-constexpr std::string_view stream_name = "VARPULIS_JOURNAL";
 constexpr std::chrono::milliseconds unknown_delay{100};
 constexpr std::size_t read_messages_max = 2'000, read_bytes_max = std::size_t{4} << 20U;
 constexpr std::size_t published_bytes_max = std::size_t{512} << 10U, message_overhead = 1024;
 
 // What JetStream says in `err_code`.
-constexpr std::uint64_t no_message = 10'037, name_in_use = 10'058, no_stream = 10'059, wrong_sequence = 10'071;
-
-std::string api(std::string_view what) { return fmt::format("$JS.API.{}.{}", what, stream_name); }
+constexpr std::uint64_t no_leader = 10'008, no_message = 10'037, name_in_use = 10'058, no_stream = 10'059,
+                        wrong_sequence = 10'071, not_stored = 10'077;
 
 const JsonValue& member_of(const JsonValue& object, const char* name) {
   static const JsonValue none;
@@ -48,6 +46,17 @@ struct Said {
   }
 };
 
+std::vector<JetStream::Replica> followers_in(const JsonValue& group) {
+  std::vector<JetStream::Replica> followers;
+  for (const JsonValue& each : member_of(group, "replicas")) {
+    followers.push_back({.name = words_in(each, "name"),
+                         .id = words_in(each, "peer"),
+                         .is_current = member_of(each, "current") == true && member_of(each, "pending") != true,
+                         .silence = static_cast<std::int64_t>(count_in(each, "active"))});
+  }
+  return followers;
+}
+
 }  // namespace
 
 /// Of the network thread.
@@ -68,22 +77,25 @@ struct JetStream::Work : std::enable_shared_from_this<Work> {
            Done<T> done) {
     request(std::move(subject), std::move(headers), std::move(body),
             [this, read = std::move(read), done = std::move(done)](const Result<Reply>& reply) {
-              if (!reply) return done(reply.error()), true;
-              Said said{.json = JsonValue::parse(reply->body, nullptr, false)};
+              Said said{.json = reply ? JsonValue::parse(reply->body, nullptr, false) : JsonValue()};
               said.code = count_in(member_of(said.json, "error"), "err_code");
+              if (client) client->note_answer(said.json.is_object() && said.code != no_leader);
+              if (!reply) return done(reply.error()), true;
               answer<T>(said.json.is_object() ? read(said) : no_responder(), done);
               return true;
             });
   }
 
   [[nodiscard]] static Error no_responder() {
-    return {ErrorCode::unavailable, "NATS has no server for the stream of journals at the moment"};
+    return {ErrorCode::unavailable, "NATS has no server for the stream at the moment"};
   }
 
   /// See Stream for why an unknown outcome waits.
   template <typename T>
   void answer(Result<T> result, const Done<T>& done) {
-    if (result || result.error().code() != ErrorCode::unavailable) return done(std::move(result));
+    const bool waits = !result && (result.error().code() == ErrorCode::unavailable ||
+                                   result.error().code() == ErrorCode::limit_exceeded);
+    if (!waits) return done(std::move(result));
     if (!timer) timer.emplace(loop);
     if (delayed.empty()) timer->start(unknown_delay, [this] { give_delayed(); });
     delayed.emplace_back([error = result.error(), done] { done(error); });
@@ -98,8 +110,8 @@ struct JetStream::Work : std::enable_shared_from_this<Work> {
   std::vector<std::function<void()>> delayed;
 };
 
-JetStream::JetStream(net::Loop& loop, std::vector<NatsServer> servers, std::string inbox)
-    : loop_(loop), work_(std::make_shared<Work>(loop)) {
+JetStream::JetStream(net::Loop& loop, std::vector<NatsServer> servers, std::string inbox, Kind kind)
+    : loop_(loop), kind_(kind), work_(std::make_shared<Work>(loop)) {
   std::promise<void> made;
   loop.post([&] {
     work_->client = std::make_unique<NatsClient>(loop, std::move(servers), std::move(inbox));
@@ -123,6 +135,14 @@ void JetStream::close() {
   }
 }
 
+void JetStream::set_servers(std::vector<NatsServer> servers) {
+  loop_.post([work = work_, servers = std::move(servers)] {
+    if (work->client) work->client->set_servers(servers);
+  });
+}
+
+std::string JetStream::api(std::string_view what) const { return fmt::format("$JS.API.{}.{}", what, kind_.name); }
+
 std::size_t JetStream::payload_bytes_max() const {
   return std::clamp<std::size_t>(health_->payload_bytes_max, 2 * message_overhead, published_bytes_max) -
          message_overhead;
@@ -136,6 +156,8 @@ void JetStream::publish(const Publication& publication, Done<std::uint64_t> done
       publication.id, publication.expected, publication.expected_subject);
   const auto read = [](const Said& said) -> Result<std::uint64_t> {
     if (said.code == wrong_sequence) return Error(ErrorCode::already_exists, said.error().message());
+    if (said.code == not_stored && said.error().message().find("maximum bytes") != std::string::npos)
+      return Error(ErrorCode::limit_exceeded, said.error().message());
     if (said.code != 0 || count_in(said.json, "seq") == 0) return said.error();
     return count_in(said.json, "seq");
   };
@@ -156,9 +178,13 @@ void JetStream::last(const std::string& subject, Done<std::optional<Message>> do
 }
 
 void JetStream::read(const std::string& prefix, std::uint64_t from, Done<std::vector<Message>> done) {
+  read_matching(prefix + "*", from, std::move(done));
+}
+
+void JetStream::read_matching(const std::string& subjects, std::uint64_t from, Done<std::vector<Message>> done) {
   constexpr int end_of_batch = 204, none_found = 404;
   const JsonValue asked{
-      {"seq", from}, {"next_by_subj", prefix + "*"}, {"batch", read_messages_max}, {"max_bytes", read_bytes_max}};
+      {"seq", from}, {"next_by_subj", subjects}, {"batch", read_messages_max}, {"max_bytes", read_bytes_max}};
   const auto messages = std::make_shared<std::vector<Message>>();
   work_->request(api("DIRECT.GET"), {}, asked.dump(),
                  [work = work_.get(), messages, done = std::move(done)](const Result<Reply>& reply) {
@@ -184,8 +210,8 @@ void JetStream::purge(const std::string& subject, std::uint64_t below, Done<void
 
 void JetStream::set_up(const Settings& settings, Done<void> done) {
   const std::string stream = JsonValue{
-      {"name", stream_name},
-      {"subjects", JsonValue::array({"journal.*.*"})},
+      {"name", kind_.name},
+      {"subjects", JsonValue::array({kind_.subjects})},
       {"storage", "file"},
       {"retention", "limits"},
       {"discard", "new"},
@@ -199,19 +225,35 @@ void JetStream::set_up(const Settings& settings, Done<void> done) {
                                       : said.error();
   };
   work_->ask<void>(api("STREAM.CREATE"), {}, stream, read,
-                   [work = work_.get(), stream, read, done = std::move(done)](const Result<void>& made) {
+                   [work = work_.get(), update = api("STREAM.UPDATE"), stream, read,
+                    done = std::move(done)](const Result<void>& made) {
                      if (made || made.error().code() != ErrorCode::already_exists) return done(made);
-                     work->ask<void>(api("STREAM.UPDATE"), {}, stream, read, done);
+                     work->ask<void>(update, {}, stream, read, done);
                    });
 }
 
-void JetStream::measure(Done<std::uint64_t> done) {
-  const auto read = [](const Said& said) -> Result<std::uint64_t> {
+void JetStream::measure(Done<Measures> done) {
+  const auto read = [](const Said& said) -> Result<Measures> {
     if (said.code != 0)
       return said.code == no_stream ? Error(ErrorCode::not_found, said.error().message()) : said.error();
-    return count_in(member_of(said.json, "state"), "bytes");
+    const JsonValue& group = member_of(said.json, "cluster");
+    if (!member_of(group, "replicas").empty() && words_in(group, "leader").empty())
+      return Error(ErrorCode::unavailable, "its servers have no leader: that takes a majority of them");
+    return Measures{.bytes = count_in(member_of(said.json, "state"), "bytes"), .followers = followers_in(group)};
   };
-  work_->ask<std::uint64_t>(api("STREAM.INFO"), {}, {}, read, std::move(done));
+  work_->ask<Measures>(api("STREAM.INFO"), {}, {}, read, std::move(done));
+}
+
+void JetStream::list_followers(Done<std::vector<Replica>> done) {
+  const auto read = [](const Said& said) -> Result<std::vector<Replica>> {
+    return followers_in(member_of(member_of(said.json, "data"), "meta_cluster"));
+  };
+  work_->ask<std::vector<Replica>>("$SYS.REQ.SERVER.PING.JSZ", {}, R"({"leader_only": true})", read, std::move(done));
+}
+
+void JetStream::remove_server(const std::string& id, Done<void> done) {
+  const auto read = [](const Said& said) { return said.code == 0 ? Result<void>() : said.error(); };
+  work_->ask<void>("$JS.API.SERVER.REMOVE", {}, JsonValue{{"peer_id", id}}.dump(), read, std::move(done));
 }
 
 }  // namespace varpulis::cluster

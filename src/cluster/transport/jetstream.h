@@ -1,5 +1,5 @@
 #pragma once
-// The stream of journals in NATS JetStream.
+// A stream of NATS JetStream, by a connection of its own.
 #include "cluster/storage/stream.h"
 #include "cluster/transport/nats_client.h"
 
@@ -7,18 +7,29 @@ namespace varpulis::cluster {
 
 class JetStream final : public Stream {
  public:
+  struct Kind {
+    std::string_view name, subjects;
+  };
+  static constexpr Kind journals{.name = "VARPULIS_JOURNAL", .subjects = "journal.*.*"};
+  static constexpr Kind checkpoints{.name = "VARPULIS_CHECKPOINTS", .subjects = "checkpoint.*.*.*"};
+
   /// `loop` outlives it. `inbox` as for NatsClient.
-  JetStream(net::Loop& loop, std::vector<NatsServer> servers, std::string inbox);
+  JetStream(net::Loop& loop, std::vector<NatsServer> servers, std::string inbox, Kind kind = journals);
   ~JetStream() override { close(); }
   JetStream(const JetStream&) = delete;
   JetStream& operator=(const JetStream&) = delete;
 
   /// Requests that are under way have failed when it returns, and later ones do, with `cancelled`. Not on the network thread.
   void close();
+  void set_servers(std::vector<NatsServer> servers);
 
+  /// Further errors: `limit_exceeded`, the stream is full.
   void publish(const Publication& publication, Done<std::uint64_t> done) override;
   void last(const std::string& subject, Done<std::optional<Message>> done) override;
   void read(const std::string& prefix, std::uint64_t from, Done<std::vector<Message>> done) override;
+  /// The same for subjects with a `*` anywhere.
+  void read_matching(const std::string& subjects, std::uint64_t from, Done<std::vector<Message>> done);
+  /// `subject` may have a `*`. Below 0: all.
   void purge(const std::string& subject, std::uint64_t below, Done<void> done) override;
   [[nodiscard]] bool is_reachable() const override { return health_->is_connected; }
   [[nodiscard]] std::size_t payload_bytes_max() const override;
@@ -29,12 +40,30 @@ class JetStream final : public Stream {
   };
   /// Makes the stream, or changes the one that is there.
   void set_up(const Settings& settings, Done<void> done);
-  /// Gives its bytes. Further errors: `not_found`, there is no such stream.
-  void measure(Done<std::uint64_t> done);
+  struct Replica {
+    std::string name, id;
+    bool is_current = false;
+    std::int64_t silence = 0;  // ns; 0 also where its leader has never heard it
+  };
+  struct Measures {
+    std::uint64_t bytes = 0;
+    std::vector<Replica> followers = {};
+  };
+  /// Further errors: `not_found`, there is no such stream.
+  void measure(Done<Measures> done);
+
+  // For a user of the system's account.
+  /// The servers of the cluster, but for their leader.
+  void list_followers(Done<std::vector<Replica>> done);
+  /// Its replicas go to another server.
+  void remove_server(const std::string& id, Done<void> done);
 
  private:
   struct Work;
+  [[nodiscard]] std::string api(std::string_view what) const;
+
   net::Loop& loop_;
+  const Kind kind_;
   const std::shared_ptr<Work> work_;
   std::shared_ptr<const NatsClient::Health> health_;
 };

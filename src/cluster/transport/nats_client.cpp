@@ -70,9 +70,11 @@ NatsClient::~NatsClient() {
 
 void NatsClient::connect() {
   // The server speaks first, in the clear.
-  net::Address address = servers_[server_ = (server_ + 1) % servers_.size()].address;
+  server_ = servers_[attempts_++ % servers_.size()];
+  net::Address address = server_.address;
   address.tls.reset();
-  heard_at_ = ticks_;
+  heard_at_ = connected_at_ = ticks_;
+  doubted_since_ = 0;
   is_securing_ = false;
   connection_ = std::make_unique<net::Connection>(loop_, std::move(address), static_cast<Events&>(*this));
 }
@@ -90,11 +92,28 @@ void NatsClient::lose(const std::string& cause) {
 void NatsClient::tick() {
   timer_.start(nats_tick, [this] { tick(); });
   ++ticks_;
-  if (connection_ && ticks_ - heard_at_ > 3 * patience_ticks)
-    lose(fmt::format("{} does not answer", servers_[server_].address.text()));
+  const bool tries_next = !health_->is_connected && servers_.size() > 1;
+  if (connection_ && ticks_ - heard_at_ > (tries_next ? 1 : 3) * patience_ticks)
+    lose(fmt::format("{} does not answer", server_.address.text()));
+  if (connection_ && doubted_since_ != 0 && doubted_at_ - doubted_since_ >= patience_ticks && servers_.size() > 1)
+    lose(fmt::format("{} does not reach JetStream", server_.address.text()));
   if (!connection_) connect();
   else if (health_->is_connected && ticks_ - heard_at_ == patience_ticks) say("PING\r\n");
   fail_requests(false);
+}
+
+void NatsClient::note_answer(bool is_useful) {
+  // What fails right after a change of the server was asked of the one before.
+  if (is_useful || ticks_ - connected_at_ < 2) {
+    doubted_since_ = 0;
+    return;
+  }
+  if (doubted_since_ == 0) doubted_since_ = ticks_;
+  doubted_at_ = ticks_;
+}
+
+void NatsClient::set_servers(std::vector<NatsServer> servers) {
+  if (!servers.empty()) servers_ = std::move(servers);
 }
 
 void NatsClient::fail_requests(bool all) {
@@ -116,8 +135,10 @@ void NatsClient::say(std::string_view text) {
 void NatsClient::request(std::string_view subject, std::string_view headers, std::string_view body, Hear hear) {
   const std::uint64_t number = ++requests_made_;
   const std::string head = fmt::format("NATS/1.0\r\n{}\r\n", headers);
-  std::string text =
-      fmt::format("HPUB {} {}{} {} {}\r\n{}", subject, inbox_, number, head.size(), head.size() + body.size(), head);
+  // In the system's account JetStream takes a request with an empty head for a malformed one.
+  std::string text = headers.empty() ? fmt::format("PUB {} {}{} {}\r\n", subject, inbox_, number, body.size())
+                                     : fmt::format("HPUB {} {}{} {} {}\r\n{}", subject, inbox_, number, head.size(),
+                                                   head.size() + body.size(), head);
   text.append(body).append("\r\n");
   Request& request = requests_[number] = {.unsent = {}, .hear = std::move(hear), .ends_at = ticks_ + patience_ticks};
   if (health_->is_connected) say(text);
@@ -129,7 +150,7 @@ void NatsClient::opened() {
 }
 
 void NatsClient::sign_in() {
-  const NatsServer& server = servers_[server_];
+  const NatsServer& server = server_;
   nlohmann::json options{
       {"verbose", false}, {"headers", true}, {"no_responders", true}, {"protocol", 1}, {"name", "varpulis"}};
   if (!server.user.empty()) options[server.password.empty() ? "auth_token" : "user"] = server.user;
@@ -141,7 +162,7 @@ void NatsClient::sign_in() {
 bool NatsClient::take_info(std::string_view json) {
   // Later ones tell of other servers.
   if (health_->is_connected || is_securing_) return true;
-  const NatsServer& server = servers_[server_];
+  const NatsServer& server = server_;
   const nlohmann::json info = nlohmann::json::parse(json, nullptr, false);
   const bool is_info = info.is_object() && info.contains("version") && info["version"].is_string();
   const std::string version = is_info ? info["version"].get<std::string>() : "unknown";
@@ -163,7 +184,7 @@ bool NatsClient::take_info(std::string_view json) {
 bool NatsClient::take_line(std::string_view line) {
   if (line.starts_with("INFO ")) return take_info(line.substr(5));
   if (line == "PING") say("PONG\r\n");
-  if (line.starts_with("-ERR")) lose(fmt::format("{} says{}", servers_[server_].address.text(), line.substr(4)));
+  if (line.starts_with("-ERR")) lose(fmt::format("{} says{}", server_.address.text(), line.substr(4)));
   if (line == "PONG" && !health_->is_connected.exchange(true)) {
     for (auto& [number, request] : requests_) out_ += std::exchange(request.unsent, {});
     say({});
@@ -191,7 +212,7 @@ std::size_t NatsClient::received(std::string_view bytes) {
     const bool has_head = line.starts_with("HMSG "), is_message = has_head || line.starts_with("MSG ");
     const std::size_t size = is_message ? take_last_number(line) : 0, head = has_head ? take_last_number(line) : 0;
     if (end == std::string_view::npos || size > nats_message_bytes_max || head > size) {
-      lose(fmt::format("{} does not answer as a server of NATS", servers_[server_].address.text()));
+      lose(fmt::format("{} does not answer as a server of NATS", server_.address.text()));
       return bytes.size();
     }
     if (!is_message) {

@@ -44,6 +44,10 @@ class NatsClient final : net::Connection::Events {
 
   /// Without a connection it waits for one. `headers`: lines, each with its end.
   void request(std::string_view subject, std::string_view headers, std::string_view body, Hear hear);
+  /// A server that is cut off from the others still answers pings. It is left when its answers have been of no use for a while.
+  void note_answer(bool is_useful);
+  /// For the next connections; one that stands stays.
+  void set_servers(std::vector<NatsServer> servers);
 
   /// Any thread reads it.
   struct Health {
@@ -76,16 +80,18 @@ class NatsClient final : net::Connection::Events {
   void closed(const std::string& cause) override { lose(cause); }
 
   net::Loop& loop_;
-  const std::vector<NatsServer> servers_;
+  std::vector<NatsServer> servers_;
+  NatsServer server_;  // of the connection
   const std::string inbox_;
   const std::shared_ptr<Health> health_ = std::make_shared<Health>();
   net::Timer timer_;
   std::unique_ptr<net::Connection> connection_;
-  std::size_t server_ = 0;
+  std::size_t attempts_ = 0;
   bool is_securing_ = false;
   std::string out_;
   std::string cause_ = "no connection stands yet";
   std::uint64_t ticks_ = 0, heard_at_ = 0, requests_made_ = 0;
+  std::uint64_t connected_at_ = 0, doubted_since_ = 0, doubted_at_ = 0;  // ticks; 0: there is no doubt
   std::map<std::uint64_t, Request> requests_;
 };
 

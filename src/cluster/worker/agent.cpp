@@ -97,9 +97,13 @@ Result<void> Agent::enrol_again() {
   Registration registration = options_.registration;
   registration.is_new_process = false;
   registration.cluster = options_.welcome.cluster;
-  VARPULIS_TRY(const Welcome welcome,
+  VARPULIS_TRY(Welcome welcome,
                parts_.scheduler.awaited<Welcome>([&](const auto& done) { uplink_.enrol(registration, done); }));
-  if (welcome != options_.welcome)
+  // These come with each workload.
+  if (const auto& first = options_.welcome.storage; first && welcome.storage)
+    std::tie(welcome.storage->servers, welcome.storage->certificate, welcome.storage->key) =
+        std::tie(first->servers, first->certificate, first->key);
+  if (welcome != options_.welcome && !is_restored(welcome))
     parts_.tell("the coordinator has other settings now, which count here after a restart");
   enrolled_->raise();
   return {};
@@ -135,13 +139,21 @@ void Agent::keep_listening() {
   for (std::string known; !is_frozen_;) {
     const Result<std::optional<Workload>> workload = parts_.scheduler.awaited<std::optional<Workload>>(
         [&](const auto& done) { uplink_.await_workload(options_.registration.machine, known, done); });
+    const std::optional<Welcome> welcome = workload && *workload ? (*workload)->welcome : std::nullopt;
+    // Before the term, which another cluster counts anew.
+    if (welcome && is_restored(*welcome) && options_.restored) return options_.restored();
     if (workload && *workload && is_current((*workload)->term)) {
+      if (welcome && welcome->storage && options_.take_storage) options_.take_storage(*welcome->storage);
       known = (*workload)->version;
       take(**workload);
     } else if ((!workload || *workload) && !is_frozen_) {
       enrolled_->wait(busy_interval);
     }
   }
+}
+
+bool Agent::is_restored(const Welcome& welcome) const {
+  return welcome.cluster != options_.welcome.cluster || welcome.own_tenant != options_.welcome.own_tenant;
 }
 
 /// A leader that has stood still lacks what its successor has placed here, and would have those states removed.

@@ -19,6 +19,9 @@ class Agent {
     std::function<void(const std::vector<std::string>& owners)> follow = nullptr;
     /// The coordinator does not know this process any more, and will not have it.
     std::function<void()> refused = nullptr;
+    std::function<void(const StorageAccess& access)> take_storage = nullptr;
+    /// A backup has been restored, after which its welcome does not hold: it takes no workload any more.
+    std::function<void()> restored = nullptr;
   };
   /// `parts` and `uplink` outlive it, and it outlives the threads of the scheduler.
   Agent(const WorkerParts& parts, Uplink& uplink, Options options);
@@ -44,6 +47,7 @@ class Agent {
   [[nodiscard]] Report report();
   [[nodiscard]] Result<std::vector<Share>> send(Report report);
   void note_trouble(const std::string& trouble);
+  [[nodiscard]] bool is_restored(const Welcome& welcome) const;
   [[nodiscard]] bool is_current(std::uint64_t term);
   void take(const Workload& workload);
   [[nodiscard]] std::shared_ptr<Holding> holding_of(const std::string& program) const;

@@ -39,6 +39,12 @@ void Holding::take_over(const Task& task) {
 Result<PullCall::Answer> Holding::serve(const PullCall& call, const std::optional<Task>& task) {
   using Step = PullCall::Step;
   const bool is_current = task && held_ && !task->comes_from && held_->generation == task->generation && !arrival_;
+  if (call.step == Step::save) {
+    if (!is_current || !is_running_ || departure_)
+      return Error(ErrorCode::unavailable, "it does not run here at the moment");
+    VARPULIS_CHECK(parts_.runner.export_state(assignment_of(*task), hosting::StateExport::Purpose::backup));
+    return PullCall::Answer();
+  }
   if (!is_current || task->leaves_as != call.move || (departure_ && departure_->move != call.move))
     return Error(ErrorCode::not_found, "its source does not know of the move");
   if (call.count != (departure_ ? departure_->calls : 0) || (call.step == Step::begin) == departure_.has_value())

@@ -13,7 +13,8 @@ namespace varpulis::cluster {
 
 struct PullCall {
   static constexpr std::string_view name = "pull";
-  enum class Step : std::uint8_t { begin, more, catch_up, hand_over };
+  /// `save` is no step of a move: before a backup, a checkpoint goes to the store.
+  enum class Step : std::uint8_t { begin, more, catch_up, hand_over, save };
   struct Answer {
     std::vector<hosting::Piece> pieces = {};
     bool has_more = false;

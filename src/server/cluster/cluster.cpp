@@ -11,7 +11,10 @@ Cluster::Cluster(const Parts& parts, Options options)
                 .check_connectors = std::move(options.check_connectors),
                 .run = std::move(options.run)}),
       scaling_(std::move(options.scaling), parts.outside, coordinator_.options().tell),
-      chat_(std::move(options.chat), parts.outside, parts.scheduler) {}
+      chat_(std::move(options.chat), parts.outside, parts.scheduler),
+      note_former_cluster_(std::move(options.note_former_cluster)) {
+  coordinator_.workloads().set_welcome(coordinator_.options().welcome);
+}
 
 void Cluster::start() {
   coordinator_.start([this] { workers_.look_after(); });
@@ -31,6 +34,19 @@ void Cluster::close() {
 void Cluster::look_after() {
   // Until the workers have had the time to report, all of them look as if they were missing.
   scaling_.look_after(coordinator_, coordinator_.options().policy.timeout);
+}
+
+Result<void> Cluster::replace_directory(const std::string& origin,
+                                        const cluster::ReplaceableStore::Replacement& replacement) {
+  if (parts_.store == nullptr)
+    return Error(ErrorCode::invalid_argument, "this coordinator keeps nothing: a restore needs one with a --state-dir");
+  return parts_.store->replace(parts_.directory,
+                               [&](const tenancy::Contents& now) -> Result<std::vector<tenancy::Change>> {
+                                 VARPULIS_TRY(std::vector<tenancy::Change> changes, replacement(now));
+                                 if (!origin.empty() && origin != coordinator_.options().welcome.cluster)
+                                   VARPULIS_CHECK(note_former_cluster_(origin));
+                                 return changes;
+                               });
 }
 
 std::optional<EngineStatus> Cluster::engine() const {

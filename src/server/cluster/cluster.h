@@ -2,6 +2,7 @@
 // What a server has in addition when it is a coordinator.
 #include <atomic>
 
+#include "cluster/backup/replaceable_store.h"
 #include "cluster/coordinator/remote_workers.h"
 #include "cluster/coordinator/shares.h"
 #include "server/cluster/chat.h"
@@ -32,6 +33,8 @@ class Cluster {
     std::string run;  // as for cluster::Deliveries
     ScalingPolicy scaling = {};
     ChatSettings chat = {};
+    /// Keeps an id for Coordinator::Options::former_clusters of the next start. May wait.
+    std::function<Result<void>(const std::string& id)> note_former_cluster = nullptr;
   };
   /// All outlive it. `outside` is for what is no machine of the cluster.
   struct Parts {
@@ -41,7 +44,8 @@ class Cluster {
     cluster::Scheduler& scheduler;
     cluster::Link& link;
     cluster::HttpPool& outside;
-    const Peers* peers = nullptr;  // null: there is no other coordinator
+    const Peers* peers = nullptr;                // null: there is no other coordinator
+    cluster::ReplaceableStore* store = nullptr;  // of the directory; null: that is in memory alone
   };
   /// It outlives the threads of the scheduler.
   Cluster(const Parts& parts, Options options);
@@ -54,6 +58,11 @@ class Cluster {
   void close();
   /// Now and then, on one thread.
   void look_after();
+
+  /// As ReplaceableStore::replace(). `origin`: the id of the cluster whose place this one takes; empty: none.
+  [[nodiscard]] Result<void> replace_directory(const std::string& origin,
+                                               const cluster::ReplaceableStore::Replacement& replacement);
+  [[nodiscard]] bool is_replaced() const { return parts_.store != nullptr && parts_.store->is_replaced(); }
 
   /// None: the cluster has none.
   [[nodiscard]] std::optional<EngineStatus> engine() const;
@@ -111,6 +120,7 @@ class Cluster {
   cluster::Shares shares_;
   Scaling scaling_;
   Chat chat_;
+  const std::function<Result<void>(const std::string& id)> note_former_cluster_;
   std::atomic<bool> ends_soon_ = false;
   mutable Mutex mutex_;
   EngineStatus engine_ VARPULIS_GUARDED_BY(mutex_);

@@ -80,7 +80,14 @@ void add_model(Services& services, const CallPtr& call);
 void remove_model(Services& services, const CallPtr& call);
 void download_model(Services& services, const CallPtr& call);
 [[nodiscard]] JsonObject model_json(const tenancy::Model& model);
+/// Its file; the record is the caller's to write.
+[[nodiscard]] Result<void> keep_model(Services& services, const tenancy::Model& model, const std::string& bytes);
 [[nodiscard]] Result<std::string> bytes_of(const Cluster& cluster, const tenancy::Model& model);
+
+// routes/backups.cpp
+void give_cluster_copy(Services& services, const CallPtr& call);
+void save_for_backup(Services& services, const CallPtr& call);
+void take_restoration(Services& services, const CallPtr& call);
 
 // routes/cluster_reports.cpp
 void show_cluster_status(Services& services, const CallPtr& call);

@@ -33,11 +33,9 @@ Result<void> store_model(Services& services, const Json& body, tenancy::Model& m
   if (const auto before = services.cluster->record<tenancy::Model>(model.id))
     std::tie(model.size, model.hash) = std::tie(before->size, before->hash);
   if (!bytes->empty()) {
-    VARPULIS_TRY(const std::string path, services.cluster->parts().files.place_of(model.tenant, model.file()));
     model.size = bytes->size();
     model.hash = data::fingerprint(*bytes);
-    if (services.history != nullptr) VARPULIS_CHECK(services.history->models().put(model, *bytes));
-    VARPULIS_CHECK(write_file(path, *bytes));
+    VARPULIS_CHECK(keep_model(services, model, *bytes));
   }
   return services.directory.apply_and_wait(tenancy::Put<tenancy::Model>{.record = model});
 }
@@ -54,6 +52,12 @@ JsonObject model_json(const tenancy::Model& model) {
   return text.set("size_bytes", model.size)
       .set("uploaded_at", date_text(model.uploaded_at))
       .set("description", model.description);
+}
+
+Result<void> keep_model(Services& services, const tenancy::Model& model, const std::string& bytes) {
+  VARPULIS_TRY(const std::string path, services.cluster->parts().files.place_of(model.tenant, model.file()));
+  if (services.history != nullptr) VARPULIS_CHECK(services.history->models().put(model, bytes));
+  return write_file(path, bytes);
 }
 
 Result<std::string> bytes_of(const Cluster& cluster, const tenancy::Model& model) {

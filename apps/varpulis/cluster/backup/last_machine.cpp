@@ -1,0 +1,185 @@
+#include "apps/varpulis/cluster/backup/last_machine.h"
+
+#include <filesystem>
+
+#include "apps/varpulis/cluster/cluster_storage.h"
+#include "apps/varpulis/cluster/members/etcd_tls.h"
+#include "apps/varpulis/cluster/members/own_addresses.h"
+#include "apps/varpulis/cluster/small_objects.h"
+#include "apps/varpulis/server/server_parts.h"
+#include "base/display_width.h"
+#include "base/text_file.h"
+#include "cluster/etcd/etcd_objects.h"
+#include "cluster/etcd/etcd_store.h"
+#include "cluster/transport/jetstream_store.h"
+
+namespace varpulis::app {
+namespace {
+
+constexpr const char* lone_host = "127.0.0.1";
+constexpr std::int64_t lone_start_patience = 5 * ns_per_minute;  // they read all of their data first
+constexpr std::uint64_t lone_stream_bytes_max = std::uint64_t{1} << 48U;
+constexpr unsigned lone_ports_first = 12'000,
+                   lone_ports_step = 20;  // away from those of a cluster that starts meanwhile
+
+Result<void> copy_engine_data(const std::filesystem::path& from, const std::filesystem::path& to) {
+  std::error_code error;
+  std::filesystem::create_directories(to, error);
+  if (!error) std::filesystem::copy(from, to, std::filesystem::copy_options::recursive, error);
+  if (!error) return {};
+  return Error(ErrorCode::io, fmt::format("{} cannot be copied to {} (TMPDIR names another place): {}", from.string(),
+                                          to.string(), error.message()));
+}
+
+}  // namespace
+
+LastMachine::~LastMachine() {
+  if (keys_) keys_->close();
+}
+
+Result<cluster::OfferedCopy> LastMachine::open(const std::string& folder, cluster::StorageAccess checkpoints) {
+  std::error_code error;
+  for (const std::string& each :
+       {fmt::format("{}/{}", folder, coordinator_folder), fmt::format("{0}/{1}/{1}", folder, coordinator_folder)}) {
+    if (std::filesystem::exists(each + "/etcd/member", error)) source_ = each;
+  }
+  if (source_.empty())
+    return Error(
+        ErrorCode::not_found,
+        fmt::format("--from: {} has no data of etcd: name the --state-dir of one of several coordinators", folder));
+  VARPULIS_TRY(scratch_, TemporaryFolder::make(session_));
+  std::array<std::uint8_t, 1> chance{};
+  fill_by_chance(chance);
+  VARPULIS_TRY(ports_, free_engine_ports(lone_host, lone_ports_first + lone_ports_step * chance.front()));
+  VARPULIS_CHECK(start_etcd());
+  cluster::OfferedCopy offer;
+  VARPULIS_TRY(offer.copy, read_copy());
+  VARPULIS_TRY(const tenancy::Contents contents, cluster::contents_in(offer.copy));
+  if (std::ranges::none_of(contents.placements.all(), [](const auto& each) { return each->is_replicated; }))
+    return offer;
+  VARPULIS_CHECK(start_nats(checkpoints));
+  offer.storage = std::move(checkpoints);
+  return offer;
+}
+
+Result<void> LastMachine::await(const std::function<std::string()>& look_after,
+                                const std::function<Result<void>()>& attempt) {
+  for (const std::int64_t end = threads_.now() + lone_start_patience;; threads_.pause(50 * ns_per_ms)) {
+    if (std::string ended = look_after(); !ended.empty()) return Error(ErrorCode::unavailable, std::move(ended));
+    Result<void> done = attempt();
+    if (done || threads_.now() >= end || session_.interrupted) return done;
+  }
+}
+
+Result<void> LastMachine::start_etcd() {
+  const std::string program = find_engine("etcd", session_.environment("VARPULIS_ETCD_SERVER").value_or(""));
+  if (program.empty())
+    return Error(ErrorCode::not_found,
+                 "--from needs etcd: install the package varpulis-cluster, or set VARPULIS_ETCD_SERVER");
+  const std::string& folder = scratch_->path();
+  VARPULIS_CHECK(copy_engine_data(source_ + "/etcd", folder + "/etcd"));
+  VARPULIS_CHECK(certify_for_etcd(folder, random_digits(32), lone_host, 24 * ns_per_hour));
+  const net::Tls tls = etcd_tls_in(folder);
+  const std::string url = "https://" + with_port(lone_host, ports_), output = folder + "/etcd.out";
+  std::vector<std::string> arguments{"--force-new-cluster",
+                                     "--data-dir=" + folder + "/etcd",
+                                     "--listen-client-urls=" + url,
+                                     "--advertise-client-urls=" + url,
+                                     "--listen-peer-urls=https://" + with_port(lone_host, ports_ + 1U),
+                                     "--quota-backend-bytes=8589934592",
+                                     "--max-learners=8",  // it goes through the changes of its members again
+                                     "--log-level=error"};
+  for (const std::string_view side : {"", "peer-"}) {
+    arguments.insert(arguments.end(), {fmt::format("--{}client-cert-auth", side),
+                                       fmt::format("--{}trusted-ca-file={}", side, tls.ca_file),
+                                       fmt::format("--{}cert-file={}", side, tls.certificate_file),
+                                       fmt::format("--{}key-file={}", side, tls.certificate_file)});
+  }
+  const auto last_words = [output] {
+    constexpr std::size_t shown_max = 600;
+    const Result<std::string> printed = read_file(output);
+    return printed ? one_line(printed->substr(0, shown_max)) : std::string();
+  };
+  etcd_.emplace(clock_, EngineProcess::Options{.name = "etcd",
+                                               .program = program,
+                                               .arguments = std::move(arguments),
+                                               .output = output,
+                                               .last_words = last_words});
+  keys_.emplace(loop_, tls).set_members({url});
+  return await([this] { return etcd_->look_after(); },
+               [this]() -> Result<void> {
+                 VARPULIS_CHECK(threads_.awaited<cluster::KeyValues::Page>(
+                     [this](const auto& done) { keys_->read({.begin = "leader"}, done); }));
+                 return {};
+               });
+}
+
+Result<cluster::ClusterCopy> LastMachine::read_copy() {
+  VARPULIS_TRY(const cluster::OpenedStore opened,
+               cluster::open_etcd_store(*keys_, threads_, {.process = random_digits(16), .goes_on = [this] {
+                                                             return !session_.interrupted;
+                                                           }}));
+  if (opened.term == 1) return Error(ErrorCode::not_found, fmt::format("the etcd in {} has no directory", source_));
+  VARPULIS_TRY(const tenancy::Contents contents, opened.store->read());
+  cluster::ClusterCopy copy{.taken_at = threads_.date(),
+                            .rows = cluster::rows_of(cluster::changes_that_make(contents))};
+  VARPULIS_TRY(copy.cluster,
+               read_object(*cluster::etcd_objects(*keys_, threads_, std::string(coordinator_folder)), "id"));
+  const std::unique_ptr<journal::ObjectStore> shelf = cluster::etcd_objects(*keys_, threads_, "models");
+  VARPULIS_TRY(const std::vector<std::string> names, shelf->names());
+  for (const auto& model : contents.models.all()) {
+    if (model->hash.empty()) continue;
+    // The name of an object ends with the fingerprint of its bytes.
+    const auto name =
+        std::ranges::find_if(names, [&model](const std::string& each) { return each.ends_with(model->hash); });
+    if (name == names.end())
+      return Error(ErrorCode::not_found,
+                   fmt::format("the etcd in {} lacks the file of the model {}", source_, one_line(model->name)));
+    VARPULIS_TRY(copy.models[model->id], read_object(*shelf, *name));
+  }
+  return copy;
+}
+
+Result<void> LastMachine::start_nats(cluster::StorageAccess& access) {
+  const std::string folder = scratch_->path() + "/nats";
+  const auto messages_of = [](const std::string& root, const cluster::JetStream::Kind& kind) {
+    return fmt::format("{}/data/jetstream/$G/streams/{}/msgs", root, kind.name);
+  };
+  std::error_code error;
+  std::vector kinds{cluster::JetStream::journals};
+  if (!std::filesystem::exists(messages_of(source_ + "/nats", kinds.front()), error))
+    return Error(ErrorCode::not_found,
+                 fmt::format("{}/nats has no journals: take the folder of another coordinator", source_));
+  if (std::filesystem::exists(messages_of(source_ + "/nats", cluster::JetStream::checkpoints), error)) {
+    kinds.push_back(cluster::JetStream::checkpoints);
+    access.checkpoints = cluster::jetstream_place;
+  }
+  if (access.checkpoints.empty())
+    return Error(ErrorCode::invalid_argument,
+                 "the checkpoints are not in this folder: say by --checkpoint-store where the cluster had them");
+  // Only the messages: a server alone refuses a stream that has replicas, and takes them into a new one of the same name.
+  for (const cluster::JetStream::Kind& kind : kinds)
+    VARPULIS_CHECK(copy_engine_data(messages_of(source_ + "/nats", kind), messages_of(folder, kind)));
+  const auto port = static_cast<std::uint16_t>(ports_ + 2U);
+  VARPULIS_TRY(nats_, NatsProcess::open(clock_, {.program = session_.environment("VARPULIS_NATS_SERVER").value_or(""),
+                                                 .folder = folder,
+                                                 .bind = lone_host,
+                                                 .port = port}));
+  VARPULIS_TRY(const Certificates certificates, make_certificates());
+  VARPULIS_CHECK(nats_->configure(certificates, std::nullopt));
+  access.servers = {"tls://" + with_port(lone_host, port)};
+  std::tie(access.authority, access.certificate, access.key) =
+      std::tie(certificates.authority, certificates.client, certificates.client_key);
+  VARPULIS_TRY(const std::vector<cluster::NatsServer> servers, servers_of(access, folder, {}));
+  for (const cluster::JetStream::Kind& kind : kinds) {
+    cluster::JetStream stream(loop_, servers, random_digits(8), kind);
+    VARPULIS_CHECK(await([this] { return nats_->look_after(); },
+                         [&] {
+                           return threads_.awaited<void>(
+                               [&](const auto& done) { stream.set_up({.bytes_max = lone_stream_bytes_max}, done); });
+                         }));
+  }
+  return {};
+}
+
+}  // namespace varpulis::app

@@ -1,0 +1,51 @@
+#include "apps/varpulis/cluster/backup/state_access.h"
+
+#include "net/http_client.h"
+
+namespace varpulis::app {
+namespace {
+
+constexpr int copy_fetches_max = 9;  // with the pauses between them, about a minute
+constexpr std::int64_t state_access_patience = 30 * ns_per_s;
+
+}  // namespace
+
+Result<cluster::OfferedCopy> fetch_copy(RemoteServer& server, bool with_models) {
+  for (int attempt = 1;; ++attempt) {
+    const Result<std::string> bytes =
+        server.fetch(with_models ? "/api/v1/cluster/backup" : "/api/v1/cluster/backup?models=false");
+    if (bytes) return cluster::wire_value<cluster::OfferedCopy>(*bytes);
+    if (bytes.error().code() == ErrorCode::not_found)
+      return Error(ErrorCode::not_found,
+                   fmt::format("{} is a single server, for which there are `varpulis backup` and `varpulis restore`",
+                               server.url()));
+    const bool may_pass =
+        bytes.error().code() == ErrorCode::unavailable || bytes.error().message().starts_with("API error (421)");
+    if (!may_pass || attempt == copy_fetches_max || !server.wait_for_retry()) return bytes.error();
+  }
+}
+
+Result<void> StateAccess::open(const cluster::OfferedCopy& offer, const std::string& server) {
+  if (!offer.storage)
+    return Error(ErrorCode::invalid_argument,
+                 "the backup has states, and this cluster has no place for them: start its coordinators with "
+                 "--checkpoint-store");
+  VARPULIS_CHECK(check_store(*offer.storage, offer.copy.cluster));
+  VARPULIS_TRY(const net::HttpUrl url, net::HttpUrl::parse(server));
+  VARPULIS_TRY(folder_, TemporaryFolder::make(session_));
+  VARPULIS_TRY(storage_, ClusterStorage::open(loop_, threads_, *offer.storage, offer.copy.cluster, folder_->path(),
+                                              url.server.host));
+  for (const std::int64_t end = threads_.now() + state_access_patience;; threads_.pause(100 * ns_per_ms)) {
+    const auto measures =
+        threads_.awaited<cluster::JetStream::Measures>([this](const auto& done) { storage_->stream().measure(done); });
+    if (measures) return {};
+    if (threads_.now() >= end || session_.interrupted)
+      return Error(
+          ErrorCode::unavailable,
+          fmt::format("JetStream does not work from here ({}): look at `varpulis cluster status`, and run this "
+                      "on a machine of the cluster, with a coordinator as --server",
+                      measures.error().message()));
+  }
+}
+
+}  // namespace varpulis::app

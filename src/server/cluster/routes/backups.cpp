@@ -1,0 +1,88 @@
+// The coordinator's part of `varpulis cluster backup` and `restore`: the directory and the models. The command itself reads
+// and writes the states.
+#include "cluster/backup/restoration.h"
+#include "cluster/etcd/etcd_store.h"
+#include "cluster/worker/move.h"
+#include "data/fingerprint.h"
+#include "server/cluster/handlers.h"
+
+namespace varpulis::server {
+namespace {
+
+Result<void> add_models(const Cluster& cluster, const std::vector<std::shared_ptr<const tenancy::Model>>& models,
+                        cluster::ClusterCopy& copy) {
+  for (const auto& model : models) {
+    if (model->hash.empty()) continue;
+    Result<std::string> bytes = bytes_of(cluster, *model);
+    if (!bytes || data::fingerprint(*bytes) != model->hash)
+      return Error(ErrorCode::unavailable, fmt::format("the model {} cannot be copied: {}", model->name,
+                                                       bytes ? "it is being changed" : bytes.error().message()));
+    copy.models.emplace(model->id, std::move(*bytes));
+  }
+  return {};
+}
+
+Result<void> restore_models(Services& services, const cluster::ClusterCopy& copy,
+                            const std::vector<tenancy::Change>& changes) {
+  for (const tenancy::Change& change : changes) {
+    const auto* const model = std::get_if<std::shared_ptr<const tenancy::Model>>(&change);
+    const auto file = model == nullptr ? copy.models.end() : copy.models.find((*model)->id);
+    if (file != copy.models.end()) VARPULIS_CHECK(keep_model(services, **model, file->second));
+  }
+  return {};
+}
+
+}  // namespace
+
+void give_cluster_copy(Services& services, const CallPtr& call) {
+  Cluster& cluster = *services.cluster;
+  if (cluster.is_replaced())
+    return call->refuse(503, "unavailable", "a backup has been restored, and the coordinator begins anew");
+  const cluster::Welcome welcome =
+      cluster.coordinator().workloads().welcome().value_or(cluster.coordinator().options().welcome);
+  cluster::OfferedCopy offer{.copy = {.cluster = welcome.cluster, .taken_at = services.clock.date()},
+                             .storage = welcome.storage};
+  std::vector<tenancy::Change> records;
+  std::vector<std::shared_ptr<const tenancy::Model>> models;
+  services.directory.read([&](const tenancy::Contents& contents) {
+    records = cluster::changes_that_make(contents);
+    models = contents.models.all();
+  });
+  offer.copy.rows = cluster::rows_of(records);
+  if (const auto wanted = call->query.find("models"); wanted != call->query.end() && wanted->second == "false")
+    models.clear();
+  if (const Result<void> added = add_models(cluster, models, offer.copy); !added) return call->refuse(added.error());
+  call->answer_bytes(cluster::wire_bytes(offer));
+}
+
+void save_for_backup(Services& services, const CallPtr& call) {
+  const std::string& id = call->parameters.front();
+  const auto located = services.cluster->coordinator().locate(id);
+  if (!located) return call->refuse(404, "pipeline_not_found", fmt::format("there is no pipeline {}", id));
+  if (!located->machine || located->machine->is_silent || !located->placement.runs())
+    return call->answer(200, R"({"saved": false})");
+  services.cluster->parts().link.call(located->machine->endpoint,
+                                      cluster::PullCall{.program = id, .step = cluster::PullCall::Step::save},
+                                      [call](const Result<cluster::PullCall::Answer>& saved) {
+                                        call->answer(200, JsonObject().set("saved", saved.ok()).text());
+                                      });
+}
+
+void take_restoration(Services& services, const CallPtr& call) {
+  const auto restoration = cluster::wire_value<cluster::Restoration>(call->body);
+  if (!restoration || restoration->copy.rows.empty() || restoration->generation == 0)
+    return call->refuse(400, "invalid_request", "the body is not what `varpulis cluster restore` sends");
+  const cluster::ClusterCopy& copy = restoration->copy;
+  call->entry->target = copy.tenant.empty() ? "cluster" : copy.tenant;
+  const Result<void> restored = services.cluster->replace_directory(
+      copy.tenant.empty() ? copy.cluster : std::string(),
+      [&](const tenancy::Contents& now) -> Result<std::vector<tenancy::Change>> {
+        VARPULIS_TRY(std::vector<tenancy::Change> changes, cluster::restoring_changes(*restoration, now));
+        VARPULIS_CHECK(restore_models(services, copy, changes));
+        return changes;
+      });
+  if (!restored) return call->refuse(restored.error());
+  call->answer(200, R"({"restored": true})");
+}
+
+}  // namespace varpulis::server
