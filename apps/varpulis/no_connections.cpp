@@ -5,6 +5,7 @@
 #include "apps/varpulis/connectors/sealed_value.h"
 #include "apps/varpulis/manual/routes_reference.h"
 #include "apps/varpulis/mcp/mcp_http.h"
+#include "apps/varpulis/remote/cluster_upgrade.h"
 #include "apps/varpulis/remote/remote_server.h"
 #include "apps/varpulis/run/metrics_server.h"
 #include "apps/varpulis/server/trial.h"
@@ -28,6 +29,11 @@ Command server_command() { return not_in_this_build("server", "Run programs as a
 Command coordinator_command() { return not_in_this_build("coordinator", "Run a cluster; not in this build"); }
 std::vector<Option> with_machine_options(std::vector<Option> own) { return own; }
 std::optional<int> run_machine_action(const Invocation& /*invocation*/, Session& session) {
+  return fail(session, left_out("a network"));
+}
+std::vector<Option> with_upgrade_options(std::vector<Option> own) { return own; }
+std::optional<int> run_upgrade_action(const Invocation& /*invocation*/, Session& session, std::string_view /*local*/,
+                                      TroublesIn /*troubles_in*/) {
   return fail(session, left_out("a network"));
 }
 Command backup_command() { return not_in_this_build("backup", "Save what a server keeps; not in this build"); }

@@ -9,6 +9,7 @@
 #include "apps/varpulis/cli/version.h"
 #include "apps/varpulis/cluster/coordination.h"
 #include "apps/varpulis/cluster/members/own_addresses.h"
+#include "apps/varpulis/cluster/watched_worker.h"
 #include "apps/varpulis/server/server_limits.h"
 #include "apps/varpulis/server/server_parts.h"
 #include "base/text_file.h"
@@ -286,8 +287,10 @@ Result<void> WorkerRun::join() {
                   tell("the way to JetStream stays as before: " + renewed.error().message());
               },
           .restored = [this] { is_restored_ = true; }});
-  const cluster::CallService& calls =
-      calls_.emplace(cluster::CallService{.worker = *worker_, .agent = *agent_, .relay = *relay_});
+  const cluster::CallService& calls = calls_.emplace(cluster::CallService{
+      .worker = *worker_, .agent = *agent_, .relay = *relay_, .restart = [this](const cluster::RestartCall& call) {
+        return ask_watcher(session_, call);
+      }});
   for (server::WorkerFront* const front : {front_.get(), probes_.get()}) {
     if (front != nullptr) front->serve(calls);
   }

@@ -4,6 +4,7 @@
 #include "apps/varpulis/cluster/backup/cluster_backup.h"
 #include "apps/varpulis/cluster/machine/machine_command.h"
 #include "apps/varpulis/remote/answer_members.h"
+#include "apps/varpulis/remote/cluster_upgrade.h"
 #include "apps/varpulis/remote/remote_options.h"
 #include "apps/varpulis/text/text_table.h"
 #include "base/display_width.h"
@@ -171,6 +172,8 @@ Result<int> run_action(const Invocation& invocation, Session& session) {
 int run_cluster_command(const Invocation& invocation, Session& session) {
   if (const std::optional<int> code = run_backup_action(invocation, session, local_coordinator)) return *code;
   if (const std::optional<int> code = run_machine_action(invocation, session)) return *code;
+  if (const std::optional<int> code = run_upgrade_action(invocation, session, local_coordinator, &troubles_in))
+    return *code;
   const std::string& action = invocation.positionals.front();
   const std::string_view names = action == "move"                          ? " PIPELINE WORKER"
                                  : action == "drain" || action == "forget" ? " WORKER"
@@ -202,6 +205,7 @@ Command cluster_command() {
           "and waits for that. `forget WORKER` takes "
           "one out that is empty, or off for good. `move PIPELINE WORKER` and `rebalance` move pipelines, too. "
           "`backup DIR` copies tenants, pipelines and their states while they run, and `restore DIR` brings them back. "
+          "`upgrade` starts one machine after the other anew, until all have the release of this program. "
           "--server is any machine of the cluster; without it "
           "the coordinator on this one.",
       .examples = {{"on the first machine", "varpulis cluster init"},
@@ -212,15 +216,15 @@ Command cluster_command() {
                        .summary = "What to do",
                        .required = true,
                        .choices = {"init", "join", "start", "token", "status", "drain", "forget", "move", "rebalance",
-                                   "backup", "restore"}},
+                                   "backup", "restore", "upgrade"}},
                       {.name = "NAME",
                        .kind = ValueKind::text,
                        .summary =
                            "The worker; for `move` the pipeline first; for `join` the token; or the folder of a backup",
                        .repeated = true}},
-      .options = with_remote_options(with_backup_options(
-          with_machine_options({{.name = "json", .summary = "The status as a JSON object"},
-                                {.name = "yes", .summary = "Forget, or restore, although states are lost with it"}}))),
+      .options = with_remote_options(with_backup_options(with_machine_options(
+          with_upgrade_options({{.name = "json", .summary = "The status as a JSON object"},
+                                {.name = "yes", .summary = "Forget, or restore, although states are lost with it"}})))),
       .failure = "the cluster cannot be asked or refuses, or pipelines stay on the machine that is drained",
       .found = "`status` has found trouble",
       .run = &run_cluster_command};

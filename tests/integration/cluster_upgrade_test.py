@@ -1,0 +1,56 @@
+"""`varpulis cluster upgrade` with one coordinator. cluster_upgrade_trial.py has three, and the first release with a cluster.
+
+usage: cluster_upgrade_test.py PROGRAM
+"""
+from clusters import Cluster
+from connectors import wait_until
+from program import main
+from upgrades import KEY, TO_HOOK, Upgrades
+
+
+class Upgrade(Upgrades):
+    def releases(self, cluster: Cluster) -> list[bool]:
+        return [each["version"] == self.release for each in cluster.status()["workers"]]
+
+    def test_it_stops_at_trouble_goes_on_from_there_and_loses_nothing(self) -> None:
+        older = self.program = self.older_copy()
+        cluster = Cluster(self, *TO_HOOK, key=KEY, timeout=60, worker_options=TO_HOOK)
+        cluster.deploy(self.rules)
+        with self.load([cluster.url]):
+            self.assertRegex(self.upgrade(cluster.url, code=1), r"has not begun: w1 cannot be asked to start anew .*does not watch it.* --run")
+            self.assertEqual([each["status"] for each in cluster.status()["workers"]], ["ready", "ready"])
+
+            restarted, said = self.upgrade_by_command(cluster, lambda each: self.newest if each.name == "w1" else older, code=1)
+            self.assertEqual((restarted, self.releases(cluster)), (["w1", "w2"], [True, False]))
+            self.assertRegex(said, f"stopped at w2: it has come back as .*: install {self.release} there")
+            wait_until(lambda: cluster.ask("GET", "workers/w2").json["takes_no_pipelines"] == "", "a report of w2")
+            self.assertIn("w2 has an older release", cluster.command("cluster", "move", "rules", "w2", code=1).stderr)
+            self.assertIn("run the command with the newest release", cluster.command("cluster", "upgrade", code=1).stderr)
+
+            restarted, said = self.upgrade_by_command(cluster, lambda _: self.newest)
+        self.assertEqual((restarted, self.releases(cluster)), (["w2", "coordinator"], [True, True]))
+        self.assertIn(f"All 3 machines have {self.release}", said)
+
+    def test_pipelines_with_local_files_pause_and_their_worker_is_not_left_drained(self) -> None:
+        cluster = Cluster(self, key=KEY, survives=False, workers=0, timeout=60)
+        self.program = self.older_copy()
+        cluster.add_worker()
+        cluster.deploy('connector Out = file(path: "rows.jsonl")\nstream Kept = T .emit(v: v) .to(Out)\n')
+        self.program = self.newest
+        cluster.add_worker()
+        self.assertIn("`exit 7 # w1` has ended with code 7", self.upgrade(cluster.url, "--run", "exit 7 # {machine}", code=1))
+        restarted, said = self.upgrade_by_command(cluster, lambda _: self.newest)
+        self.assertEqual(restarted, ["w1"])
+        self.assertIn("w1 keeps these, which use local files and pause: rules.", said)
+        self.assertEqual([each["status"] for each in cluster.status()["workers"]], ["ready", "ready"])
+
+        cluster.workers["w2"].stop()
+        wait_until(lambda: cluster.ask("GET", "workers/w2").json["status"] == "unhealthy", "the end of w2")
+        self.assertRegex(self.upgrade(cluster.url, "--timeout", "1s", code=1), "has not begun: w2 has been silent")
+        self.assertIn("--run has to say {machine}", self.upgrade(cluster.url, "--run", "true", code=1))
+        self.assertIn("--run belongs to", cluster.command("cluster", "status", "--run", "true", code=2).stderr)
+        self.assertEqual([cluster.ask("POST", f"workers/{name}/restart", {}).status for name in ("w1", "w2", "w3")], [409, 503, 404])
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,83 @@
+"""`varpulis cluster upgrade` under load: of three machines that `cluster start` watches, and from the first commit that has a cluster.
+
+usage: cluster_upgrade_trial.py PROGRAM
+
+That commit is built below build/, which takes some minutes once. VARPULIS_FIRST_CLUSTER names a program that was built from it.
+"""
+import json
+import os
+import pathlib
+import re
+import subprocess
+import sys
+from typing import Any
+
+from clusters import Cluster
+from connectors import wait_until
+from machine_test import Host
+from program import main
+from upgrades import KEY, OLDER, TO_HOOK, Upgrades
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+FIRST_CLUSTER = "23becbde"
+
+
+class UpgradeTrial(Upgrades):
+    def first_release(self) -> str:
+        if "VARPULIS_FIRST_CLUSTER" in os.environ:
+            return os.environ["VARPULIS_FIRST_CLUSTER"]
+        folder = ROOT / "build/first-cluster"
+        lists = folder / "CMakeLists.txt"
+        if not lists.exists():
+            archive = subprocess.run(["git", "archive", FIRST_CLUSTER], cwd=ROOT, capture_output=True, check=False)
+            if archive.returncode != 0:
+                self.skipTest(f"this clone lacks the commit {FIRST_CLUSTER}")
+            folder.mkdir(parents=True, exist_ok=True)
+            subprocess.run(["tar", "-x"], input=archive.stdout, cwd=folder, check=True)
+            lists.write_text(re.sub(r"(?<=varpulis VERSION )\S+", OLDER, lists.read_text()))
+        for command in (["cmake", "--preset", "dev", "-DVARPULIS_WERROR=OFF"], ["ninja", "-C", "build/dev", "varpulis"]):
+            subprocess.run(command, cwd=folder, stdout=subprocess.DEVNULL, check=True)
+        return str(folder / "build/dev/apps/varpulis/varpulis")
+
+    def test_from_the_first_commit_that_has_a_cluster(self) -> None:
+        self.program = self.first_release()
+        cluster = Cluster(self, *TO_HOOK, key=KEY, workers=3, timeout=30, worker_options=TO_HOOK)
+        cluster.deploy(self.rules)
+        with self.load([cluster.url, *(each.url for each in cluster.workers.values())]):
+            self.assertIn("name a command that does that by --run", self.upgrade(cluster.url, code=1))
+            restarted, said = self.upgrade_by_command(cluster, lambda _: self.newest)
+        print(said, file=sys.stderr)
+        self.assertEqual(restarted, ["w1", "w2", "w3", "coordinator"])
+
+    def status(self, url: str) -> dict[str, Any]:
+        """Empty: it has trouble."""
+        done = subprocess.run([self.newest, "cluster", "status", "--json", "--server", url, "--api-key", KEY], capture_output=True, check=False, timeout=120)
+        return dict(json.loads(done.stdout)) if done.returncode == 0 else {}
+
+    def test_of_three_machines(self) -> None:
+        installed = pathlib.Path(self.path("varpulis"))
+        installed.symlink_to(self.older_copy())
+        first, *others = hosts = [Host(self, name) for name in ("a", "b", "c")]
+        urls = [f"http://127.0.0.1:{each.port}" for each in hosts]
+        reach = [f"--{role}-options={' '.join(TO_HOOK)}" for role in ("coordinator", "worker")]
+        token = first.launch("init", *first.options, *reach, "--api-key", KEY, program=str(installed)).await_saying(r"varpulis1\.\S+(?=\n)")
+        for each in others:
+            each.launch("join", token, *each.options, *reach, program=str(installed)).await_saying("runs coordinator")
+        wait_until(lambda: [each["takes_no_pipelines"] for each in self.status(urls[0]).get("workers", [])] == [""] * 3, "three machines", 180)
+        for name in ("rules", "second", "third"):
+            self.run_program("deploy", self.path(f"{name}.vpl", self.rules), "--server", urls[0], "--api-key", KEY)
+        (leader,) = [each["name"] for each in self.status(urls[0])["coordinators"] if each["role"] == "leader"]
+
+        installed.unlink()
+        installed.symlink_to(self.newest)
+        with self.load(urls):
+            said = self.upgrade(urls[0])
+        print(f"{leader} has led.\n{said}", file=sys.stderr)
+        self.assertEqual(sorted(re.findall(r"^(\w) is back as", said, re.MULTILINE)), ["a", "b", "c"])
+        status = self.status(urls[0])
+        self.assertEqual([each["version"] for each in status["coordinators"] + status["workers"]], [self.release] * 6)
+        self.assertEqual(sorted(each["worker_id"] for each in status["pipelines"]), ["a", "b", "c"])
+
+
+if __name__ == "__main__":
+    main()
