@@ -75,8 +75,9 @@ std::vector<std::string> Services::look_after() {
   const std::int64_t now = clock.now();
   if (now - looked_at_ < look_interval) return news;
   looked_at_ = now;
-  programs.end_closed();
-  if (is_ready && !is_disk_full()) programs.retry_after_full_disk();
+  // Both go through all programs, and in a cluster their workers see to it.
+  if (cluster == nullptr) programs.end_closed();
+  if (cluster == nullptr && is_ready && !is_disk_full()) programs.retry_after_full_disk();
   global_programs.spread();
   if (history != nullptr) history->look_after();
   if (now - saved_at_ >= save_interval) {
