@@ -1,7 +1,5 @@
 #include "sim/fleet/fleet.h"
 
-#include <ctime>
-
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -23,20 +21,6 @@ TEST(Fleet, keeps_its_programs_without_its_leader_and_starts_those_of_a_room_aga
   EXPECT_LT(figures.at("the leader dies: until the next one answers"), 15);
   EXPECT_GE(figures.at("a room loses power: programs in it"), 600);
   EXPECT_LT(figures.at("a room loses power: until all run again"), 20);
-}
-
-/// `./dev sim --fleet`, for bench/results/cluster.md. It takes minutes, and several GB.
-TEST(Fleet, DISABLED_has_a_million_programs) {
-  const auto processor_time = [] {
-    timespec time{};
-    ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
-    return time.tv_sec * ns_per_s + time.tv_nsec;
-  };
-  const auto note = [](std::string_view what, double value, std::string_view unit) {
-    fmt::print("{:>12.2f} {:<3} {}\n", value, unit, what);
-    static_cast<void>(std::fflush(stdout));
-  };
-  EXPECT_THAT(run_fleet({.processor_time = processor_time, .note = note}), IsEmpty());
 }
 
 }  // namespace

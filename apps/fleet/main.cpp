@@ -1,0 +1,20 @@
+// `./dev sim --fleet`: the figures of a simulated cluster of 1,000 workers, for bench/results/cluster.md. Built with the tests.
+#include "sim/fleet/fleet.h"
+
+#include <cstdio>
+#include <ctime>
+
+int main() {
+  const auto processor_time = [] {
+    timespec time{};
+    ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
+    return time.tv_sec * varpulis::ns_per_s + time.tv_nsec;
+  };
+  const auto note = [](std::string_view what, double value, std::string_view unit) {
+    fmt::print("{:>12.2f} {:<3} {}\n", value, unit, what);
+    static_cast<void>(std::fflush(stdout));
+  };
+  const std::vector<std::string> failures = varpulis::sim::run_fleet({.processor_time = processor_time, .note = note});
+  for (const std::string& failure : failures) fmt::print(stderr, "{}\n", failure);
+  return failures.empty() ? 0 : 1;
+}
