@@ -2,6 +2,8 @@
 
 usage: cluster_upgrade_test.py PROGRAM
 """
+import pathlib
+
 from clusters import Cluster
 from connectors import wait_until
 from program import main
@@ -27,6 +29,8 @@ class Upgrade(Upgrades):
             self.assertIn("w2 has an older release", cluster.command("cluster", "move", "rules", "w2", code=1).stderr)
             self.assertIn("run the command with the newest release", cluster.command("cluster", "upgrade", code=1).stderr)
 
+            # As the first coordinators have left their folders.
+            pathlib.Path(self.path("coordinator/coordinator/varpulis-role")).unlink()
             restarted, said = self.upgrade_by_command(cluster, lambda _: self.newest)
         self.assertEqual((restarted, self.releases(cluster)), (["w2", "coordinator"], [True, True]))
         self.assertIn(f"All 3 machines have {self.release}", said)

@@ -71,6 +71,9 @@ Result<void> prepare_state_folder(const std::string& folder, Role role) {
   for (const Role before : {Role::worker, Role::coordinator, Role::server}) {
     if (!std::filesystem::exists(mark_of(before), error)) continue;
     if (before == role) return {};
+    // The first coordinators have left no mark but the id of their cluster.
+    if (before == Role::server && role == Role::coordinator && std::filesystem::exists(own_folder(role) / "id", error))
+      break;
     return Error(ErrorCode::invalid_argument,
                  fmt::format("{} is the --state-dir of {}, and {} needs one of its own", folder,
                              names[static_cast<std::size_t>(before)], names[static_cast<std::size_t>(role)]));
