@@ -22,7 +22,7 @@ PATIENCE = 120
 
 def steps() -> list[tuple[str, str, str]]:
     """Machine, command and what it prints; `unplug` where the page says so."""
-    found = []
+    found: list[tuple[str, str, str]] = []
     for unplugged, block in re.findall(r"^Pull the plug of `(\w+)`|^```console\n(.*?)^```$", PAGE, re.DOTALL | re.MULTILINE):
         found += [(unplugged, "unplug", "")] if unplugged else re.findall(r"^(\w+)\$ (.*)\n((?:(?!\w+\$ ).*\n)*)", block, re.MULTILINE)
     return found
@@ -103,10 +103,8 @@ class Guide(Program):
                 if "cluster status" in command:
                     with contextlib.suppress(TimeoutError):
                         wait_until(lambda: self.shell(machine, command) == expected, "the status", PATIENCE)  # noqa: B023
-                else:
-                    self.assertEqual(self.shell(machine, command), expected, f"{command}\n{self.logs()}")
-                if "cluster status" in command:
-                    self.assertEqual(self.shell(machine, command), expected, f"{command}\n{self.logs()}")
+                        continue
+                self.assertEqual(self.shell(machine, command), expected, f"{command}\n{self.logs()}")
                 if "varpulis deploy" in command:
                     self.place_as_on_the_page()
         self.assertIn("fourth runs coordinator 1 and a worker at 10.0.0.4", self.printed("fourth.log"))
