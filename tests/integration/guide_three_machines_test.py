@@ -64,14 +64,15 @@ class Guide(Program):
         return self.printed("output")
 
     def logs(self) -> str:
-        return "\n".join(f"--- {name}\n{self.printed(f'{name}.log')[-4000:]}" for name in self.running)
+        return "\n".join(f"--- {name}\n{pathlib.Path(self.path(f'{name}.log')).read_text()[-4000:]}" for name in self.running)
 
     def begin(self, machine: str, command: str, expected: str) -> None:
         process = self.running[machine] = self.start_at(machine, f"exec {command}", f"{machine}.log")
         with contextlib.suppress(TimeoutError):
             wait_until(lambda: process.poll() is not None or all(each in self.printed(f"{machine}.log") for each in (expected, f"{machine} runs ")), machine, PATIENCE)
         self.assertIsNone(process.poll(), self.logs())
-        self.assertIn(expected, self.printed(f"{machine}.log"))
+        for each in (expected, f"{machine} runs "):
+            self.assertIn(each, self.printed(f"{machine}.log"))
 
     def await_calm(self) -> None:
         """As a person does who sees trouble in the status."""

@@ -7,6 +7,7 @@ import json
 import os
 import pathlib
 import re
+import shutil
 import signal
 import subprocess
 import tarfile
@@ -106,6 +107,13 @@ class Machines(Program):
         again.launch("join", token, *again.options, "--replace", third.name).await_saying("again runs coordinator 3")
         self.await_status(first, lambda status: is_whole(status, first, second, again), "the successor")
         third.launch("start").await_saying(f"(?s)again has taken the place of this machine.*{third.name} runs a worker")
+
+        # One that has lost its disk takes its own place.
+        second.kill()
+        wait_until(lambda: is_free(second.port + 20), "its etcd to end with it")
+        shutil.rmtree(self.path(second.name))
+        second.launch("join", token, *second.options, "--replace", second.name).await_saying("has registered as")
+        self.await_status(first, lambda status: is_whole(status, first, second, again) and "trouble" not in status["jetstream"], "the new disk")
 
     def test_one_machine_starts_again_as_it_was_and_as_the_installed_release(self) -> None:
         first, installed = Host(self, "first"), pathlib.Path(self.path("varpulis"))
