@@ -22,6 +22,7 @@ from port_blocks import is_free, port_block
 from program import Program, main
 
 ENGINES = {"VARPULIS_NATS_SERVER": str(NATS_SERVER), "VARPULIS_ETCD_SERVER": str(ETCD)}
+TIMES = {"VARPULIS_LEASE_TIME": "5s", "VARPULIS_HEARTBEAT_INTERVAL": "1s", "VARPULIS_HEARTBEAT_TIMEOUT": "6s"}
 
 
 class Host:
@@ -35,7 +36,7 @@ class Host:
     def launch(self, *arguments: str, program: str = "", **variables: str) -> "Host":
         with self.log.open("w") as log:
             self.process = subprocess.Popen([program or self.test.program, "cluster", *arguments, "--state-dir", self.name], cwd=self.test.folder.name,
-                                            env=os.environ | ENGINES | {"VARPULIS_LEASE_TIME": "5s"} | variables, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+                                            env=os.environ | ENGINES | TIMES | variables, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
         self.test.addCleanup(self.kill)
         return self
 
@@ -87,7 +88,8 @@ class Machines(Program):
         second, third = roles["coordinator 2"], roles["coordinator 3"]
 
         def is_whole(status: dict[str, Any], *hosts: Host) -> bool:
-            return sorted(each["name"] for each in status["coordinators"] if "trouble" not in each) == sorted(each.name for each in hosts)
+            well = sorted(each["name"] for each in status["coordinators"] if "trouble" not in each)
+            return well == sorted(each.name for each in hosts) and status["jetstream"]["up"] and "trouble" not in status["jetstream"]
 
         self.await_status(first, lambda status: is_whole(status, first, second, third) and len(status["workers"]) == 4, "four machines")
         for each in (first, *others):
@@ -112,8 +114,9 @@ class Machines(Program):
         second.kill()
         wait_until(lambda: is_free(second.port + 20), "its etcd to end with it")
         shutil.rmtree(self.path(second.name))
+        self.await_status(first, lambda status: (second.name, "unhealthy") in [(each["id"], each["status"]) for each in status["workers"]], "its silence")
         second.launch("join", token, *second.options, "--replace", second.name).await_saying("has registered as")
-        self.await_status(first, lambda status: is_whole(status, first, second, again) and "trouble" not in status["jetstream"], "the new disk")
+        self.await_status(first, lambda status: is_whole(status, first, second, again), "the new disk")
 
     def test_one_machine_starts_again_as_it_was_and_as_the_installed_release(self) -> None:
         first, installed = Host(self, "first"), pathlib.Path(self.path("varpulis"))
