@@ -18,7 +18,7 @@ class Chaos {
                            &Chaos::fill_disk, &Chaos::fill_stream, &Chaos::stop_sink,   &Chaos::restart,
                            &Chaos::move,      &Chaos::move,        &Chaos::drain,       &Chaos::pause,
                            &Chaos::reload,    &Chaos::crash,       &Chaos::lose_leader, &Chaos::sleep_long,
-                           &Chaos::suspend};
+                           &Chaos::suspend,   &Chaos::oversleep};
     // With only some kinds in a run, each of them comes often enough to meet itself.
     std::vector<Act> acts;
     for (std::int64_t left = world_.about(3, 12); left > 0; --left) acts.push_back(all[world_.below(std::size(all))]);
@@ -119,6 +119,24 @@ class Chaos {
     for (Process* const process : asleep) process->suspend(!world_.one_in(4));
     simulation_.run_for(cluster::Stream::duplicate_window + ns_per_s);
     for (Process* const process : asleep) process->go_on();
+  }
+
+  /// A worker stands still as it takes a program up, and goes on behind its successor without hearing of that.
+  void oversleep() {
+    const std::string worker = some_worker();
+    note("faults: worker paused in a takeover", worker);
+    simulation_.crash(worker, false);
+    simulation_.start(worker);
+    Process& process = simulation_.process_of(worker);
+    process.set_trap(Edge::stream, 1, [&process] { process.suspend(true); });
+    simulation_.run_for(world_.about(6 * ns_per_s, 12 * ns_per_s));
+    send_some();
+    simulation_.run_for(world_.about(100 * ns_per_ms, ns_per_s));
+    for (const std::string& each : simulation_.workers())
+      cut("faults: partition worker-coordinator", each, simulation_.leading());
+    process.remove_trap();
+    process.go_on();
+    simulation_.clients().send({.program = program_, .requests = 4, .gap = ns_per_s, .worker = worker});
   }
 
   void part() { part(some_worker()); }
