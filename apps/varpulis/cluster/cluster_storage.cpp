@@ -2,9 +2,9 @@
 
 #include "apps/varpulis/backup/backup_store.h"
 #include "apps/varpulis/cluster/certificates.h"
-#include "apps/varpulis/cluster/small_objects.h"
 #include "apps/varpulis/server/server_parts.h"
 #include "cluster/transport/jetstream_store.h"
+#include "journal/small_objects.h"
 
 namespace varpulis::app {
 

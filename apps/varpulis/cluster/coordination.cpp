@@ -4,10 +4,10 @@
 #include <sstream>
 
 #include "apps/varpulis/backup/backup_store.h"
-#include "apps/varpulis/cluster/small_objects.h"
 #include "apps/varpulis/server/server_parts.h"
 #include "apps/varpulis/server/server_settings.h"
 #include "hosting/connector_check.h"
+#include "journal/small_objects.h"
 #include "net/http_client.h"
 
 namespace varpulis::app {

@@ -8,13 +8,13 @@
 #include "apps/varpulis/cluster/history_options.h"
 #include "apps/varpulis/cluster/kubernetes_options.h"
 #include "apps/varpulis/cluster/members/member_settings.h"
-#include "apps/varpulis/cluster/small_objects.h"
 #include "apps/varpulis/server/server_limits.h"
 #include "apps/varpulis/server/server_run.h"
 #include "cluster/election/etcd_lease.h"
 #include "cluster/etcd/etcd_objects.h"
 #include "cluster/etcd/etcd_store.h"
 #include "cluster/etcd/term_watch.h"
+#include "journal/small_objects.h"
 
 namespace varpulis::app {
 namespace {

@@ -3,9 +3,9 @@
 #include <filesystem>
 
 #include "apps/varpulis/backup/backup_store.h"
-#include "apps/varpulis/cluster/small_objects.h"
 #include "apps/varpulis/server/server_settings.h"
 #include "cluster/transport/jetstream_store.h"
+#include "journal/small_objects.h"
 
 namespace varpulis::app {
 namespace {

@@ -6,8 +6,8 @@
 
 #include "apps/varpulis/backup/backup_store.h"
 #include "apps/varpulis/cluster/cluster_storage.h"
-#include "apps/varpulis/cluster/small_objects.h"
 #include "apps/varpulis/server/server_parts.h"
+#include "journal/small_objects.h"
 
 namespace varpulis::app {
 namespace {

@@ -3,10 +3,10 @@
 #include <csignal>
 
 #include "apps/varpulis/backup/backup_store.h"
-#include "apps/varpulis/cluster/small_objects.h"
 #include "apps/varpulis/remote/answer_members.h"
 #include "base/display_width.h"
 #include "base/text_file.h"
+#include "journal/small_objects.h"
 #include "net/connection.h"
 
 namespace varpulis::app {

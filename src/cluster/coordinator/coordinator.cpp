@@ -154,8 +154,8 @@ std::size_t Coordinator::look() {
                                   ? fmt::format("{} has not gone from {} to {} ({}): {}", each.name, each.source,
                                                 each.target, name(each.reason), each.trouble)
                                   : fmt::format("{} has gone from {} to {} ({}) in {} ms", each.name,
-                                                each.source.empty() ? "a forgotten machine" : each.source, each.target,
-                                                name(each.reason), (each.ended - each.begun) / ns_per_ms));
+                                                each.source.empty() ? "a forgotten machine or a backup" : each.source,
+                                                each.target, name(each.reason), (each.ended - each.begun) / ns_per_ms));
   }
   return before.machines.size();
 }

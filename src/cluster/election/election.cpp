@@ -83,7 +83,6 @@ Result<void> Election::claim(Lease::Record record) {
   if (const MutexLock lock(mutex_); begun < abstains_until_) return {};
   record = {.holder = options_.name,
             .url = options_.url,
-            .node = options_.node,
             .duration = options_.duration,
             .transitions = record.transitions + (is_own(record) ? 0 : 1),
             .version = record.version};

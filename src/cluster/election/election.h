@@ -13,7 +13,6 @@ class Election {
  public:
   struct Options {
     std::string name, url;  // of this coordinator
-    std::uint64_t node = 0;
     std::int64_t duration = 5 * ns_per_s;
   };
   /// Both outlive it, and it outlives the threads of the scheduler.

@@ -7,7 +7,7 @@
 namespace varpulis::cluster {
 
 static auto members(Wire /*wire*/, A<Lease::Record> auto& of) {
-  return std::tie(of.holder, of.url, of.node, of.duration, of.transitions);
+  return std::tie(of.holder, of.url, of.duration, of.transitions);
 }
 
 namespace {

@@ -12,7 +12,6 @@ class Lease {
   struct Record {
     std::string holder = {};        // the name of a coordinator; empty: it is free
     std::string url = {};           // at which the others reach that one
-    std::uint64_t node = 0;         // its --raft-node-id; 0: it has none
     std::int64_t duration = 0;      // ns
     std::uint64_t transitions = 0;  // from one holder to the next
     std::string version = {};       // another one after each write; empty: there is no record

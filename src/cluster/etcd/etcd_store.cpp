@@ -108,7 +108,7 @@ Result<void> EtcdStore::commit(Operations operations, std::uint64_t staged) {
 Result<std::uint64_t> EtcdStore::begin_term() {
   for (std::uint64_t attempt = 0;; ++attempt) {
     VARPULIS_TRY(stored_, read_head());
-    stored_.head.term += options_.term_step;
+    ++stored_.head.term;
     stored_.head.process = options_.process;
     stored_.head.count = attempt;
     VARPULIS_TRY(const bool is_written, try_commit({}, stored_.head.staged));

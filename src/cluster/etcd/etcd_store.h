@@ -11,7 +11,6 @@ struct EtcdStoreOptions {
   std::function<bool()> goes_on;
   /// A write has failed, as it does once another term has begun, and so will all further ones. Must not wait; may be null.
   std::function<void()> deposed = nullptr;
-  std::uint64_t term_step = 1;  // above the last term
   /// Of one transaction; larger changes take several. As etcd allows without options.
   std::size_t operations_max = 128, bytes_max = std::size_t{1} << 20U;
 };

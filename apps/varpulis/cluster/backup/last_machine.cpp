@@ -5,13 +5,13 @@
 #include "apps/varpulis/cluster/cluster_storage.h"
 #include "apps/varpulis/cluster/members/etcd_tls.h"
 #include "apps/varpulis/cluster/members/own_addresses.h"
-#include "apps/varpulis/cluster/small_objects.h"
 #include "apps/varpulis/server/server_parts.h"
 #include "base/display_width.h"
 #include "base/text_file.h"
 #include "cluster/etcd/etcd_objects.h"
 #include "cluster/etcd/etcd_store.h"
 #include "cluster/transport/jetstream_store.h"
+#include "journal/small_objects.h"
 
 namespace varpulis::app {
 namespace {

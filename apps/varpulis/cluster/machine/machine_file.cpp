@@ -3,11 +3,11 @@
 #include "apps/varpulis/backup/backup_store.h"
 #include "apps/varpulis/cluster/members/member_file.h"
 #include "apps/varpulis/cluster/members/member_keys.h"
-#include "apps/varpulis/cluster/small_objects.h"
 #include "apps/varpulis/remote/answer_members.h"
 #include "base/base64.h"
 #include "cluster/transport/etcd_client.h"
 #include "connect/json_answer.h"
+#include "journal/small_objects.h"
 
 namespace varpulis::app {
 namespace {

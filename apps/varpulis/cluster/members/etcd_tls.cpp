@@ -2,7 +2,7 @@
 
 #include "apps/varpulis/backup/backup_store.h"
 #include "apps/varpulis/cluster/certificates.h"
-#include "apps/varpulis/cluster/small_objects.h"
+#include "journal/small_objects.h"
 #include "net/address.h"
 
 namespace varpulis::app {

@@ -4,10 +4,10 @@
 
 #include "apps/varpulis/backup/backup_store.h"
 #include "apps/varpulis/cluster/members/member_keys.h"
-#include "apps/varpulis/cluster/small_objects.h"
 #include "apps/varpulis/remote/answer_members.h"
 #include "cluster/transport/etcd_client.h"
 #include "connect/json_answer.h"
+#include "journal/small_objects.h"
 
 namespace varpulis::app {
 namespace {

@@ -1,2 +1,0 @@
-#pragma once
-#include "journal/small_objects.h"
