@@ -9,12 +9,14 @@ import itertools
 import os
 import pathlib
 import random
+import shutil
 import signal
 import socket
 import statistics
 import sys
 import threading
 import time
+import unittest
 from collections.abc import Callable, Iterator
 
 from clusters import NATS_SERVER, Member
@@ -94,6 +96,7 @@ def dropping(machine: Namespace, packets: str) -> Iterator[None]:
     machine.run("nft delete table ip cut")
 
 
+@unittest.skipUnless(shutil.which("nft") and shutil.which("tc"), "nft or tc is missing")
 class Storm(Load):
     kills, partitions = 50, 20
     host, patience = OUTSIDE, 180

@@ -39,13 +39,18 @@ class Guide(Program):
         for name in self.network.machines:
             os.mkdir(self.path(name))
 
+    def shell_at(self, machine: str) -> list[str]:
+        return ["bash"]
+
+    def environment_at(self, machine: str) -> dict[str, str]:
+        return {"PATH": f"{pathlib.Path(self.program).parent}:{os.environ['PATH']}", "HOME": self.path(machine), "VARPULIS_NATS_SERVER": str(NATS_SERVER),
+                "VARPULIS_ETCD_SERVER": str(ETCD), "VARPULIS_HEARTBEAT_INTERVAL": "1s", "VARPULIS_HEARTBEAT_TIMEOUT": "8s", "VARPULIS_LEASE_TIME": "5s"}
+
     def start_at(self, machine: str, command: str, output: str) -> "subprocess.Popen[bytes]":
         script = re.sub(r"\b(TOKEN|KEY)\b", lambda word: self.secrets[word[0]], self.said_before[machine] + command)
-        environment = {"PATH": f"{pathlib.Path(self.program).parent}:{os.environ['PATH']}", "HOME": self.path(machine), "VARPULIS_NATS_SERVER": str(NATS_SERVER),
-                       "VARPULIS_ETCD_SERVER": str(ETCD), "VARPULIS_HEARTBEAT_INTERVAL": "1s", "VARPULIS_HEARTBEAT_TIMEOUT": "8s", "VARPULIS_LEASE_TIME": "5s"}
         with open(self.path(output), "wb") as file:
-            process = subprocess.Popen(self.network.machines[machine].inside("bash", "-c", script), cwd=self.path(machine), env=environment,
-                                       stdin=subprocess.DEVNULL, stdout=file, stderr=subprocess.STDOUT)
+            process = subprocess.Popen(self.network.machines[machine].inside(*self.shell_at(machine), "-c", script), cwd=self.path(machine),
+                                       env=self.environment_at(machine), stdin=subprocess.DEVNULL, stdout=file, stderr=subprocess.STDOUT)
         self.addCleanup(process.wait)
         self.addCleanup(process.kill)
         return process
@@ -88,8 +93,8 @@ class Guide(Program):
 
         wait_until(is_there, "the pipeline at first", PATIENCE)
 
-    def test_page(self) -> None:
-        for machine, command, printed in steps():
+    def follow(self, some: list[tuple[str, str, str]]) -> None:
+        for machine, command, printed in some:
             expected = re.sub(r" +", " ", printed)
             if command == "unplug":
                 self.network.unplug(machine)
@@ -108,6 +113,9 @@ class Guide(Program):
                 self.assertEqual(self.shell(machine, command), expected, f"{command}\n{self.logs()}")
                 if "varpulis deploy" in command:
                     self.place_as_on_the_page()
+
+    def test_page(self) -> None:
+        self.follow(steps())
         self.assertIn("fourth runs coordinator 1 and a worker at 10.0.0.4", self.printed("fourth.log"))
 
 

@@ -51,6 +51,19 @@ base.commit()' "$root/packages/plant.db"
   rm -rf "$root"
 }
 
+# Follows the page about three machines on as many fresh systems.
+try_cluster_on() {
+  local root machines=()
+  say "trying three machines with Debian $1"
+  for _ in 1 2 3; do
+    root=$(fresh_root "$1")
+    cp build/package/varpulis{,-cluster}_*"deb$2"*.deb "$root/root/"
+    machines+=("$root")
+  done
+  python3 tests/integration/bare_machines.py build/release/varpulis "${machines[@]}" || fail "the page does not hold; the systems are in ${machines[*]}"
+  rm -rf "${machines[@]}"
+}
+
 case ${1:-} in
   "") make_packages; ls -l build/package >&2 ;;
   --test)
@@ -61,6 +74,7 @@ case ${1:-} in
     for release in bookworm:12 trixie:13; do
       if [ "${release%:*}" = "$here" ]; then make_packages; else make_packages_on "${release%:*}"; fi
       try_packages_on "${release%:*}" "${release#*:}"
+      try_cluster_on "${release%:*}" "${release#*:}"
     done
     tests/embedding/run.sh "$PWD" "$PWD/build/release" --whole
     ls -l build/package >&2

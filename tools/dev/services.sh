@@ -18,10 +18,10 @@ if [ ${#tests[@]} -gt 0 ]; then
   python3 tools/dev/shared/run_tests.py --preset dev --no-scenarios "^varpulis_($(IFS='|'; echo "${tests[*]}"))\$" || failed=1
 fi
 if [ ${#trials[@]} -gt 0 ]; then
-  require build
+  require build clients services
   . tools/dev/shared/engines.sh
   engines || fail "nats-server or etcd could not be built, which the trials need"
-  build dev varpulis
+  build dev varpulis clients/all
   for file in "${trials[@]}"; do
     say "$file"
     python3 "$file" build/dev/apps/varpulis/varpulis -v || failed=1
