@@ -18,7 +18,7 @@ if [ ${#tests[@]} -gt 0 ]; then
   python3 tools/dev/shared/run_tests.py --preset dev --no-scenarios "^varpulis_($(IFS='|'; echo "${tests[*]}"))\$" || failed=1
 fi
 if [ ${#trials[@]} -gt 0 ]; then
-  require build clients services
+  require build clients services trials
   . tools/dev/shared/engines.sh
   engines || fail "nats-server or etcd could not be built, which the trials need"
   build dev varpulis clients/all

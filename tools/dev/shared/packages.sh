@@ -18,6 +18,7 @@ packages_of() {
       packages_of browser ;;
     # It looks at the pages that we write. Ubuntu has no package of it.
     browser) if grep -qs '^ID=debian' /etc/os-release; then echo chromium; fi ;;
+    trials) echo iproute2 nftables ;;  # networks between the machines of a cluster, and their faults
     lint) echo git python3 "clang-format-$clang" ;;
     package) echo dpkg-dev file ;;
     go) echo golang-go ca-certificates ;;  # any Go can fetch the one that builds nats-server and etcd
