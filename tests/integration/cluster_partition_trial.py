@@ -100,6 +100,7 @@ def dropping(machine: Namespace, packets: str) -> Iterator[None]:
 class Storm(Load):
     kills, partitions = 50, 20
     host, patience = OUTSIDE, 180
+    readings_ahead = 300  # over a slow link the broker also keeps as many whose results have come, and whose handshakes have not ended
 
     def setUp(self) -> None:
         super().setUp()

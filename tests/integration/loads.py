@@ -35,7 +35,7 @@ stream Readings = Reading.from(Broker, topic: "readings", qos: 2)
 stream Steps = Readings where n % 4 == 0 as a -> Readings where n == a.n + 3 as b .within(1h)
     .emit(kind: "step", n: a.n, value: b.n) .to(Db, table: "results") .to(Hook)
 """
-KEYS, BATCH, READINGS_AHEAD = 3, 4, 800
+KEYS, BATCH = 3, 4
 
 
 class Load(Program):
@@ -43,6 +43,7 @@ class Load(Program):
     machines: Sequence[Machine]  # that take events
     host = "127.0.0.1"           # at which they reach the other servers
     patience: float = 60         # seconds, in which one of them has to acknowledge an event
+    readings_ahead = 800         # of the last one whose result has come
 
     def setUp(self) -> None:
         super().setUp()
@@ -93,7 +94,7 @@ class Load(Program):
                 rows = [json.loads(body) for _, body, _ in self.hook.requests[seen:]]
                 seen += len(rows)
                 stepped = max([stepped, *(row["value"] for row in rows if row["kind"] == "step")])
-                if sent - stepped > READINGS_AHEAD:
+                if sent - stepped > self.readings_ahead:
                     continue
                 print(json.dumps({"n": sent}), file=publisher.stdin, flush=True)
                 sent += 1
@@ -128,7 +129,7 @@ class Load(Program):
             wait_until(lambda: min(len(in_table()), len({row for _, row in at_hook()})) >= len(expected), "the last rows", self.patience)
         finally:
             table, posted = in_table(), at_hook()
-            self.assertNotIn("being dropped", pathlib.Path(self.broker.home.name, "log").read_text())
+            self.assertFalse("being dropped" in pathlib.Path(self.broker.home.name, "log").read_text(), "the broker has dropped readings")
             self.assertEqual([(kind, n) for kind, n, _ in table], sorted(expected))
         self.assertEqual([row for row in table if expected[row[:2]] not in (None, row[2])], [])
         # One id for each row, and the same answers of the lookup as in the table.

@@ -1,7 +1,5 @@
 #include "server/cluster/kubernetes_lease.h"
 
-#include <charconv>
-
 #include <nlohmann/json.hpp>
 
 #include "base/text_file.h"
@@ -11,7 +9,7 @@
 namespace varpulis::server {
 namespace {
 
-constexpr std::string_view url_annotation = "varpulis.io/url", node_annotation = "varpulis.io/node";
+constexpr std::string_view url_annotation = "varpulis.io/url";
 constexpr std::chrono::milliseconds kubernetes_patience{3'000};
 
 /// Kubernetes wants six digits behind the point.
@@ -30,8 +28,6 @@ cluster::Lease::Record lease_record_of(const Json& lease) {
       .duration = static_cast<std::int64_t>(count_member(spec, "leaseDurationSeconds", 0)) * ns_per_s,
       .transitions = count_member(spec, "leaseTransitions", 0),
       .version = text_member(metadata, "resourceVersion")};
-  const std::string node = text_member(annotations, node_annotation);
-  std::from_chars(node.data(), node.data() + node.size(), record.node);
   return record;
 }
 
@@ -70,10 +66,9 @@ class KubernetesLease final : public cluster::Lease {
     Json metadata = member(seen_, "metadata");
     if (!metadata.is_object()) metadata = Json::object();
     metadata.erase("managedFields");
-    metadata.merge_patch(
-        {{"name", kubernetes_lease_name},
-         {"resourceVersion", record.version},
-         {"annotations", {{url_annotation, record.url}, {node_annotation, std::to_string(record.node)}}}});
+    metadata.merge_patch({{"name", kubernetes_lease_name},
+                          {"resourceVersion", record.version},
+                          {"annotations", {{url_annotation, record.url}}}});
     return {{"apiVersion", "coordination.k8s.io/v1"},
             {"kind", "Lease"},
             {"metadata", metadata},

@@ -87,7 +87,7 @@ Result<void> Handover::receive(Letter letter, const std::string& folder) {
       size = 0;
       if (name.find('/') != std::string::npos)
         return Error(ErrorCode::invalid_data, "a file of the copy has no plain name");
-      VARPULIS_TRY(file, disk->create(folder + "/" + name));
+      VARPULIS_TRY(file, disk->create(fmt::format("{}/{}", folder, name)));
     }
     VARPULIS_TRY(const std::string piece, unpacked_from_etcd(letter.piece));
     VARPULIS_CHECK(journal::write_all(*file, size, piece));
@@ -110,7 +110,7 @@ Result<void> Handover::send(Letter letter, const std::string& folder) {
   VARPULIS_TRY(const std::vector<std::string> names, journal::system_disk()->list(folder));
   for (const std::string& name : names) {
     letter.file = name;
-    VARPULIS_TRY(letter, send_file(letter, folder + "/" + name));
+    VARPULIS_TRY(letter, send_file(letter, fmt::format("{}/{}", folder, name)));
   }
   ++letter.step;
   letter.is_last = true;
