@@ -21,6 +21,7 @@ NOT_RUN = {
     "--from 2026": "names the time of a recording",
     "varpulis server": "goes on until it is stopped",
     "varpulis coordinator": "goes on until it is stopped",
+    "varpulis cluster init": "goes on until it is stopped, at the address of this machine",
     "varpulis logs": "goes on until it is stopped",
     "mcp --http": "goes on until it is stopped",
     "--tenant acme": "needs a tenant",
