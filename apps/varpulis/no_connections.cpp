@@ -1,6 +1,7 @@
 // Stands for what needs a network or OpenSSL, in a program that is built without (VARPULIS_CONNECTIONS).
 #include "apps/varpulis/backup/snapshot_process.h"
 #include "apps/varpulis/cli/commands.h"
+#include "apps/varpulis/cluster/backup/cluster_backup.h"
 #include "apps/varpulis/cluster/machine/machine_command.h"
 #include "apps/varpulis/connectors/sealed_value.h"
 #include "apps/varpulis/manual/routes_reference.h"
@@ -34,6 +35,10 @@ std::optional<int> run_machine_action(const Invocation& /*invocation*/, Session&
 std::vector<Option> with_upgrade_options(std::vector<Option> own) { return own; }
 std::optional<int> run_upgrade_action(const Invocation& /*invocation*/, Session& session, std::string_view /*local*/,
                                       TroublesIn /*troubles_in*/) {
+  return fail(session, left_out("a network"));
+}
+std::vector<Option> with_backup_options(std::vector<Option> own) { return own; }
+std::optional<int> run_backup_action(const Invocation& /*invocation*/, Session& session, std::string_view /*local*/) {
   return fail(session, left_out("a network"));
 }
 Command backup_command() { return not_in_this_build("backup", "Save what a server keeps; not in this build"); }

@@ -238,6 +238,7 @@ Result<void> Upgrade::carry_out() {
   for (;;) {
     const auto next = std::ranges::find_if(machines_, [](const UpgradeMachine& each) { return !each.has(version()); });
     if (next == machines_.end()) break;
+    // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): upgrade() reads the machines anew.
     const UpgradeMachine machine = *next;
     if (const Result<void> done = upgrade(machine); !done)
       return Error(done.error().code(),

@@ -1,5 +1,7 @@
 #include "cluster/backup/restoration.h"
 
+#include <ranges>
+
 #include "cluster/etcd/directory_rows.h"
 #include "cluster/etcd/etcd_store.h"
 
@@ -33,8 +35,8 @@ class Restorer {
     VARPULIS_CHECK(check());
     const std::vector<Change> present = changes_that_make(now_);
     // Backwards, so that a tenant goes behind its records.
-    for (auto each = present.rbegin(); each != present.rend(); ++each) {
-      if (is_replaced(owner_of(*each, now_))) std::visit([this](const auto& record) { remove(record); }, *each);
+    for (const Change& each : std::views::reverse(present)) {
+      if (is_replaced(owner_of(each, now_))) std::visit([this](const auto& record) { remove(record); }, each);
     }
     for (const Change& each : changes_that_make(backup_))
       std::visit([this](const auto& record) { bring(record); }, each);
