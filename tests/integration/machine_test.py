@@ -106,6 +106,8 @@ class Machines(Program):
 
         third.kill()
         wait_until(lambda: is_free(third.port + 20), "its etcd to end with it")
+        # For a few seconds JetStream takes a dead replica for a current one, and the cluster would look whole before its successor has the data.
+        self.await_status(first, lambda status: "trouble" in status["jetstream"], "JetStream to miss it")
         again.launch("join", token, *again.options, "--replace", third.name).await_saying("again runs coordinator 3")
         self.await_status(first, lambda status: is_whole(status, first, second, again), "the successor")
         third.launch("start").await_saying(f"(?s)again has taken the place of this machine.*{third.name} runs a worker")
