@@ -47,8 +47,6 @@ class Opened(Program):
 
 
 class Servers(Opened):
-    loses_a_second = False  # second_loss_trial.py does
-
     @unittest.skipUnless(ETCD.exists(), "etcd is missing")
     def test_a_deployment_says_how_many_machines_it_waits_for(self) -> None:
         first = port_block()
@@ -87,8 +85,8 @@ class Servers(Opened):
         cluster.wait(lambda: any(f"nats-server {before} has been replaced" in each.said() for each in cluster.all), "the old server to be taken out")
         cluster.wait_until_whole()
         self.assertNotEqual(name.read_text(), before)
-        if self.loses_a_second:  # now it is one of the two that have to agree
-            next(each for each in cluster.all if each is not emptied).kill()
+        # Now it is one of the two that have to agree.
+        next(each for each in cluster.all if each is not emptied).kill()
         self.open(cluster, 3)
         self.check_open(cluster, 4)
 

@@ -62,8 +62,6 @@ class Host:
 
 @unittest.skipIf(not NATS_SERVER.exists() or not ETCD.exists(), "nats-server or etcd is missing")
 class Machines(Program):
-    loses_a_second = False  # second_loss_trial.py does
-
     def refusal(self, *arguments: str, code: int = 1) -> str:
         return self.run_program("cluster", *arguments, code=code, env=ENGINES).stderr
 
@@ -113,8 +111,6 @@ class Machines(Program):
         again.launch("join", token, *again.options, "--replace", third.name).await_saying("again runs coordinator 3")
         self.await_status(first, lambda status: is_whole(status, first, second, again), "the successor")
         third.launch("start").await_saying(f"(?s)again has taken the place of this machine.*{third.name} runs a worker")
-        if not self.loses_a_second:
-            return
 
         # One that has lost its disk takes its own place.
         second.kill()

@@ -31,11 +31,20 @@ Result<bool> has_mark(ObjectStore& marks, const std::string& name) {
   return mark.error();
 }
 
-std::string trouble_of_replicas(const cluster::JetStream::Measures& measures) {
+std::uint64_t replicas_of(const JournalService::Parts& parts) {
+  return parts.member != nullptr ? parts.member->replicas()
+                                 : static_cast<std::uint64_t>(parts.invocation.integer("nats-replicas"));
+}
+
+std::string trouble_of_replicas(const cluster::JetStream::Measures& measures, std::uint64_t replicas) {
   for (const cluster::JetStream::Replica& each : measures.followers) {
-    if (!each.is_current || each.silence > replica_silence_max)
+    if (!each.is_current || each.silence == 0 || each.silence > replica_silence_max)
       return fmt::format("its server {} is away or behind, so it does not survive the loss of another one", each.name);
   }
+  // A server that has been taken out is not listed, nor at first is its successor.
+  if (measures.followers.size() + 1 < replicas)
+    return fmt::format("it has {} of {} replicas, so it does not survive the loss of another one",
+                       measures.followers.size() + 1, replicas);
   return {};
 }
 
@@ -167,10 +176,7 @@ Result<JournalService::Measures> JournalService::look_at(cluster::JetStream& str
                  fmt::format("it has lost the stream with the {}: bring its data back, or {}",
                              &stream == &storage_->stream() ? "journals" : "checkpoints", remedy));
   }
-  const cluster::JetStream::Settings settings{
-      .bytes_max = bytes_max,
-      .replicas = parts_.member != nullptr ? parts_.member->replicas()
-                                           : static_cast<std::uint64_t>(parts_.invocation.integer("nats-replicas"))};
+  const cluster::JetStream::Settings settings{.bytes_max = bytes_max, .replicas = replicas_of(parts_)};
   const Result<void> made = parts_.threads.awaited<void>([&](const auto& done) { stream.set_up(settings, done); });
   // While a server is away JetStream may refuse a change, and works all the same.
   if (!made) return measures && was_made ? measures : made.error();
@@ -186,7 +192,7 @@ Result<JournalService::Measures> JournalService::look_at_streams(std::string& tr
     const std::uint64_t most = megabytes_of(parts_.invocation, "checkpoint-store-size");
     VARPULIS_TRY(const Measures measures, look_at(*checkpoints, most, checkpoints_mark));
     trouble = static_cast<double>(measures.bytes) < stream_full_from * static_cast<double>(most)
-                  ? trouble_of_replicas(measures)
+                  ? trouble_of_replicas(measures, replicas_of(parts_))
                   : fmt::format(
                         "checkpoints take {} of {} MB, and a pipeline whose next one does not fit stops: "
                         "--checkpoint-store-size gives more",
@@ -195,7 +201,7 @@ Result<JournalService::Measures> JournalService::look_at_streams(std::string& tr
   VARPULIS_TRY(
       Measures journals,
       look_at(storage_->stream(), megabytes_of(parts_.invocation, "journal-size") + stream_reserve, journals_mark));
-  if (trouble.empty()) trouble = trouble_of_replicas(journals);
+  if (trouble.empty()) trouble = trouble_of_replicas(journals, replicas_of(parts_));
   return journals;
 }
 
