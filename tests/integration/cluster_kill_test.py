@@ -14,6 +14,7 @@ from collections.abc import Callable
 
 from clusters import DEFAULT_TIMEOUT, Cluster, Member, seconds_since
 from connectors import wait_until
+from frozen import freeze
 from loads import Load
 from program import main
 
@@ -94,7 +95,7 @@ class ClusterStorm(Load):
         def sleep_and_wake() -> str:
             wait_until(lambda: len(self.answered_at) > 20, "the first answers")
             sleeper, begun = self.cluster.wait_until_running(), time.monotonic()
-            pause = self.longest_pause(lambda: sleeper.process.send_signal(signal.SIGSTOP))
+            pause = self.longest_pause(lambda: freeze(sleeper.process.pid))
             self.cluster.wait_until_running(away_from=sleeper)
             successor = self.cluster.placement()
             time.sleep(max(self.sleep - seconds_since(begun), 0))

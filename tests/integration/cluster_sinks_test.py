@@ -13,6 +13,7 @@ import kafka_broker
 from clusters import Cluster
 from connectors import wait_until
 from database_servers import MariaDb, PostgreSql
+from frozen import freeze
 from machines import SUMS
 from program import Program, main
 from redis_server import Redis
@@ -44,13 +45,13 @@ class OldOwner(Program):
         sleeper = cluster.owner()
         server.stop()
         send(3)
-        sleeper.process.send_signal(signal.SIGSTOP)
+        freeze(sleeper.process.pid)
         server.start()
         send(3)
         wait_for_all()
         successor = cluster.placement()
         # Only the sink can tell it that it is not the owner any more.
-        cluster.process.send_signal(signal.SIGSTOP)
+        freeze(cluster.process.pid)
         sleeper.process.send_signal(signal.SIGCONT)
         try:
             wait_until(lambda: "has stopped here" in sleeper.said(), "the old owner to be refused")

@@ -13,6 +13,7 @@ from cluster_stream_test import PAIRS, Opened, nats_of
 from clusters import Cluster
 from connectors import wait_until
 from coordinators import Coordinators
+from frozen import freeze
 from program import Program, main
 
 LIFE = 30
@@ -36,7 +37,7 @@ class Rounds(Opened):
             folder = pathlib.Path(self.path(coordinator.name), "coordinator/nats/data")
             name, server = (folder / "name").read_text(), nats_of(coordinator)
             self.assertNotEqual(server, 0)
-            os.kill(server, signal.SIGSTOP)
+            freeze(server)
             shutil.rmtree(folder)
             os.kill(server, signal.SIGKILL)
             send(10)

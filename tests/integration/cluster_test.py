@@ -15,6 +15,7 @@ import urllib.request
 
 from clusters import NATS_SERVER, PAIRS, Cluster, Member
 from connectors import wait_until
+from frozen import freeze
 from machines import SUMS, Machine
 from program import Program, main
 from receiver import Receiver
@@ -71,7 +72,7 @@ class Failover(Program):
         cluster.deploy(SUMS)
         cluster.sums(1, 2)
         sleeper = cluster.owner()
-        sleeper.process.send_signal(signal.SIGSTOP)
+        freeze(sleeper.process.pid)
         self.assertEqual(cluster.sums(3, 4), [6])
         successor = cluster.placement()
         sleeper.process.send_signal(signal.SIGCONT)

@@ -10,6 +10,7 @@ from typing import Any
 from api import Answer
 from clusters import NATS_SERVER, Member
 from connectors import wait_until
+from frozen import freeze
 from port_blocks import port_block
 from program import Program
 
@@ -79,7 +80,7 @@ class Coordinators:
 
     def freeze(self, coordinator: Member) -> None:
         self.frozen.add(coordinator.name)
-        coordinator.process.send_signal(signal.SIGSTOP)
+        freeze(coordinator.process.pid)
 
     def thaw(self, coordinator: Member) -> None:
         coordinator.process.send_signal(signal.SIGCONT)

@@ -13,6 +13,7 @@ from typing import Any
 
 from clusters import PAIRS, Member
 from coordinators import Coordinators, Etcd
+from frozen import freeze
 from program import Program, main
 
 from server import free_port
@@ -154,7 +155,7 @@ class EtcdThatRunsAlready(Program):
     def test_a_change_waits_for_an_etcd_that_stands_still(self) -> None:
         etcd = Etcd(self)
         cluster = Coordinators(self, count=1, workers=0, etcd=etcd, key=KEY, lease=60)
-        etcd.process.send_signal(signal.SIGSTOP)
+        freeze(etcd.process.pid)
         thaw = threading.Timer(5, etcd.process.send_signal, [signal.SIGCONT])  # after two attempts, which then both arrive
         thaw.start()
         self.addCleanup(thaw.cancel)

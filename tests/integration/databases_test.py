@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from database_servers import MariaDb, PostgreSql, Proxy, SqlServer
+from frozen import freeze
 from program import Program, main
 from server import free_port
 from sources import CUSTOMERS, Conformance, installed
@@ -54,7 +55,7 @@ class Database(Conformance):
 
     @contextlib.contextmanager
     def stopped(self) -> Iterator[None]:
-        self.server.process.send_signal(signal.SIGSTOP)  # the system still accepts connections for it
+        freeze(self.server.process.pid)
         try:
             yield
         finally:

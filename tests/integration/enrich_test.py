@@ -15,6 +15,7 @@ import threading
 import unittest
 import urllib.parse
 
+from frozen import freeze
 from program import Program, main
 from server import free_port
 from sources import CUSTOMERS, Conformance, installed
@@ -218,7 +219,7 @@ class Redis(Conformance, Program):
 
     @contextlib.contextmanager
     def stopped(self):
-        self.server.send_signal(signal.SIGSTOP)  # the system still accepts connections for it
+        freeze(self.server.pid)
         try:
             yield
         finally:

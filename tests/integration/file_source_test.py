@@ -8,6 +8,7 @@ import subprocess
 import time
 
 from connectors import wait_until
+from frozen import freeze
 from program import Program, main
 
 RULES = """connector Log = file(path: "events.jsonl")
@@ -118,7 +119,7 @@ class FileSource(Program):
         self.append(3)
         process = self.begin()
         self.wait_for_all(process)
-        process.send_signal(signal.SIGSTOP)
+        freeze(process.pid)
         self.input.write_text("", encoding="utf-8")
         self.append(5)
         process.send_signal(signal.SIGCONT)

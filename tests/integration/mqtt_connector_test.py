@@ -14,6 +14,7 @@ import time
 
 from brokers import Mosquitto
 from connectors import Conformance, Run, wait_until
+from frozen import freeze
 from program import Program, Row, main
 
 # What the guide asks of a broker that is to lose nothing.
@@ -180,7 +181,7 @@ class AsItComes(Conformance, Program):
     def burst(self, **changes: str) -> str:
         """1,500 messages while the program does not get to them, and one afterwards."""
         run = self.connected(1, **changes)
-        run.process.send_signal(signal.SIGSTOP)
+        freeze(run.process.pid)
         self.publish(0, 1500)
         run.process.send_signal(signal.SIGCONT)
         wait_until(lambda: len(self.rows()) >= 1000, "what was queued")

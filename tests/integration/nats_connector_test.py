@@ -12,6 +12,7 @@ import sys
 from collections.abc import Iterable, Mapping
 
 from connectors import Conformance, SinkConformance, SourceConformance, wait_until
+from frozen import freeze
 from nats_keys import Key, credentials
 from nats_server import Nats
 from program import Program, Row, main
@@ -91,7 +92,7 @@ class ShortStream(OnNats, Program):
         with self.server.client() as client:
             client.ask("short", {"id": 0})
             wait_until(lambda: len(self.rows()) == 1, "a row")
-            run.process.send_signal(signal.SIGSTOP)
+            freeze(run.process.pid)
             client.ask_all([("short", json.dumps({"id": i})) for i in range(1, 3000)])  # more than it has asked for
             run.process.send_signal(signal.SIGCONT)
         wait_until(lambda: self.rows()[-1]["id"] == 2999, "the last row")

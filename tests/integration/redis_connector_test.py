@@ -11,6 +11,7 @@ import time
 from collections.abc import Callable, Iterable, Mapping
 
 from connectors import Conformance, Run, SinkConformance, SourceConformance, wait_until
+from frozen import freeze
 from program import Program, Row, main
 from redis_server import Client, Redis
 
@@ -174,7 +175,7 @@ class AsItComes(OnRedis, Program):
     def test_a_stream_that_is_trimmed_while_its_group_gets_nowhere(self) -> None:
         self.add(1)
         run = self.read(', group: "rules"', 1)
-        run.process.send_signal(signal.SIGSTOP)
+        freeze(run.process.pid)
         time.sleep(1.1)  # shorter pauses are not looked into
         self.add(2, 3)
         self.server.client.ask("XTRIM", "orders", "MAXLEN", "0")
