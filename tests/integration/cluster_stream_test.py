@@ -3,15 +3,15 @@
 usage: cluster_stream_test.py PROGRAM
 """
 import contextlib
-import os
 import pathlib
 import shutil
-import signal
 import unittest
 
 from clusters import NATS_SERVER, Member
 from connectors import wait_until
 from coordinators import ETCD, Coordinators
+from frozen import freeze
+from own_jetstream import ask_as_system
 from port_blocks import port_block
 from program import Program, main
 
@@ -73,7 +73,7 @@ class Servers(Opened):
         emptied = cluster.leader()
         server = nats_of(emptied)
         self.assertNotEqual(server, 0)
-        os.kill(server, signal.SIGSTOP)
+        freeze(server)
         self.open(cluster, 1)
         cluster.wait(lambda: "is away or behind" in cluster.status()["jetstream"].get("trouble", ""), "the warning")
         name = pathlib.Path(self.path(emptied.name), "coordinator/nats/data/name")
@@ -89,6 +89,32 @@ class Servers(Opened):
         next(each for each in cluster.all if each is not emptied).kill()
         self.open(cluster, 3)
         self.check_open(cluster, 4)
+
+    def test_a_server_that_is_taken_out_is_missed_until_its_successor_has_a_replica(self) -> None:
+        """In each replacement JetStream lists two healthy replicas for a moment, and no third one. Here that moment lasts."""
+        cluster = Coordinators(self, "--checkpoint-store", "jetstream", survives=True, workers=1)
+        cluster.deploy(PAIRS)
+        self.open(cluster, 0)
+        lost = cluster.standby()
+        name = pathlib.Path(self.path(lost.name), "coordinator/nats/data/name")
+        lost.kill()
+
+        def trouble() -> str:
+            return str(cluster.status()["jetstream"].get("trouble", ""))
+
+        def has_two() -> bool:
+            if "it has 2 of 3 replicas" in trouble():
+                return True
+            with contextlib.suppress(OSError):  # its servers elect a leader
+                ask_as_system(cluster.running()[0], "$JS.API.SERVER.REMOVE", {"peer": name.read_text()})
+            return False
+
+        cluster.wait(has_two, "the status to count the replicas")
+        shutil.rmtree(name.parent)
+        lost.start()
+        cluster.wait_until_whole()
+        next(each for each in cluster.all if each is not lost).kill()
+        self.open(cluster, 1)
 
 
 if __name__ == "__main__":

@@ -98,7 +98,7 @@ class Guide(Program):
                 wait_until(self.has_settled, "the cluster to settle")
                 wanted = self.comparable(self.here(expected))
                 if "cluster status" in command:
-                    with contextlib.suppress(AssertionError):
+                    with contextlib.suppress(TimeoutError):
                         wait_until(lambda command=command, wanted=wanted: self.comparable(self.shell(command)) == wanted, "the status", 20)  # type: ignore[misc]
                 with self.subTest(command):
                     self.assertEqual(self.comparable(self.shell(command)), wanted)
