@@ -12,8 +12,9 @@ from typing import Any
 from database_servers import MariaDb, PostgreSql, Proxy, SqlServer
 from frozen import freeze
 from program import Program, main
-from server import free_port
 from sources import CUSTOMERS, Conformance, installed
+
+from server import free_port
 
 
 def quoted(value: str | None) -> str:

@@ -17,8 +17,9 @@ import urllib.parse
 
 from frozen import freeze
 from program import Program, main
-from server import free_port
 from sources import CUSTOMERS, Conformance, installed
+
+from server import free_port
 
 
 class Web(http.server.BaseHTTPRequestHandler):
