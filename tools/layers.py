@@ -21,8 +21,8 @@ LAYERS = [
     ["engine"],
     ["live"],
     ["letters", "scenario", "report", "whynot", "telemetry", "lsp", "mcp", "tenancy"],
-    ["hosting"],
-    ["cluster"],
+    ["hosting", "coverage"],
+    ["cluster", "mutate"],
     ["server", "sim"],
 ]
 LAYER_OF = {folder: level for level, folders in enumerate(LAYERS) for folder in folders}

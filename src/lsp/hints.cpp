@@ -51,6 +51,10 @@ Json code_lenses(const ProgramView& program, const Host& host) {
       const auto add = [&](std::string_view title, std::string_view command) {
         lenses.push_back({{"range", json_of(program.document.range(each.name))}, {"command", {{"title", title}, {"command", command}, {"arguments", Json::array({program.uri, symbol.name, events})}}}});
       };
+      if (lenses.empty()) {  // they are about the whole file
+        add("test coverage", "varpulis.coverage");
+        add("mutations", "varpulis.mutate");
+      }
       add("explain", "varpulis.explain");
       if (events.empty()) continue;
       add("run on events", "varpulis.run");

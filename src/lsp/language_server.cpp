@@ -6,6 +6,7 @@
 
 #include "lsp/features.h"
 #include "lsp/findings.h"
+#include "lsp/test_findings.h"
 
 namespace varpulis::lsp {
 namespace {
@@ -53,6 +54,7 @@ const std::vector<LanguageServer::Method>& LanguageServer::methods() {
 Json LanguageServer::initialize(const Json& parameters) {
   static const Json::json_pointer refresh("/capabilities/workspace/inlayHint/refreshSupport");
   may_refresh_hints_ = parameters.contains(refresh) && parameters[refresh] == true;
+  if (const Json root = parameters.value("rootUri", Json()); root.is_string()) root_ = path_of(root.get<std::string>());
   constexpr int incremental = 2;
   return {{"serverInfo", {{"name", "varpulis-lsp"}, {"version", version_}}},
           {"capabilities",
@@ -65,7 +67,9 @@ Json LanguageServer::initialize(const Json& parameters) {
             {"documentFormattingProvider", true},
             {"documentHighlightProvider", true},
             {"documentSymbolProvider", true},
-            {"executeCommandProvider", {{"commands", {"varpulis.explain", "varpulis.run", "varpulis.whynot"}}}},
+            {"executeCommandProvider",
+             {{"commands",
+               {"varpulis.explain", "varpulis.run", "varpulis.whynot", "varpulis.coverage", "varpulis.mutate"}}}},
             {"foldingRangeProvider", true},
             {"hoverProvider", true},
             {"inlayHintProvider", true},
@@ -98,6 +102,18 @@ void LanguageServer::keep_limits(const std::string& uri) {
          {"params", {{"type", error}, {"message", fmt::format("{} is not looked at, since {}", uri, why)}}}});
 }
 
+/// Tests are looked for in all that the editor has open, or else in the folder of the program.
+Result<Json> LanguageServer::show_test_findings(const std::string& uri, const std::string& option) {
+  const ProgramView* program = workspace_.program(uri);
+  if (program == nullptr) return Error(ErrorCode::not_found, fmt::format("{} is not open", uri));
+  const bool is_in_root = !root_.empty() && program->path.starts_with(root_.ends_with('/') ? root_ : root_ + "/");
+  const std::string folder = is_in_root ? root_ : program->path.substr(0, program->path.rfind('/') + 1);
+  VARPULIS_TRY(TestFindings findings, ask_tests(*program, host_, folder, option));
+  Json summary = findings.summary;
+  workspace_.keep(uri, std::move(findings));
+  return summary;
+}
+
 /// `varpulis.explain`, `.run` and `.whynot` with the address of a program, the name of a stream, and a file of events.
 Result<Json> LanguageServer::execute(const Json& parameters) {
   const std::string command = parameters.at("command").get<std::string>();
@@ -106,6 +122,8 @@ Result<Json> LanguageServer::execute(const Json& parameters) {
   if (host_.run == nullptr || argument(0).empty()) return Error(ErrorCode::invalid_argument, fmt::format("{} needs the address of a program", command));
   const std::string path = path_of(argument(0)), stream = argument(1), events = path_of(argument(2));
   if (command == "varpulis.explain") return Json(host_.run({"explain", path}));
+  if (command == "varpulis.coverage") return show_test_findings(argument(0), "--coverage");
+  if (command == "varpulis.mutate") return show_test_findings(argument(0), "--mutate");
   if (events.empty()) return Error(ErrorCode::invalid_argument, fmt::format("{} needs a file of events", command));
   if (command == "varpulis.run") {
     workspace_.keep(argument(0), sample_results(host_.run({"simulate", "--immediate", "--json", "--program", path, "--events", events})));
@@ -174,7 +192,11 @@ void LanguageServer::tell_findings() {
   for (const std::string& uri : workspace_.take_changed()) {
     const ProgramView* program = workspace_.program(uri);
     if (program == nullptr) continue;
-    send_({{"jsonrpc", "2.0"}, {"method", "textDocument/publishDiagnostics"}, {"params", {{"uri", uri}, {"version", workspace_.version(uri)}, {"diagnostics", diagnostics_of(*program)}}}});
+    Json diagnostics = diagnostics_of(*program);
+    add_diagnostics(workspace_.test_findings(uri), diagnostics);
+    send_({{"jsonrpc", "2.0"},
+           {"method", "textDocument/publishDiagnostics"},
+           {"params", {{"uri", uri}, {"version", workspace_.version(uri)}, {"diagnostics", std::move(diagnostics)}}}});
   }
 }
 

@@ -30,6 +30,7 @@ class LanguageServer {
   /// Closes a document that was opened or changed beyond the limits of the host.
   void keep_limits(const std::string& uri);
   [[nodiscard]] Result<Json> execute(const Json& parameters);
+  [[nodiscard]] Result<Json> show_test_findings(const std::string& uri, const std::string& option);
   void answer(const Json& id, Result<Json> result);
   void refuse(const Json& id, int code, std::string_view message);
 
@@ -37,6 +38,7 @@ class LanguageServer {
   Workspace workspace_;
   std::string version_;
   Send send_;
+  std::string root_;  // the folder that the editor has open; empty: none
   bool has_shut_down_ = false;
   bool may_refresh_hints_ = false;  // the editor asks for them anew when it is told to
   std::optional<int> ended_;

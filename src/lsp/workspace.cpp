@@ -59,6 +59,7 @@ void Workspace::changed() {
   for (auto& [uri, open] : open_) {
     open.view.reset();
     open.results.clear();
+    open.of_tests = {};
     changed_[uri] = true;
   }
 }
@@ -117,6 +118,11 @@ const ProgramView* Workspace::program(const std::string& uri) {
 
 void Workspace::keep(const std::string& uri, SampleResults results) {
   if (const auto found = open_.find(uri); found != open_.end()) found->second.results = std::move(results);
+}
+
+void Workspace::keep(const std::string& uri, TestFindings findings) {
+  open_.at(uri).of_tests = std::move(findings);
+  changed_[uri] = true;
 }
 
 const SampleResults& Workspace::results(const std::string& uri) const {

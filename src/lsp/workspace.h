@@ -26,6 +26,16 @@ struct Host {
   std::size_t documents_max = SIZE_MAX, document_bytes_max = SIZE_MAX;
 };
 
+/// What the tests of a file leave open.
+struct TestFindings {
+  struct One {
+    Range range;
+    std::string code, message;
+  };
+  std::string summary;
+  std::vector<One> all = {};
+};
+
 /// Everything that is known of a program as it stands in the editor.
 struct ProgramView {
   std::string uri, path;
@@ -64,6 +74,10 @@ class Workspace {
   /// What the program gave for its sample events, until a text changes.
   void keep(const std::string& uri, SampleResults results);
   [[nodiscard]] const SampleResults& results(const std::string& uri) const;
+  /// Likewise what its tests leave open.
+  void keep(const std::string& uri, TestFindings findings);
+  /// Requires that it is open.
+  [[nodiscard]] const TestFindings& test_findings(const std::string& uri) const { return open_.at(uri).of_tests; }
   /// What the analysis would say of another text in place of a file.
   [[nodiscard]] sema::Notes notes_at(const std::string& uri, const std::string& text, std::uint32_t offset) const;
 
@@ -77,6 +91,7 @@ class Workspace {
     std::int64_t version = 0;
     std::unique_ptr<ProgramView> view;  // null: it has to be made
     SampleResults results = {};
+    TestFindings of_tests = {};
   };
   [[nodiscard]] engine::Compilation compile(const std::string& path, std::string text, sema::Notes& notes) const;
   void changed();

@@ -6,6 +6,13 @@
 
 #include "base/result.h"
 
+namespace varpulis::catalog {
+class PatternObserver;
+}
+namespace varpulis::runtime {
+class StageObserver;
+}
+
 namespace varpulis::scenario {
 
 struct Configuration {
@@ -17,6 +24,9 @@ struct Configuration {
   bool use_contexts = false;               // threads for contexts
   bool fast_paths = true;                  // engine::CompileOptions::fast_paths
   bool records_matches = false;            // as a server does that stores alerts
+  // As in engine::EngineOptions. With an observer of patterns `@restart` is passed over: it would lose sight of the runs.
+  runtime::StageObserver* stage_observer = nullptr;
+  catalog::PatternObserver* pattern_observer = nullptr;
 };
 
 /// Reads `{"batch_size": 7}`, `{"restart": "every event"}`, `{"deadlines": "one by one"}`, `{"workers": 4}`, `{"contexts": true}`,

@@ -61,6 +61,8 @@ ProgramRun::ProgramRun(std::shared_ptr<const plan::Plan> plan, const Configurati
   options.engine.step_everything = configuration_.step_everything;
   options.engine.workers = configuration_.workers;
   options.engine.use_contexts = configuration_.use_contexts;
+  options.engine.stage_observer = configuration_.stage_observer;
+  options.engine.pattern_observer = configuration_.pattern_observer;
   options.steps.epoch_size =
       engine::EpochSize::fixed(configuration_.restart_after_every_event ? 1 : configuration_.batch_size);
   // It opens no connector, and only that can fail.
@@ -78,6 +80,7 @@ Result<void> ProgramRun::feed(codec::EventReader& reader) {
 }
 
 Result<void> ProgramRun::restart() {
+  if (configuration_.pattern_observer != nullptr) return {};
   if (auto reloaded = instance_->reload(plan_); !reloaded)
     return std::move(reloaded).error().during("loading what was saved");
   return {};

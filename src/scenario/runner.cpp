@@ -116,7 +116,7 @@ class ScenarioRun {
  private:
   Result<void> run_sections() {
     const Section& program = *file_.find("program");
-    VARPULIS_TRY(const std::string text, text_of(program));
+    VARPULIS_TRY(const std::string text, program_text(program));
     engine::CompileOptions compile_options;
     compile_options.purpose = sema::Purpose::simulate;
     compile_options.read_file = options_.read_file;
@@ -128,7 +128,7 @@ class ScenarioRun {
       compile_options.purpose = sema::Purpose::check;
     const std::string name = program.option("file");
     engine::Compilation compilation =
-        engine::compile(name.empty() ? "program" : name, text, options_.catalog, compile_options);
+        options_.compile(name.empty() ? "program" : name, text, options_.catalog, compile_options);
     if (const Section* section = file_.find("expect-error")) {
       if (!compilation.diagnostics.has_errors())
         return Error(ErrorCode::invalid_data,
@@ -156,6 +156,18 @@ class ScenarioRun {
                    fmt::format("{}:{}: a section with file= has no text of its own", file_.path, section.line));
     }
     return options_.read_file(name);
+  }
+
+  /// `file=` may name another scenario, whose program is meant then.
+  Result<std::string> program_text(const Section& section) {
+    VARPULIS_TRY(std::string text, text_of(section));
+    const std::string name = section.option("file");
+    if (!name.ends_with(".scn")) return text;
+    VARPULIS_TRY(const ScenarioFile other, parse_scenario(name, text));
+    const Section& program = *other.find("program");
+    if (program.option("file").empty()) return program.text;
+    return Error(ErrorCode::invalid_data, fmt::format("{}:{}: {} takes its program from {}: name that file here",
+                                                      file_.path, section.line, name, program.option("file")));
   }
 
   std::string rendered(const engine::Compilation& compilation, Severity severity) const {

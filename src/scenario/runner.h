@@ -6,12 +6,17 @@
 
 #include "base/diagnostic.h"
 #include "catalog/catalog.h"
+#include "engine/compile.h"
 #include "scenario/configuration.h"
 #include "scenario/scenario_file.h"
 #include "sema/analyze.h"
 #include "vpl/source_map.h"
 
 namespace varpulis::scenario {
+
+/// What engine::compile() does, or something in its place.
+using Compile = std::function<engine::Compilation(std::string name, std::string text, const catalog::Catalog& catalog,
+                                                  const engine::CompileOptions& options)>;
 
 struct RunOptions {
   const catalog::Catalog& catalog;
@@ -22,6 +27,7 @@ struct RunOptions {
   /// The text of diagnostics in sections `expect-error` and `expect-warning`.
   std::function<std::string(const Diagnostics& diagnostics, const vpl::SourceMap& sources)> render;
   sema::Outside outside = {};  // what the program may refer to
+  Compile compile = &engine::compile;
 };
 
 struct Outcome {

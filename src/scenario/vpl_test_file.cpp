@@ -128,6 +128,7 @@ Result<void> take_section(VplTestFile& file, const Section& section) {
   const std::vector<Line> lines = lines_of(section.text, section.line + 1);
   if (section.kind == "VPL") {
     file.program = section.text;
+    file.program_line = section.line;
   } else if (section.kind == "INPUT") {
     file.input = section.text;
   } else if (section.kind == "END") {

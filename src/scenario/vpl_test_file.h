@@ -31,6 +31,7 @@ struct VplTestFile {
   std::string path;
   std::string title;
   std::string program;
+  std::uint32_t program_line = 0;                  // of its heading
   std::string input;                               // `.evt` text
   bool ends = false;                               // section END: the end of input is run
   std::optional<std::vector<EventDemand>> events;  // EXPECT

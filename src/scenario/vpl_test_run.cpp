@@ -139,7 +139,7 @@ Outcome run_vpl_test(const VplTestFile& file, const RunOptions& options) {
   compile_options.read_file = options.read_file;
   compile_options.fast_paths = options.configuration.fast_paths;
   compile_options.records_matches = options.configuration.records_matches;
-  const engine::Compilation compilation = engine::compile("program", file.program, options.catalog, compile_options);
+  const engine::Compilation compilation = options.compile("program", file.program, options.catalog, compile_options);
   if (compilation.diagnostics.has_errors()) return judge_errors(file, compilation, options);
   if (file.error)
     return failed(fmt::format("{}: expected an error with '{}', but the program was accepted", file.path, *file.error));

@@ -2,7 +2,9 @@
 
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/cli/session.h"
+#include "apps/varpulis/input/program_file.h"
 #include "apps/varpulis/text/diagnostic_text.h"
+#include "apps/varpulis/verify/test_quality.h"
 #include "base/text_file.h"
 #include "scenario/report.h"
 #include "scenario/runner.h"
@@ -16,6 +18,19 @@ constexpr std::string_view scenario_extension = ".scn";
 constexpr std::string_view fixture_extension = ".vpl.test";
 
 bool is_test(std::string_view path) { return path.ends_with(scenario_extension) || path.ends_with(fixture_extension); }
+
+/// Sorted.
+Result<std::vector<std::string>> files_below(const std::string& folder, bool (*is_wanted)(std::string_view path)) {
+  std::vector<std::string> found;
+  std::error_code error;
+  for (std::filesystem::recursive_directory_iterator entry(folder, error), end; !error && entry != end;
+       entry.increment(error)) {
+    if (entry->is_regular_file() && is_wanted(entry->path().string())) found.push_back(entry->path().string());
+  }
+  if (error) return Error(ErrorCode::io, fmt::format("cannot read {}: {}", folder, error.message()));
+  std::ranges::sort(found);
+  return found;
+}
 
 /// The test files at and below the paths, sorted within each.
 Result<std::vector<std::string>> find_tests(const std::vector<std::string>& paths) {
@@ -31,13 +46,7 @@ Result<std::vector<std::string>> find_tests(const std::vector<std::string>& path
       tests.push_back(path);
       continue;
     }
-    std::vector<std::string> found;
-    for (std::filesystem::recursive_directory_iterator entry(path, error), end; !error && entry != end;
-         entry.increment(error)) {
-      if (entry->is_regular_file() && is_test(entry->path().string())) found.push_back(entry->path().string());
-    }
-    if (error) return Error(ErrorCode::io, fmt::format("cannot read {}: {}", path, error.message()));
-    std::ranges::sort(found);
+    VARPULIS_TRY(const std::vector<std::string> found, files_below(path, &is_test));
     tests.insert(tests.end(), found.begin(), found.end());
   }
   return tests;
@@ -46,14 +55,15 @@ Result<std::vector<std::string>> find_tests(const std::vector<std::string>& path
 scenario::RunOptions run_options(const std::string& path, const scenario::Configuration& configuration,
                                  const Session& session) {
   const std::string folder = std::filesystem::path(path).parent_path().string();
-  return {.catalog = session.catalog,
-          .configuration = configuration,
-          .read_file =
-              [folder](const std::string& name) {
-                return read_file(folder.empty() || name.starts_with('/') ? name : fmt::format("{}/{}", folder, name));
-              },
-          .render = [](const Diagnostics& diagnostics,
-                       const vpl::SourceMap& sources) { return diagnostic_text(diagnostics, sources, false); }};
+  return {
+      .catalog = session.catalog,
+      .configuration = configuration,
+      .read_file =
+          [folder](const std::string& name) {
+            return read_program(folder.empty() || name.starts_with('/') ? name : fmt::format("{}/{}", folder, name));
+          },
+      .render = [](const Diagnostics& diagnostics,
+                   const vpl::SourceMap& sources) { return diagnostic_text(diagnostics, sources, false); }};
 }
 
 scenario::TestResult refused(const std::string& path, const Error& error) {
@@ -90,7 +100,59 @@ scenario::TestResult run_test(const std::string& path, const scenario::Configura
   return result;
 }
 
+/// A test that cannot be read is left out: running it tells why.
+void add_test(coverage::Suite& suite, const std::string& path, const scenario::RunOptions& options) {
+  const Result<std::string> text = read_file(path);
+  if (!text) return;
+  if (path.ends_with(fixture_extension)) {
+    if (auto file = scenario::parse_vpl_test(path, *text)) suite.add({.file = std::move(*file), .options = options});
+  } else if (auto file = scenario::parse_scenario(path, *text)) {
+    suite.add({.file = std::move(*file), .options = options});
+  }
+}
+
+/// The tests, and the programs in their folders, which count even where no test runs them.
+Result<void> fill(coverage::Suite& suite, const std::vector<std::string>& tests, const Invocation& invocation,
+                  const scenario::Configuration& configuration, const Session& session) {
+  for (const std::string& path : tests) add_test(suite, path, run_options(path, configuration, session));
+  if (invocation.has("only")) {
+    const std::string path = invocation.text("only");
+    VARPULIS_CHECK(read_file(path));
+    if (!is_test(path)) suite.add_program(path, run_options(path, configuration, session));
+    return {};
+  }
+  for (const std::string& folder : invocation.positionals) {
+    if (std::error_code error; !std::filesystem::is_directory(folder, error)) continue;
+    VARPULIS_TRY(const std::vector<std::string> programs,
+                 files_below(folder, [](std::string_view path) { return path.ends_with(".vpl"); }));
+    for (const std::string& path : programs) suite.add_program(path, run_options(path, configuration, session));
+  }
+  return {};
+}
+
+int report(const std::vector<scenario::TestResult>& results, const coverage::Suite& suite, const Invocation& invocation,
+           Session& session) {
+  const bool is_json = invocation.text("format") == "json";
+  if (!is_json) session.out.write(scenario::text_report(results, invocation.has("verbose")));
+  session.out.flush();
+  if (invocation.has("junit")) {
+    if (const auto written = write_file(invocation.text("junit"), scenario::junit_report(results)); !written)
+      return fail(session, written.error());
+  }
+  const bool all_passed = std::ranges::all_of(results, &scenario::TestResult::passed);
+  const Result<TestFindings> findings = find_quality(suite, all_passed, invocation, session);
+  if (!findings) return fail(session, findings.error());
+  session.out.write(is_json ? findings_json(results, *findings, suite) : findings_text(*findings, suite));
+  session.out.flush();
+  if (!all_passed || results.empty()) return exit_failed;
+  return falls_short(*findings, invocation, session) ? exit_found : exit_fine;
+}
+
 int run(const Invocation& invocation, Session& session) {
+  if (const Result<void> checked = check_quality_options(invocation); !checked) {
+    static_cast<void>(fail(session, checked.error()));
+    return exit_usage;
+  }
   scenario::Configuration configuration;
   if (invocation.has("config")) {
     const Result<std::string> text = read_file(invocation.text("config"));
@@ -99,54 +161,70 @@ int run(const Invocation& invocation, Session& session) {
     if (!parsed) return fail(session, parsed.error());
     configuration = std::move(*parsed);
   }
-  const Result<std::vector<std::string>> tests = find_tests(invocation.positionals);
+  Result<std::vector<std::string>> tests = find_tests(invocation.positionals);
   if (!tests) return fail(session, tests.error());
   if (tests->empty())
     return fail(session, fmt::format("no tests found: expected files that end with {} or {}", scenario_extension,
                                      fixture_extension));
+  if (invocation.has("only")) {
+    coverage::Suite asked = suite_for(invocation);
+    for (const std::string& path : *tests) add_test(asked, path, run_options(path, configuration, session));
+    tests->clear();
+    for (const coverage::Test& test : asked.tests()) tests->push_back(test.path());
+  }
   std::vector<scenario::TestResult> results;
   for (const std::string& path : *tests) {
     if (session.interrupted) return fail(session, "interrupted");
     results.push_back(run_test(path, configuration, invocation.has("rewrite"), session));
   }
-  session.out.write(scenario::text_report(results, invocation.has("verbose")));
-  if (invocation.has("junit")) {
-    if (const auto written = write_file(invocation.text("junit"), scenario::junit_report(results)); !written)
-      return fail(session, written.error());
+  // After the tests, which may have been rewritten.
+  coverage::Suite suite = suite_for(invocation);
+  if (asks_for_quality(invocation)) {
+    if (const auto filled = fill(suite, *tests, invocation, configuration, session); !filled)
+      return fail(session, filled.error());
   }
-  return std::ranges::all_of(results, &scenario::TestResult::passed) ? exit_fine : exit_failed;
+  return report(results, suite, invocation, session);
 }
 
 }  // namespace
 
 Command test_command() {
-  return {
-      .name = "test",
-      .summary = "Run scenario files: programs with their input and what they must give",
-      .description =
-          "Runs every .scn and .vpl.test file at and below the paths. The format is described in "
-          "docs/guide/testing.md.",
-      .examples = {{"run the tests of your rules", "varpulis test rules/"},
-                   {"take over what comes out, and review the difference as code",
-                    "varpulis test --rewrite rules/ && git diff"},
-                   {"results for a build server", "varpulis test --junit report.xml rules/"}},
-      .positionals = {{.name = "PATH",
-                       .kind = ValueKind::file,
-                       .summary = "Test files, or folders with them",
-                       .required = true,
-                       .repeated = true}},
-      .options = {{.name = "rewrite", .summary = "Write what came out into the files of the scenarios that failed"},
-                  {.name = "junit",
-                   .kind = ValueKind::file,
-                   .value_name = "FILE",
-                   .summary = "Also write the results as JUnit XML"},
-                  {.name = "config",
-                   .kind = ValueKind::file,
-                   .value_name = "FILE",
-                   .summary = "How scenarios are run: JSON like {\"batch_size\": 7} or {\"restart\": \"every event\"}"},
-                  {.name = "verbose", .letter = 'v', .summary = "Name the tests that passed, too"}},
-      .failure = "a test failed, or there is none",
-      .run = &run};
+  return {.name = "test",
+          .summary = "Run scenario files: programs with their input and what they must give",
+          .description =
+              "Runs every .scn and .vpl.test file at and below the paths. The format is described in "
+              "docs/guide/testing.md.",
+          .examples = {{"run the tests of your rules", "varpulis test rules/"},
+                       {"take over what comes out, and review the difference as code",
+                        "varpulis test --rewrite rules/ && git diff"},
+                       {"results for a build server", "varpulis test --junit report.xml rules/"},
+                       {"what in your rules no test reaches", "varpulis test --coverage rules/"},
+                       {"mistakes in your rules that no test would notice", "varpulis test --mutate rules/"}},
+          .positionals = {{.name = "PATH",
+                           .kind = ValueKind::file,
+                           .summary = "Test files, or folders with them",
+                           .required = true,
+                           .repeated = true}},
+          .options = with_quality_options(
+              {{.name = "rewrite", .summary = "Write what came out into the files of the scenarios that failed"},
+               {.name = "junit",
+                .kind = ValueKind::file,
+                .value_name = "FILE",
+                .summary = "Also write the results as JUnit XML"},
+               {.name = "config",
+                .kind = ValueKind::file,
+                .value_name = "FILE",
+                .summary = "How scenarios are run: JSON like {\"batch_size\": 7} or {\"restart\": \"every event\"}"},
+               {.name = "verbose", .letter = 'v', .summary = "Name the tests that passed, too"},
+               {.name = "format",
+                .kind = ValueKind::choice,
+                .value_name = "FORMAT",
+                .default_value = "text",
+                .summary = "How the results are printed",
+                .choices = {"text", "json"}}}),
+          .failure = "a test failed, or there is none",
+          .found = "coverage or noticed mutations are below --fail-under",
+          .run = &run};
 }
 
 }  // namespace varpulis::app

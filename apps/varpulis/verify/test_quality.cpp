@@ -1,0 +1,118 @@
+#include "apps/varpulis/verify/test_quality.h"
+
+#include <filesystem>
+
+#include "base/text_file.h"
+#include "coverage/lcov.h"
+#include "coverage/measure.h"
+
+namespace varpulis::app {
+namespace {
+
+bool asks_for_coverage(const Invocation& invocation) { return invocation.has("coverage") || invocation.has("lcov"); }
+
+/// From the working folder where the file is below it, as tools that read LCOV expect.
+std::string reported_path(const std::string& path) {
+  std::error_code error;
+  const std::filesystem::path whole = std::filesystem::absolute(path, error).lexically_normal();
+  if (error) return path;
+  const std::filesystem::path relative = whole.lexically_relative(std::filesystem::current_path(error));
+  return relative.empty() || *relative.begin() == ".." ? whole.string() : relative.string();
+}
+
+mutate::Verdicts tried_mutations(const coverage::Suite& suite, const Invocation& invocation, Session& session) {
+  mutate::Choice choice{.seed = static_cast<std::uint64_t>(invocation.integer("seed"))};
+  if (invocation.has("sample")) choice.count = static_cast<std::size_t>(invocation.integer("sample"));
+  const auto show = [&](std::string_view line) {
+    if (!session.error.is_terminal()) return;
+    session.error.write(fmt::format("\r{:40}\r", line));
+    session.error.flush();
+  };
+  mutate::Verdicts verdicts = mutate::try_mutations(suite, choice, [&](std::size_t done, std::size_t all) {
+    show(fmt::format("mutation {} of {}", done + 1, all));
+    return !session.interrupted;
+  });
+  show("");
+  return verdicts;
+}
+
+}  // namespace
+
+std::vector<Option> with_quality_options(std::vector<Option> options) {
+  options.insert(
+      options.end(),
+      {{.name = "coverage",
+        .summary = "Tell which steps, conditions, branches and timeouts of the rules no test reaches"},
+       {.name = "lcov", .kind = ValueKind::file, .value_name = "FILE", .summary = "Also write the coverage as LCOV"},
+       {.name = "mutate", .summary = "Tell which small changes of the rules no test notices, likely mistakes first"},
+       {.name = "sample",
+        .kind = ValueKind::integer,
+        .value_name = "N",
+        .summary = "Try only so many mutations, chosen at random",
+        .minimum = 1},
+       {.name = "seed",
+        .kind = ValueKind::integer,
+        .value_name = "N",
+        .default_value = "0",
+        .summary = "Decides which mutations --sample chooses"},
+       {.name = "only",
+        .kind = ValueKind::file,
+        .value_name = "FILE",
+        .summary = "Coverage and mutations of this file of rules alone, by the tests that run it"},
+       {.name = "fail-under",
+        .kind = ValueKind::integer,
+        .value_name = "PERCENT",
+        .summary = "Exit with 3 if less is reached, or fewer mutations are noticed",
+        .maximum = 100}});
+  return options;
+}
+
+bool asks_for_quality(const Invocation& invocation) {
+  return asks_for_coverage(invocation) || invocation.has("mutate");
+}
+
+Result<void> check_quality_options(const Invocation& invocation) {
+  const auto needs = [](std::string_view option, std::string_view other) {
+    return Error(ErrorCode::invalid_argument, fmt::format("--{} needs {}", option, other));
+  };
+  if (invocation.gave("sample") && !invocation.has("mutate")) return needs("sample", "--mutate");
+  if (invocation.gave("seed") && !invocation.has("sample")) return needs("seed", "--sample");
+  for (const std::string_view option : {"only", "fail-under"}) {
+    if (invocation.gave(option) && !asks_for_quality(invocation)) return needs(option, "--coverage or --mutate");
+  }
+  return {};
+}
+
+coverage::Suite suite_for(const Invocation& invocation) { return {&reported_path, invocation.text("only")}; }
+
+Result<TestFindings> find_quality(const coverage::Suite& suite, bool all_passed, const Invocation& invocation,
+                                  Session& session) {
+  TestFindings findings;
+  if (asks_for_coverage(invocation)) findings.coverage = coverage::measure(suite, [&] { return !session.interrupted; });
+  if (invocation.has("mutate") && all_passed) findings.mutations = tried_mutations(suite, invocation, session);
+  if (session.interrupted) return Error(ErrorCode::invalid_argument, "interrupted");
+  if (invocation.has("mutate") && !all_passed)
+    session.error.write("No mutations were tried: a test that fails already cannot notice one.\n");
+  if (invocation.has("lcov"))
+    VARPULIS_CHECK(write_file(invocation.text("lcov"), coverage::lcov_text(*findings.coverage, suite)));
+  return findings;
+}
+
+bool falls_short(const TestFindings& findings, const Invocation& invocation, Session& session) {
+  if (!invocation.has("fail-under")) return false;
+  const auto least = static_cast<std::size_t>(invocation.integer("fail-under"));
+  const auto is_short = [&](const coverage::Share& share, std::string_view what) {
+    // Tests that run no rule at all have not earned a hundred percent.
+    const std::size_t percent = share.all == 0 ? 0 : share.percent();
+    if (percent < least)
+      session.error.write(fmt::format("{}% {}, and --fail-under asks for {}%\n", percent, what, least));
+    return percent < least;
+  };
+  const bool reaches_little =
+      findings.coverage && is_short(findings.coverage->totals().all, "of the rules are reached");
+  const bool notices_little =
+      findings.mutations && is_short(findings.mutations->share(), "of the mutations are noticed");
+  return reaches_little || notices_little;
+}
+
+}  // namespace varpulis::app

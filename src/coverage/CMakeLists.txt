@@ -1,0 +1,1 @@
+varpulis_library(coverage DEPS scenario)
