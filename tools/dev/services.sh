@@ -1,5 +1,5 @@
 # usage: ./dev services [name]
-# try the connectors with real servers, also killed ones, and run the programs of their pages, then the long trials of a cluster; or only the tests that match the name
+# try the connectors with real servers, also killed ones, and run the programs of their pages, then the long trials of a cluster and of containers; or only the tests that match the name
 exec </dev/null
 tests=() trials=() failed=0
 for file in tests/integration/{*connector*,postgres_cdc}_test.py; do
@@ -22,6 +22,14 @@ if [ ${#trials[@]} -gt 0 ]; then
   . tools/dev/shared/engines.sh
   engines || fail "nats-server or etcd could not be built, which the trials need"
   build dev varpulis clients/all
+  [[ ! ${trials[*]} =~ (compose|chart|kubernetes)_trial ]] || container_tools
+  if [[ ${trials[*]} =~ (image|compose|chart)_trial ]] && [ "$(id -u)" = 0 ]; then
+    require images
+    . tools/dev/shared/fresh_root.sh
+    base_of bookworm
+    # VARPULIS_PACKAGES_BUILT=1 takes those that are in build/package.
+    [ -n "${VARPULIS_PACKAGES_BUILT:-}" ] || ./dev package
+  fi
   for file in "${trials[@]}"; do
     say "$file"
     python3 "$file" build/dev/apps/varpulis/varpulis -v || failed=1

@@ -19,6 +19,7 @@ packages_of() {
     # It looks at the pages that we write. Ubuntu has no package of it.
     browser) if grep -qs '^ID=debian' /etc/os-release; then echo chromium; fi ;;
     trials) echo iproute2 nftables ;;  # networks between the machines of a cluster, and their faults
+    images) echo buildah curl git mosquitto prometheus qemu-user-static "$(packages_of browser)" ;;
     lint) echo git python3 "clang-format-$clang" ;;
     package) echo dpkg-dev file ;;
     go) echo golang-go ca-certificates ;;  # any Go can fetch the one that builds nats-server and etcd
@@ -90,6 +91,17 @@ amazon_server() {
   python3 -m pip install --quiet --disable-pip-version-check --root-user-action ignore --target "$folder" 'moto[server]==5.2.1' && return
   rm -rf "$folder"
   say "pip could not install moto: $without"
+}
+
+# Helm, Compose and the servers of Kubernetes, which Debian lacks. Without micromamba the trials take those on the PATH, or say that they are skipped.
+container_tools() {
+  local folder=$PWD/build/kubernetes
+  if [ ! -x "$folder/bin/helm" ] && command -v micromamba >/dev/null; then
+    say "installing Helm, Compose and Kubernetes"
+    micromamba create --yes --quiet --prefix "$folder" --channel conda-forge kubernetes-helm=4.2 docker-compose kubernetes-server=1.34 kubernetes-client=1.34 >&2 ||
+      { rm -rf "$folder"; say "micromamba could not install them"; }
+  fi
+  PATH=$folder/bin:$PATH
 }
 
 # What makes up requests by the server's own reference. Where it cannot be had, the test of that says so.

@@ -1,0 +1,189 @@
+"""docs/guide/containers.md and the files of deploy/compose.   usage: compose_trial.py PROGRAM
+
+Compose reads the files, and this test does with its services what Docker's engine would."""
+import concurrent.futures
+import json
+import pathlib
+import re
+import signal
+import subprocess
+import urllib.parse
+from typing import Any
+
+from browser import BROWSER
+from chromium import Tab
+from connectors import wait_until
+from containers import Bridge, Container, ContainerTest, forward, open_folder
+from counted_load import KEY, Load, call
+from followed_pages import Page
+from images import Image, MachinePrograms, main_with_image
+
+# A service with any other key would have something that is not tried.
+KNOWN = {"image", "build", "pull_policy", "entrypoint", "command", "environment", "volumes", "tmpfs", "ports", "networks", "depends_on", "healthcheck", "stop_grace_period",
+         "restart", "read_only", "cap_drop", "security_opt"}
+# The entry points of the images of others. No distribution has Grafana, so its container only has its files and its network.
+OTHERS: dict[str, list[str]] = {"eclipse-mosquitto": [], "prometheus": ["prometheus"], "grafana": ["sleep", "infinity"]}
+
+
+def seconds_in(duration: str) -> int:
+    return sum(int(number) * {"m": 60, "s": 1}[unit] for number, unit in re.findall(r"(\d+)([ms])", duration))
+
+
+class Compose(ContainerTest):
+    """It begins with an older release."""
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.bridge, self.image = Bridge(self), Image(self).as_older()
+        self.page = Page(self, "containers.md", self.docker)
+        self.services: dict[str, Any] = {}
+        self.running: dict[str, Container] = {}
+        self.images: dict[str, Image] = {}
+
+    def docker(self, words: list[str]) -> None:
+        self.assertEqual(words[:2], ["compose", "up"])
+        self.services = json.loads(subprocess.check_output(["docker-compose", "config", "--format", "json"], env=self.page.environment, cwd=self.folder.name))["services"]
+        names = [word for word in words[2:] if not word.startswith("-")] or list(self.services)
+        # Those that wait for nothing start together.
+        for name in sorted(names, key=lambda name: "depends_on" in self.services[name]):
+            self.up(name, "--no-deps" not in words)
+        for name in names if "--wait" in words else []:
+            self.wait_for(name, "service_healthy")
+
+    def up(self, name: str, with_dependencies: bool = True) -> None:
+        service = self.services[name]
+        self.assertLessEqual(set(service), KNOWN)
+        if name in self.running and (self.images[name] is self.image or service["image"] != "varpulis"):
+            return
+        for other, dependency in service.get("depends_on", {}).items() if with_dependencies else []:
+            self.up(other)
+            self.wait_for(other, dependency["condition"])
+        if name in self.running:
+            self.stop(name)
+        if name not in self.images:
+            for port in service.get("ports", []):
+                self.publish(name, port)
+        other = service["image"].split("/")[-1].split(":")[0]
+        image = self.images[name] = self.image if other == "varpulis" else MachinePrograms(self.path(f"root-{name}"), *OTHERS[other])
+        mounts = {place: (open_folder(self, f"tmpfs-{name}", is_new=True), False) for place in service.get("tmpfs", [])}
+        for volume in service.get("volumes", []):
+            mounts[volume["target"]] = (volume["source"] if volume["type"] == "bind" else open_folder(self, f"volume-{volume['source']}"), volume.get("read_only", False))
+        aliases = (service["networks"]["default"] or {}).get("aliases", [])
+        command = (service["entrypoint"] or image.config["Entrypoint"]) + (service["command"] or [])
+        self.running[name] = Container(self.bridge, image, [name, *aliases], command, service.get("environment", {}), mounts)
+
+    def publish(self, name: str, port: dict[str, Any]) -> None:
+        self.assertEqual(port["host_ip"], "127.0.0.1")
+        forward(self, (port["host_ip"], int(port["published"])), lambda: (self.running[name].address, port["target"]) if name in self.running else None)
+
+    def wait_for(self, name: str, condition: str) -> None:
+        container = self.running[name]
+        if condition == "service_completed_successfully":
+            self.assertEqual(container.process.wait(120), 0, container.said())
+        elif condition == "service_healthy":
+            wait_until(lambda: container.process.poll() is not None or container.run(*self.services[name]["healthcheck"]["test"][1:]).returncode == 0, f"the health of {name}", 240)
+            self.assertIsNone(container.process.poll(), container.said())
+
+    def stop(self, name: str) -> None:
+        container = self.running.pop(name)
+        is_in_order = container.has_stopped_in_order(seconds_in(self.services[name].get("stop_grace_period", "10s")))
+        # The shell of the generator ends by the signal.
+        self.assertTrue(is_in_order or (name, container.process.returncode) == ("generator", 128 + signal.SIGTERM), container.said())
+
+    def prometheus(self, path: str) -> Any:
+        return (call(f"http://127.0.0.1:9091/api/v1/{path}") or {}).get("data", {})
+
+    def check_monitoring(self) -> None:
+        wait_until(lambda: [each["health"] for each in self.prometheus("targets").get("activeTargets", [])] == ["up"], "Prometheus")
+        self.assertLessEqual({"VarpulisDown", "VarpulisBudgetBurnsTooFast"}, {rule["name"] for group in self.prometheus("rules")["groups"] for rule in group["rules"]})
+        grafana = self.running["grafana"]
+        source = grafana.output("cat", "/etc/grafana/provisioning/datasources/prometheus.yml")
+        (url,), (folder,) = re.findall(r"url: (\S+)", source), re.findall(r"path: (\S+)", grafana.output("cat", "/etc/grafana/provisioning/dashboards/varpulis.yml"))
+        home = self.services["grafana"]["environment"]["GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH"]
+        self.assertEqual(str(pathlib.Path(home).parent), folder)
+        queries = [re.sub(r"\$\w+", ".*", target["expr"].replace("$__rate_interval", "1m"))
+                   for panel in json.loads(grafana.output("cat", home))["panels"] for target in panel.get("targets", [])]
+        answers = [json.loads(grafana.output("curl", "-sf", f"{url}/api/v1/query?query={urllib.parse.quote(query)}")) for query in queries]
+        self.assertTrue(any(answer["data"]["result"] for answer in answers), queries)
+
+    def test_single(self) -> None:
+        url = "http://127.0.0.1:9000"
+        self.page.follow("The first alert")
+        wait_until(lambda: bool(call(f"{url}/api/v1/alerts")["alerts"]), "an alert", 120)
+        self.assertNotIn("1970-", json.dumps(call(f"{url}/api/v1/alerts")), "the generator's times are taken for real ones")
+        if BROWSER:
+            tab = Tab(self)
+            tab.open(url)
+            tab.wait_for("[...document.querySelectorAll('input[type=password]')].pop()?.focus() || document.activeElement.type === 'password'")
+            tab.write(KEY)
+            tab.press("Enter")
+            tab.wait_for("/s\\d+ in the zone \\w+ is at/.test(document.body.innerText)")
+        self.check_monitoring()
+
+        load = Load(self, url, "total")
+        load.add(10)
+        self.page.follow("Backup and upgrade")
+        saved = list(load.acknowledged)
+        self.image = Image(self)
+        with load.running():
+            self.page.run("docker compose up -d")
+        self.assertEqual(call(f"{url}/health")["version"], self.release)
+        newest = call(f"{url}/api/v1/alerts")["alerts"][0]["id"]
+        wait_until(lambda: call(f"{url}/api/v1/alerts")["alerts"][0]["id"] != newest, "another alert", 120)
+        load.check()
+        self.page.follow("Restoring it")
+        load.acknowledged = saved
+        load.check()
+
+    def test_cluster(self) -> None:
+        url = "http://127.0.0.1:9100"
+        self.assertIn("3 of 3 workers are ready", self.page.follow("A cluster"))
+        for number in (1, 2, 3):
+            self.assertRegex(self.running[f"coordinator-{number}"].output("ps"), r"(?s)(?=.*nats-server)(?=.*etcd)")
+        loads = [Load(self, url, name) for name in ("a", "b", "c")]
+        loads[0].add(10)
+        self.page.follow("Backing it up")
+        saved = list(loads[0].acknowledged)
+
+        self.image = Image(self)
+        with loads[0].running(), loads[1].running(), loads[2].running():
+            self.page.follow("Upgrading it")
+        self.check_upgraded(url, workers=3)
+
+        # As `docker compose down` does it.
+        self.restart_all("worker", "coordinator")
+        # All at once: each worker is drained, and no coordinator is left to forget it.
+        for number in (1, 2, 3):
+            self.running["coordinator-1"].run("varpulis", "cluster", "drain", f"worker-{number}")
+        self.restart_all("coordinator", "worker")
+        for load in loads:
+            load.check()
+        self.page.follow("Going back to that")
+        loads[0].acknowledged = saved
+        loads[0].check()
+        self.check_local_files(url)
+
+    def restart_all(self, *roles: str) -> None:
+        for role in roles:
+            with concurrent.futures.ThreadPoolExecutor() as pool:
+                list(pool.map(self.stop, [f"{role}-{number}" for number in (1, 2, 3)]))
+        self.page.run("docker compose up -d --wait")
+        self.check_upgraded("http://127.0.0.1:9100", workers=3)
+
+    def check_local_files(self, url: str) -> None:
+        """Their worker keeps them through a restart, and takes pipelines again."""
+        self.running["coordinator-1"].output("varpulis", "deploy", "-", "--name", "local", given='connector Out = file(path: "out.jsonl")\nstream All = T .emit(v: v) .to(Out)')
+
+        def placement() -> Any:
+            return next(each for each in call(f"{url}/api/v1/cluster/status")["pipelines"] if each["name"] == "local")
+
+        wait_until(lambda: placement()["status"] == "running", "the pipeline")
+        worker = placement()["worker_id"]
+        self.stop(worker)
+        self.page.run(f"docker compose up -d --wait {worker}")
+        wait_until(lambda: placement()["status"] == "running" and call(f"{url}/api/v1/cluster/workers/{worker}")["takes_no_pipelines"] == "", "its return")
+        self.assertEqual(placement()["worker_id"], worker)
+
+
+if __name__ == "__main__":
+    main_with_image("docker-compose", "mosquitto", "prometheus", "curl")

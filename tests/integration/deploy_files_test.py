@@ -1,0 +1,33 @@
+"""What can be said of deploy/ without building an image.   usage: deploy_files_test.py PROGRAM"""
+import pathlib
+import re
+
+from program import Program, main
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+
+
+class Files(Program):
+    def test_chart_and_manifests_have_the_release_of_the_program(self) -> None:
+        release = self.run_program("--version").stdout.split()[1]
+        for name, pattern in (("helm/varpulis/Chart.yaml", r"^(?:version|appVersion): (\S+)"), ("kubernetes/server.yaml", r'image: "varpulis:(.+)"'),
+                              ("kubernetes/cluster.yaml", r'image: "varpulis:(.+)"')):
+            self.assertEqual(set(re.findall(pattern, (ROOT / "deploy" / name).read_text(), re.MULTILINE)), {release}, f"deploy/{name}: see deploy/README.md")
+
+    def test_the_program_has_the_options_that_they_give(self) -> None:
+        known = set(re.findall(r"--[a-z-]+", self.run_program("server", "--help").stdout + self.run_program("coordinator", "--help").stdout))
+        for file in (*ROOT.glob("deploy/compose/*.yml"), *ROOT.glob("deploy/kubernetes/*.yaml")):
+            given = set(re.findall(r"^ +- (--[a-z-]+)", file.read_text(), re.MULTILINE))
+            self.assertTrue(given, file)
+            self.assertEqual(given - known, set(), file)
+
+    def test_the_rule_of_compose_finds_a_sensor_that_is_hot_twice(self) -> None:
+        readings = [("s1", 80, 0), ("s2", 80, 1), ("s1", 70, 2), ("s1", 90, 3), ("s2", 90, 62)]
+        rows, _ = self.simulate((ROOT / "deploy/compose/single/rules/overheating.vpl").read_text(), [
+            {"type": "Reading", "sensor": sensor, "zone": "west", "celsius": celsius, "timestamp": f"2026-03-02T09:{second // 60:02}:{second % 60:02}Z"}
+            for sensor, celsius, second in readings])
+        self.assertEqual(rows, [{"sensor": "s1", "zone": "west", "celsius": 90}])
+
+
+if __name__ == "__main__":
+    main()
