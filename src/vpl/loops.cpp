@@ -112,6 +112,7 @@ bool read_body(std::string_view text, LoopText& loop) {
 std::optional<LoopText> find_loop(std::string_view text, std::size_t from) {
   std::size_t i = from;
   bool line_start = i == 0 || text[i - 1] == '\n';
+  if (i == 0 && text.starts_with("\xEF\xBB\xBF")) i = 3;  // a byte order mark takes no column
   while (i < text.size()) {
     if (line_start && text.substr(i, 3) == "for") {
       LoopText loop{.begin = i, .header_end = line_end(text, i)};

@@ -33,6 +33,11 @@ TEST(Loops, repeat_their_body) {
   EXPECT_EQ(expand("for z in 1..=2:\r\n  x{z}\r\ny\r\n"), "x1\r\nx2\r\ny\r\n");
 }
 
+TEST(Loops, may_follow_a_byte_order_mark) {
+  const std::string mark = "\xEF\xBB\xBF";
+  EXPECT_EQ(expand(mark + "for z in 1..=2:\n  x{z}\n"), mark + "x1\nx2\n");
+}
+
 TEST(Loops, nest) { EXPECT_EQ(expand("for a in 1..=2:\n  for b in {a}..=2:\n    s{a}{b}\n"), "s11\ns12\ns22\n"); }
 
 TEST(Loops, need_literals_and_column_0_and_a_body) {
