@@ -150,7 +150,8 @@ std::optional<DeadlineScheduler::Due> DeadlineScheduler::next_due(std::optional<
   for (const Place place : closing_) {
     if (only && place.rank != *only) continue;
     std::optional<Deadline> deadline = operator_at(place).next_deadline();
-    if (!deadline || (limit && deadline->time > *limit)) continue;
+    // Stream time may be far beyond a tick in a gap; what ends only after its time still takes the tick.
+    if (!deadline || (limit && !deadline->reached(*limit, false))) continue;
     // What is held back makes time earlier, never later.
     if (!deadline->reached(state_.times[place.rank].time(), end_of_input) || !deadline->reached(time_at(place), end_of_input)) continue;
     consider({.deadline = std::move(*deadline), .place = place, .timer = {}});
