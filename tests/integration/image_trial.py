@@ -118,5 +118,6 @@ class Server(Program):
 
 if __name__ == "__main__":
     if HAS_ARM and OWN_NETWORK not in os.environ and os.geteuid() == 0:
-        build(FilesForArm.name, "--platform", "linux/arm64")
+        # With --platform, the buildah of Debian 12 wants a base of that architecture also for the stage that says BUILDPLATFORM.
+        build(FilesForArm.name, "--build-arg", "TARGETARCH=arm64")
     main_with_image()
