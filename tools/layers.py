@@ -21,7 +21,7 @@ LAYERS = [
     ["engine"],
     ["live"],
     ["letters", "scenario", "report", "whynot", "telemetry", "lsp", "mcp", "tenancy"],
-    ["hosting", "coverage"],
+    ["hosting", "coverage", "backtest"],
     ["cluster", "mutate"],
     ["server", "sim"],
 ]

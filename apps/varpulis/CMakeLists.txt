@@ -16,6 +16,7 @@ if(VARPULIS_CONNECTIONS)
 endif()
 target_link_libraries(varpulis_app PUBLIC varpulis_live varpulis_letters varpulis_scenario varpulis_report varpulis_whynot varpulis_lsp varpulis_telemetry varpulis_builtins PRIVATE external::yaml)
 target_link_libraries(varpulis_app PUBLIC varpulis_mutate)
+target_link_libraries(varpulis_app PUBLIC varpulis_backtest)
 
 add_executable(varpulis main.cpp)
 target_precompile_headers(varpulis REUSE_FROM varpulis_base)

@@ -52,8 +52,15 @@ class SpooledSource final : public ByteSource {
   std::uint64_t done_ = 0;
 };
 
+void widen(TimeSpan* span, std::span<const Record> records) {
+  if (span == nullptr) return;
+  for (const Record& record : records) {
+    *span = {.first = std::min(span->first, record.time), .last = std::max(span->last, record.time)};
+  }
+}
+
 /// Whether the times never go back. Reads to the end, or to where they do, or to the record where strict reading ends.
-Result<bool> is_in_order(const ReaderOptions& options, std::unique_ptr<ByteSource> source) {
+Result<bool> is_in_order(const ReaderOptions& options, std::unique_ptr<ByteSource> source, TimeSpan* span) {
   ReaderOptions silent = options;
   silent.bad_records = nullptr;
   VARPULIS_TRY(auto records_source, RecordSource::open(silent, std::move(source)));
@@ -62,6 +69,7 @@ Result<bool> is_in_order(const ReaderOptions& options, std::unique_ptr<ByteSourc
   for (;;) {
     records.clear();
     const auto scanned = records_source->scan(records, records_per_scan, true);
+    widen(span, records);
     for (const Record& record : records) {
       if (record.time < last) return false;
       last = record.time;
@@ -75,8 +83,8 @@ Result<bool> is_in_order(const ReaderOptions& options, std::unique_ptr<ByteSourc
 /// One input with its records sorted.
 class SortedInput {
  public:
-  SortedInput(std::unique_ptr<RecordSource> source, std::size_t memory_bytes_max, const std::string& temporary_directory)
-      : source_(std::move(source)), records_(memory_bytes_max, temporary_directory) {}
+  SortedInput(std::unique_ptr<RecordSource> source, std::size_t memory_bytes_max, const OrderingOptions& ordering)
+      : source_(std::move(source)), records_(memory_bytes_max, ordering.temporary_directory), span_(ordering.span) {}
 
   /// Reads and sorts the input when it is first needed: by then it is clear what an earlier run has judged of it.
   [[nodiscard]] Result<void> sort() {
@@ -93,6 +101,7 @@ class SortedInput {
         last = record.time;
         VARPULIS_CHECK(records_.add(record));
       }
+      widen(span_, scanned);
       events_ += scanned.size();
     }
     source_->faults().counts.times_back = 0;  // no longer
@@ -150,6 +159,7 @@ class SortedInput {
  private:
   std::unique_ptr<RecordSource> source_;
   SortedRecords records_;
+  TimeSpan* span_;
   RecordCopier copier_;
   const Record* head_ = nullptr;
   bool is_sorted_ = false, is_at_head_ = false;
@@ -213,7 +223,7 @@ Result<std::unique_ptr<EventReader>> open_ordered_reader(const ReaderOptions& op
   std::unique_ptr<ByteSource> again;
   bool in_order = false;
   if (can_be_read_twice(options)) {
-    VARPULIS_TRY(in_order, is_in_order(options, nullptr));
+    VARPULIS_TRY(in_order, is_in_order(options, nullptr, ordering.span));
   } else {
     std::unique_ptr<ByteSource> live;
     if (options.path == "-") {
@@ -222,13 +232,13 @@ Result<std::unique_ptr<EventReader>> open_ordered_reader(const ReaderOptions& op
       VARPULIS_TRY(live, open_file(options.path));
     }
     VARPULIS_TRY(auto spool, TemporaryFile::create(ordering.temporary_directory));
-    VARPULIS_TRY(in_order, is_in_order(options, std::make_unique<SpoolingSource>(*live, *spool)));
+    VARPULIS_TRY(in_order, is_in_order(options, std::make_unique<SpoolingSource>(*live, *spool), ordering.span));
     again = std::make_unique<SpooledSource>(std::move(live), std::move(spool));
   }
   VARPULIS_TRY(auto source, RecordSource::open(options, std::move(again)));
   if (in_order && options.equal_times != EqualTimes::reverse) return make_arrival_reader(std::move(source));
   if (ordering.note && !in_order) ordering.note(source_name(options) + ": events are not in the order of their times; sorting them");
-  auto input = std::make_unique<SortedInput>(std::move(source), ordering.memory_bytes_max, ordering.temporary_directory);
+  auto input = std::make_unique<SortedInput>(std::move(source), ordering.memory_bytes_max, ordering);
   auto reader = std::make_unique<SortingReader>();
   reader->add(std::move(input));
   return std::unique_ptr<EventReader>(std::move(reader));
@@ -240,7 +250,7 @@ Result<std::unique_ptr<EventReader>> open_ordered_reader(std::span<const ReaderO
   auto reader = std::make_unique<SortingReader>();
   for (const ReaderOptions& options : inputs) {
     VARPULIS_TRY(auto source, RecordSource::open(options));
-    auto input = std::make_unique<SortedInput>(std::move(source), ordering.memory_bytes_max / inputs.size(), ordering.temporary_directory);
+    auto input = std::make_unique<SortedInput>(std::move(source), ordering.memory_bytes_max / inputs.size(), ordering);
     reader->add(std::move(input));
   }
   return std::unique_ptr<EventReader>(std::move(reader));

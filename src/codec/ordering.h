@@ -6,10 +6,16 @@
 
 namespace varpulis::codec {
 
+/// The earliest and the latest of some times.
+struct TimeSpan {
+  EventTime first = EventTime::max(), last = EventTime::min();
+};
+
 struct OrderingOptions {
   std::size_t memory_bytes_max = 256u << 20;  // of records in memory while sorting
   std::string temporary_directory = "/tmp";
   std::function<void(std::string_view)> note;  // told, once, that the input had to be sorted; may be null
+  TimeSpan* span = nullptr;  // has the times of all events before the first is read; outlives the reader, or is null
 };
 
 /// One input in (time, arrival) order. Reads it twice: first only the times; input that is in order is then streamed, other input sorted.

@@ -31,6 +31,7 @@ const std::vector<Command>& command_table() {
       simulate_command(),
       detect_command(),
       analyze_command(),
+      backtest_command(),
       check_command(),
       test_command(),
       deploy_command(),

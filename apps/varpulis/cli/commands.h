@@ -5,6 +5,7 @@
 namespace varpulis::app {
 
 [[nodiscard]] Command analyze_command();
+[[nodiscard]] Command backtest_command();
 [[nodiscard]] Command check_command();
 [[nodiscard]] Command completions_command();
 [[nodiscard]] Command config_gen_command();

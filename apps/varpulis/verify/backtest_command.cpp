@@ -1,0 +1,240 @@
+#include <filesystem>
+
+#include "apps/varpulis/cli/commands.h"
+#include "apps/varpulis/connectors/credentials.h"
+#include "apps/varpulis/input/absent_types.h"
+#include "apps/varpulis/input/input_findings.h"
+#include "apps/varpulis/input/input_options.h"
+#include "apps/varpulis/input/program_file.h"
+#include "apps/varpulis/run/run_summary.h"
+#include "apps/varpulis/verify/backtest_text.h"
+#include "backtest/backtest.h"
+#include "backtest/parameters.h"
+#include "backtest/render_json.h"
+#include "backtest/render_page.h"
+#include "base/text_file.h"
+#include "codec/dead_letter.h"
+
+namespace varpulis::app {
+namespace {
+
+constexpr std::string_view events_format = "input-format";
+
+int misused(Session& session, std::string_view message) {
+  (void)fail(session, message);
+  return exit_usage;
+}
+
+std::vector<std::string> history_paths(const Invocation& invocation) {
+  if (invocation.positionals.size() == 1) return {"-"};
+  return {invocation.positionals.begin() + 1, invocation.positionals.end()};
+}
+
+/// Times are in the zone of the events', and written like theirs unless they can be read as they are.
+Result<backtest::Incidents> incidents_of(const Invocation& invocation) {
+  const codec::ReaderOptions events = reader_options(invocation, {}, events_format);
+  codec::ReaderOptions options;
+  options.path = invocation.text("incidents");
+  VARPULIS_TRY(options.text, read_file(options.path));
+  options.format =
+      options.path.ends_with(".jsonl") || options.path.ends_with(".json") ? codec::Format::guess : codec::Format::csv;
+  options.decode.time_unit = events.decode.time_unit;
+  options.now = events.now;
+  options.times = events.times;
+  Result<backtest::Incidents> incidents = backtest::read_incidents(options);
+  if (incidents || !invocation.has("time-format")) return incidents;
+  options.times.front().format.clear();
+  Result<backtest::Incidents> plain = backtest::read_incidents(options);
+  return plain ? std::move(plain) : std::move(incidents);
+}
+
+void tell_losses(const codec::EventReader& reader, const codec::DeadLetterFile* dead_letters, Session& session) {
+  InputFindings().tell(reader, session);
+  RunSummary summary;
+  summary.read = reader.counts();
+  if (dead_letters != nullptr && dead_letters->written() > 0) summary.dead_letter_file = dead_letters->path();
+  // The first line counts outputs, of which each combination has its own.
+  const std::string text = summary_text(summary);
+  const std::string_view losses = std::string_view(text).substr(text.find('\n') + 1);
+  if (!losses.empty())
+    session.error.write(fmt::format("warning: not all of the input was read as it is written\n{}", losses));
+}
+
+Result<backtest::Outcome> outcome_of(backtest::Question question, const Invocation& invocation, Session& session) {
+  std::unique_ptr<codec::DeadLetterFile> dead_letters;
+  if (keeps_bad_records(invocation))
+    dead_letters = std::make_unique<codec::DeadLetterFile>(invocation.text("dead-letter"));
+  std::vector<codec::ReaderOptions> inputs;
+  for (const std::string& path : history_paths(invocation)) {
+    inputs.push_back(reader_options(invocation, path, events_format));
+    inputs.back().decode.time_use = "a backtest";
+    use_declarations(inputs.back(), *question.written);
+    inputs.back().bad_records = dead_letters.get();
+  }
+  const auto note = [&](std::string_view text) {
+    session.error.write(fmt::format("note: {}\n", text));
+    session.error.flush();
+  };
+  codec::TimeSpan span;
+  const codec::OrderingOptions ordering{
+      .temporary_directory = session.environment("TMPDIR").value_or("/tmp"), .note = note, .span = &span};
+  VARPULIS_TRY(const std::unique_ptr<codec::EventReader> reader, codec::open_ordered_reader(inputs, ordering));
+  const auto tell_types = [&](const data::Projection& read, const std::vector<std::string>& occurred) {
+    for (const std::string& line : absent_types(read, occurred))
+      session.error.write(fmt::format("warning: {}\n", one_line(line)));
+  };
+  Result<backtest::Outcome> outcome =
+      backtest::run_backtest(std::move(question), {.reader = *reader,
+                                                   .span = span,
+                                                   .goes_on = [&] { return !session.interrupted; },
+                                                   .note = note,
+                                                   .types = tell_types});
+  tell_losses(*reader, dead_letters.get(), session);
+  if (dead_letters) VARPULIS_CHECK(dead_letters->close());
+  return outcome;
+}
+
+int report_outcome(const backtest::Outcome& outcome, const Invocation& invocation, Session& session) {
+  for (const std::string& line : outcome.warnings) session.error.write(fmt::format("warning: {}\n", one_line(line)));
+  for (const std::string& line : outcome.notes) session.error.write(fmt::format("note: {}\n", line));
+  session.error.flush();
+  session.out.write(invocation.text("format") == "json"
+                        ? backtest::render_json(outcome) + "\n"
+                        : backtest_text(outcome, static_cast<std::size_t>(invocation.integer("top"))));
+  if (!invocation.has("html")) return exit_fine;
+  const Result<void> written =
+      write_file(invocation.text("html"),
+                 backtest::render_page(outcome, invocation.positionals.front(), history_paths(invocation)));
+  return written ? exit_fine : fail(session, written.error());
+}
+
+/// What can be seen to be wrong without reading anything; empty: nothing.
+std::string wrong_usage(const Invocation& invocation) {
+  if (invocation.has("split") && !parse_time(invocation.text("split"))) {
+    return fmt::format("--split takes a time such as 2026-03-02 or 2026-03-02T10:00:00Z, found `{}`",
+                       invocation.text("split"));
+  }
+  std::vector<std::string> read = history_paths(invocation);
+  read.push_back(invocation.positionals.front());
+  read.push_back(invocation.text("incidents"));
+  if (std::ranges::count(read, "-") > 1)
+    return "only one of program, events and incidents can come from standard input";
+  const auto is_page = [&](const std::string& path) {
+    std::error_code error;
+    return std::filesystem::equivalent(path, invocation.text("html"), error);
+  };
+  return std::ranges::any_of(read, is_page) ? "--html names a file that is read; name another one" : "";
+}
+
+int run_backtest(const Invocation& invocation, Session& session) {
+  if (const std::string wrong = wrong_usage(invocation); !wrong.empty()) return misused(session, wrong);
+  if (invocation.has("html")) {
+    if (const Result<void> writable = check_writable(invocation.text("html")); !writable)
+      return fail(session, writable.error());
+  }
+  Result<std::string> text = read_program(invocation.positionals.front());
+  if (!text) return fail(session, text.error());
+  const ProgramText source{.name = invocation.positionals.front(), .text = std::move(*text)};
+  const std::shared_ptr<const plan::Plan> written = load(source, sema::Purpose::simulate, session);
+  if (!written) return exit_failed;
+  Result<backtest::Grid> grid = backtest::parse_grid(invocation.all("vary"), written->globals);
+  if (!grid) return misused(session, grid.error().message());
+  Result<backtest::Incidents> incidents = incidents_of(invocation);
+  if (!incidents) return fail(session, incidents.error());
+  const backtest::Program program{
+      .name = source.name,
+      .text = source.text,
+      .catalog = session.catalog,
+      .options = {.purpose = sema::Purpose::simulate,
+                  .read_file = [&](const std::string& path) { return source.read_import(path); },
+                  .outside = outside_of(session)}};
+  const Result<backtest::Outcome> outcome = outcome_of({.program = program,
+                                                        .written = written,
+                                                        .grid = std::move(*grid),
+                                                        .incidents = std::move(*incidents),
+                                                        .rules = invocation.all("rule"),
+                                                        .split = parse_time(invocation.text("split"))},
+                                                       invocation, session);
+  return outcome ? report_outcome(*outcome, invocation, session) : fail(session, outcome.error());
+}
+
+std::vector<Option> backtest_options() {
+  std::vector<Option> options = {
+      {.name = "incidents",
+       .kind = ValueKind::file,
+       .value_name = "FILE",
+       .summary = "What really happened: CSV with the columns start and end; further columns are fields that an alert "
+                  "has to agree in",
+       .required = true},
+      {.name = "vary",
+       .kind = ValueKind::text,
+       .value_name = "NAME=VALUES",
+       .summary =
+           "A constant of the program and the values to try: a list such as 1m,5m,10m or a range with its step such as "
+           "70..110:5, both ends included; may be repeated",
+       .repeated = true},
+      {.name = "rule",
+       .letter = 'r',
+       .kind = ValueKind::text,
+       .value_name = "STREAM",
+       .summary = "Only the outputs of this stream are alerts; may be repeated; without it all outputs are",
+       .repeated = true},
+      {.name = "split",
+       .kind = ValueKind::text,
+       .value_name = "TIME",
+       .summary = "Where the later half begins, such as 2026-03-02; without it in the middle between the first event "
+                  "and the last"},
+      {.name = "top",
+       .kind = ValueKind::integer,
+       .value_name = "N",
+       .default_value = "10",
+       .summary = "Combinations in the table of the text; JSON and the page have all",
+       .minimum = 1},
+      format_option("How the result is printed", {"text", "json"}),
+      {.name = "html",
+       .kind = ValueKind::file,
+       .value_name = "FILE",
+       .summary = "Also write the result as a page with charts"},
+      credentials_option(),
+      equal_times_option(),
+  };
+  for (Option& each : input_options(events_format)) options.push_back(std::move(each));
+  return options;
+}
+
+}  // namespace
+
+Command backtest_command() {
+  return {
+      .name = "backtest",
+      .summary = "Find the limits of a rule from recorded events and known incidents",
+      .description =
+          "The program runs over the events, in the order of their times, with all combinations of the values of "
+          "--vary at "
+          "once. An alert inside an incident is a hit, any other a false one. Precision is the share of alerts that "
+          "are "
+          "hits, recall the share of incidents that got one, and the time to alert is that from the start of an "
+          "incident to "
+          "its first hit.\n\nThe best combination is chosen on the earlier half of the time and reported on the later "
+          "one, "
+          "beside the program as it is written. Nothing is sent to connectors.",
+      .examples = {{"the best limit and hold time",
+                    "varpulis backtest hot.vpl history.jsonl --incidents incidents.csv --vary 'limit=70..110:5' --vary "
+                    "'hold=1m,5m,10m'"},
+                   {"how a rule does as it is", "varpulis backtest hot.vpl history.jsonl --incidents incidents.csv"}},
+      .positionals = {{.name = "PROGRAM",
+                       .kind = ValueKind::file,
+                       .summary = "The program; what is varied is declared with let, const or var",
+                       .required = true},
+                      {.name = "EVENTS",
+                       .kind = ValueKind::file,
+                       .summary = "Files of events; without any, standard input",
+                       .repeated = true}},
+      .options = backtest_options(),
+      .failure =
+          "the program is invalid, also with one of the values; a file cannot be read; no incident lies in the time of "
+          "the events",
+      .run = &run_backtest};
+}
+
+}  // namespace varpulis::app

@@ -1,0 +1,1 @@
+varpulis_library(backtest DEPS engine codec report)

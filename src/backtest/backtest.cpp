@@ -1,0 +1,177 @@
+#include "backtest/backtest.h"
+
+#include <numeric>
+
+#include "backtest/filter_ending.h"
+#include "backtest/make_sweep.h"
+#include "backtest/separate_runs.h"
+#include "base/digits.h"
+#include "engine/epoch_size.h"
+#include "report/number_text.h"
+
+namespace varpulis::backtest {
+namespace {
+
+/// Large, because each variant costs something for each epoch.
+constexpr std::size_t epoch_events = 32'768;
+/// From so many separate runs on, the user is told.
+constexpr std::size_t runs_told_min = 20;
+
+/// Whether the alerts of a stage may have the field, as far as its text tells.
+bool may_give(const plan::Stage& stage, const Dependence& dependence, std::string_view field) {
+  const vpl::StreamDeclaration* const stream = dependence.declaration(stage);
+  if (stream == nullptr || stage.outputs_final) return true;
+  return std::ranges::any_of(calls_of(*stream), [&](const vpl::Call* call) {
+    if (call->name.text != "emit" && call->name.text != "on_timeout") return call->name.text == "fork";
+    return call->arguments.empty() || emitted_as(*call, field) != nullptr;
+  });
+}
+
+/// Columns that no alert can have are remarks, not keys.
+void remove_remarks(Question& question, const Dependence& dependence, const std::vector<Alerts>& alerts,
+                    Outcome& outcome) {
+  for (std::size_t column = question.incidents.columns.size(); column-- > 0;) {
+    const std::string name = question.incidents.columns[column];
+    const auto gives = [&](const plan::Stage& stage) {
+      return alerts[stage.rank] == Alerts::outputs && may_give(stage, dependence, name);
+    };
+    if (std::ranges::any_of(question.written->stages, gives)) continue;
+    question.incidents.remove_column(column);
+    outcome.warnings.push_back(fmt::format(
+        "the column `{}` of the incidents is passed over: no alert has such a field; if it is a key, add it to `.emit`",
+        name));
+  }
+}
+
+Result<void> divide_time(const Question& question, const codec::TimeSpan& span, Outcome& outcome) {
+  const std::string times = fmt::format("from {} to {}", format_time(span.first), format_time(span.last));
+  if (span.first == span.last) {
+    return Error(ErrorCode::invalid_data, fmt::format("all events are of {}, so there are no halves; --time-field says "
+                                                      "where their times are",
+                                                      format_time(span.first)));
+  }
+  const EventTime split = question.split.value_or(EventTime{std::midpoint(span.last.ns, span.first.ns)});
+  if (split <= span.first || split > span.last) {
+    return Error(ErrorCode::invalid_argument, fmt::format("--split has to lie among the events, which are {}", times));
+  }
+  outcome.halves = {Half{.from = span.first, .to = split}, Half{.from = split, .to = span.last}};
+  std::size_t outside = 0, across = 0;
+  for (std::uint32_t i = 0; i < question.incidents.all.size(); ++i) {
+    const Incident& incident = question.incidents.all[i];
+    if (incident.end < span.first || incident.start > span.last) ++outside;
+    else outcome.halves[incident.start < split ? earlier : later].incidents.push_back(i);
+    if (incident.start < split && incident.end >= split) ++across;
+  }
+  if (outside == question.incidents.all.size()) {
+    return Error(ErrorCode::invalid_data,
+                 fmt::format("no incident lies in the time of the events, {}; the first one starts at {}", times,
+                             format_time(question.incidents.all.front().start)));
+  }
+  if (outside > 0) {
+    outcome.notes.push_back(
+        fmt::format("left out, as outside the time of the events: {}", report::counted(outside, "incident")));
+  }
+  if (across > 0) {
+    outcome.notes.push_back(
+        fmt::format("counted in the earlier half, and found only by an alert there: {} across the split",
+                    report::counted(across, "incident")));
+  }
+  return {};
+}
+
+struct Pass {
+  Sweep& sweep;
+  ScoredRun& written;
+  Scorer& scorer;
+  const data::Projection& projection;
+};
+
+Result<void> read_events(const Question& question, const History& history, const Pass& pass, Outcome& outcome) {
+  data::EpochBuilder builder(pass.projection);
+  const std::size_t events_max = std::min(epoch_events, engine::epoch_events_max(*question.written));
+  for (bool is_first = true;;) {
+    if (!history.goes_on()) return Error(ErrorCode::cancelled, "interrupted before the end of the events");
+    VARPULIS_TRY(const bool more, history.reader.read(builder, events_max));
+    if (!more && is_first) return Error(ErrorCode::invalid_data, "there are no events to try the program on");
+    if (!more) break;
+    if (builder.positions() == 0) continue;
+    if (std::exchange(is_first, false)) {
+      VARPULIS_CHECK(divide_time(question, history.span, outcome));
+      pass.scorer.set_split(outcome.halves[later].from);
+    }
+    const data::Epoch epoch = builder.finish();
+    const auto before = std::ranges::lower_bound(epoch.clock, outcome.halves[later].from.ns) - epoch.clock.begin();
+    outcome.halves[earlier].events += static_cast<std::uint64_t>(before);
+    outcome.halves[later].events += epoch.positions - static_cast<std::uint64_t>(before);
+    pass.written.feed(epoch);
+    pass.sweep.feed(epoch);
+  }
+  pass.written.finish();
+  pass.sweep.finish();
+  history.types(pass.projection, builder.types_occurred());
+  return {};
+}
+
+void add_warnings(const Question& question, const Pass& pass, Mask used, Outcome& outcome) {
+  for (const auto& [rank, text] : pass.written.sink().warnings()) {
+    outcome.warnings.push_back(fmt::format("{}: {}", question.written->stages[rank].name, text));
+  }
+  for (std::size_t p = 0; p < outcome.grid.parameters().size(); ++p) {
+    if ((used >> p & 1U) != 0) continue;
+    outcome.warnings.push_back(fmt::format("no stream whose alerts count uses `{}`, so its values change nothing",
+                                           outcome.grid.parameters()[p].name));
+  }
+  const bool has_alerts = std::ranges::any_of(
+      outcome.scores, [](const Scores& each) { return each[earlier].alerts + each[later].alerts > 0; });
+  for (std::size_t column = 0; has_alerts && column < question.incidents.columns.size(); ++column) {
+    if (pass.scorer.has_seen(column)) continue;
+    outcome.warnings.push_back(
+        fmt::format("no alert had a field `{}`, so none has hit an incident that names one; if the "
+                    "column is no key, take it out",
+                    question.incidents.columns[column]));
+  }
+}
+
+}  // namespace
+
+Result<Outcome> run_backtest(Question question, const History& history) {
+  const Grid& grid = question.grid;
+  if (grid.size() * question.incidents.all.size() > first_hits_max) {
+    return Error(ErrorCode::limit_exceeded,
+                 fmt::format("{} combinations times {} incidents are more than {}; try fewer values",
+                             grouped(grid.size()), grouped(question.incidents.all.size()), grouped(first_hits_max)));
+  }
+  Outcome outcome{.grid = grid};
+  VARPULIS_TRY(const std::vector<Alerts> alerts, alerts_of(*question.written, question.rules));
+  Variants variants(question.program, grid, false);
+  Variants conjuncts(question.program, grid, true);
+  expose_alternatives(conjuncts.tree());
+  VARPULIS_CHECK(variants.plan(0));  // from here on the tree says what the parameters are, not how they were computed
+  const Dependence dependence(variants.tree(), grid, question.program.catalog);
+  remove_remarks(question, dependence, alerts, outcome);
+  Scorer scorer(question.incidents);
+  VARPULIS_TRY(const MadeSweep made, make_sweep({.grid = grid,
+                                                 .variants = variants,
+                                                 .conjuncts = conjuncts,
+                                                 .dependence = dependence,
+                                                 .alerts = alerts,
+                                                 .scorer = scorer}));
+  if (!made.obstacle.empty() && grid.variants(made.used) >= runs_told_min) {
+    history.note(fmt::format("{}, so the {} variants share only the reading of the events", made.obstacle,
+                             grouped(grid.variants(made.used))));
+  }
+  data::Projection projection = question.written->projection;
+  variants.add_fields_to(projection);
+  ScoredRun written(question.written, alerts, scorer);
+  const Pass pass{.sweep = *made.sweep, .written = written, .scorer = scorer, .projection = projection};
+  VARPULIS_CHECK(read_events(question, history, pass, outcome));
+  for (std::size_t combination = 0; combination < grid.size(); ++combination) {
+    outcome.scores.push_back(scores_of(made.sweep->tally(combination), question.incidents, outcome.halves));
+  }
+  outcome.written = scores_of(written.tally(), question.incidents, outcome.halves);
+  outcome.ranking = ranking_of(outcome.scores);
+  add_warnings(question, pass, made.used, outcome);
+  return outcome;
+}
+
+}  // namespace varpulis::backtest

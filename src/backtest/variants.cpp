@@ -1,0 +1,101 @@
+#include "backtest/variants.h"
+
+#include "backtest/parameters.h"
+#include "vpl/render_text.h"
+
+namespace varpulis::backtest {
+namespace {
+
+vpl::Expression::Node literal_of(const data::Value& value) {
+  switch (value.kind()) {
+    case data::Kind::boolean: return vpl::BoolLiteral{value.as_boolean()};
+    case data::Kind::integer: return vpl::IntegerLiteral{value.as_integer()};
+    case data::Kind::real: return vpl::FloatLiteral{.value = value.as_real(), .text = literal_text(value)};
+    case data::Kind::duration: return vpl::DurationLiteral{.ns = value.as_duration(), .text = literal_text(value)};
+    default: return vpl::TextLiteral{std::string(value.as_text())};
+  }
+}
+
+/// Where the statement gives the constant a value; null: it does not.
+vpl::Expression* definition_of(const std::string& name, vpl::Statement& statement) {
+  if (auto* declared = std::get_if<vpl::VariableDeclaration>(&statement.node)) {
+    return declared->name.text == name ? &declared->value : nullptr;
+  }
+  auto* assigned = std::get_if<vpl::AssignStatement>(&statement.node);
+  return assigned != nullptr && assigned->name.text == name ? &assigned->value : nullptr;
+}
+
+std::string outline_of(const plan::Plan& plan) {
+  std::string outline;
+  for (const plan::Component& component : plan.components) outline += component.stepped ? 's' : 'b';
+  for (const plan::Stage& stage : plan.stages) {
+    outline += fmt::format("\n{} {} {}", stage.name, fmt::join(stage.upstream, ","), fmt::join(stage.routes, ","));
+    catalog::FieldUse use;
+    for (const plan::Input& input : stage.inputs) {
+      if (input.filter) input.filter->collect_fields(use);
+    }
+    for (const catalog::BoundOperator& each : stage.operators) {
+      each.spec->collect_fields(use);
+      outline += fmt::format(" .{}({} {})", each.name, use.everything, fmt::join(use.fields, ","));
+      use = {};
+    }
+  }
+  return outline;
+}
+
+}  // namespace
+
+Variants::Variants(const Program& program, const Grid& grid, bool explains)
+    : program_(program),
+      grid_(grid),
+      explains_(explains),
+      compilation_(engine::compile(program.name, program.text, program.catalog, program.options)) {}
+
+Result<void> Variants::set_values(std::size_t combination) {
+  for (std::size_t p = 0; p < grid_.parameters().size(); ++p) {
+    const std::string& name = grid_.parameters()[p].name;
+    bool is_set = false;
+    for (vpl::Statement& statement : tree().statements) {
+      vpl::Expression* const definition = definition_of(name, statement);
+      if (definition == nullptr) continue;
+      if (std::exchange(is_set, true)) {
+        return Error(ErrorCode::invalid_argument,
+                     fmt::format("{}:{}: `{}` gets a value for the second time, so it cannot be varied; give it one",
+                                 compilation_.sources.name(statement.at.file),
+                                 compilation_.sources.position(statement.at.file, statement.at.begin).line, name));
+      }
+      definition->node = literal_of(grid_.value(combination, p));
+    }
+  }
+  return {};
+}
+
+Result<std::shared_ptr<const plan::Plan>> Variants::plan(std::size_t combination) {
+  if (const auto found = plans_.find(combination); found != plans_.end()) return found->second;
+  VARPULIS_CHECK(set_values(combination));
+  Diagnostics diagnostics;
+  sema::BoundProgram bound = sema::analyze(
+      tree(), program_.catalog,
+      {.purpose = program_.options.purpose, .outside = program_.options.outside, .explains = explains_}, diagnostics);
+  for (const Diagnostic& found : diagnostics.all()) {
+    if (found.severity != Severity::error) continue;
+    std::string text = vpl::render_text(found, compilation_.sources, {});
+    text.pop_back();
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("the program is invalid with {}; leave that out of --vary\n{}",
+                             combination_text(grid_, combination), text));
+  }
+  std::shared_ptr<const plan::Plan> made = plan::make_plan(std::move(bound));
+  if (plans_.empty()) outline_ = outline_of(*made);
+  else are_alike_ = are_alike_ && outline_ == outline_of(*made);
+  return plans_[combination] = std::move(made);
+}
+
+void Variants::add_fields_to(data::Projection& projection) const {
+  for (const auto& [combination, plan] : plans_) {
+    projection.add(plan->projection);
+    if (are_alike_) return;
+  }
+}
+
+}  // namespace varpulis::backtest
