@@ -28,6 +28,8 @@ KINDS = {
                           " .emit(machine: machine)", ["limit=82..109:3", "hold=2m..20m:2m", "count=1..10"]),
     "sequence": ("Reading where value > limit -> Reading where value < 75 .partition_by(machine) .within(hold) .emit(machine: machine)", [LIMITS, HOLDS]),
     "repetition": ("Reading{3} where value > limit .partition_by(machine) .within(hold) .skip(past_last) .emit(machine: machine)", [LIMITS, HOLDS]),
+    "three steps": ("Reading where value > limit -> Reading where value > limit -> Reading where value < 75 .partition_by(machine) .within(hold) .emit(machine: machine)",
+                    [LIMITS, HOLDS]),
 }
 
 

@@ -8,6 +8,7 @@
 #include "base/digits.h"
 #include "engine/epoch_size.h"
 #include "report/number_text.h"
+#include "vpl/literals.h"
 
 namespace varpulis::backtest {
 namespace {
@@ -123,13 +124,17 @@ void add_warnings(const Question& question, const Pass& pass, Mask used, Outcome
   }
   const bool has_alerts = std::ranges::any_of(
       outcome.scores, [](const Scores& each) { return each[earlier].alerts + each[later].alerts > 0; });
-  for (std::size_t column = 0; has_alerts && column < question.incidents.columns.size(); ++column) {
-    if (pass.scorer.has_seen(column)) continue;
-    outcome.warnings.push_back(
-        fmt::format("no alert had a field `{}`, so none has hit an incident that names one; if the "
-                    "column is no key, take it out",
-                    question.incidents.columns[column]));
+  const std::vector<std::uint32_t> unmet = pass.scorer.unmet_incidents();
+  if (!has_alerts || unmet.empty()) return;
+  std::vector<std::string> key;
+  for (std::size_t column = 0; column < question.incidents.columns.size(); ++column) {
+    const std::optional<std::string>& value = question.incidents.all[unmet.front()].key[column];
+    if (value) key.push_back(fmt::format("{} = {}", question.incidents.columns[column], vpl::quoted(*value)));
   }
+  outcome.warnings.push_back(fmt::format(
+      "no alert of any combination has the key of {}, the first with {}; check its spelling, and that each further "
+      "column is a key",
+      report::counted(unmet.size(), "incident"), fmt::join(key, ", ")));
 }
 
 }  // namespace

@@ -5,12 +5,11 @@
 // Events are in the order of time, so the next B of its key decides a run that starts at t: the first pattern matches
 // at t + hold if that B is later, the second one at the B if it is not. The starts since the last B are found once for
 // each variant of the conditions, and serve all holds.
-#include "backtest/ending.h"
+#include "backtest/pattern_ending.h"
 
 namespace varpulis::backtest {
 
-/// `stage`, of the first combination, has a pattern and a plain `.emit` as its first operators. The ending takes all
-/// rows that enter it. Null: the pattern is of another form.
-[[nodiscard]] Result<std::unique_ptr<Ending>> make_pair_ending(const Setting& setting, const plan::Stage& stage);
+/// As PatternEnding's constructor. Null: the pattern is of another form.
+[[nodiscard]] std::unique_ptr<PatternEnding> make_pair_ending(const Setting& setting, const plan::Stage& stage);
 
 }  // namespace varpulis::backtest

@@ -15,9 +15,7 @@ Tally& Tally::operator+=(const Tally& other) {
 }
 
 Scorer::Scorer(const Incidents& incidents)
-    : incidents_(incidents),
-      keys_(std::max<std::size_t>(incidents.columns.size(), 1)),
-      seen_(incidents.columns.size()) {
+    : incidents_(incidents), keys_(std::max<std::size_t>(incidents.columns.size(), 1)) {
   for (std::uint32_t i = 0; i < incidents.all.size(); ++i) {
     const Key& key = incidents.all[i].key;
     by_key_[key].push_back(i);
@@ -41,7 +39,6 @@ Scorer::Timeline Scorer::add_timeline(const std::vector<std::uint32_t>& incident
 
 Scorer::Timeline Scorer::timeline(std::span<const data::Value> key) {
   std::vector<Key> matching;
-  for (std::size_t c = 0; c < key.size(); ++c) seen_[c] = seen_[c] || !key[c].is_absent();
   for (const std::vector<bool>& form : forms_) {
     Key named(key.size());
     for (std::size_t c = 0; c < key.size(); ++c) {
@@ -71,6 +68,18 @@ std::vector<Scorer::Timeline> Scorer::timelines(const data::Rows& alerts) {
   std::vector<Timeline> result(alerts.size());
   for (std::size_t i = 0; i < result.size(); ++i) result[i] = timeline_of_key_[ids[i]];
   return result;
+}
+
+std::vector<std::uint32_t> Scorer::unmet_incidents() const {
+  std::vector<bool> is_met(incidents_.all.size());
+  for (const std::vector<Entry>& entries : timelines_) {
+    for (const Entry& entry : entries) is_met[entry.incident] = true;
+  }
+  std::vector<std::uint32_t> unmet;
+  for (std::uint32_t i = 0; i < is_met.size(); ++i) {
+    if (!is_met[i]) unmet.push_back(i);
+  }
+  return unmet;
 }
 
 void Scorer::add(Tally& tally, const data::Rows& alerts) {

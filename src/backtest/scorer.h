@@ -36,8 +36,8 @@ class Scorer {
   [[nodiscard]] std::vector<Timeline> timelines(const data::Rows& alerts);
   /// Of alerts with these values in the key columns.
   [[nodiscard]] Timeline timeline(std::span<const data::Value> key);
-  /// Whether some alert had a value in a key column.
-  [[nodiscard]] bool has_seen(std::size_t column) const { return seen_[column]; }
+  /// The incidents with a key that no alert had so far, nor any row that might have become one; ascending.
+  [[nodiscard]] std::vector<std::uint32_t> unmet_incidents() const;
 
   /// Calls `use` with the number of each incident that an alert lies in. O(log incidents) where few overlap.
   template <typename Use>
@@ -80,7 +80,6 @@ class Scorer {
   std::map<std::vector<Key>, Timeline> known_;        // by the keys of incidents that are in it
   data::KeyTable keys_;                               // of alerts
   std::vector<Timeline> timeline_of_key_;
-  std::vector<bool> seen_;
 };
 
 }  // namespace varpulis::backtest

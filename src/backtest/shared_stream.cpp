@@ -2,6 +2,7 @@
 
 #include "backtest/filter_ending.h"
 #include "backtest/pair_ending.h"
+#include "backtest/repetition_ending.h"
 #include "runtime/graph.h"
 
 namespace varpulis::backtest {
@@ -10,6 +11,15 @@ namespace {
 /// Whether the operator passes every row on as it is.
 bool only_tells(const catalog::BoundOperator& each) {
   return each.name == "to" || each.name == "alert" || each.name == "log" || each.name == "print" || each.name == "tap";
+}
+
+/// Null: the pattern needs the engine's matcher.
+Result<std::unique_ptr<Ending>> make_pattern_ending(const Setting& setting, const plan::Stage& stage) {
+  std::unique_ptr<PatternEnding> ending = make_pair_ending(setting, stage);
+  if (!ending) ending = make_repetition_ending(setting, stage);
+  if (!ending) return std::unique_ptr<Ending>();
+  VARPULIS_TRY(const bool takes_it, ending->compile());
+  return std::unique_ptr<Ending>(takes_it ? std::move(ending) : nullptr);
 }
 
 template <typename Wanted>
@@ -53,7 +63,7 @@ Result<std::size_t> SharedStream::build_ending(std::vector<Mask>& masks) {
   while (emit > 0 && only_tells(operators[emit])) --emit;
   if (!is_plain_emit(setting_, stage_, emit)) return operators.size();
   if (emit == 1 && operators.front().spec->pattern()) {
-    VARPULIS_TRY(ending_, make_pair_ending(setting_, stage_));
+    VARPULIS_TRY(ending_, make_pattern_ending(setting_, stage_));
     if (ending_) {
       masks.front() = 0;
       return std::size_t{0};

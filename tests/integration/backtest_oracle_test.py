@@ -53,6 +53,9 @@ RULES = [
     "stream S = R where v > limit as a -> Q as b .partition_by(m) .within(hold) .emit(m: m)",
     "stream S = R where v > limit as a -> R where v < low -> Q .within(hold) .emit(m: a.m)",
     "stream S = R{3} where v > limit as a .partition_by(m) .within(hold) .skip(past_last) .emit(m: m)",
+    "stream S = R{2} where v > limit as a .partition_by(m) .within(hold) .emit(m: a.m)",
+    "stream S = R{4} where v > low .within(hold) .skip(past_last) .emit(v: 1)",
+    "stream S = R{3,} where v > limit .partition_by(m) .within(hold) .emit(m: m)",
     "stream S = Q as a -> all R as b .within(9s) .where(count(b) > n and sum(b.v - low) > 50) .emit(m: a.m)",
     "stream S = R .select(m: m, v: v - low) .where(v > 30) -> Q as b .within(hold) .emit(m: b.m)",
     "stream S = R as a -> Q .within(hold) .on_timeout(m: a.m) .where(a.v > limit) .emit(m: a.m)",
@@ -158,6 +161,7 @@ class Oracle(Program):
         self.write_events(events)
         for rule in ("stream S = R where v > low as a -> NOT Q where v > 100 .partition_by(m) .within(hold * 20) .stnm() .emit(m: m)",
                      "stream S = R where v > low -> Q where v == 77 and w < 9 .within(hold * 20) .emit(v: 1)",
+                     "stream S = R{5} where v > limit .partition_by(m) .within(hold * 20) .skip(past_last) .emit(m: m)",
                      "stream S = R .where(v > limit) .throttle(hold * 20, per: m) .emit(m: m)",
                      "stream S = R .where(v > low) .window(hold * 20) .aggregate(c: count()) .where(c > n) .emit(c: c)"):
             with self.subTest(rule):

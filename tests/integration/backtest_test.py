@@ -63,6 +63,7 @@ class Backtest(Program):
         found = self.outcome()
         self.assertEqual([found["as_written"][half]["hits"] for half in ("earlier", "later")], [0, 2])
         self.assertIn("the column `cause` of the incidents is passed over", found["notes"][0])
+        self.assertIn('the key of 1 incident, the first with machine = "b"', found["notes"][1])
 
     def test_which_alerts_count(self) -> None:
         self.path("rules.vpl", RULES + 'stream Told = Reading .where(value > 80) .alert(message: "hot")\n')
