@@ -24,8 +24,8 @@ KINDS = {
     "limit and quiet time": ("Reading .where(value > limit) .throttle(hold, per: machine) .emit(machine: machine)", [LIMITS, HOLDS]),
     "mean of a window": ("Reading .partition_by(machine) .window(hold) .aggregate(machine: last(machine), mean: avg(value)) .where(mean > limit) .emit(machine: machine)",
                          [LIMITS, HOLDS]),
-    "count in a window": ("Reading .where(value > limit) .partition_by(machine) .window(hold) .aggregate(machine: last(machine), n: count()) .where(n >= count)"
-                          " .emit(machine: machine)", ["limit=82..109:3", "hold=2m..20m:2m", "count=1..10"]),
+    "count in a window": (("Reading .where(value > limit) .partition_by(machine) .window(hold) .aggregate(machine: last(machine), n: count()) .where(n >= count)"
+                           " .emit(machine: machine)"), ["limit=82..109:3", "hold=2m..20m:2m", "count=1..10"]),
     "sequence": ("Reading where value > limit -> Reading where value < 75 .partition_by(machine) .within(hold) .emit(machine: machine)", [LIMITS, HOLDS]),
     "repetition": ("Reading{3} where value > limit .partition_by(machine) .within(hold) .skip(past_last) .emit(machine: machine)", [LIMITS, HOLDS]),
     "three steps": ("Reading where value > limit -> Reading where value > limit -> Reading where value < 75 .partition_by(machine) .within(hold) .emit(machine: machine)",

@@ -53,8 +53,9 @@ class Backtest(Program):
 
     def test_values(self) -> None:
         self.path("rules.vpl", 'let x = 1.0\nlet d = 1m\nlet s = "a"\nstream S = Reading .where(value > x and machine == s) .throttle(d) .emit()\n')
-        for text, expected in {"x=0.1..0.3:0.1": [0.1, 0.2, 0.3], "x=-1..1, 1.0,7": [-1, 0, 1, 7], "d=30s..2m:45s,1.5h": ["30s", "75s", "2m", "90m"],
-                               's=b,"c,d"': ["b", "c,d"]}.items():
+        cases: dict[str, list[object]] = {"x=0.1..0.3:0.1": [0.1, 0.2, 0.3], "x=-1..1, 1.0,7": [-1, 0, 1, 7],
+                                          "d=30s..2m:45s,1.5h": ["30s", "75s", "2m", "90m"], 's=b,"c,d"': ["b", "c,d"]}
+        for text, expected in cases.items():
             with self.subTest(text):
                 self.assertCountEqual([each["values"][text[0]] for each in self.outcome("--vary", text)["combinations"]], expected)
 
