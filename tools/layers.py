@@ -21,8 +21,8 @@ LAYERS = [
     ["engine"],
     ["live"],
     ["letters", "scenario", "report", "whynot", "telemetry", "lsp", "mcp", "tenancy"],
-    ["hosting", "coverage", "backtest"],
-    ["cluster", "mutate"],
+    ["hosting", "coverage", "backtest", "compare"],
+    ["cluster", "mutate", "chaos"],
     ["server", "sim"],
 ]
 LAYER_OF = {folder: level for level, folders in enumerate(LAYERS) for folder in folders}

@@ -44,6 +44,7 @@ TEST(Routes, that_change_something_are_known_to_the_audit_log) {
                                              "/api/v1/pipelines/{id}/plan",
                                              "/api/v1/trials/run",
                                              "/api/v1/trials/whynot",
+                                             "/api/v1/trials/compare",
                                              "/api/v1/trials/test",
                                              "/api/v1/playground/session",
                                              "/api/v1/playground/run",

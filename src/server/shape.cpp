@@ -191,6 +191,17 @@ const std::vector<NamedShape>& named_shapes() {
        "change: text, timestamp: time, positions: [int]}], notes: [text]}",
        "What `varpulis whynot --json` prints. `runs` are the attempts that came nearest; each of `changes` would alone "
        "have given a match. `events`, `went_into` and `other_runs` are numbers by name."},
+      {"DifferingAlert",
+       "{event_type: text, timestamp: time, fields?: any, message?: text, "
+       "before?: {event_type: text, timestamp: time, fields?: any, message?: text}, "
+       "values?: [{name: text, old?: any, new?: any}], "
+       "cause: {changes: [{declaration: text, file: text, line: int, old: text, new: text}], proved: bool, "
+       "conditions: [{condition: text, found: text}], text?: text}, "
+       "timeline: [{position?: int, event_type: text, timestamp: time, step?: text, fields: any}], "
+       "events_left_out?: int}",
+       "An output or a message of `.alert` that two versions of a program do not give alike. `changes` of the program "
+       "make the difference; unless `proved`, some of them do. `conditions` did not hold in the version that lacks "
+       "it."},
       {"PlaygroundExample", "{id: text, name: text, description: text, category: text, vpl?: text, events?: text}",
        "A program to begin with."},
       {"Event", "{event_type: text, fields?: any, timestamp?: any, id?: any}",

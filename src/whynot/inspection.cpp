@@ -72,16 +72,7 @@ void Inspection::check_filters(std::string_view type, const data::Rows& rows, co
 }
 
 std::vector<Reason> Inspection::reasons(const catalog::Conjuncts& conjuncts, const data::Rows& rows, std::size_t i) {
-  std::vector<Reason> found;
-  const data::Rows row = rows.slice(i, 1);
-  const auto value = [&](const catalog::ExpressionPtr& expression) { return expression ? expression->evaluate(row, evaluation_)->value(0) : data::Value(); };
-  for (const catalog::Conjunct& each : conjuncts) {
-    const data::Value holds = value(each.holds);
-    if (holds.kind() == data::Kind::boolean && holds.as_boolean()) continue;
-    const std::string why = holds.is_missing() ? each.holds->explain(row, 0, evaluation_).text : std::string();
-    found.push_back(reason_of(each, value(each.left), value(each.right), why));
-  }
-  return found;
+  return unmet(conjuncts, rows.slice(i, 1), evaluation_);
 }
 
 EventPtr Inspection::event_of(const data::Rows& rows, std::size_t i, bool fits) const {

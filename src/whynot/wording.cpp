@@ -107,6 +107,21 @@ Reason reason_of(const catalog::Conjunct& conjunct, Value left, Value right, std
   return reason;
 }
 
+std::vector<Reason> unmet(const catalog::Conjuncts& conjuncts, const data::Rows& row,
+                          catalog::EvaluationContext& evaluation) {
+  std::vector<Reason> found;
+  const auto value = [&](const catalog::ExpressionPtr& expression) {
+    return expression ? expression->evaluate(row, evaluation)->value(0) : data::Value();
+  };
+  for (const catalog::Conjunct& each : conjuncts) {
+    const data::Value holds = value(each.holds);
+    if (holds.kind() == data::Kind::boolean && holds.as_boolean()) continue;
+    const std::string why = holds.is_missing() ? each.holds->explain(row, 0, evaluation).text : std::string();
+    found.push_back(reason_of(each, value(each.left), value(each.right), why));
+  }
+  return found;
+}
+
 Reason reason_of(const catalog::Obstacle& obstacle, const catalog::PatternDescription& pattern, std::uint32_t step) {
   using Kind = catalog::Obstacle::Kind;
   const auto made = [&](std::string text, std::string found) {

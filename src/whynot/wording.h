@@ -21,6 +21,9 @@ namespace varpulis::whynot {
 
 /// Of a conjunct that does not hold; `why`: it has no value, because.
 [[nodiscard]] Reason reason_of(const catalog::Conjunct& conjunct, data::Value left, data::Value right, std::string_view why);
+/// Of each conjunct that does not hold for the one row.
+[[nodiscard]] std::vector<Reason> unmet(const catalog::Conjuncts& conjuncts, const data::Rows& row,
+                                        catalog::EvaluationContext& evaluation);
 /// Of an obstacle to a step of a pattern.
 [[nodiscard]] Reason reason_of(const catalog::Obstacle& obstacle, const catalog::PatternDescription& pattern, std::uint32_t step);
 

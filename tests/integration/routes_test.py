@@ -151,6 +151,7 @@ class Routes(Program):
         self.bodies = {"POST /auth/login": {"username": "admin", "password": PASSWORD}, "POST /api/v1/pipelines/{id}/restore": {"checkpoint": document},
                        "POST /api/v1/trials/run": {"source": SOURCE, "events": "T {v: 1}"},
                        "POST /api/v1/trials/whynot": {"source": SOURCE, "events": "T {v: 1}", "rule": "S"},
+                       "POST /api/v1/trials/compare": {"old_source": SOURCE, "source": SOURCE, "events": "T {v: 1}"},
                        "POST /api/v1/trials/test": {"source": SOURCE, "scenario": "--- input\nT {v: 1}\n--- expect\n"},
                        "POST /api/v1/pipelines/{id}/move": {"to": Routes.target.url}}
 

@@ -127,6 +127,18 @@ class Questions(Served):
         self.assert_documented("/trials/whynot", stopped)
         self.assertEqual(stopped["answer"]["stops"][0]["example"]["fields"]["celsius"], 5)
 
+    def test_comparison(self) -> None:
+        new = HOT.replace("> 90", "< 96").replace("is hot", "is warm")
+        done = self.ask("/trials/compare", old_source=HOT, source=new, events=READINGS + "{\n")
+        self.assert_documented("/trials/compare", done)
+        self.assertEqual([[each["fields"]["machine"] for each in done[fate]] for fate in ("gained", "lost", "changed")], [["pump"], ["oven"], ["press"]])
+        self.assertEqual(done["lost"][0]["cause"]["conditions"], [{"condition": "celsius < 96", "found": "99 is 3 above 96"}])
+        self.assertIn("line 4", done["notes"][-1])
+        cut = self.ask("/trials/compare", old_source=HOT, source=new, events=READINGS, limit=0)
+        self.assertEqual((cut["gained"], cut["gained_count"], cut["same_count"], cut["events"]), ([], 1, 0, 3))
+        self.assertIn("old_source", self.ask("/trials/compare", 400, old_source="stream S =", source=HOT, events="")["error"])
+        self.assertIn("parse error", self.ask("/trials/compare", 400, old_source=HOT, source="stream S =", events="")["error"])
+
     def test_questions_that_are_wrong(self) -> None:
         question = {"source": GUESSED, "events": ATTEMPTS, "rule": "Guessed"}
         for wrong, words in (({"rule": "Other"}, "it has Guessed"), ({"where": "user =="}, "condition"), ({"around": "noon"}, "`around`"),

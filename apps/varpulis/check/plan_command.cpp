@@ -2,6 +2,7 @@
 #include "apps/varpulis/input/program_file.h"
 #include "apps/varpulis/state/stored_states.h"
 #include "apps/varpulis/text/program_changes.h"
+#include "apps/varpulis/verify/compared_versions.h"
 #include "plan/changes_json.h"
 
 namespace varpulis::app {
@@ -22,23 +23,51 @@ Result<std::vector<state::BlobName>> parts_of_state(const std::string& folder) {
   return names;
 }
 
-int run(const Invocation& invocation, Session& session) {
+/// The changes, and behind them what `compare` tells.
+int tell_with_alerts(const std::vector<plan::StreamChange>& changes, const std::vector<std::string>& events,
+                     const Invocation& invocation, Session& session) {
   const std::vector<std::string>& files = invocation.positionals;
+  const Result<compare::Comparison> found = compare_files(files[0], files[1], events, invocation, session);
+  if (!found) return fail(session, found.error());
+  if (invocation.text("format") == "json")
+    session.out.write(fmt::format("{{\"changes\": {}, {}}}\n", plan::changes_json(changes),
+                                  comparison_members(*found, invocation, session)));
+  else session.out.write(changes_text(changes, true) + "\n" + comparison_text(*found, invocation, session));
+  return exit_fine;
+}
+
+int run(const Invocation& invocation, Session& session) {
+  const std::vector<std::string>& given = invocation.positionals;
+  const auto programs_end = given.begin() + std::min<std::ptrdiff_t>(std::ssize(given), 2);
+  const std::vector<std::string> files(given.begin(), programs_end);
+  std::vector<std::string> events = invocation.all("events");
+  events.insert(events.end(), programs_end, given.end());
   const bool has_state = invocation.has("state");
-  if (files.size() > 2 || (files.size() == 1 && !has_state)) {
-    session.error.write("Error: plan compares two versions of a program, `varpulis plan old.vpl new.vpl`, or one with a state, `varpulis plan new.vpl --state FOLDER`\n");
+  const bool is_third_program =
+      std::ranges::any_of(events, [](const std::string& each) { return each.ends_with(".vpl"); });
+  if (!events.empty() && std::ranges::count(files, "-") > 0)
+    return fail(session, "with events the programs are read twice: name their files");
+  if (is_third_program || (files.size() == 1 && (!has_state || !events.empty()))) {
+    session.error.write(
+        "Error: plan compares two versions of a program, `varpulis plan old.vpl new.vpl [EVENTS...]`, or one with a "
+        "state, `varpulis plan new.vpl --state FOLDER`\n");
     return exit_usage;
   }
   std::vector<std::shared_ptr<const plan::Plan>> plans;
   for (const std::string& file : files) {
     const Result<std::string> text = read_program(file);
     if (!text) return fail(session, text.error());
-    plans.push_back(load({.name = file, .text = *text}, sema::Purpose::simulate, session));
+    const ProgramText program{.name = file, .text = *text};
+    // The comparison prints the warnings.
+    std::shared_ptr<const plan::Plan> quietly =
+        events.empty() ? nullptr : compile(program, sema::Purpose::simulate, session).plan;
+    plans.push_back(quietly ? std::move(quietly) : load(program, sema::Purpose::simulate, session));
     if (!plans.back()) return exit_failed;
   }
   const Result<std::vector<state::BlobName>> stored = has_state ? parts_of_state(invocation.text("state")) : plan::state_parts(*plans.front());
   if (!stored) return fail(session, stored.error());
   const std::vector<plan::StreamChange> changes = plan::match_state(*stored, *plans.back()).changes;
+  if (!events.empty()) return tell_with_alerts(changes, events, invocation, session);
   session.out.write(invocation.text("format") == "json" ? plan::changes_json(changes) + "\n"
                                                         : changes_text(changes, true));
   return exit_fine;
@@ -47,21 +76,39 @@ int run(const Invocation& invocation, Session& session) {
 }  // namespace
 
 Command plan_command() {
-  return {.name = "plan",
-          .summary = "Tell what a changed program goes on with, before it takes the place of another",
-          .description = "For each stream: whether it goes on as it is, goes on with its state under another definition, or begins anew, and why. "
-                         "Other conditions, numbers and outputs keep the state; other keys, windows, steps and sources do not. `run` does the same "
-                         "when it goes on from a checkpoint of another version, and with --watch when the file changes.",
-          .examples = {{"what a change means", "varpulis plan rules.vpl new-rules.vpl"},
-                       {"against what a run has stored", "varpulis plan new-rules.vpl --state state/"}},
-          .positionals = {{.name = "FILES", .kind = ValueKind::file, .summary = "The program as it is, and as it is to be", .required = true, .repeated = true}},
-          .options = {{.name = "state",
+  return {
+      .name = "plan",
+      .summary = "Tell what a changed program goes on with, before it takes the place of another",
+      .description =
+          "For each stream: whether it goes on as it is, goes on with its state under another definition, or begins "
+          "anew, and why. "
+          "Other conditions, numbers and outputs keep the state; other keys, windows, steps and sources do not. `run` "
+          "does the same "
+          "when it goes on from a checkpoint of another version, and with --watch when the file changes.\n\n"
+          "With events it also tells which alerts would have been gained, lost and changed, as `compare` does.",
+      .examples = {{"what a change means", "varpulis plan rules.vpl new-rules.vpl"},
+                   {"and what it would have done to the alerts of a day",
+                    "varpulis plan rules.vpl new-rules.vpl day.jsonl"},
+                   {"against what a run has stored", "varpulis plan new-rules.vpl --state state/"}},
+      .positionals = {{.name = "FILES",
                        .kind = ValueKind::file,
-                       .value_name = "FOLDER",
-                       .summary = "The --checkpoint-dir of a run: compare the last program with what is stored there"},
-                      format_option("text or json", {"text", "json"})},
-          .failure = "a program is invalid or cannot be read, or there is no state",
-          .run = &run};
+                       .summary = "The program as it is, as it is to be, and perhaps files of events or a recording",
+                       .required = true,
+                       .repeated = true}},
+      .options = with_options_of_compare(
+          {{.name = "state",
+            .kind = ValueKind::file,
+            .value_name = "FOLDER",
+            .summary = "The --checkpoint-dir of a run: compare the last program with what is stored there"},
+           {.name = "events",
+            .letter = 'e',
+            .kind = ValueKind::file,
+            .value_name = "FILE",
+            .summary = "Events, in place of naming them behind the programs",
+            .repeated = true},
+           format_option("text or json", {"text", "json"})}),
+      .failure = "a program is invalid or cannot be read, or there is no state",
+      .run = &run};
 }
 
 }  // namespace varpulis::app

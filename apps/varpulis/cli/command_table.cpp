@@ -16,7 +16,7 @@ const std::vector<ExitCode>& exit_codes() {
        "the command failed: an invalid program, a failed test, a file that cannot be read; the cause is on standard "
        "error"},
       {exit_usage, "wrong usage: an unknown option, a missing or impossible value"},
-      {exit_found, "detect and analyze, when asked to: what they were to watch for is there"},
+      {exit_found, "compare, and detect, analyze and chaos when asked to: what they were to watch for is there"},
   };
   return codes;
 }
@@ -58,6 +58,8 @@ const std::vector<Command>& command_table() {
       generate_master_key_command(),
       explain_command(),
       whynot_command(),
+      compare_command(),
+      chaos_command(),
       forecast_report_command(),
       fmt_command(),
       parse_command(),

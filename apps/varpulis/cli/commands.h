@@ -18,6 +18,8 @@ namespace varpulis::app {
 [[nodiscard]] Command encrypt_credentials_command();
 [[nodiscard]] Command explain_command();
 [[nodiscard]] Command whynot_command();
+[[nodiscard]] Command compare_command();
+[[nodiscard]] Command chaos_command();
 [[nodiscard]] Command fmt_command();
 [[nodiscard]] Command forecast_report_command();
 [[nodiscard]] Command gen_command();

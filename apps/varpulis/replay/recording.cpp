@@ -38,6 +38,11 @@ std::string file_of(const std::string& folder, std::size_t number) { return fmt:
 
 }  // namespace
 
+bool names_recording(const std::string& path) {
+  std::error_code error;
+  return std::filesystem::is_directory(path, error) || path.ends_with(".tar.gz") || path.ends_with(".tgz");
+}
+
 Recording::~Recording() {
   if (recorder_ == nullptr) return;
   if (const Result<void> kept = recorder_->outcome(); !kept) told_->write(fmt::format("warning: the recording lacks answers of lookups: {}\n", kept.error().message()));

@@ -14,6 +14,9 @@
 
 namespace varpulis::app {
 
+/// Whether the path stands for a recording, where it might be a program or a file of events.
+[[nodiscard]] bool names_recording(const std::string& path);
+
 class Recording {
  public:
   /// Begins a recording in a folder that has none. `options` are those of the run on which its results depend. Secrets in the program are left out.

@@ -1,5 +1,3 @@
-#include <filesystem>
-
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/input/input_options.h"
 #include "apps/varpulis/input/program_file.h"
@@ -35,11 +33,6 @@ class PassedOver final : public codec::BadRecords {
   std::string first_;
 };
 
-bool is_recording(const std::string& path) {
-  std::error_code error;
-  return std::filesystem::is_directory(path, error) || path.ends_with(".tar.gz") || path.ends_with(".tgz");
-}
-
 int run(const Invocation& given, Session& session) {
   Invocation invocation = given;
   whynot::Question question{.rule = invocation.text("rule"), .where = invocation.text("where")};
@@ -54,7 +47,7 @@ int run(const Invocation& given, Session& session) {
   }
   if (invocation.has("span")) question.span = invocation.duration_ns("span");
   const std::string path = invocation.text("events");
-  const bool is_recorded = is_recording(invocation.positionals[0]);
+  const bool is_recorded = names_recording(invocation.positionals[0]);
   if (path.empty() != is_recorded || path == "-") {
     session.error.write(is_recorded      ? "Error: a recording has its own events: leave --events out\n"
                         : path.empty() ? "Error: whynot needs the events: --events FILE, or a recording in place of the program\n"

@@ -67,6 +67,7 @@ Result<TrialAnswer> answer_trial(const Session& session) {
   const Trial trial{.catalog = session.catalog, .head = head, .body = body, .source = source, .files = files};
   if (kind == "run") return try_run(trial);
   if (kind == "whynot") return try_whynot(trial);
+  if (kind == "compare") return try_comparison(trial);
   if (kind == "test") return try_scenario(trial);
   if (kind == "plan") return try_plan(trial);
   if (kind == "playground") return try_in_playground(trial);

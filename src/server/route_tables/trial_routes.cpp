@@ -31,6 +31,16 @@ constexpr Route trial_table[] = {
      .gives = "{matched: bool, answer: WhyNot, text: text}",
      .handle = &ask_why_not},
     {.method = "POST",
+     .path = "/api/v1/trials/compare",
+     .body_bytes_max = Route::large_body,
+     .summary = "Which results and alerts `source` gains, loses and changes against `old_source` over these events, as "
+                "`varpulis compare --order time` tells. Of each kind the first `limit` are listed, by default 100.",
+     .takes = R"({old_source: text, source: text, events: text, format?: "jsonl" | "csv" | "evt", )"
+              "event_type?: text, limit?: count(1000)}",
+     .gives = "{gained: [DifferingAlert], lost: [DifferingAlert], changed: [DifferingAlert], events: int, "
+              "same_count: int, gained_count: int, lost_count: int, changed_count: int, notes: [text]}",
+     .handle = &compare_programs},
+    {.method = "POST",
      .path = "/api/v1/trials/test",
      .body_bytes_max = Route::large_body,
      .summary = "Run a scenario as `varpulis test` does, with `source` in place of its section `program`, which it "

@@ -199,6 +199,7 @@ void change_user(Services& services, const CallPtr& call);
 // trials.cpp
 void try_program(Services& services, const CallPtr& call);
 void ask_why_not(Services& services, const CallPtr& call);
+void compare_programs(Services& services, const CallPtr& call);
 void try_scenario(Services& services, const CallPtr& call);
 void plan_version(Services& services, const CallPtr& call);
 void open_editor(Services& services, const CallPtr& call);

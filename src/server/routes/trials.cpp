@@ -60,6 +60,10 @@ void ask_why_not(Services& services, const CallPtr& call) {
   ask_for_tenant(services, call, JsonObject().set("kind", "whynot"));
 }
 
+void compare_programs(Services& services, const CallPtr& call) {
+  ask_for_tenant(services, call, JsonObject().set("kind", "compare"));
+}
+
 void try_scenario(Services& services, const CallPtr& call) {
   ask_for_tenant(services, call, JsonObject().set("kind", "test"));
 }

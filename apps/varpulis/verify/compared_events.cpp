@@ -1,0 +1,171 @@
+#include "apps/varpulis/verify/compared_events.h"
+
+#include <filesystem>
+
+#include "apps/varpulis/input/absent_types.h"
+#include "apps/varpulis/input/input_options.h"
+#include "apps/varpulis/run/run_options.h"
+#include "base/digits.h"
+#include "base/text_file.h"
+#include "codec/merge.h"
+#include "codec/ordering.h"
+
+namespace varpulis::app {
+namespace {
+
+constexpr std::string_view compared_format = "input-format";
+
+std::vector<std::string> ignored_fields(const Invocation& invocation) {
+  std::vector<std::string> fields;
+  for (const std::string& list : invocation.all("ignore")) {
+    for (std::string_view rest = list; !rest.empty();) {
+      const std::string_view name = rest.substr(0, rest.find(','));
+      fields.emplace_back(name);
+      rest.remove_prefix(std::min(name.size() + 1, rest.size()));
+    }
+  }
+  return fields;
+}
+
+}  // namespace
+
+std::vector<Option> with_comparison_options(std::vector<Option> own) {
+  own.push_back({.name = "ignore",
+                 .kind = ValueKind::text,
+                 .value_name = "FIELDS",
+                 .summary = "Fields of alerts that may differ, as in id,score; message is that of .alert",
+                 .repeated = true});
+  own.push_back({.name = "order",
+                 .kind = ValueKind::choice,
+                 .value_name = "ORDER",
+                 .default_value = "arrival",
+                 .summary = "arrival takes the events of files as they stand there, as run does; time sorts them first",
+                 .choices = {"arrival", "time"}});
+  own.push_back(equal_times_option());
+  for (std::vector<Option> more : {input_options(compared_format), plain_engine_options()}) {
+    for (Option& each : more) {
+      const bool has_no_use = each.name == "dead-letter" || each.name == "batch-size" || each.name == "workers";
+      if (!has_no_use && std::ranges::find(own, each.name, &Option::name) == own.end()) own.push_back(std::move(each));
+    }
+  }
+  return own;
+}
+
+ComparedEvents::ComparedEvents(Invocation invocation, Session& session)
+    : invocation_(std::move(invocation)), session_(session), clock_(session.interrupted) {}
+
+Result<std::unique_ptr<ComparedEvents>> ComparedEvents::open(const std::vector<std::string>& paths,
+                                                             const Invocation& invocation, Session& session) {
+  auto events = std::make_unique<ComparedEvents>(invocation, session);
+  if (invocation.gave("equal-times") && invocation.text("order") != "time")
+    return Error(ErrorCode::invalid_argument, "--equal-times says how --order time sorts; add that");
+  for (const std::string& path : paths) {
+    if (!names_recording(path)) VARPULIS_CHECK(events->add_file(path));
+    else if (paths.size() == 1) VARPULIS_CHECK(events->open_recording(path));
+    else
+      return Error(ErrorCode::invalid_argument,
+                   fmt::format("{} is taken for a recording, which has its own events: name no others", path));
+  }
+  // One thread: programs are looked at while they run.
+  events->invocation_.set("workers", "1");
+  events->setup_.engine = engine_options_of(events->invocation_);
+  events->setup_.is_interrupted = [&session] { return session.interrupted.load(); };
+  events->setup_.ignored.fields = ignored_fields(invocation);
+  return events;
+}
+
+Result<void> ComparedEvents::add_file(const std::string& path) {
+  codec::ReaderOptions& input = inputs_.emplace_back(reader_options(invocation_, path, compared_format));
+  input.bad_records = this;
+  std::error_code error;
+  // A pipe can be read only once.
+  if (path == "-" || (std::filesystem::exists(path, error) && !std::filesystem::is_regular_file(path, error))) {
+    VARPULIS_TRY(input.text, read_file(path));
+  }
+  return {};
+}
+
+Result<void> ComparedEvents::open_recording(const std::string& path) {
+  if (invocation_.text("order") == "time")
+    return Error(ErrorCode::invalid_argument,
+                 "a recording is run in the order in which its events came: leave --order out");
+  VARPULIS_TRY(recording_, Recording::open(path, session_));
+  // What the recorded run called `--format` is about its events.
+  invocation_.set("format", invocation_.text(compared_format));
+  recording_->set_options(invocation_);
+  inputs_.push_back(reader_options(invocation_, ""));
+  inputs_.back().bad_records = this;
+  recorded_plan_ = compile(recording_->program(), sema::Purpose::simulate, session_).plan;
+  if (!recorded_plan_)
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("the program of {} has errors: `varpulis replay` shows them", path));
+  std::vector<std::string> damaged;
+  VARPULIS_TRY(std::optional<live::Checkpoint> start, recording_->start().latest(damaged));
+  if (!damaged.empty())
+    return Error(ErrorCode::invalid_argument, fmt::format("the state with which {} begins is damaged", path));
+  if (start && recording_->first_position() > 0) setup_.state = std::move(start->engine);
+  setup_.has_ended = [](const codec::EventReader& of) { return static_cast<const live::Intake&>(of).has_seen_end(); };
+  return {};
+}
+
+Result<whynot::Case> ComparedEvents::program(const std::string& path) {
+  ProgramText text{.name = path, .text = {}};
+  if (recording_ && names_recording(path)) {
+    text = recording_->program();
+  } else {
+    VARPULIS_TRY(text.text, read_program(path));
+    if (recording_) text.answers = recording_->answers();
+  }
+  const std::shared_ptr<const plan::Plan> plan = load(text, sema::Purpose::simulate, session_);
+  if (!plan) return Error(ErrorCode::invalid_argument, fmt::format("{} was not run", path));
+  if (recording_ && !names_recording(path) && !plan->lookups.empty())
+    tell("note", "`.enrich` gets the answers that were recorded; a lookup that the recorded run did not make fails");
+  sema::Outside outside = outside_of(session_);
+  outside.answers = text.answers;
+  return whynot::Case{.name = text.name,
+                      .text = text.text,
+                      .read_file = [text](const std::string& imported) { return text.read_import(imported); },
+                      .open_events = [this](const plan::Plan& of) { return reader(of); },
+                      .catalog = session_.catalog,
+                      .outside = std::move(outside)};
+}
+
+Result<std::unique_ptr<codec::EventReader>> ComparedEvents::reader(const plan::Plan& plan) {
+  std::vector<codec::ReaderOptions> inputs = inputs_;
+  for (codec::ReaderOptions& input : inputs) use_declarations(input, plan);
+  if (recording_) {
+    // The messages belong to the sources of the program that took them in.
+    VARPULIS_TRY(std::unique_ptr<live::Intake> intake,
+                 live::Intake::open(*recorded_plan_, session_.catalog, clock_,
+                                    {.input = inputs.front(), .journal = &recording_->events(), .is_replay = true}));
+    return std::unique_ptr<codec::EventReader>(std::move(intake));
+  }
+  if (invocation_.text("order") == "time") {
+    codec::OrderingOptions ordering;
+    ordering.temporary_directory = session_.environment("TMPDIR").value_or("/tmp");
+    return codec::open_ordered_reader(std::span<const codec::ReaderOptions>(inputs), ordering);
+  }
+  return inputs.size() == 1 ? codec::open_reader(inputs.front()) : codec::open_merged_reader(inputs);
+}
+
+void ComparedEvents::add(const codec::BadRecord& record) {
+  if (first_bad_record_.empty()) first_bad_record_ = fmt::format("{}:{}: {}", record.source, record.line, record.cause);
+}
+
+void ComparedEvents::tell(std::string_view kind, const std::string& text) {
+  if (told_.insert(text).second) session_.error.write(fmt::format("{}: {}\n", kind, session_.error.shown(text)));
+}
+
+compare::RunWatcher ComparedEvents::teller() {
+  return [this](const compare::Run& run, const plan::Plan& plan) {
+    for (const codec::Finding& finding : run.reader().findings())
+      tell(finding.severity == Severity::note ? "note" : "warning", finding.text);
+    if (const std::uint64_t bad = run.reader().counts().bad_records; bad > 0)
+      tell("warning", fmt::format("records that are no events were passed over: {}; the first is {}", grouped(bad),
+                                  first_bad_record_));
+    for (const std::string& line : absent_types(plan.projection, run.types_occurred())) tell("warning", line);
+    if (run.events() == 0) tell("warning", "there are no events, so nothing can differ");
+  };
+}
+
+}  // namespace varpulis::app

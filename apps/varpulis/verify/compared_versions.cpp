@@ -1,0 +1,52 @@
+#include "apps/varpulis/verify/compared_versions.h"
+
+#include "apps/varpulis/verify/compared_events.h"
+#include "compare/render_json.h"
+#include "compare/render_text.h"
+#include "compare/wording.h"
+
+namespace varpulis::app {
+
+std::vector<Option> with_options_of_compare(std::vector<Option> own) {
+  own.push_back({.name = "limit",
+                 .kind = ValueKind::integer,
+                 .value_name = "N",
+                 .summary = "Alerts that are listed of those gained, lost and changed; without it 10 in text, 200 on "
+                            "the page, all in JSON"});
+  return with_comparison_options(std::move(own));
+}
+
+Result<compare::Comparison> compare_files(const std::string& before, const std::string& after,
+                                          const std::vector<std::string>& events, const Invocation& invocation,
+                                          Session& session) {
+  if (std::ranges::count(events, "-") + (before == "-" ? 1 : 0) + (after == "-" ? 1 : 0) > 1)
+    return Error(ErrorCode::invalid_argument, "standard input can be only one of the programs and events");
+  VARPULIS_TRY(const std::unique_ptr<ComparedEvents> input, ComparedEvents::open(events, invocation, session));
+  VARPULIS_TRY(const whynot::Case earlier, input->program(before));
+  VARPULIS_TRY(const whynot::Case later, input->program(after));
+  VARPULIS_TRY(compare::Comparison found, compare::compare_versions(earlier, later, input->setup(), input->teller()));
+  for (const std::string& note : found.notes) session.error.write(fmt::format("note: {}\n", session.error.shown(note)));
+  session.error.flush();
+  return found;
+}
+
+std::string comparison_text(const compare::Comparison& comparison, const Invocation& invocation,
+                            const Session& session) {
+  constexpr std::size_t listed_default = 10;
+  const std::size_t listed =
+      invocation.has("limit") ? static_cast<std::size_t>(invocation.integer("limit")) : listed_default;
+  return compare::render_text(comparison, listed,
+                              {.columns = session.out.columns(), .has_colour = session.out.is_colored()});
+}
+
+std::string comparison_members(const compare::Comparison& comparison, const Invocation& invocation, Session& session) {
+  if (!invocation.has("limit")) return compare::json_members(comparison, SIZE_MAX);
+  const auto listed = static_cast<std::size_t>(invocation.integer("limit"));
+  if (std::ranges::any_of(compare::fates,
+                          [&](compare::Fate fate) { return comparison.difference.count(fate) > listed; }))
+    session.error.write(
+        fmt::format("note: --limit leaves some out of {}\n", compare::fates_text(comparison.difference)));
+  return compare::json_members(comparison, listed);
+}
+
+}  // namespace varpulis::app

@@ -1,0 +1,25 @@
+#pragma once
+// What `compare` and `plan` do alike.
+#include <string>
+#include <vector>
+
+#include "apps/varpulis/cli/session.h"
+#include "compare/comparison.h"
+
+namespace varpulis::app {
+
+/// `--limit`, and how events are read and programs run.
+[[nodiscard]] std::vector<Option> with_options_of_compare(std::vector<Option> own);
+
+/// Runs both programs over the events; `before` may be the recording that they are. Notes go to standard error.
+[[nodiscard]] Result<compare::Comparison> compare_files(const std::string& before, const std::string& after,
+                                                        const std::vector<std::string>& events,
+                                                        const Invocation& invocation, Session& session);
+/// For standard output, as far as `--limit` says.
+[[nodiscard]] std::string comparison_text(const compare::Comparison& comparison, const Invocation& invocation,
+                                          const Session& session);
+/// compare::json_members(), likewise; what is left out is told on standard error.
+[[nodiscard]] std::string comparison_members(const compare::Comparison& comparison, const Invocation& invocation,
+                                             Session& session);
+
+}  // namespace varpulis::app

@@ -1,0 +1,1 @@
+varpulis_library(chaos DEPS compare)

@@ -1,0 +1,53 @@
+#pragma once
+#include <deque>
+#include <map>
+#include <memory>
+#include <optional>
+
+#include "chaos/fault.h"
+#include "codec/forwarding_reader.h"
+#include "compare/run.h"
+
+namespace varpulis::chaos {
+
+/// The events of a reader with a fault. Memory: the events that are on their way, and eight bytes for each that has come.
+class DisturbedReader final : public codec::ForwardingReader, public compare::Course {
+ public:
+  DisturbedReader(std::unique_ptr<codec::EventReader> input, Disturbance disturbance);
+
+  /// Returns early where the program is to restart.
+  [[nodiscard]] Result<bool> read(data::EpochBuilder& builder, std::size_t positions_max) override;
+  [[nodiscard]] std::uint64_t position_in_input(std::uint64_t n) const override;
+  [[nodiscard]] Restart take_restart() override;
+  [[nodiscard]] const codec::EventReader& input() const { return *input_; }
+
+ private:
+  struct Item {
+    std::shared_ptr<const data::Rows> rows;  // null: the clock has moved on, and nothing came
+    std::size_t row = 0;
+    std::uint64_t position = 0;
+    EventTime time, arrival;
+    bool restarts_before = false;
+  };
+  [[nodiscard]] Result<void> read_ahead();
+  void take(Item item);
+  void release_before(EventTime clock);
+  void swap_with_next(Item item);
+  /// From 0 to below 1; another one for each `purpose`.
+  [[nodiscard]] double lot(std::uint64_t of, std::uint64_t purpose) const;
+  [[nodiscard]] bool is_hit(const Item& item) const;
+  [[nodiscard]] bool is_ahead(const Item& item);
+
+  const std::unique_ptr<codec::EventReader> input_;
+  const Disturbance disturbance_;
+  const data::Projection everything_ = data::Projection::all();
+  data::EpochBuilder builder_{everything_};
+  bool has_ended_ = false;
+  std::deque<Item> ready_;
+  std::multimap<EventTime, Item> delayed_;  // by arrival
+  std::optional<Item> overtaken_;
+  std::map<std::string, std::uint64_t, std::less<>> clocks_;  // their numbers, in the order of their first events
+  std::vector<std::uint64_t> given_;                          // positions in the input
+};
+
+}  // namespace varpulis::chaos

@@ -1,0 +1,57 @@
+#include "chaos/experiment.h"
+
+#include <algorithm>
+
+#include "chaos/advice.h"
+#include "chaos/rounds.h"
+
+namespace varpulis::chaos {
+namespace {
+
+constexpr std::int64_t gaps_in_delay = 3;
+constexpr double restarts_in_round = 5;              // about; with more, no state would ever grow
+constexpr std::uint64_t events_in_rounds = 100'000;  // of all rounds together, unless that leaves fewer than rounds_min
+constexpr std::uint64_t rounds_min = 2, rounds_max = 10;
+
+Disturbance disturbance_of(Fault fault, const Options& options, const Survey& calm) {
+  const std::int64_t usual = calm.usual_gap > 0 ? round_duration(gaps_in_delay * calm.usual_gap) : ns_per_s;
+  Disturbance made{
+      .fault = fault, .share = options.share, .delay = options.delay.value_or(usual), .seed = options.seed};
+  if (fault == Fault::restart)
+    made.share = std::min(made.share, restarts_in_round / std::max(static_cast<double>(calm.events), 1.0));
+  made.clock_field = options.clock_field;
+  if (!options.clock_field.empty()) made.clocks = Disturbance::Clocks::by_field;
+  else if (calm.types > 1) made.clocks = Disturbance::Clocks::by_type;
+  return made;
+}
+
+}  // namespace
+
+compare::Ignored ignored_under(Fault fault, compare::Ignored ignored) {
+  ignored.time = fault == Fault::clocks;
+  return ignored;
+}
+
+Result<Experiment> experiment(const whynot::Case& program, const compare::Setup& setup, const Options& options,
+                              const compare::RunWatcher& watcher) {
+  VARPULIS_TRY(const compare::Version version, compare::Version::of(program));
+  Experiment found;
+  VARPULIS_TRY(found.calm, survey({.program = program, .version = version}, setup, options.clock_field, watcher));
+  if (!options.clock_field.empty() && !found.calm.has_field)
+    return Error(ErrorCode::not_found,
+                 fmt::format("no event has a field `{}`, by which clocks are to differ", options.clock_field));
+  const std::uint64_t affordable = events_in_rounds / std::max<std::uint64_t>(found.calm.events, 1);
+  found.rounds = options.rounds.value_or(static_cast<std::uint32_t>(std::clamp(affordable, rounds_min, rounds_max)));
+  for (const Fault fault : options.faults) {
+    const Rounds rounds{.program = program,
+                        .setup = setup,
+                        .disturbance = disturbance_of(fault, options, found.calm),
+                        .count = found.rounds};
+    VARPULIS_TRY(Finding finding, rounds.run(version.plan));
+    if (!finding.alerts.alerts.empty()) VARPULIS_CHECK(advise(rounds, version, found.calm, finding));
+    found.findings.push_back(std::move(finding));
+  }
+  return found;
+}
+
+}  // namespace varpulis::chaos

@@ -1,0 +1,51 @@
+#pragma once
+// A program over its events with one fault after the other: which alerts depend on it, and what helps.
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "chaos/fault.h"
+#include "chaos/remedies.h"
+#include "chaos/survey.h"
+
+namespace varpulis::chaos {
+
+struct Options {
+  std::vector<Fault> faults;
+  double share = 0.1;                   // above 0, at most 1
+  std::optional<std::int64_t> delay;    // ns, above 0; none: three usual gaps between events
+  std::optional<std::uint32_t> rounds;  // none: as many as hit every event, and fewer of many events
+  std::uint64_t seed = 0;
+  std::string clock_field;  // empty: each type has a clock; of one type there are two senders
+};
+
+/// What a remedy has done in the same rounds.
+struct Advice {
+  std::vector<Suggestion> suggestions;  // none: the program stays, and restarts from a checkpoint
+  std::uint64_t remaining = 0;          // alerts that still depend on the fault
+  std::array<std::uint64_t, compare::fates.size()> without_fault = {};  // what it does to the alerts by itself, by fate
+  std::string program;  // with it; empty: it also changes imported files
+};
+
+struct Finding {
+  Disturbance disturbance;     // of the first round in which alerts differ
+  compare::Difference alerts;  // of all rounds, each once
+  std::optional<Advice> advice;
+  std::vector<Advice> tried;  // that do not halve the alerts of any type
+};
+
+struct Experiment {
+  Survey calm;
+  std::uint32_t rounds = 1;
+  std::vector<Finding> findings;  // one for each fault
+};
+
+/// Cost: two passes for each fault and round, and as many for each remedy. Errors: the program is wrong, the input
+/// cannot be read, no event has Options::clock_field.
+[[nodiscard]] Result<Experiment> experiment(const whynot::Case& program, const compare::Setup& setup,
+                                            const Options& options, const compare::RunWatcher& watcher = nullptr);
+
+/// What does not count under the fault: where clocks differ, the times of alerts do as a matter of course.
+[[nodiscard]] compare::Ignored ignored_under(Fault fault, compare::Ignored ignored);
+
+}  // namespace varpulis::chaos

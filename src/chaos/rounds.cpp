@@ -1,0 +1,49 @@
+#include "chaos/rounds.h"
+
+#include <algorithm>
+
+#include "chaos/disturbed_reader.h"
+
+namespace varpulis::chaos {
+namespace {
+
+Result<compare::Difference> run_round(const Rounds& rounds, const std::shared_ptr<const plan::Plan>& plan,
+                                      const Disturbance& disturbance) {
+  VARPULIS_TRY(const std::unique_ptr<compare::Run> calm, compare::Run::open(rounds.setup, rounds.program, plan));
+  VARPULIS_TRY(std::unique_ptr<codec::EventReader> input, rounds.program.open_events(*plan));
+  auto reader = std::make_unique<DisturbedReader>(std::move(input), disturbance);
+  DisturbedReader& disturbed = *reader;
+  compare::Setup setup = rounds.setup;
+  if (setup.has_ended) {
+    setup.has_ended = [&](const codec::EventReader& /*reader*/) { return rounds.setup.has_ended(disturbed.input()); };
+  }
+  VARPULIS_TRY(const std::unique_ptr<compare::Run> run,
+               compare::Run::open(setup, {.plan = plan, .reader = std::move(reader), .course = &disturbed}));
+  return compare::difference(*calm, *run, ignored_under(disturbance.fault, setup.ignored));
+}
+
+}  // namespace
+
+Result<Finding> Rounds::run(const std::shared_ptr<const plan::Plan>& plan) const {
+  Finding found{.disturbance = disturbance};
+  const compare::Ignored ignored = ignored_under(disturbance.fault, setup.ignored);
+  std::map<std::string, std::uint64_t> listed;  // how often, by what tells an alert from others
+  for (Disturbance own = disturbance; own.round < count; ++own.round) {
+    VARPULIS_TRY(compare::Difference difference, run_round(*this, plan, own));
+    if (found.alerts.alerts.empty()) found.disturbance = own;
+    std::map<std::string, std::uint64_t> seen;
+    for (compare::Differing& each : difference.alerts) {
+      // An alert of the calm run counts once, whatever becomes of it in each round.
+      const compare::Alert& alert = each.before ? *each.before : *each.after;
+      const std::string key =
+          (each.before ? "-" : "+") + compare::content_of(alert, ignored) + compare::subject_of(alert);
+      if (++seen[key] <= listed[key]) continue;
+      ++listed[key];
+      found.alerts.alerts.push_back(std::move(each));
+    }
+  }
+  std::ranges::stable_sort(found.alerts.alerts, {}, [](const compare::Differing& each) { return each.alert().time; });
+  return found;
+}
+
+}  // namespace varpulis::chaos

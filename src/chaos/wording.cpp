@@ -1,0 +1,60 @@
+#include "chaos/wording.h"
+
+#include <algorithm>
+
+#include "whynot/wording.h"
+
+namespace varpulis::chaos {
+
+std::string fault_text(const Disturbance& disturbance) {
+  const std::string share = fmt::format("{:g}% of the events", 100 * disturbance.share);
+  const std::string delay = whynot::duration_text(static_cast<std::uint64_t>(disturbance.delay));
+  switch (disturbance.fault) {
+    case Fault::late: return fmt::format("{} come up to {} late", share, delay);
+    case Fault::reordered:
+      return fmt::format("{} change places with the next one, if it follows within {}", share, delay);
+    case Fault::doubled: return share + " come twice";
+    case Fault::lost: return share + " do not come";
+    case Fault::clocks:
+      if (disturbance.clocks == Disturbance::Clocks::two_by_lot)
+        return fmt::format("the events come from two senders, whose clocks differ by {}", delay);
+      return fmt::format("each {} has a clock, and some are {} ahead",
+                         disturbance.clock_field.empty() ? "type of event" : "`" + disturbance.clock_field + "`",
+                         delay);
+    case Fault::restart:
+      return fmt::format("the program loses its state, once in {:.0f} events on average", 1 / disturbance.share);
+  }
+  return {};
+}
+
+std::string advice_text(const Advice& advice) {
+  if (advice.suggestions.empty()) return "`--checkpoint-dir` of `run`, or `--state-dir` of a server";
+  std::vector<std::pair<std::string_view, std::vector<std::string_view>>> places;  // the streams of each text
+  for (const Suggestion& each : advice.suggestions) {
+    auto place = std::ranges::find_if(places, [&](const auto& known) { return known.first == each.text; });
+    if (place == places.end()) place = places.insert(place, {each.text, {}});
+    place->second.emplace_back(each.stream);
+  }
+  std::string text;
+  for (const auto& [what, streams] : places) {
+    text += fmt::format("{}`{}` {} {}", text.empty() ? "" : "; ", what, what.starts_with('.') ? "in" : "read by",
+                        fmt::join(streams, ", "));
+  }
+  return text;
+}
+
+std::string_view last_resort(Fault fault) {
+  switch (fault) {
+    case Fault::late:
+    case Fault::reordered:
+      return "events of equal times have no order but that of their arrival: finer times at the sender may help";
+    case Fault::doubled: return "let the sender give each event an id, and use `.distinct(id)`";
+    case Fault::lost: return "no operator brings an event back: use a source that sends again what was not confirmed";
+    case Fault::clocks:
+      return "no operator knows the right time: synchronise the clocks, or stamp the events at one place";
+    case Fault::restart: return "a checkpoint has to keep all that alerts depend on: please report this";
+  }
+  return {};
+}
+
+}  // namespace varpulis::chaos

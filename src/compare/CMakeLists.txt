@@ -1,0 +1,1 @@
+varpulis_library(compare DEPS report whynot)

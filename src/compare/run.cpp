@@ -1,0 +1,154 @@
+#include "compare/run.h"
+
+#include <algorithm>
+
+#include "catalog/unknown_position.h"
+#include "engine/loss_report.h"
+
+namespace varpulis::compare {
+namespace {
+
+// Alerts are far larger than the rows that they are made of.
+constexpr std::size_t epoch_events_most = 1024;
+
+}  // namespace
+
+Run::Run(const Setup& setup, Parts parts)
+    : setup_(setup),
+      parts_(std::move(parts)),
+      origins_(*parts_.plan),
+      epoch_size_(engine::EpochSize::for_streams(parts_.plan->stages.size())
+                      .at_most(std::min(engine::epoch_events_max(*parts_.plan), epoch_events_most))) {}
+
+Result<std::unique_ptr<Run>> Run::open(const Setup& setup, Parts parts) {
+  auto run = std::make_unique<Run>(setup, std::move(parts));
+  VARPULIS_CHECK(run->start(setup.state));
+  run->first_ = run->engine_->next_position();
+  return run;
+}
+
+Result<std::unique_ptr<Run>> Run::open(const Setup& setup, const whynot::Case& program,
+                                       std::shared_ptr<const plan::Plan> plan, whynot::Spectator* spectator) {
+  VARPULIS_TRY(std::unique_ptr<codec::EventReader> reader, program.open_events(*plan));
+  return open(setup, {.plan = std::move(plan), .reader = std::move(reader), .spectator = spectator});
+}
+
+Result<void> Run::start(std::string_view state) {
+  engine::EngineOptions options = setup_.engine;
+  options.owns_saved_state = true;
+  if (parts_.spectator != nullptr || origins_.needs_rows()) options.stage_observer = this;
+  if (parts_.spectator != nullptr) options.pattern_observer = parts_.spectator->pattern_observer();
+  engine_ = std::make_unique<engine::Engine>(parts_.plan, options, static_cast<engine::OutputSink&>(*this));
+  builder_.emplace(parts_.spectator != nullptr ? everything_ : engine_->projection());
+  if (state.empty()) return {};
+  if (const auto loaded = engine_->load(state); !loaded) return loaded.error();
+  builder_->resume(engine_->next_position(), engine_->clock());
+  return {};
+}
+
+Result<void> Run::restart(Course::Restart how) {
+  if (how == Course::Restart::none) return {};
+  if (how == Course::Restart::from_checkpoint) return start(engine_->save());
+  shifted_ += engine_->next_position();
+  origins_ = Origins(*parts_.plan);
+  return start({});
+}
+
+Result<std::vector<Alert>> Run::step() {
+  if (setup_.is_interrupted && setup_.is_interrupted()) return Error(ErrorCode::cancelled, "interrupted");
+  if (parts_.course != nullptr) VARPULIS_CHECK(restart(parts_.course->take_restart()));
+  origins_.forget_old();
+  VARPULIS_TRY(const bool more, parts_.reader->read(*builder_, epoch_size_.next()));
+  if (builder_->positions() > 0) {
+    positions_ += builder_->positions();
+    events_ += builder_->events();
+    epoch_ = builder_->finish();
+    if (parts_.spectator != nullptr) parts_.spectator->before(epoch_);
+    engine_->feed(epoch_);
+    epoch_size_.observe(epoch_.positions, alerts_.size());
+  }
+  is_over_ = !more;
+  if (is_over_ && (!setup_.has_ended || setup_.has_ended(*parts_.reader))) engine_->finish();
+  join_messages();
+  roots_.clear();
+  return std::exchange(alerts_, {});
+}
+
+std::vector<std::string> Run::losses() const {
+  std::vector<std::string> lines = warnings_;
+  for (std::string& line : engine::loss_report(engine_->statistics())) lines.push_back(std::move(line));
+  return lines;
+}
+
+std::uint64_t Run::in_input(std::uint64_t position) const {
+  if (parts_.course == nullptr || position == catalog::unknown_position || position + shifted_ < first_)
+    return position;
+  return first_ + parts_.course->position_in_input(position + shifted_ - first_);
+}
+
+Alert Run::traced(std::string_view type, EventTime time, std::uint64_t root) const {
+  Alert alert{.type = std::string(type), .time = time, .origin = origins_.find(root)};
+  if (alert.origin.match) {
+    for (const catalog::MatchRecord::Event& event : alert.origin.match->events)
+      alert.positions.push_back(in_input(event.position));
+  } else if (alert.origin.made) {
+    alert.positions = {in_input(alert.origin.made->position)};
+  } else if ((root & data::Keys::made_root) == 0) {
+    alert.positions = {in_input(root)};
+  }
+  return alert;
+}
+
+void Run::output(const data::Rows& rows, std::size_t begin, std::size_t count) {
+  for (std::size_t i = begin; i < begin + count; ++i) {
+    alerts_.push_back(traced(rows.type_of(i), rows.time(i), rows.root(i)));
+    alerts_.back().fields = data::row_as_map(*rows.batch, rows.row(i));
+    roots_.push_back(rows.root(i));
+  }
+}
+
+void Run::alert(std::string_view stream, std::string_view message, std::string_view /*webhook*/) {
+  alerts_.push_back(traced(stream, next_message_.second, next_message_.first));
+  alerts_.back().message = message;
+  roots_.push_back(next_message_.first);
+}
+
+/// A row that `.alert` tells of and that the same stream gives out is one alert.
+void Run::join_messages() {
+  if (std::ranges::none_of(alerts_, [](const Alert& each) { return each.message.has_value(); })) return;
+  std::multimap<std::pair<std::uint64_t, std::string_view>, Alert*> outputs;
+  for (std::size_t i = 0; i < alerts_.size(); ++i) {
+    if (alerts_[i].fields) outputs.emplace(std::pair(roots_[i], std::string_view(alerts_[i].type)), &alerts_[i]);
+  }
+  for (std::size_t i = 0; i < alerts_.size(); ++i) {
+    if (alerts_[i].fields) continue;
+    const auto [output, end] = outputs.equal_range({roots_[i], alerts_[i].type});
+    if (output == end) continue;
+    output->second->message = std::exchange(alerts_[i].message, std::nullopt);
+    outputs.erase(output);
+  }
+  std::erase_if(alerts_, [](const Alert& each) { return !each.fields && !each.message; });
+}
+
+void Run::warning(std::string_view stream, std::string_view message) {
+  warnings_.push_back(fmt::format("{}: {}", stream, message));
+}
+
+void Run::rows_passed(std::string_view stream, std::size_t op, const data::Rows& in, const data::Rows& out) {
+  origins_.add(stream, op, out);
+  if (parts_.spectator != nullptr) parts_.spectator->rows_passed(stream, op, in, out);
+}
+
+void Run::stage_left(std::string_view stream, const data::Rows& rows) {
+  if (parts_.spectator != nullptr) parts_.spectator->stage_left(stream, rows);
+}
+
+Result<void> run_to_end(Run& run, const std::function<void(const std::vector<Alert>&)>& take) {
+  while (!run.is_over()) {
+    VARPULIS_TRY(const std::vector<Alert> alerts, run.step());
+    take(alerts);
+  }
+  return {};
+}
+
+}  // namespace varpulis::compare

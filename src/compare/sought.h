@@ -1,0 +1,12 @@
+#pragma once
+#include "compare/comparison.h"
+
+namespace varpulis::compare {
+
+/// An alert about which a pass is to find something out, and where that goes. Both are owned by the Comparison.
+struct Sought {
+  const Alert* alert = nullptr;
+  Explanation* explanation = nullptr;
+};
+
+}  // namespace varpulis::compare

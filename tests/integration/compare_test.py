@@ -1,0 +1,242 @@
+"""`varpulis compare` and `plan` with events: worked out by hand, and against two runs of `varpulis run`.
+
+usage: compare_test.py PROGRAM"""
+import collections
+import json
+import pathlib
+import random
+import subprocess
+import xml.etree.ElementTree
+from typing import Any
+
+from program import Program, Row, main
+
+HOT = "stream Hot = Reading .where(celsius > 90) .emit(machine: machine, celsius: celsius)\n"
+READINGS = "".join(f'@{i}s Reading {{machine: "{machine}", celsius: {celsius}}}\n'
+                   for i, (machine, celsius) in enumerate([("press", 95), ("pump", 88), ("oven", 99), ("pump", 20)]))
+PAID = "stream Paid = Order as o -> Payment where id == o.id and sum > 10 as p .within(1m) .emit(id: o.id)\n"
+ORDERS = "@0s Order {id: 1}\n@5s Order {id: 2}\n@10s Payment {id: 1, sum: 8}\n@50s Payment {id: 2, sum: 30}\n"
+FATES = ("gained", "lost", "changed")
+
+
+def changes_of(alert: Row) -> list[tuple[str, str]]:
+    return [(each["old"], each["new"]) for each in alert["cause"]["changes"]]
+
+
+def positions_of(alert: Row) -> list[int]:
+    return [each["position"] for each in alert["timeline"]]
+
+
+class Compared(Program):
+    def files(self, old: str, new: str, events: str) -> list[str]:
+        for name, content in (("old.vpl", old), ("new.vpl", new), ("events.evt", events)):
+            self.path(name, content)
+        return ["old.vpl", "new.vpl", "events.evt"]
+
+    def compare(self, old: str, new: str, events: str, *options: str) -> Any:
+        done = self.run_program("compare", *self.files(old, new, events), "--format", "json", "--fail-on", "never", *options)
+        return json.loads(done.stdout)
+
+    def only(self, fate: str, found: Any) -> Any:
+        self.assertEqual({each: len(found[each]) for each in found}, {each: int(each == fate) for each in FATES}, found)
+        return found[fate][0]
+
+
+class Alerts(Compared):
+    def test_a_lower_limit_gains_and_a_higher_one_loses(self) -> None:
+        gained = self.only("gained", self.compare(HOT, HOT.replace("90", "85"), READINGS))
+        self.assertEqual((gained["event_type"], gained["timestamp"], gained["fields"]), ("Hot", "1970-01-01T00:00:01Z", {"machine": "pump", "celsius": 88}))
+        self.assertEqual(changes_of(gained), [(".where(celsius > 90)", ".where(celsius > 85)")])
+        self.assertEqual(gained["cause"]["conditions"], [{"condition": "celsius > 90", "found": "88 is 2 below 90"}])
+        self.assertEqual(positions_of(gained), [1])
+        lost = self.only("lost", self.compare(HOT, HOT.replace("90", "96"), READINGS))
+        self.assertEqual(lost["cause"]["conditions"], [{"condition": "celsius > 96", "found": "95 is 1 below 96"}])
+
+    def test_other_values_for_the_same_event_are_a_change(self) -> None:
+        new = HOT.replace("celsius: celsius", "celsius: min(celsius, 96)")
+        changed = self.only("changed", self.compare(HOT, new, READINGS))
+        self.assertEqual((changed["before"]["fields"]["celsius"], changed["values"]), (99, [{"name": "celsius", "old": 99, "new": 96}]))
+        self.assertEqual(self.compare(HOT, new, READINGS, "--ignore", "unit,celsius"), dict.fromkeys(FATES, []))
+
+    def test_layout_comments_and_the_order_of_fields_are_no_change(self) -> None:
+        new = "# hot\nstream Hot = Reading\n    .where((celsius > 90))  # as ever\n    .emit(celsius: celsius, machine: machine)\n"
+        done = self.run_program("compare", *self.files(HOT, new, READINGS))
+        self.assertIn("0 gained, 0 lost, 0 changed, 2 the same", done.stdout)
+        self.assertNotIn(".where", done.stdout)
+
+    def test_events_of_one_time_are_not_taken_for_each_other(self) -> None:
+        found = self.compare(HOT, HOT.replace(">", "<"), '@0s Reading {machine: "a", celsius: 95}\n@0s Reading {machine: "b", celsius: 5}\n')
+        self.assertEqual([len(found[each]) for each in FATES], [1, 1, 0])
+
+    def test_a_message_and_the_output_of_its_row_are_one_alert(self) -> None:
+        old = HOT.replace(".emit", '.alert(message: "{machine} is hot") .emit')
+        self.assertEqual(self.only("gained", self.compare(old, old.replace("90", "85"), READINGS))["message"], "pump is hot")
+        found = self.compare(old, old.replace("is hot", "burns"), READINGS)
+        self.assertEqual(found["changed"][0]["values"], [{"name": "message", "old": "press is hot", "new": "press burns"}])
+
+    def test_windows_are_told_apart_by_their_keys(self) -> None:
+        old = "stream Many = T .partition_by(k) .window(10s, align: true) .aggregate(n: count()) .where(n >= 3) .emit(k: k, n: n)\n"
+        events = "".join(f'@{second}s T {{k: "{key}"}}\n' for second, key in [(1, "a"), (2, "b"), (3, "a"), (4, "a"), (4, "b"), (11, "b")])
+        found = self.compare(old, old.replace(">= 3", "== 2"), events)
+        self.assertEqual([[each["fields"]["k"] for each in found[fate]] for fate in FATES], [["b"], ["a"], []])
+        self.assertEqual((positions_of(found["gained"][0]), positions_of(found["lost"][0])), ([1, 4], [0, 2, 3]))
+        self.assertEqual(found["gained"][0]["cause"]["conditions"], [{"condition": "n >= 3", "found": "2 is 1 below 3"}])
+        self.assertEqual(self.only("changed", self.compare(old, old.replace("n: n", "n: n + 1"), events))["fields"], {"k": "a", "n": 4})
+
+    def test_the_timeline_of_a_window_has_the_events_that_it_counted(self) -> None:
+        events = "".join(f"@{second}s T {{k: {second % 2}}}\n" for second in (0, 1, 2, 4, 5, 9, 10, 12, 20, 21, 30))
+        for window in ("5s", "5s, align: true", "4s, sliding: 1s", "4s, sliding: 2s, align: true", "session: 3s", "3", "3, sliding: 1"):
+            for form in ("{}", ".partition_by(k) {}", "{} .partition_by(k)", "{} .where(k == 0)", ".watermark(out_of_order: 1s) .partition_by(k) {}"):
+                operators = form.format(f".window({window})")
+                with self.subTest(operators):
+                    new = f"stream W = T {operators} .aggregate(n: count()) .emit({'k: k, ' if '(k)' in form else ''}n: n)\n"
+                    gained = self.compare("stream Other = T .where(false) .emit()\n", new, events)["gained"]
+                    self.assertTrue(gained)
+                    self.assertEqual([len(each["timeline"]) for each in gained], [each["fields"]["n"] for each in gained])
+
+
+class Causes(Compared):
+    def test_a_step_that_does_not_take_its_event(self) -> None:
+        gained = self.only("gained", self.compare(PAID, PAID.replace("> 10", "> 5"), ORDERS))
+        self.assertEqual([(each["step"], each["position"]) for each in gained["timeline"]], [("o", 0), ("p", 2)])
+        self.assertEqual(gained["cause"]["conditions"], [{"condition": "sum > 10", "found": "8 is 2 below 10"}])
+
+    def test_what_ends_a_run_or_stops_its_match(self) -> None:
+        for new, words in ((PAID.replace("1m", "30s"), "within 30s: 45s after the first event, 15s too late"),
+                           (PAID.replace(".emit", ".not(Payment where sum < 9) .emit"), "an event that must not come: event 2"),
+                           (PAID.replace(".emit", ".where(p.sum > 40) .emit"), "30 is 10 below 40"),
+                           (PAID.replace("Order as", "Order where id < 2 as"), "2 is equal to 2"),
+                           ("stream Small = Order .where(id < 2)\n" + PAID.replace("Order as", "Small as"), "of Small")):
+            with self.subTest(new):
+                self.assertIn(words, self.only("lost", self.compare(PAID, new, ORDERS))["cause"]["text"])
+
+    def test_a_run_that_slides(self) -> None:
+        old = "stream Three = T{3} as t .within(1m) .stnm() .emit(first: first(t).v)\n"
+        found = self.compare(old, old.replace("1m", "10s"), "".join(f"@{second}s T {{v: {second}}}\n" for second in (0, 9, 12, 15)))
+        self.assertIn("12s after the first event, 2s too late", found["lost"][0]["cause"]["text"])
+        self.assertIn("event 1 began no run", found["gained"][0]["cause"]["text"])
+
+    def test_of_several_changes_each_alert_names_its_own(self) -> None:
+        found = self.compare(PAID, PAID.replace("> 10", "> 5").replace("1m", "30s"), ORDERS)
+        self.assertEqual([new for _, new in changes_of(found["gained"][0])], ["-> Payment where id == o.id and sum > 5 as p"])
+        self.assertEqual(changes_of(found["lost"][0]), [(".within(1m)", ".within(30s)")])
+        self.assertTrue(found["gained"][0]["cause"]["proved"] and found["lost"][0]["cause"]["proved"])
+
+    def test_changes_that_only_work_together_and_those_of_which_either_is_enough(self) -> None:
+        old = "const limit = 90\nconst unused = 1\nstream Hot = Reading .where(celsius > limit) .where(machine != \"pump\") .emit(c: celsius)\n"
+        new = old.replace("90", "80").replace("pump", "fan").replace("= 1", "= 2")
+        both = [("const limit = 90", "const limit = 80"), ('.where(machine != "pump")', '.where(machine != "fan")')]
+        self.assertEqual(changes_of(self.only("gained", self.compare(old, new, READINGS))), both)
+        self.assertEqual(changes_of(self.only("lost", self.compare(new, old, READINGS))), [(b, a) for a, b in both])
+
+    def test_a_change_that_names_a_new_constant(self) -> None:
+        new = "const limit = 96\n" + HOT.replace("90", "limit").replace("machine: machine", "name: machine")
+        found = self.compare(HOT, new, READINGS)
+        self.assertEqual(changes_of(found["lost"][0]), [(".where(celsius > 90)", ".where(celsius > limit)")])
+        self.assertEqual([new[:11] for _, new in changes_of(found["changed"][0])], [".emit(name:"])
+
+    def test_a_stream_that_is_gone(self) -> None:
+        cold = "stream Cold = Reading .where(celsius < 30) .emit()"
+        self.assertEqual(changes_of(self.only("lost", self.compare(f"{HOT}{cold}\n", HOT, READINGS))), [(cold, "")])
+
+
+class AgainstTwoRuns(Compared):
+    FORMS = ("A .where(v > {0}) .throttle({1}s, per: k) .emit(k: k, v: v + {2})",
+             "A .where(v > {2}) .partition_by(k) .window({1}s) .aggregate(top: max(v)) .where(top > {0}) .emit(k: k, top: top)",
+             "A as a -> B where v > {0} as b .partition_by(k) .within({1}s) .emit(k: k, sum: a.v + b.v + {2})",
+             "A where v > {2} as a -> all A as more -> B where v > {0} .within({1}s) .emit(n: count(more))",
+             "A where v > {0} as a -> NOT B .partition_by(k) .within({1}s) .emit(k: k, more: {2})",
+             "join(A, B) .on(A.k == B.k) .window({1}s) .where(A.v > {0}) .emit(v: B.v + {2})")
+
+    def outputs(self, program: str) -> collections.Counter[str]:
+        lines = self.run_program("run", program, "events.evt").stdout.splitlines()
+        return collections.Counter(json.dumps(json.loads(line), sort_keys=True) for line in lines)
+
+    def test_what_differs_is_what_one_run_has_more_than_the_other(self) -> None:
+        def lines(alerts: list[Row]) -> collections.Counter[str]:
+            return collections.Counter(json.dumps({"event_type": each["event_type"], "timestamp": each["timestamp"]} | each["fields"], sort_keys=True) for each in alerts)
+
+        for seed in range(4):
+            with self.subTest(seed=seed):
+                chance = random.Random(seed)
+                old, new = ("".join(f"stream S{i} = {form.format(chance.randint(2, 6), chance.randint(3, 9), chance.randint(0, 1))}\n"
+                                    for i, form in enumerate(self.FORMS)) for _ in range(2))
+                events = "".join(f"@{i // 2}s {chance.choice('AB')} {{k: {chance.randrange(3)}, v: {chance.randrange(10)}}}\n" for i in range(1200))
+                found = self.compare(old, new, events)
+                before, after = self.outputs("old.vpl"), self.outputs("new.vpl")
+                self.assertTrue(before - after and after - before)
+                self.assertEqual(lines(found["gained"] + found["changed"]), after - before)
+                self.assertEqual(lines(found["lost"] + [each["before"] for each in found["changed"]]), before - after)
+                self.assertTrue(all(each["cause"]["changes"] and each["timeline"] for fate in FATES for each in found[fate]))
+
+
+class Commands(Compared):
+    def test_exit_codes(self) -> None:
+        files = self.files(HOT, HOT.replace("90", "85"), READINGS)
+        for options, code in (([], 3), (["--fail-on", "lost"], 0), (["--fail-on", "lost", "--fail-on", "gained"], 3), (["--fail-on", "never"], 0)):
+            self.run_program("compare", *files, *options, code=code)
+        self.run_program("compare", "old.vpl", "old.vpl", "events.evt")
+        self.assertIn("needs events", self.run_program("compare", "old.vpl", "new.vpl", code=2).stderr)
+        self.assertIn("missing.evt", self.run_program("compare", "old.vpl", "new.vpl", "missing.evt", code=1).stderr)
+        self.assertIn("new.vpl:1", self.run_program("compare", *self.files(HOT, "stream S = T .limit(-1)\n", READINGS), code=1).stderr)
+
+    def test_standard_input_and_bad_records(self) -> None:
+        self.files(HOT, HOT.replace("90", "85"), "")
+        done = subprocess.run([self.program, "compare", "old.vpl", "new.vpl", "-"], input=READINGS + "@9s Reading {\n", cwd=self.folder.name,
+                              capture_output=True, encoding="utf-8", timeout=60, check=False)
+        self.assertIn("88 is 2 below 90", done.stdout)
+        self.assertEqual((done.returncode, done.stderr.count("passed over: 1")), (3, 1), done.stderr)
+
+    def test_what_is_not_listed_is_counted(self) -> None:
+        done = self.run_program("compare", *self.files(HOT, HOT.replace("90", "0"), READINGS), "--limit", "1", "--html", "page.html", code=3)
+        self.assertEqual((done.stdout.count("\n+ "), "... 1 more" in done.stdout), (1, True))
+        self.assertIn("the first 1 of 2", pathlib.Path(self.path("page.html")).read_text())
+
+    def test_texts_of_events_stay_texts_and_secrets_stay_out(self) -> None:
+        connector = 'connector Plant = mqtt(host: "localhost", password: "{}")\n'
+        events = '{"type": "Reading", "machine": "<b>\\u001b[2J</b>", "celsius": 88}\n'
+        self.files(connector.format("first-secret") + HOT, connector.format("second-secret") + HOT.replace("90", "85"), "")
+        done = self.run_program("compare", "old.vpl", "new.vpl", self.path("events.jsonl", events), "--html", "page.html", code=3)
+        page = pathlib.Path(self.path("page.html")).read_text()
+        words = "".join(xml.etree.ElementTree.fromstring(page).itertext())
+        self.assertTrue("<b>" in words and "88 is 2 below 90" in words)
+        for unwanted in ("\x1b", "-secret"):
+            self.assertNotIn(unwanted, done.stdout + page)
+
+    def test_plan_shows_it_when_it_has_events(self) -> None:
+        files = self.files(HOT, HOT.replace("90", "85"), READINGS)
+        alone, compared = self.run_program("plan", *files[:2]).stdout, self.run_program("compare", *files, code=3).stdout
+        self.assertEqual(self.run_program("plan", *files).stdout, f"{alone}\n{compared}")
+        found = json.loads(self.run_program("plan", *files[:2], "--events", files[2], "--format", "json").stdout)
+        self.assertEqual(found.pop("changes"), json.loads(self.run_program("plan", *files[:2], "--format", "json").stdout))
+        self.only("gained", found)
+        self.run_program("plan", "old.vpl", "new.vpl", "old.vpl", code=2)
+
+
+class Recordings(Compared):
+    LIVE = ('connector Log = file(path: "live.jsonl")\nstream Seen = Reading.from(Log) .emit(v: v)\n'
+            "stream Three = Reading .window(3) .aggregate(sum: sum(v)) .where(sum > 100) .emit(sum: sum)\n")
+
+    def record(self, folder: str, *values: int) -> None:
+        with open(self.path("live.jsonl"), "a", encoding="utf-8") as file:
+            file.writelines(f'{{"type": "Reading", "v": {value}}}\n' for value in values)
+        live = self.start("run", "old.vpl", "--record", folder, "--checkpoint-dir", "state")
+        for value in values:
+            self.assertIn(f'"v": {value}', live.output.readline())
+        live.process.terminate()
+        live.end()
+
+    def test_both_versions_begin_with_the_recorded_state(self) -> None:
+        self.files(self.LIVE, self.LIVE.replace("100", "5"), "")
+        self.record("first", 1, 2)
+        self.record("second", 4)
+        self.run_program("compare", "first", "new.vpl")
+        for files in (["second", "new.vpl"], ["old.vpl", "new.vpl", "second"]):
+            gained = self.only("gained", json.loads(self.run_program("compare", *files, "--format", "json", code=3).stdout))
+            self.assertEqual((gained["fields"], gained["cause"]["conditions"][0]["condition"]), ({"sum": 7}, "sum > 100"))
+        self.assertEqual(json.loads(self.run_program("chaos", "first", "--format", "json").stdout)["alerts"], 2)
+        self.assertIn("its own events", self.run_program("compare", "first", "new.vpl", "events.evt", code=2).stderr)
+
+
+if __name__ == "__main__":
+    main()
