@@ -144,14 +144,17 @@ test('the author: from a first rule to the way back', async ({ page, north, sout
     expect(execFileSync(binary, ['test', file], { encoding: 'utf8' })).toContain('1 passed');
   });
 
-  await test.step('the plan says what becomes of the state, and so does the question', async () => {
+  await test.step('the plan says what becomes of state and alerts, and so does the question', async () => {
     await page.getByRole('tab', { name: 'Plan' }).click();
     await replace(page, 'window(10)', 'window(1m)');
     await expect(fates).toHaveText([/Hot.*keeps its state/, /Counts.*begins anew/]);
+    await expect(page.locator('[data-test=lost]')).toContainText(/pump.*85 is 5 below 90/s);
+    await expect(page.locator('[data-test=gained]')).toContainText(/Counts.*window\(1m\)/s);
     await check();
     await picture('editor-plan');
     await button('Deploy').click();
     await expect(dialog).toContainText('Counts begins anew');
+    await expect(dialog).toContainText('1 gained, 1 lost, 0 changed, 2 the same');
     expect(await deployed()).toContain('window(10)');
     await dialog.getByRole('button', { name: 'Deploy' }).click();
     await expect(page.getByText('Version 2 is deployed.')).toBeVisible();

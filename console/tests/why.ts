@@ -71,7 +71,7 @@ export async function whyNotAndReplay({ page, north, south, check, picture }: Se
     await page.goBack();
     await expect(page.getByRole('region', { name: 'In the editor: Your draft' })).toContainText('1 result');
     await expect(page.locator('[data-test=gained]')).toContainText(markup);
-    await expect(page.getByText('1 gained, 1 lost, 0 the same')).toBeVisible();
+    await expect(page.getByText('1 gained, 1 lost, 0 changed, 0 the same')).toBeVisible();
     await expect(page.getByText('A replay begins with an empty state')).toBeVisible();
     await expect(page.locator('[data-test=recording]')).toContainText('all that the server keeps');
     await check();

@@ -16,6 +16,7 @@ import { deployPipeline, deployVersion } from './deployment';
 import { draftOf, keepDraft, newPipeline } from './drafts';
 import ProgramPanel from './editor/ProgramPanel.vue';
 import type { Version } from './pipelines';
+import ComparisonPanel from './trying/ComparisonPanel.vue';
 import ResultsPanel from './trying/ResultsPanel.vue';
 import type { Sample } from './trying/sample';
 import SamplePanel from './trying/SamplePanel.vue';
@@ -62,7 +63,8 @@ const trouble = shallowRef<ApiError>();
 async function deploy(): Promise<void> {
   trouble.value = undefined;
   if (props.pipeline) {
-    if (await deployVersion(props.pipeline, source.value, draft.begunFrom)) emit('deployed');
+    const known = { begunFrom: draft.begunFrom, running: original.value, sample: sample.value };
+    if (await deployVersion(props.pipeline, source.value, known)) emit('deployed');
     return;
   }
   isNameMissing.value = !draft.name.trim();
@@ -137,15 +139,18 @@ function drop(event: DragEvent): void {
           <v-tab v-for="name in tabs" :key="name" :value="name">{{ t(`rules.${name}.tab`) }}</v-tab>
         </v-tabs>
         <TestsPanel v-if="tab === 'tests'" v-model="draft.tests" :source="source" :sample="sample" />
-        <PlanPanel
-          v-else-if="tab === 'plan' && running"
-          :title="t('rules.plan.title')"
-          :pipeline="id"
-          :running="running"
-          :source="source"
-        >
-          <Differences v-if="source !== running.source" :earlier="running.source" :later="source" />
-        </PlanPanel>
+        <template v-else-if="tab === 'plan' && running">
+          <PlanPanel :title="t('rules.plan.title')" :pipeline="id" :running="running" :source="source">
+            <Differences v-if="source !== running.source" :earlier="running.source" :later="source" />
+          </PlanPanel>
+          <ComparisonPanel
+            v-if="sample && source !== running.source"
+            :title="t('rules.comparison.title')"
+            :earlier="running.source"
+            :source="source"
+            :sample="sample"
+          />
+        </template>
         <ResultsPanel v-else :source="source" :sample="sample" />
       </div>
     </div>

@@ -1,8 +1,10 @@
 // The changes that an author makes, each behind a question that says what becomes of the state.
-import { api, request } from '@/api/client';
+import { api, asApiError, request, send } from '@/api/client';
 import type { Shape } from '@/api/types';
 import { confirmAndSend, notify } from '@/frame/dialogs';
 import { t } from '@/frame/texts';
+import { comparisonInWords, comparisonOf } from './trying/comparison';
+import type { Sample } from './trying/sample';
 
 type Changes = { stream: string; state: string }[];
 
@@ -19,6 +21,15 @@ function stateInWords(changes: Changes): string[] {
   });
 }
 
+/** What the text would have done to the alerts of the sample. One that cannot be tried may still be deployed. */
+async function alertsInWords(running: string, source: string, sample?: Sample): Promise<string> {
+  if (!sample) return t('rules.comparison.noSample');
+  return send(comparisonOf(running, source, sample, 0)).then(
+    (compared) => `${t('rules.comparison.ofSample', { count: compared.events })} ${comparisonInWords(compared)}`,
+    (thrown) => t('rules.comparison.failed', { cause: asApiError(thrown).message }),
+  );
+}
+
 /** The id of the new pipeline, if the author agrees. */
 export async function deployPipeline(name: string, source: string): Promise<string | undefined> {
   const deployed = await confirmAndSend(request('post', '/api/v1/pipelines', { body: { name, source } }), {
@@ -31,14 +42,19 @@ export async function deployPipeline(name: string, source: string): Promise<stri
 }
 
 /** Whether it was deployed. Throws where there is no plan, as for a program with mistakes. */
-export async function deployVersion({ id, name }: Shape<'Pipeline'>, source: string, begunFrom?: number) {
+export async function deployVersion(
+  { id, name }: Shape<'Pipeline'>,
+  source: string,
+  { begunFrom, running, sample }: { begunFrom?: number; running: string; sample?: Sample },
+) {
   const parts = { path: { id }, body: { source } };
   const { from_version: version, changes } = await api.post('/api/v1/pipelines/{id}/plan', parts);
+  const alerts = await alertsInWords(running, source, sample);
   const overtaken =
     begunFrom && begunFrom !== version ? [t('rules.draft.overtaken', { begun: begunFrom, version })] : [];
   const done = await confirmAndSend(request('post', '/api/v1/pipelines/{id}/reload', parts), {
     title: t('rules.deploy.versionTitle', { name, version: version + 1 }),
-    text: [...overtaken, t('rules.deploy.versionText', { version }), ...stateInWords(changes)].join('\n'),
+    text: [...overtaken, t('rules.deploy.versionText', { version }), ...stateInWords(changes), alerts].join('\n'),
     action: t('rules.deploy.action'),
     danger: losesState(changes) || overtaken.length > 0,
   });

@@ -11,6 +11,7 @@ import Panel from '@/frame/components/Panel.vue';
 import TimeField from '@/frame/components/TimeField.vue';
 import Trouble from '@/frame/components/Trouble.vue';
 import { t } from '@/frame/texts';
+import ComparisonPanel from '@/rules/trying/ComparisonPanel.vue';
 import OutputList from '@/rules/trying/OutputList.vue';
 import { outputsOf } from '@/rules/trying/outputs';
 import RecordingNote from '@/rules/trying/RecordingNote.vue';
@@ -20,7 +21,6 @@ import '../form.css';
 import NoPipelines from '../NoPipelines.vue';
 import ProgramNote from '../ProgramNote.vue';
 import { programOf, useChosenPipeline, type Program } from '../programs';
-import ComparisonPanel from './ComparisonPanel.vue';
 
 const { id, items, versions, versionItems, versionAt, draft, error, retry, hasNone } = useChosenPipeline();
 const [from, until, wanted] = ['from', 'until', 'version'].map((name) => useQuery(name));
@@ -38,6 +38,8 @@ const now = computed(() => {
   const edited = then.value && (draft.value ?? programOf(versions.value.at(-1)!));
   return edited?.source === then.value?.source ? undefined : edited;
 });
+
+const sample = computed(() => recording.data && ({ events: recording.data.events, format: 'jsonl' } as const));
 
 const useReplay = (program: () => Program | undefined) =>
   useAnswer(() => {
@@ -99,9 +101,11 @@ async function replay(): Promise<void> {
       </div>
     </Panel>
     <ComparisonPanel
-      v-if="sides[0].run.data?.ok && sides[1].run.data?.ok"
-      :before="sides[0].run.data"
-      :after="sides[1].run.data"
+      v-if="then && now && sample && sides[0].run.data?.ok && sides[1].run.data?.ok"
+      :title="t('why.replay.difference')"
+      :earlier="then.source"
+      :source="now.source"
+      :sample="sample"
     />
     <p v-if="then && !now" class="muted">{{ t('why.replay.sameProgram') }}</p>
     <div class="sides">

@@ -1,0 +1,61 @@
+<!-- An alert that two versions do not give alike: with the change that made it so, and its events. -->
+<script setup lang="ts">
+import { textOf } from '@/api/json';
+import type { Shape } from '@/api/types';
+import Fields from '@/frame/components/Fields.vue';
+import Moment from '@/frame/components/Moment.vue';
+import Words from '@/frame/components/Words.vue';
+import { t } from '@/frame/texts';
+
+defineProps<{ alert: Shape<'DifferingAlert'> }>();
+const shown = (value: unknown) => (value === undefined ? '–' : textOf(value));
+</script>
+
+<template>
+  <li>
+    <div class="row">
+      <Moment :time="alert.timestamp" class="muted" />
+      <strong>{{ alert.event_type }}</strong>
+      <span v-if="alert.message !== undefined">{{ alert.message }}</span>
+      <Fields v-if="alert.fields" :fields="alert.fields" />
+    </div>
+    <p v-for="value in alert.values" :key="value.name">
+      {{ value.name }}: {{ shown(value.old) }} → {{ shown(value.new) }}
+    </p>
+    <p v-for="(change, index) in alert.cause.changes" :key="index" class="muted">
+      {{ t(alert.cause.proved ? 'rules.comparison.by' : 'rules.comparison.perhapsBy', { line: change.line }) }}
+      <code>{{ change.old || '–' }}</code> → <code>{{ change.new || '–' }}</code>
+    </p>
+    <p v-if="alert.cause.text" class="muted"><Words lang="en" :text="alert.cause.text" /></p>
+    <details v-if="alert.timeline.length">
+      <summary class="muted">{{ t('rules.comparison.events', { count: alert.timeline.length }) }}</summary>
+      <div v-for="(event, index) in alert.timeline" :key="index" class="row">
+        <Moment :time="event.timestamp" class="muted" />
+        <span>{{ event.event_type }}</span>
+        <code v-if="event.step">{{ event.step }}</code>
+        <Fields :fields="event.fields" />
+      </div>
+      <p v-if="alert.events_left_out" class="muted">
+        {{ t('rules.comparison.leftOut', { count: alert.events_left_out }) }}
+      </p>
+    </details>
+  </li>
+</template>
+
+<style scoped>
+li {
+  display: block;
+  padding: 6px 0;
+  border-top: 1px solid var(--line);
+  font-size: 0.875rem;
+  overflow-wrap: anywhere;
+}
+.row {
+  align-items: baseline;
+  gap: 2px 10px;
+}
+summary {
+  min-height: 24px;
+  cursor: pointer;
+}
+</style>

@@ -1,0 +1,19 @@
+// What a program gains, loses and changes against another one. The server compares them.
+import { request } from '@/api/client';
+import type { Answer } from '@/api/types';
+import { formatNumber } from '@/frame/numbers';
+import { t } from '@/frame/texts';
+import type { Sample } from './sample';
+
+export type Comparison = Answer<'post', '/api/v1/trials/compare'>;
+
+export const comparisonOf = (earlier: string, source: string, sample: Sample, limit?: number) =>
+  request('post', '/api/v1/trials/compare', { body: { old_source: earlier, source, ...sample, limit } });
+
+export const comparisonInWords = (compared: Comparison): string =>
+  t('rules.comparison.sums', {
+    gained: formatNumber(compared.gained_count),
+    lost: formatNumber(compared.lost_count),
+    changed: formatNumber(compared.changed_count),
+    same: formatNumber(compared.same_count),
+  });
