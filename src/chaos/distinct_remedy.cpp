@@ -4,7 +4,7 @@
 #include <cctype>
 
 #include "chaos/streams.h"
-#include "whynot/entrance.h"
+
 #include "whynot/wording.h"
 
 namespace varpulis::chaos {
@@ -53,7 +53,11 @@ class DistinctRemedy {
     }
     if (types.empty()) return;
     const auto* const source = std::get_if<vpl::EventSource>(&stream.declaration->source.node);
-    if (source != nullptr && !whynot::pattern_of(*stream.stages.back())) {
+    const auto has_steps = [](const catalog::BoundOperator& each) { return each.spec->pattern() != nullptr; };
+    const auto is_call = [](const vpl::Link& link) { return std::holds_alternative<vpl::Call>(link); };
+    if (source != nullptr && source->step.mark == vpl::StepMark::one && source->step.suffixes.empty() &&
+        stream.pattern == nullptr && std::ranges::all_of(stream.declaration->links, is_call) &&
+        std::ranges::none_of(stream.stages.back()->operators, has_steps)) {
       add_edit(remedy_, appended(stream.declaration->source.at, " " + call_));
       remedy_.suggestions.push_back({.stream = stream.name(), .text = call_});
       return;

@@ -1,5 +1,6 @@
 #include "compare/stops.h"
 
+#include "compare/makers.h"
 #include "data/text.h"
 #include "whynot/entrance.h"
 #include "whynot/inspection.h"
@@ -67,14 +68,17 @@ void Stops::rows_passed(std::string_view stream, std::size_t op, const data::Row
   if (in.empty() || in.size() == out.size()) return;
   const plan::Stage& stage = *stages_.at(stream);
   const catalog::BoundOperator& by = stage.operators[op];
-  if (by.name == "->" || !whynot::lets_through(*by.spec)) return;
+  if (by.spec->pattern() || makes_rows(by) || by.spec->holds_rows()) return;
+  // Operators that share a `prev` are one, whose conditions have no values apart from it.
+  const catalog::Conjuncts none;
+  const catalog::Conjuncts& conjuncts = whynot::lets_through(*by.spec) ? by.conjuncts : none;
   evaluation_.stream = stage.name;
   std::unordered_set<std::uint64_t> passed;
   for (std::size_t i = 0; i < out.size(); ++i) {
     if (is_sought(out, i)) passed.insert(out.root(i));
   }
   for (std::size_t i = 0; i < in.size(); ++i) {
-    if (is_sought(in, i) && !passed.contains(in.root(i))) add(stage, by.spec->describe(), by.conjuncts, in, i);
+    if (is_sought(in, i) && !passed.contains(in.root(i))) add(stage, by.spec->describe(), conjuncts, in, i);
   }
 }
 

@@ -64,6 +64,10 @@ class Faults(Disturbed):
         self.assertEqual(keys_of(finding["gained"]), [1, 2, 3, 4, 5])
         self.assert_cured(finding, *(f"stream {name}Once = {name} .distinct(per: timestamp, within: 1s)" for name in "AB"))
 
+    def test_doubled_events_in_trends(self) -> None:
+        rules = "stream Ways = A as a -> all A as more .window(1h) .trend_aggregate(k: count_trends()) .emit(k: k)\n"
+        self.assert_cured(self.chaos("doubled", rules, PAIRS, "--delay", "1s"), "stream AOnce = A .distinct(per: timestamp, within: 1s)")
+
     def test_a_lost_event_raises_a_false_alarm_and_has_no_remedy(self) -> None:
         finding = self.chaos("lost", "stream Alone = A as a -> NOT B .partition_by(k) .within(1s) .emit(k: k)\n", PAIRS + "@99s C {}\n", "--rounds", "100")
         self.assertEqual((keys_of(finding["gained"]), finding["lost"], finding["advice"]), ([1, 2, 3, 4, 5], [], None))

@@ -110,6 +110,10 @@ class Causes(Compared):
             with self.subTest(new):
                 self.assertIn(words, self.only("lost", self.compare(PAID, new, ORDERS))["cause"]["text"])
 
+    def test_a_condition_on_the_event_before(self) -> None:
+        old = "stream Jump = Reading .where(celsius - prev(celsius) > 20) .emit(from: prev(celsius))\n"
+        self.assertIn("prev(celsius) > 20", self.only("gained", self.compare(old, old.replace("20", "10"), READINGS))["cause"]["text"])
+
     def test_a_run_that_slides(self) -> None:
         old = "stream Three = T{3} as t .within(1m) .stnm() .emit(first: first(t).v)\n"
         found = self.compare(old, old.replace("1m", "10s"), "".join(f"@{second}s T {{v: {second}}}\n" for second in (0, 9, 12, 15)))
