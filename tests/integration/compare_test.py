@@ -56,7 +56,7 @@ class Alerts(Compared):
         new = HOT.replace("celsius: celsius", "celsius: min(celsius, 96)")
         changed = self.only("changed", self.compare(HOT, new, READINGS))
         self.assertEqual((changed["before"]["fields"]["celsius"], changed["values"]), (99, [{"name": "celsius", "old": 99, "new": 96}]))
-        self.assertEqual(self.compare(HOT, new, READINGS, "--ignore", "unit,celsius"), dict.fromkeys(FATES, []))
+        self.assertEqual(self.compare(HOT, new, READINGS, "--ignore", "unit,celsius"), {each: [] for each in FATES})
 
     def test_layout_comments_and_the_order_of_fields_are_no_change(self) -> None:
         new = "# hot\nstream Hot = Reading\n    .where((celsius > 90))  # as ever\n    .emit(celsius: celsius, machine: machine)\n"
