@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "codec/byte_block.h"
 #include "codec/line_marks.h"
 
 namespace varpulis::codec {
@@ -26,18 +27,16 @@ struct StepPlaces {
   ValueSpan::Shape* shapes;
 };
 
-#ifdef __SSE2__
+#if VARPULIS_HAS_BLOCKS
 // The functions that pass over a value stop at a line feed. What they stop at is judged by the bytes of the next step.
 
 [[gnu::always_inline]] inline bool pass_plain_text(const char*& at) {
-  for (;; at += detail::at_once) {
-    const __m128i block = detail::block_at(at);
-    const __m128i escaped =
-        _mm_or_si128(_mm_cmpeq_epi8(block, _mm_set1_epi8('"')), _mm_cmpeq_epi8(block, _mm_set1_epi8('\\')));
-    // Signed: what is no ASCII is less than a blank too.
-    const std::uint32_t special = detail::bits(_mm_or_si128(escaped, _mm_cmplt_epi8(block, _mm_set1_epi8(' '))));
+  for (;; at += block::size) {
+    const block::Bytes bytes = block::load(at);
+    const block::Places special =
+        block::places(block::is_quote_or_backslash(bytes) | block::is_control_or_beyond_ascii(bytes));
     if (special != 0) [[likely]] {
-      at += static_cast<std::uint32_t>(std::countr_zero(special));
+      at += block::first(special);
       return true;
     }
   }
@@ -45,17 +44,15 @@ struct StepPlaces {
 
 [[gnu::always_inline]] inline bool pass_plain_number(const char*& at, ValueSpan::Shape& shape) {
   at += *at == '-' ? 1 : 0;
-  // The digits become the ten greatest of the signed bytes.
-  const __m128i moved = _mm_add_epi8(detail::block_at(at), _mm_set1_epi8(127 - '9'));
-  const std::uint32_t others = ~detail::bits(_mm_cmpgt_epi8(moved, _mm_set1_epi8(127 - 10)));
-  const auto whole = static_cast<std::uint32_t>(__builtin_ctz(others));
+  const block::Places others = ~block::places(block::is_between(block::load(at), '0', '9'));
+  const std::uint32_t whole = block::first(others);
   if (whole == 0 || (*at == '0' && whole > 1)) return false;
   if (at[whole] != '.') {
     shape = ValueSpan::Shape::integer;
     at += whole;
     return true;
   }
-  const auto size = static_cast<std::uint32_t>(__builtin_ctz(others & (others - 1)));
+  const std::uint32_t size = block::first(block::but_first(others));
   shape = ValueSpan::Shape::decimal;
   at += size;
   return size > whole + 1;
@@ -71,16 +68,19 @@ struct StepPlaces {
 /// Takes the step in each line, and returns the number of the first line in which it fails.
 template <RunKind Value, bool IsLong>
 [[gnu::noinline]] std::size_t step_through(const JsonRun::Step& step, StepPlaces places, std::size_t lines) {
-  using detail::at_once, detail::bits, detail::block_at;
-  const __m128i front = block_at(step.bytes.data()), back = block_at(step.bytes.data() + at_once);
+  const block::Bytes front = block::load(step.bytes.data()), back = block::load(step.bytes.data() + block::size);
   const std::size_t size = step.size;
-  const auto wanted = static_cast<std::uint32_t>((std::uint64_t{1} << size) - 1);
+  const block::Places wanted = block::before(IsLong ? size - block::size : size);  // of the last block
   const auto [text, from, to, shapes] = places;
   for (std::size_t line = 0; line < lines; ++line) {
     const char* at = text + from[line];
-    std::uint32_t same = bits(_mm_cmpeq_epi8(block_at(at), front));
-    if constexpr (IsLong) same |= bits(_mm_cmpeq_epi8(block_at(at + at_once), back)) << 16U;
-    if ((same & wanted) != wanted) return line;
+    const block::Places same = block::places(block::equal(block::load(at), front));
+    if constexpr (IsLong) {
+      const block::Places same_behind = block::places(block::equal(block::load(at + block::size), back));
+      if (same != block::before(block::size) || (same_behind & wanted) != wanted) return line;
+    } else if ((same & wanted) != wanted) {
+      return line;
+    }
     at += size;
     bool fits = true;
     if constexpr (Value == RunKind::text) fits = pass_plain_text(at);
@@ -104,8 +104,7 @@ std::size_t step_by_kind(const JsonRun::Step& step, const StepPlaces& places, st
 }
 
 std::size_t take_step(const JsonRun::Step& step, const StepPlaces& places, std::size_t lines) {
-  return step.size > detail::at_once ? step_by_kind<true>(step, places, lines)
-                                     : step_by_kind<false>(step, places, lines);
+  return step.size > block::size ? step_by_kind<true>(step, places, lines) : step_by_kind<false>(step, places, lines);
 }
 #else
 /// Without vectors each line is read by itself.

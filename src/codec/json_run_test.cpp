@@ -151,7 +151,7 @@ TEST(JsonRun, takes_lines_up_to_the_first_of_another_sort) {
   LineValues values;
   ASSERT_TRUE(layout.learn({padded.data(), first.size()}, false, values));
   JsonRun run;
-#ifndef __SSE2__
+#if !VARPULIS_HAS_BLOCKS
   GTEST_SKIP() << "without vectors there are no runs";
 #endif
   ASSERT_TRUE(run.expect(layout, values, padded.data() + first.size()));

@@ -2,11 +2,9 @@
 // The tokens of JSON, read in one pass from text that ends with a control character (a line end), so that nothing else looks for the end.
 #include <string>
 #include <string_view>
-#ifdef __SSE2__
-#include <emmintrin.h>
-#endif
 
 #include "codec/bad_record.h"
+#include "codec/byte_block.h"
 #include "codec/limits.h"
 #include "codec/number.h"
 #include "data/value.h"
@@ -15,16 +13,11 @@ namespace varpulis::codec {
 
 /// The first `"`, backslash or control character at or after `p`. Reads up to 15 bytes beyond it.
 [[nodiscard]] inline const char* find_text_end(const char* p) {
-#ifdef __SSE2__
-  const __m128i quote = _mm_set1_epi8('"');
-  const __m128i backslash = _mm_set1_epi8('\\');
-  const __m128i control_max = _mm_set1_epi8(0x1f);
-  for (;; p += 16) {
-    const __m128i block = _mm_loadu_si128(reinterpret_cast<const __m128i*>(p));
-    const __m128i special = _mm_or_si128(_mm_or_si128(_mm_cmpeq_epi8(block, quote), _mm_cmpeq_epi8(block, backslash)),
-                                         _mm_cmpeq_epi8(_mm_min_epu8(block, control_max), block));
-    const auto mask = static_cast<unsigned>(_mm_movemask_epi8(special));
-    if (mask != 0) return p + __builtin_ctz(mask);
+#if VARPULIS_HAS_BLOCKS
+  for (;; p += block::size) {
+    const block::Bytes bytes = block::load(p);
+    const block::Places special = block::places(block::is_quote_or_backslash(bytes) | block::is_control(bytes));
+    if (special != 0) return p + block::first(special);
   }
 #else
   while (*p != '"' && *p != '\\' && static_cast<unsigned char>(*p) >= 0x20) ++p;

@@ -1,10 +1,8 @@
 #include "codec/json_time.h"
 
 #include <cstring>
-#ifdef __SSE2__
-#include <emmintrin.h>
-#endif
 
+#include "codec/byte_block.h"
 #include "codec/json_scanner.h"
 #include "codec/own_time.h"
 
@@ -14,17 +12,14 @@ namespace {
 /// The first place at or after `p` with a backslash, or with a quote behind the last two letters of a time name; or `end`.
 /// Looks at the two bytes before `p`.
 const char* find_candidate(const char* p, const char* end) {
-#ifdef __SSE2__
-  for (; p < end; p += 16) {
-    const auto equal = [](__m128i block, char c) { return _mm_cmpeq_epi8(block, _mm_set1_epi8(c)); };
-    const __m128i block = _mm_loadu_si128(reinterpret_cast<const __m128i*>(p));
-    const __m128i last = _mm_loadu_si128(reinterpret_cast<const __m128i*>(p - 1));
-    const __m128i last_but_one = _mm_loadu_si128(reinterpret_cast<const __m128i*>(p - 2));
-    const __m128i ends_in_m = _mm_and_si128(equal(last_but_one, 'm'), _mm_or_si128(equal(last, 'p'), equal(last, 'e')));
-    const __m128i ends_in_ed = _mm_and_si128(equal(last_but_one, 'e'), equal(last, 'd'));
-    const __m128i closes = _mm_and_si128(equal(block, '"'), _mm_or_si128(ends_in_m, ends_in_ed));
-    const auto mask = static_cast<unsigned>(_mm_movemask_epi8(_mm_or_si128(closes, equal(block, '\\'))));
-    if (mask != 0) return std::min(end, p + __builtin_ctz(mask));
+#if VARPULIS_HAS_BLOCKS
+  using block::Bytes, block::is;
+  for (; p < end; p += block::size) {
+    const Bytes bytes = block::load(p), last = block::load(p - 1), last_but_one = block::load(p - 2);
+    const Bytes ends_in_m = is(last_but_one, 'm') & (is(last, 'p') | is(last, 'e'));
+    const Bytes ends_in_ed = is(last_but_one, 'e') & is(last, 'd');
+    const block::Places found = block::places((is(bytes, '"') & (ends_in_m | ends_in_ed)) | is(bytes, '\\'));
+    if (found != 0) return std::min(end, p + block::first(found));
   }
   return end;
 #else

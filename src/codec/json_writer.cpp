@@ -1,12 +1,10 @@
 #include <array>
-#ifdef __SSE2__
-#include <emmintrin.h>
-#endif
 
+#include "codec/byte_block.h"
 #include "codec/time_writer.h"
 #include "codec/writer.h"
-#include "data/result_marks.h"
 #include "data/number_text.h"
+#include "data/result_marks.h"
 #include "data/text.h"
 
 namespace varpulis::codec {
@@ -242,17 +240,15 @@ class JsonLinesWriter final : public OutputWriter {
     return put(at, "null");
   }
   [[gnu::always_inline]] char* write_text(char* at, const data::TextView& view) {
-#ifdef __SSE2__
+#if VARPULIS_HAS_BLOCKS
     if (const std::uint32_t size = view.size(); view.is_inline()) {
       // The view holds the text behind its size of four bytes. It takes no more room than a number.
-      const __m128i text = _mm_srli_si128(_mm_loadu_si128(reinterpret_cast<const __m128i*>(&view)), 4);
-      const __m128i is_special = _mm_or_si128(_mm_cmpeq_epi8(_mm_min_epu8(text, _mm_set1_epi8(0x1f)), text),
-                                              _mm_or_si128(_mm_cmpeq_epi8(text, _mm_set1_epi8('"')), _mm_cmpeq_epi8(text, _mm_set1_epi8('\\'))));
+      const block::Bytes text = block::without_first<4>(block::load(&view));
+      const block::Places special = block::places(block::is_control(text) | block::is_quote_or_backslash(text));
       // The zeros behind the text are special too.
-      if (static_cast<std::uint32_t>(__builtin_ctz(static_cast<std::uint32_t>(_mm_movemask_epi8(is_special)))) >= size)
-          [[likely]] {
+      if (block::first(special) >= size) [[likely]] {
         *at = '"';
-        _mm_storeu_si128(reinterpret_cast<__m128i*>(at + 1), text);
+        block::store(at + 1, text);
         return put(at + 1 + size, "\"");
       }
     }

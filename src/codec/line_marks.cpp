@@ -3,12 +3,15 @@
 #include <algorithm>
 #include <bit>
 
-// 32 bytes at a time take AVX2, which not every x86-64 machine has: chosen when running.
+#include "codec/byte_block.h"
+#include "data/neon_bits.h"
+
+// Vectors look at a line of the cache at a time. That takes AVX2, which not every x86-64 machine has: chosen when running.
 #if defined(__x86_64__) && defined(__GNUC__)
 #include <immintrin.h>
-#define VARPULIS_HAS_AVX2_VARIANT 1
-#else
-#define VARPULIS_HAS_AVX2_VARIANT 0
+#define VARPULIS_BY_VECTORS gnu::target("avx2,bmi,popcnt")
+#elif defined(__ARM_NEON)
+#define VARPULIS_BY_VECTORS
 #endif
 
 namespace varpulis::codec {
@@ -17,23 +20,33 @@ namespace {
 /// Whether a byte is marked: in JSON Lines, and in CSV.
 struct JsonMark {
   [[nodiscard]] bool operator()(const char* at) const { return *at == '\n' || (*at == '"' && at[1] == ':'); }
-#if VARPULIS_HAS_AVX2_VARIANT
-  [[nodiscard, gnu::target("avx2,bmi,popcnt")]] std::uint32_t of_32(const char* at) const {
+#if defined(__x86_64__) && defined(__GNUC__)
+  [[nodiscard, VARPULIS_BY_VECTORS]] std::uint32_t of_32(const char* at) const {
     const __m256i block = _mm256_loadu_si256(reinterpret_cast<const __m256i*>(at));
     const __m256i next = _mm256_loadu_si256(reinterpret_cast<const __m256i*>(at + 1));
     const __m256i closes = _mm256_and_si256(_mm256_cmpeq_epi8(block, _mm256_set1_epi8('"')), _mm256_cmpeq_epi8(next, _mm256_set1_epi8(':')));
     return static_cast<std::uint32_t>(_mm256_movemask_epi8(_mm256_or_si256(closes, _mm256_cmpeq_epi8(block, _mm256_set1_epi8('\n')))));
+  }
+#elif defined(__ARM_NEON)
+  [[nodiscard]] block::Bytes of_16(const char* at) const {
+    const block::Bytes bytes = block::load(at);
+    return (block::is(bytes, '"') & block::is(block::load(at + 1), ':')) | block::is(bytes, '\n');
   }
 #endif
 };
 struct CsvMark {
   char delimiter;
   [[nodiscard]] bool operator()(const char* at) const { return *at == '\n' || *at == delimiter; }
-#if VARPULIS_HAS_AVX2_VARIANT
-  [[nodiscard, gnu::target("avx2,bmi,popcnt")]] std::uint32_t of_32(const char* at) const {
+#if defined(__x86_64__) && defined(__GNUC__)
+  [[nodiscard, VARPULIS_BY_VECTORS]] std::uint32_t of_32(const char* at) const {
     const __m256i block = _mm256_loadu_si256(reinterpret_cast<const __m256i*>(at));
     const __m256i delimiters = _mm256_cmpeq_epi8(block, _mm256_set1_epi8(delimiter));
     return static_cast<std::uint32_t>(_mm256_movemask_epi8(_mm256_or_si256(delimiters, _mm256_cmpeq_epi8(block, _mm256_set1_epi8('\n')))));
+  }
+#elif defined(__ARM_NEON)
+  [[nodiscard]] block::Bytes of_16(const char* at) const {
+    const block::Bytes bytes = block::load(at);
+    return block::is(bytes, delimiter) | block::is(bytes, '\n');
   }
 #endif
 };
@@ -48,15 +61,35 @@ std::size_t find_by_bytes(std::string_view text, Mark is_marked, std::uint32_t* 
   return static_cast<std::size_t>(to - places);
 }
 
-#if VARPULIS_HAS_AVX2_VARIANT
+#if defined(__x86_64__) && defined(__GNUC__)
+bool has_vectors() {
+  static const bool has = __builtin_cpu_supports("avx2") != 0 && __builtin_cpu_supports("bmi") != 0 &&
+                          __builtin_cpu_supports("popcnt") != 0;
+  return has;
+}
+
 template <class Mark>
-[[gnu::target("avx2,bmi,popcnt")]] std::size_t find_by_avx2(std::string_view text, Mark mark, std::uint32_t* places) {
+[[VARPULIS_BY_VECTORS]] std::uint64_t of_64(Mark mark, const char* at) {
+  return mark.of_32(at) | std::uint64_t{mark.of_32(at + 32)} << 32U;
+}
+#elif defined(__ARM_NEON)
+bool has_vectors() { return true; }
+
+template <class Mark>
+std::uint64_t of_64(Mark mark, const char* at) {
+  return data::bits_of_bytes(mark.of_16(at), mark.of_16(at + 16), mark.of_16(at + 32), mark.of_16(at + 48));
+}
+#endif
+
+#ifdef VARPULIS_BY_VECTORS
+template <class Mark>
+[[VARPULIS_BY_VECTORS]] std::size_t find_by_vectors(std::string_view text, Mark mark, std::uint32_t* places) {
   constexpr std::size_t line_of_cache = 64;
   // So many are written at once, whether they are there or not: to guess the number wrong would cost more.
   constexpr int at_once = 6;
   std::uint32_t* to = places;
   for (std::size_t i = 0; i < text.size(); i += line_of_cache) {
-    std::uint64_t bits = mark.of_32(text.data() + i) | std::uint64_t{mark.of_32(text.data() + i + 32)} << 32U;
+    std::uint64_t bits = of_64(mark, text.data() + i);
     if (text.size() - i < line_of_cache) bits &= (std::uint64_t{1} << (text.size() - i)) - 1;
     const int count = std::popcount(bits);
     std::uint32_t* const end = to + count;
@@ -69,27 +102,22 @@ template <class Mark>
   return static_cast<std::size_t>(to - places);
 }
 
-[[gnu::target("avx2,bmi,popcnt")]] std::size_t find_ends_by_avx2(std::string_view text, std::size_t lines_max,
-                                                                 std::uint32_t* ends) {
+[[VARPULIS_BY_VECTORS]] std::size_t find_ends_by_vectors(std::string_view text, std::size_t lines_max,
+                                                         std::uint32_t* ends) {
   constexpr std::size_t line_of_cache = 64, bytes_ahead = 2048;
   const CsvMark line_feed{'\n'};
   std::size_t count = 0;
   for (std::size_t i = 0; i < text.size() && count < lines_max; i += line_of_cache) {
     __builtin_prefetch(text.data() + i + bytes_ahead);
-    std::uint64_t bits = line_feed.of_32(text.data() + i) | std::uint64_t{line_feed.of_32(text.data() + i + 32)} << 32U;
+    std::uint64_t bits = of_64(line_feed, text.data() + i);
     // The first one is written whether it is there or not; few lines are so short that there is a second.
-    ends[count] = static_cast<std::uint32_t>(i + 1 + _tzcnt_u64(bits));
+    ends[count] = static_cast<std::uint32_t>(i + 1) + static_cast<std::uint32_t>(std::countr_zero(bits));
     count += bits != 0 ? 1 : 0;
-    while ((bits &= bits - 1) != 0) ends[count++] = static_cast<std::uint32_t>(i + 1 + _tzcnt_u64(bits));
+    while ((bits &= bits - 1) != 0)
+      ends[count++] = static_cast<std::uint32_t>(i + 1) + static_cast<std::uint32_t>(std::countr_zero(bits));
   }
   while (count > 0 && ends[count - 1] > text.size()) --count;
   return std::min(count, lines_max);
-}
-
-bool has_avx2() {
-  static const bool has = __builtin_cpu_supports("avx2") != 0 && __builtin_cpu_supports("bmi") != 0 &&
-                          __builtin_cpu_supports("popcnt") != 0;
-  return has;
 }
 #endif
 
@@ -104,8 +132,8 @@ std::size_t find_ends_by_search(std::string_view text, std::size_t lines_max, st
 
 template <class Mark>
 std::size_t find_marks(std::string_view text, Mark mark, std::uint32_t* places) {
-#if VARPULIS_HAS_AVX2_VARIANT
-  if (has_avx2()) return find_by_avx2(text, mark, places);
+#ifdef VARPULIS_BY_VECTORS
+  if (has_vectors()) return find_by_vectors(text, mark, places);
 #endif
   return find_by_bytes(text, mark, places);
 }
@@ -117,8 +145,8 @@ std::size_t find_csv_marks(std::string_view text, char delimiter, std::uint32_t*
 
 std::size_t find_line_starts(std::string_view text, std::size_t lines_max, std::uint32_t* starts) {
   starts[0] = 0;
-#if VARPULIS_HAS_AVX2_VARIANT
-  if (has_avx2()) return find_ends_by_avx2(text, lines_max, starts + 1);
+#ifdef VARPULIS_BY_VECTORS
+  if (has_vectors()) return find_ends_by_vectors(text, lines_max, starts + 1);
 #endif
   return find_ends_by_search(text, lines_max, starts + 1);
 }

@@ -6,10 +6,8 @@
 #include <cstdint>
 #include <cstring>
 #include <string_view>
-#ifdef __SSE2__
-#include <emmintrin.h>
-#endif
 
+#include "codec/byte_block.h"
 #include "codec/number.h"
 #include "data/column_builder.h"
 
@@ -127,46 +125,32 @@ inline void write_number(data::ColumnBuilder& column, std::size_t row, Number nu
   if (column.keeps_number_texts() && is_worth_keeping(span, value)) column.written(span.begin, span.size);
 }
 
-#ifdef __SSE2__
-namespace detail {
-
-inline constexpr std::ptrdiff_t at_once = 16;
-inline __m128i block_at(const char* at) { return _mm_loadu_si128(reinterpret_cast<const __m128i*>(at)); }
-inline std::uint32_t bits(__m128i bytes) { return static_cast<std::uint32_t>(_mm_movemask_epi8(bytes)); }
-/// The bytes that are at most `last` behind `first`.
-inline std::uint32_t in_range(__m128i block, char first, char last) {
-  const __m128i values = _mm_sub_epi8(block, _mm_set1_epi8(first));
-  return bits(_mm_cmpeq_epi8(_mm_min_epu8(values, _mm_set1_epi8(static_cast<char>(last - first))), values));
-}
-
-}  // namespace detail
-#endif
-
 inline ValueSpan::Shape shape_of(const char* begin, const char* end) {
-#ifdef __SSE2__
-  using detail::at_once, detail::block_at, detail::bits;
+#if VARPULIS_HAS_BLOCKS
   if (*begin == '"') {
     const char* at = begin + 1;
     const char* const last = end - 1;
     if (last < at || *last != '"') return ValueSpan::Shape::other;
-    for (;; at += at_once) {
-      const __m128i block = block_at(at);
-      // Signed: what is no ASCII is less than a blank too.
-      const __m128i special = _mm_or_si128(_mm_cmplt_epi8(block, _mm_set1_epi8(' ')),
-                                           _mm_or_si128(_mm_cmpeq_epi8(block, _mm_set1_epi8('"')), _mm_cmpeq_epi8(block, _mm_set1_epi8('\\'))));
-      const std::ptrdiff_t left = last - at;
-      if (left < at_once) return (bits(special) & ((1U << left) - 1)) == 0 ? ValueSpan::Shape::text : ValueSpan::Shape::other;
-      if (bits(special) != 0) return ValueSpan::Shape::other;
+    for (;; at += block::size) {
+      const block::Bytes bytes = block::load(at);
+      const block::Places special =
+          block::places(block::is_control_or_beyond_ascii(bytes) | block::is_quote_or_backslash(bytes));
+      const auto left = static_cast<std::size_t>(last - at);
+      if (left < block::size)
+        return (special & block::before(left)) == 0 ? ValueSpan::Shape::text : ValueSpan::Shape::other;
+      if (special != 0) return ValueSpan::Shape::other;
     }
   }
   const char* const digits = begin + (*begin == '-' ? 1 : 0);
   const std::ptrdiff_t size = end - digits;
-  if (size <= 0 || size > at_once) return ValueSpan::Shape::other;
-  const std::uint32_t no_digits = ~detail::in_range(block_at(digits), '0', '9') & ((1U << size) - 1);
+  if (size <= 0 || size > block::size) return ValueSpan::Shape::other;
+  const block::Places no_digits =
+      ~block::places(block::is_between(block::load(digits), '0', '9')) & block::before(static_cast<std::size_t>(size));
   if (no_digits == 0) return *digits != '0' || size == 1 ? ValueSpan::Shape::integer : ValueSpan::Shape::other;
   // One byte is no digit: a point, neither the first nor the last one.
-  const int point = std::countr_zero(no_digits);
-  const bool is_decimal = digits[point] == '.' && (no_digits & (no_digits - 1)) == 0 && point > 0 && point + 1 < size && (*digits != '0' || point == 1);
+  const std::ptrdiff_t point = block::first(no_digits);
+  const bool is_decimal = digits[point] == '.' && block::but_first(no_digits) == 0 && point > 0 && point + 1 < size &&
+                          (*digits != '0' || point == 1);
   return is_decimal ? ValueSpan::Shape::decimal : ValueSpan::Shape::other;
 #else
   static_cast<void>(begin);
@@ -176,35 +160,33 @@ inline ValueSpan::Shape shape_of(const char* begin, const char* end) {
 }
 
 inline ValueSpan plain_value_at(const char* begin) {
-#ifdef __SSE2__
-  using detail::at_once, detail::block_at, detail::bits, detail::in_range;
+#if VARPULIS_HAS_BLOCKS
   const auto span = [begin](std::ptrdiff_t size, ValueSpan::Shape shape) { return ValueSpan{.begin = begin, .size = static_cast<std::uint32_t>(size), .shape = shape}; };
   if (*begin == '"') {
-    std::uint32_t beyond_ascii = 0;
-    for (const char* at = begin + 1;; at += at_once) {
-      const __m128i block = block_at(at);
-      const std::uint32_t special = in_range(block, '\0', '\x1f') | bits(_mm_or_si128(_mm_cmpeq_epi8(block, _mm_set1_epi8('"')), _mm_cmpeq_epi8(block, _mm_set1_epi8('\\'))));
+    block::Places beyond_ascii = 0;
+    for (const char* at = begin + 1;; at += block::size) {
+      const block::Bytes bytes = block::load(at);
+      const block::Places special = block::places(block::is_control(bytes) | block::is_quote_or_backslash(bytes));
       if (special == 0) {
-        beyond_ascii |= bits(block);
+        beyond_ascii |= block::beyond_ascii(bytes);
         continue;
       }
-      const int place = std::countr_zero(special);
-      beyond_ascii |= bits(block) & ((1U << place) - 1);
+      const std::uint32_t place = block::first(special);
+      beyond_ascii |= block::beyond_ascii(bytes) & block::before(place);
       if (at[place] != '"') return span(0, ValueSpan::Shape::other);
       return span(at + place + 1 - begin, beyond_ascii == 0 ? ValueSpan::Shape::text : ValueSpan::Shape::other);
     }
   }
-  static constexpr std::uint32_t behind_block = 1U << at_once;
   const char* const digits = begin + (*begin == '-' ? 1 : 0);
-  const std::uint32_t others = ~in_range(block_at(digits), '0', '9') | behind_block;
-  const int whole = std::countr_zero(others);
+  const block::Places others = ~block::places(block::is_between(block::load(digits), '0', '9'));
+  const std::uint32_t whole = block::first(others);
   if (whole == 0) {
-    const int letters = std::countr_zero(~in_range(block_at(begin), 'a', 'z') | behind_block);
-    return span(letters < at_once ? letters : 0, ValueSpan::Shape::other);
+    const std::uint32_t letters = block::first(~block::places(block::is_between(block::load(begin), 'a', 'z')));
+    return span(letters < block::size ? letters : 0, ValueSpan::Shape::other);
   }
   if (*digits == '0' && whole > 1) return span(0, ValueSpan::Shape::other);
-  if (whole == at_once || digits[whole] != '.') return span(digits + whole - begin, ValueSpan::Shape::integer);
-  const int end = std::countr_zero((others & (others - 1)) | behind_block);
+  if (whole == block::size || digits[whole] != '.') return span(digits + whole - begin, ValueSpan::Shape::integer);
+  const std::uint32_t end = block::first(block::but_first(others));
   return span(end > whole + 1 ? digits + end - begin : 0, ValueSpan::Shape::decimal);
 #else
   return {.begin = begin};

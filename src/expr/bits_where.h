@@ -1,6 +1,7 @@
 #pragma once
 // Bitmaps from tests of rows: the inner loop of every comparison.
 #include "data/bitmap.h"
+#include "data/neon_bits.h"
 
 // Comparing 64-bit ints four at a time needs AVX2, which not every x86-64 machine has: chosen when running.
 #if defined(__x86_64__) && defined(__GNUC__)
@@ -15,9 +16,16 @@ namespace varpulis::expr {
 template <typename Test>
 [[gnu::always_inline]] inline void fill_words(std::uint64_t* words, std::size_t count, const Test& test) {
   for (std::size_t w = 0; w < count; ++w) {
+#ifdef __ARM_NEON
+    // Compilers narrow the results of comparisons to bytes well, and shift them to their bits two at a time.
+    std::uint8_t holds[64];
+    for (std::size_t i = 0; i < 64; ++i) holds[i] = test(w * 64 + i) ? 255 : 0;
+    words[w] = data::bits_of_bytes(vld1q_u8(holds), vld1q_u8(holds + 16), vld1q_u8(holds + 32), vld1q_u8(holds + 48));
+#else
     std::uint64_t word = 0;
     for (std::size_t i = 0; i < 64; ++i) word |= std::uint64_t{test(w * 64 + i)} << i;
     words[w] = word;
+#endif
   }
 }
 

@@ -1,5 +1,14 @@
 #include "journal/crc32c.h"
 
+// Not every processor of either kind has the instruction: chosen when running.
+#if defined(__x86_64__)
+#define VARPULIS_BY_INSTRUCTION gnu::target("sse4.2")
+#elif defined(__aarch64__)
+#include <arm_acle.h>
+#include <sys/auxv.h>
+#define VARPULIS_BY_INSTRUCTION gnu::target("+crc")
+#endif
+
 namespace varpulis::journal {
 namespace {
 
@@ -25,6 +34,22 @@ constexpr CrcTables make_crc_tables() {
 constexpr CrcTables crc_tables = make_crc_tables();
 
 #if defined(__x86_64__)
+bool has_instruction() { return __builtin_cpu_supports("sse4.2") != 0; }
+[[VARPULIS_BY_INSTRUCTION]] std::uint64_t with_8(std::uint64_t crc, std::uint64_t word) {
+  return __builtin_ia32_crc32di(crc, word);
+}
+[[VARPULIS_BY_INSTRUCTION]] std::uint32_t with_1(std::uint32_t crc, unsigned char byte) {
+  return __builtin_ia32_crc32qi(crc, byte);
+}
+#elif defined(__aarch64__)
+bool has_instruction() { return (getauxval(AT_HWCAP) & HWCAP_CRC32) != 0; }
+[[VARPULIS_BY_INSTRUCTION]] std::uint64_t with_8(std::uint64_t crc, std::uint64_t word) {
+  return __crc32cd(static_cast<std::uint32_t>(crc), word);
+}
+[[VARPULIS_BY_INSTRUCTION]] std::uint32_t with_1(std::uint32_t crc, unsigned char byte) { return __crc32cb(crc, byte); }
+#endif
+
+#ifdef VARPULIS_BY_INSTRUCTION
 /// The instruction takes three cycles and can begin in each, so long texts go in three lanes of so many bytes.
 constexpr std::size_t lane_bytes = 1024;
 
@@ -49,13 +74,13 @@ std::uint64_t behind_lane(std::uint64_t crc) {
   return moved;
 }
 
-[[gnu::target("sse4.2")]] std::uint64_t with_word(std::uint64_t crc, const char* bytes) {
+[[VARPULIS_BY_INSTRUCTION]] std::uint64_t with_word(std::uint64_t crc, const char* bytes) {
   std::uint64_t word = 0;
   std::memcpy(&word, bytes, sizeof word);
-  return __builtin_ia32_crc32di(crc, word);
+  return with_8(crc, word);
 }
 
-[[gnu::target("sse4.2")]] std::uint32_t crc32c_by_instruction(std::string_view bytes, std::uint32_t so_far) {
+[[VARPULIS_BY_INSTRUCTION]] std::uint32_t crc32c_by_instruction(std::string_view bytes, std::uint32_t so_far) {
   std::uint64_t crc = ~so_far;
   for (; bytes.size() >= 3 * lane_bytes; bytes.remove_prefix(3 * lane_bytes)) {
     std::uint64_t second = 0, third = 0;
@@ -68,7 +93,7 @@ std::uint64_t behind_lane(std::uint64_t crc) {
   }
   for (; bytes.size() >= 8; bytes.remove_prefix(8)) crc = with_word(crc, &bytes.front());
   auto narrow = static_cast<std::uint32_t>(crc);
-  for (const char byte : bytes) narrow = __builtin_ia32_crc32qi(narrow, static_cast<unsigned char>(byte));
+  for (const char byte : bytes) narrow = with_1(narrow, static_cast<unsigned char>(byte));
   return ~narrow;
 }
 #endif
@@ -89,9 +114,9 @@ std::uint32_t crc32c_by_table(std::string_view bytes, std::uint32_t so_far) {
 }
 
 std::uint32_t crc32c(std::string_view bytes, std::uint32_t so_far) {
-#if defined(__x86_64__)
-  static const bool has_instruction = __builtin_cpu_supports("sse4.2") != 0;
-  if (has_instruction) return crc32c_by_instruction(bytes, so_far);
+#ifdef VARPULIS_BY_INSTRUCTION
+  static const bool is_there = has_instruction();
+  if (is_there) return crc32c_by_instruction(bytes, so_far);
 #endif
   return crc32c_by_table(bytes, so_far);
 }

@@ -4,6 +4,8 @@
 #include <cstdint>
 #ifdef __SSE2__
 #include <emmintrin.h>
+#elif defined(__ARM_NEON)
+#include <arm_neon.h>
 #endif
 
 #include "data/large_memory.h"
@@ -89,7 +91,11 @@ class RunLists {
       return bits_of(hash[0]) | bits_of(hash[1]) << 4U;
 #else
       const Hashes bits = (Hashes(hash[0] == wanted) & Hashes{1, 2, 4, 8}) | (Hashes(hash[1] == wanted) & Hashes{16, 32, 64, 128});
+#ifdef __ARM_NEON
+      return vaddvq_u32(bits);
+#else
       return bits[0] | bits[1] | bits[2] | bits[3];
+#endif
 #endif
     }
     [[nodiscard]] bool is_full() const { return having(0) == 0; }
