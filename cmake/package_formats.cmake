@@ -18,7 +18,17 @@ if(CPACK_GENERATOR STREQUAL "DEB")
   # dpkg-shlibdeps wants to stand in a source package.
   set(folder ${CPACK_PACKAGE_DIRECTORY}/dependencies)
   file(WRITE ${folder}/debian/control "Source: varpulis\n\nPackage: varpulis\nArchitecture: any\n")
-  execute_process(COMMAND dpkg-shlibdeps -O -dDepends ${CPACK_VARPULIS_PROGRAM_FOLDER}/varpulis ${recommended} ${suggested}
+  set(command dpkg-shlibdeps)
+  if(CPACK_VARPULIS_SYSROOT)
+    # It asks for whole paths, and the packages that were unpacked there are known by paths from that folder.
+    file(COPY ${CPACK_VARPULIS_SYSROOT}/var/lib/dpkg DESTINATION ${folder})
+    file(GLOB lists ${folder}/dpkg/info/*.list)
+    execute_process(COMMAND sed -i "s|^|${CPACK_VARPULIS_SYSROOT}|" ${lists} COMMAND_ERROR_IS_FATAL ANY)
+    file(GLOB libraries LIST_DIRECTORIES true ${CPACK_VARPULIS_SYSROOT}/lib/*-linux-gnu ${CPACK_VARPULIS_SYSROOT}/usr/lib/*-linux-gnu)
+    list(TRANSFORM libraries PREPEND -l)
+    set(command env DEB_HOST_ARCH=${CPACK_DEBIAN_PACKAGE_ARCHITECTURE} DPKG_ADMINDIR=${folder}/dpkg dpkg-shlibdeps --admindir=${folder}/dpkg ${libraries})
+  endif()
+  execute_process(COMMAND ${command} -O -dDepends ${CPACK_VARPULIS_PROGRAM_FOLDER}/varpulis ${recommended} ${suggested}
                   WORKING_DIRECTORY ${folder} OUTPUT_VARIABLE lines ERROR_VARIABLE problems RESULT_VARIABLE status)
   if(NOT status EQUAL 0)
     message(FATAL_ERROR "dpkg-shlibdeps failed:\n${problems}")

@@ -23,8 +23,14 @@ endif()
 # Object files do not depend on where the clone lies.
 add_compile_options(-ffile-prefix-map=${PROJECT_SOURCE_DIR}=.)
 
+# Results are the same on every processor: ARM would fuse a * b + c, which rounds once instead of twice, and its char has no sign.
+if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+  add_compile_options(-ffp-contract=off -fsigned-char)
+endif()
+
+# A cross compiler has a linker of its own, which also avoids the errata of the Cortex-A53.
 find_program(VARPULIS_MOLD mold)
-if(VARPULIS_MOLD)
+if(VARPULIS_MOLD AND NOT CMAKE_CROSSCOMPILING)
   add_link_options(-fuse-ld=mold)
 endif()
 

@@ -1,5 +1,5 @@
 # usage: ./dev ci
-# what CI runs: lint, tidy over the last three commits, the release build, the console, the demonstration, test
+# what CI runs: lint, tidy over the last three commits, the release build, the console, the bill of materials, the demonstration, test
 exec </dev/null
 phase() {
   local name=$1 start=$SECONDS
@@ -14,6 +14,7 @@ phase lint ./dev lint
 if git rev-parse --verify --quiet HEAD~3 >/dev/null; then phase tidy ./dev tidy --since HEAD~3; fi
 phase release ./dev build --release
 phase console ./dev console
+phase sbom ./dev sbom --updates
 phase build ./dev build
 phase demo ./dev demo --fast
 say "== test"

@@ -1,17 +1,42 @@
-# usage: ./dev package [--test]
-# packages for this distribution in build/package/; --test: for Debian 12 and 13, tried on fresh systems (root, half an hour)
+# usage: ./dev package [--arm | --test]
+# packages for this distribution in build/package/; --arm: for 64-bit ARM; --test: for Debian 12 and 13, tried on fresh systems (root, half an hour)
 
 . tools/dev/shared/engines.sh
 
-# What cpack makes of the release build, beside packages of other distributions that are there.
+# pack <preset>: what cpack makes of that build, beside packages of other distributions and processors that are there.
+pack() {
+  local archive new=build/$1/packed
+  rm -rf "$new"
+  cpack --config "build/$1/CPackConfig.cmake" -G "DEB;TGZ" -B "$new" >"build/$1/cpack.log" 2>&1 || { cat "build/$1/cpack.log" >&2; fail "cpack failed"; }
+  mkdir -p build/package
+  mv "$new"/*.deb build/package/
+  # cpack notes in an archive who made it.
+  for archive in "$new"/*.tar.gz; do
+    mkdir "$archive.files"
+    tar -xpf "$archive" -C "$archive.files"
+    (cd "$archive.files" && tar --format=gnu --sort=name --owner=0 --group=0 --numeric-owner -cf - -- *) | gzip -n >"build/package/${archive##*/}"
+  done
+  rm -rf "$new"
+}
+
+with_console() {
+  if [ -n "${VARPULIS_CONSOLE_BUILT:-}" ]; then ./dev build --release; else ./dev console --build; fi
+  [ -f build/console/licenses.txt ] || fail "build/console is not there, and packages have the console: ./dev console --build"
+}
+
 make_packages() {
   require build clients package
   engines || fail "nats-server or etcd could not be built, which the package varpulis-cluster has"
-  if [ -n "${VARPULIS_CONSOLE_BUILT:-}" ]; then ./dev build --release; else ./dev console --build; fi
-  [ -f build/console/licenses.txt ] || fail "build/console is not there, and packages have the console: ./dev console --build"
-  cpack --config build/release/CPackConfig.cmake -G "DEB;TGZ" -B build/package >build/release/cpack.log 2>&1 ||
-    { cat build/release/cpack.log >&2; fail "cpack failed"; }
-  rm -rf build/package/_CPack_Packages
+  with_console
+  pack release
+}
+
+make_packages_for_arm() {
+  require package arm
+  engines arm64 || fail "nats-server or etcd could not be built for ARM, which the package varpulis-cluster has"
+  with_console
+  ./dev arm --build
+  pack arm
 }
 
 # The same in a fresh system of another distribution. What it compiles is kept for the next time.
@@ -66,6 +91,7 @@ try_cluster_on() {
 
 case ${1:-} in
   "") make_packages; ls -l build/package >&2 ;;
+  --arm) make_packages_for_arm; ls -l build/package >&2 ;;
   --test)
     . tools/dev/shared/fresh_root.sh
     require lint
@@ -79,5 +105,5 @@ case ${1:-} in
     tests/embedding/run.sh "$PWD" "$PWD/build/release" --whole
     ls -l build/package >&2
     ;;
-  *) fail "package knows --test, found $1" ;;
+  *) fail "package knows --arm and --test, found $1" ;;
 esac

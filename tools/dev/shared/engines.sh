@@ -28,13 +28,13 @@ go_notices() {
   done
 }
 
-# has_engine <name> <first line of its --version>
+# has_engine <name> <first line of its --version>, in $folder, run by $emulator
 has_engine() {
-  [ -s "build/engines/$1.copyright" ] && [ "$("build/engines/$1" --version 2>&1 | sed -n 1p)" = "$2" ]
+  [ -s "$folder/$1.copyright" ] && [ "$($emulator "$folder/$1" --version 2>&1 | sed -n 1p)" = "$2" ]
 }
 
 build_nats-server() {
-  go install "${go_options[@]}" "github.com/nats-io/nats-server/v2@$nats_version"
+  go install "${go_options[@]}" "github.com/nats-io/nats-server/v2@$nats_version" && find bin -name nats-server -exec mv {} . \;
 }
 
 # `go install` refuses a module that replaces others, as that of etcd does. One that requires it gets the same versions of everything.
@@ -43,19 +43,19 @@ build_etcd() {
     go build "${go_options[@]}" -o ../etcd go.etcd.io/etcd/server/v3)
 }
 
-# engines: makes nats-server and etcd in build/engines, each with its .copyright, unless they are there in these versions. They share one
-# Go and what it has compiled.
+# engines [arm64]: makes nats-server and etcd in build/engines, each with its .copyright, unless they are there in these versions. They share one
+# Go and what it has compiled. With an argument they are for ARM, in build/engines-arm64.
 engines() (
-  folder=$PWD/build/engines missing=()
+  folder=$PWD/build/engines${1:+-$1} emulator=${1:+qemu-aarch64} missing=()
   has_engine nats-server "nats-server: $nats_version" || missing+=(nats-server)
   has_engine etcd "etcd Version: ${etcd_version#v}" || missing+=(etcd)
   [ ${#missing[@]} != 0 ] || exit 0
   command -v go >/dev/null || require go
   mkdir -p "$folder" && scratch=$(mktemp -d "$folder/new.XXXXXX") && cd "$scratch" || exit
   trap 'rm -rf "$scratch"' EXIT
-  export GOPATH=$scratch GOMODCACHE=$scratch/modules GOCACHE=$scratch/cache GOBIN=$scratch GOFLAGS=-modcacherw GOTOOLCHAIN=local CGO_ENABLED=0
+  export GOPATH=$scratch GOMODCACHE=$scratch/modules GOCACHE=$scratch/cache GOBIN= GOFLAGS=-modcacherw GOTOOLCHAIN=local CGO_ENABLED=0
   toolchain=$(go_toolchain) || exit
-  export GOROOT=$toolchain PATH=$toolchain/bin:$PATH
+  export GOROOT=$toolchain PATH=$toolchain/bin:$PATH GOARCH=${1:-} GOAMD64=v1 GOARM64=v8.0
   go_options=(-p "$jobs" -trimpath -buildvcs=false -ldflags '-s -w')
   renice -n 10 "$BASHPID" >log 2>&1 || true
   for engine in "${missing[@]}"; do

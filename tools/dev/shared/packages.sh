@@ -22,6 +22,8 @@ packages_of() {
     images) echo buildah curl git mosquitto prometheus qemu-user-static "$(packages_of browser)" ;;
     lint) echo git python3 "clang-format-$clang" ;;
     package) echo dpkg-dev file ;;
+    release) echo git openssl python3 ;;
+    arm) echo g++-aarch64-linux-gnu qemu-user python3 ;;  # its libraries are not installed: sysroot.sh
     go) echo golang-go ca-certificates ;;  # any Go can fetch the one that builds nats-server and etcd
     roots) echo debootstrap util-linux ;;
     bench) echo libbenchmark-dev libsimdjson-dev ;;

@@ -1,0 +1,152 @@
+// Work for each piece of vector code, whose instructions count_instructions.py counts.
+// usage: vector_work [NAME ROUNDS]. Prints the names, or a number that depends on all results.
+#include <fmt/format.h>
+
+#include <cstdlib>
+#include <functional>
+#include <map>
+#include <numeric>
+
+#include "codec/record_source.h"
+#include "codec/writer.h"
+#include "expr/bits_where.h"
+#include "journal/crc32c.h"
+#include "pattern/chain/run_lists.h"
+#include "sums/exact_sum.h"
+
+namespace varpulis {
+namespace {
+
+#ifdef VARPULIS_PLAIN
+constexpr bool is_plain = true;
+#else
+constexpr bool is_plain = false;
+#endif
+constexpr std::uint32_t items = 1024;  // of one round
+
+using Round = std::function<std::uint64_t()>;
+
+/// `form` has places for a time, a name, a decimal and an integer.
+std::string lines_of(std::string_view form) {
+  std::string text;
+  for (std::uint32_t i = 0; i < items; ++i) {
+    text += fmt::format(fmt::runtime(form), 1'700'000'000'000 + i, i % 3 == 0 ? "IBM" : "GLOBEX", 40.25 + i % 100,
+                        100 + i % 900);
+    text += '\n';
+  }
+  return text;
+}
+
+std::string json_lines() {
+  return lines_of(
+      R"({{"event_type": "Tick", "timestamp": {}, "symbol": "{}", "price": {}, "volume": {}, "exchange": "XNAS"}})");
+}
+
+std::vector<data::Rows> rows_of(const std::string& text, codec::Format format) {
+  static const data::Projection projection = data::Projection::all();
+  codec::ReaderOptions options{.format = format};
+  if (format == codec::Format::csv) options.decode.event_type = "Tick";
+  const auto source = codec::RecordSource::open(options, codec::memory_source(text)).value();
+  data::EpochBuilder builder(projection);
+  std::vector<data::Rows> all;
+  for (bool has_more = true; has_more;) {
+    has_more = source->decode(builder, items).value();
+    data::Epoch epoch = builder.finish();
+    for (data::Rows& rows : epoch.types) all.push_back(std::move(rows));
+  }
+  return all;
+}
+
+Round reading(std::string text, codec::Format format) {
+  return [text = std::move(text), format] {
+    std::uint64_t count = 0;
+    for (const data::Rows& rows : rows_of(text, format)) count += rows.size();
+    return count;
+  };
+}
+
+Round writing() {
+  return [all = rows_of(json_lines(), codec::Format::json_lines)] {
+    std::string out;
+    const auto writer = codec::make_json_lines_writer();
+    for (const data::Rows& rows : all) writer->write(rows, 0, rows.size(), out);
+    return out.size();
+  };
+}
+
+Round checking() {
+  return [text = json_lines()] { return is_plain ? journal::crc32c_by_table(text) : journal::crc32c(text); };
+}
+
+template <typename T>
+std::vector<T> numbers() {
+  std::vector<T> made(items);
+  for (std::uint32_t i = 0; i < items; ++i) made[i] = static_cast<T>(i * 37 % 101);
+  return made;
+}
+
+template <typename T>
+Round comparing() {
+  return [values = numbers<T>()] {
+    const T* const column = values.data();
+    data::Bitmap bits = expr::bits_where(values.size(), [column](std::size_t row) { return column[row] > 50; });
+    return std::accumulate(bits.words(), bits.words() + items / 64, std::uint64_t{0});
+  };
+}
+
+Round summing() {
+  return [values = numbers<double>()] {
+    double high = 0, low = 0;
+    const auto add = [&](double value) { return sums::ExactSum::accumulate(high, low, value); };
+    const bool is_exact = is_plain ? std::ranges::all_of(values, add)
+                                   : sums::ExactSum::accumulate(high, low, values.data(), values.size());
+    return is_exact ? static_cast<std::uint64_t>(high + low) : 0;
+  };
+}
+
+Round finding_runs() {
+  const auto hash_of = [](std::uint32_t run) { return pattern::RunLists::hash(run * 2654435761U, 1); };
+  const auto lists = std::make_shared<pattern::RunLists>();
+  for (std::uint32_t run = 1; run <= items; ++run)
+    static_cast<void>(lists->find_or_add(hash_of(run), run, [](std::uint32_t) { return false; }));
+  return [lists, hash_of] {
+    std::uint64_t sum = 0;
+    for (std::uint32_t run = 1; run <= items; ++run) sum += lists->likely_first(hash_of(run));
+    return sum;
+  };
+}
+
+std::map<std::string, Round (*)()> kinds_of_work() {
+  using codec::Format;
+  return {
+      {"read_json", [] { return reading(json_lines(), Format::json_lines); }},
+      {"read_csv",
+       [] { return reading("timestamp,symbol,price,volume,exchange\n" + lines_of("{},{},{},{},XNAS"), Format::csv); }},
+      {"read_evt",
+       [] {
+         return reading(lines_of(R"(@{} Tick {{ symbol: "{}", price: {}, volume: {}, exchange: "XNAS" }})"),
+                        Format::evt);
+       }},
+      {"write_json", writing},
+      {"checksum", checking},
+      {"compare_floats", comparing<double>},
+      {"compare_ints", comparing<std::int64_t>},
+      {"sum", summing},
+      {"find_runs", finding_runs},
+  };
+}
+
+}  // namespace
+}  // namespace varpulis
+
+int main(int count, char** arguments) {
+  const auto kinds = varpulis::kinds_of_work();
+  if (count != 3 || !kinds.contains(arguments[1])) {
+    for (const auto& [name, make] : kinds) fmt::print("{}\n", name);
+    return count == 1 ? 0 : 2;
+  }
+  const varpulis::Round round = kinds.at(arguments[1])();
+  std::uint64_t sum = 0;
+  for (auto left = std::strtol(arguments[2], nullptr, 10); left > 0; --left) sum += round();
+  fmt::print("{}\n", sum);
+}

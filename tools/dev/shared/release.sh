@@ -1,0 +1,52 @@
+# The steps of a release. Sourced by commands.
+
+# The builds run programs of others, which have no business with it.
+password=${VARPULIS_KEY_PASSWORD:-}
+unset VARPULIS_KEY_PASSWORD
+
+# sign <key> <file>: prints the signature.
+sign() {
+  require release
+  password=$password openssl pkeyutl -sign -rawin -inkey "$1" -passin env:password -in "$2"
+}
+
+# export_commit <folder>: the files of HEAD alone, so that nothing that lies about in the clone gets into a release.
+export_commit() {
+  [ "$(uname -m)" = x86_64 ] || fail "a release is made on x86-64, which compiles for ARM too"
+  require release
+  git diff --quiet HEAD || fail "a release is made of a commit, and there are changes: commit them, or put them aside by git stash"
+  rm -rf "$1"
+  mkdir -p "$1/build"
+  git -c tar.umask=022 archive HEAD | tar -xpf - -C "$1"
+  # What is known of the commit is noted now: HEAD may move during the build.
+  git log -1 --format='%H %ct' >"$1/build/commit"
+}
+
+# take_caches <folder>: what takes long and is known by its versions. The libraries for ARM are not among it: a release has those of today.
+take_caches() {
+  local cached
+  for cached in build/engines build/engines-arm64 console/node_modules; do
+    [ ! -d "$cached" ] || cp -a "$cached/." "$1/$cached"
+  done
+}
+
+# make_release <folder of export_commit> <folder for the result>
+make_release() (
+  result=$PWD/$2
+  cd "$1"
+  read -r commit SOURCE_DATE_EPOCH <build/commit
+  # Nothing of who builds gets in. The build id is a hash of what the linker writes, so that it must not write what is stripped later.
+  umask 022
+  unset CXX CXXFLAGS CPPFLAGS GZIP TAR_OPTIONS VARPULIS_CONSOLE_BUILT
+  export SOURCE_DATE_EPOCH LC_ALL=C.UTF-8 TZ=UTC LDFLAGS=-Wl,--strip-debug
+  ./dev package
+  VARPULIS_CONSOLE_BUILT=1 ./dev package --arm
+  for archive in build/package/varpulis-[0-9]*.tar.gz; do
+    parts=(build/release --engines build/engines)
+    [[ $archive != *-aarch64.tar.gz ]] || parts=(build/arm --engines build/engines-arm64 --sysroot build/sysroot)
+    python3 tools/release/sbom.py "${parts[0]}" "${archive%.tar.gz}.cdx.json" "${parts[@]:1}" --console build/console --commit "$commit" --time "$SOURCE_DATE_EPOCH"
+  done
+  (cd build/package && sha256sum -- * >../SHA256SUMS && mv ../SHA256SUMS .)
+  rm -rf "$result"
+  mv build/package "$result"
+)
