@@ -42,34 +42,36 @@ std::string json_lines() {
       R"({{"event_type": "Tick", "timestamp": {}, "symbol": "{}", "price": {}, "volume": {}, "exchange": "XNAS"}})");
 }
 
-std::vector<data::Rows> rows_of(const std::string& text, codec::Format format) {
+/// Reads one round of lines at each call, for three rounds. What a reader finds out at the beginning is done before.
+std::function<data::Epoch()> reader_of(const std::string& header, const std::string& lines, codec::Format format) {
   static const data::Projection projection = data::Projection::all();
   codec::ReaderOptions options{.format = format};
   if (format == codec::Format::csv) options.decode.event_type = "Tick";
-  const auto source = codec::RecordSource::open(options, codec::memory_source(text)).value();
-  data::EpochBuilder builder(projection);
-  std::vector<data::Rows> all;
-  for (bool has_more = true; has_more;) {
-    has_more = source->decode(builder, items).value();
-    data::Epoch epoch = builder.finish();
-    for (data::Rows& rows : epoch.types) all.push_back(std::move(rows));
-  }
-  return all;
+  options.csv.column_types = {
+      {"timestamp", "int"}, {"symbol", "str"}, {"price", "float"}, {"volume", "int"}, {"exchange", "str"}};
+  const std::shared_ptr source =
+      codec::RecordSource::open(options, codec::memory_source(header + lines + lines + lines + lines)).value();
+  const auto read = [source, builder = std::make_shared<data::EpochBuilder>(projection)] {
+    static_cast<void>(source->decode(*builder, items).value());
+    return builder->finish();
+  };
+  read();
+  return read;
 }
 
-Round reading(std::string text, codec::Format format) {
-  return [text = std::move(text), format] {
-    std::uint64_t count = 0;
-    for (const data::Rows& rows : rows_of(text, format)) count += rows.size();
-    return count;
+Round reading(const std::string& header, const std::string& lines, codec::Format format) {
+  return [read = reader_of(header, lines, format)] {
+    const std::size_t rows = read().types.at(0).size();
+    VARPULIS_ASSERT(rows == items);
+    return rows;
   };
 }
 
 Round writing() {
-  return [all = rows_of(json_lines(), codec::Format::json_lines)] {
+  const auto read = reader_of("", json_lines(), codec::Format::json_lines);
+  return [read, epoch = read()] {
     std::string out;
-    const auto writer = codec::make_json_lines_writer();
-    for (const data::Rows& rows : all) writer->write(rows, 0, rows.size(), out);
+    codec::make_json_lines_writer()->write(epoch.types.at(0), 0, items, out);
     return out.size();
   };
 }
@@ -119,12 +121,12 @@ Round finding_runs() {
 std::map<std::string, Round (*)()> kinds_of_work() {
   using codec::Format;
   return {
-      {"read_json", [] { return reading(json_lines(), Format::json_lines); }},
+      {"read_json", [] { return reading("", json_lines(), Format::json_lines); }},
       {"read_csv",
-       [] { return reading("timestamp,symbol,price,volume,exchange\n" + lines_of("{},{},{},{},XNAS"), Format::csv); }},
+       [] { return reading("timestamp,symbol,price,volume,exchange\n", lines_of("{},{},{},{},XNAS"), Format::csv); }},
       {"read_evt",
        [] {
-         return reading(lines_of(R"(@{} Tick {{ symbol: "{}", price: {}, volume: {}, exchange: "XNAS" }})"),
+         return reading("", lines_of(R"(@{} Tick {{ symbol: "{}", price: {}, volume: {}, exchange: "XNAS" }})"),
                         Format::evt);
        }},
       {"write_json", writing},
