@@ -10,11 +10,12 @@ pack() {
   cpack --config "build/$1/CPackConfig.cmake" -G "DEB;TGZ" -B "$new" >"build/$1/cpack.log" 2>&1 || { cat "build/$1/cpack.log" >&2; fail "cpack failed"; }
   mkdir -p build/package
   mv "$new"/*.deb build/package/
-  # cpack notes in an archive who made it.
+  # cpack notes in an archive who made it, and its top folder gets the time of unpacking.
   for archive in "$new"/*.tar.gz; do
     mkdir "$archive.files"
     tar -xpf "$archive" -C "$archive.files"
-    (cd "$archive.files" && tar --format=gnu --sort=name --owner=0 --group=0 --numeric-owner -cf - -- *) | gzip -n >"build/package/${archive##*/}"
+    (cd "$archive.files" && tar --format=gnu --sort=name --owner=0 --group=0 --numeric-owner ${SOURCE_DATE_EPOCH:+--mtime=@$SOURCE_DATE_EPOCH} -cf - -- *) |
+      gzip -n >"build/package/${archive##*/}"
   done
   rm -rf "$new"
 }
