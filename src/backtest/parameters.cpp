@@ -141,6 +141,7 @@ Result<std::vector<Value>> values_of(std::string_view list, Kind kind) {
 
 Error unknown_constant(const std::string& name, const catalog::Globals& constants) {
   std::vector<std::string> names;
+  names.reserve(constants.entries.size());
   for (const catalog::Globals::Entry& entry : constants.entries) names.push_back(entry.name);
   std::optional<std::string> meant = field_meant(name, names);
   if (!meant) meant = nearest_name(name, names);

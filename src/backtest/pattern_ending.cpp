@@ -89,6 +89,7 @@ data::Buffer<std::uint32_t> PatternEnding::keys_of(const data::Rows& rows, const
     const data::Value& key = keys_.key(id).front();
     if (key.is_missing()) missing_key_ = id;
     std::vector<data::Value> shown;
+    shown.reserve(shows_key_.size());
     for (const bool shows : shows_key_) shown.push_back(shows ? key : data::Value());
     timelines_.push_back(setting_.scorer.timeline(shown));
   }

@@ -48,7 +48,8 @@ class RepetitionEnding final : public PatternEnding {
     const std::uint64_t taken = age(recent.times[recent.count % needed], time);
     const bool skips = pattern().after_match == catalog::AfterMatch::past_last;
     recent.barred.resize(holds.size());
-    for (std::size_t h = holds.size(); h-- > 0 && holds[h].ns >= taken;) {
+    for (std::size_t h = holds.size(); h-- > 0;) {
+      if (holds[h].ns < taken) break;
       if (recent.count - recent.barred[h] < needed) continue;
       add_matches(holds[h], key, time, 1);
       if (skips) recent.barred[h] = recent.count;

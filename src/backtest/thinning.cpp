@@ -22,7 +22,7 @@ bool ignores_unfit_events(const plan::Stage& stage) {
   const auto is_plain = [&](const catalog::PatternStep& step) {
     // Where one run is open at a time, an event that a repetition does not take can end it.
     return step.min > 0 && stands_alone(step.condition) &&
-           !(step.repeats() && pattern->policy == RunPolicy::next_single);
+           (!step.repeats() || pattern->policy != RunPolicy::next_single);
   };
   return pattern->policy != RunPolicy::strict && pattern->mode == catalog::EmissionMode::unset &&
          pattern->selection == catalog::MatchSelection::next && std::ranges::all_of(pattern->steps, is_plain) &&

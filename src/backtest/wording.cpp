@@ -82,9 +82,9 @@ std::array<std::string, 5> score_cells(const Score& score) {
 }
 
 std::vector<std::size_t> neighbours(const Outcome& outcome, std::size_t parameter) {
-  std::vector<std::size_t> combinations;
-  for (std::size_t choice = 0; choice < outcome.grid.parameters()[parameter].values.size(); ++choice) {
-    combinations.push_back(outcome.grid.with(outcome.ranking.front(), parameter, choice));
+  std::vector<std::size_t> combinations(outcome.grid.parameters()[parameter].values.size());
+  for (std::size_t choice = 0; choice < combinations.size(); ++choice) {
+    combinations[choice] = outcome.grid.with(outcome.ranking.front(), parameter, choice);
   }
   return combinations;
 }

@@ -10,6 +10,7 @@ namespace {
 std::vector<std::string> losses_of(const std::vector<std::string>& before, const std::vector<std::string>& after) {
   const std::set<std::string_view> earlier(before.begin(), before.end()), later(after.begin(), after.end());
   std::vector<std::string> lines;
+  lines.reserve(before.size());
   for (const std::string& line : before) lines.push_back((later.contains(line) ? "both: " : "old: ") + line);
   for (const std::string& line : after) {
     if (!earlier.contains(line)) lines.push_back("new: " + line);

@@ -51,7 +51,7 @@ std::function<data::Epoch()> reader_of(const std::string& header, const std::str
       {"timestamp", "int"}, {"symbol", "str"}, {"price", "float"}, {"volume", "int"}, {"exchange", "str"}};
   const std::shared_ptr source =
       codec::RecordSource::open(options, codec::memory_source(header + lines + lines + lines + lines)).value();
-  const auto read = [source, builder = std::make_shared<data::EpochBuilder>(projection)] {
+  auto read = [source, builder = std::make_shared<data::EpochBuilder>(projection)] {
     static_cast<void>(source->decode(*builder, items).value());
     return builder->finish();
   };

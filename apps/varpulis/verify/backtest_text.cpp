@@ -43,7 +43,7 @@ std::string table_of(const Outcome& outcome, std::size_t top) {
   const std::size_t shown = std::min(top, outcome.ranking.size());
   for (std::size_t i = 0; i < shown; ++i) add_row(columns, outcome, outcome.ranking[i]);
   add_row(columns, outcome, std::nullopt);
-  const std::string table = text_table(columns);
+  std::string table = text_table(columns);
   if (shown == outcome.ranking.size()) return table;
   return fmt::format("{}the best {} of {} on the earlier half; --top shows more\n", table, grouped(shown),
                      grouped(outcome.ranking.size()));
