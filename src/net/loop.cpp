@@ -20,7 +20,8 @@ constexpr std::chrono::milliseconds loan_patience{2};
 /// One thread leads: it is the network thread. Once that has been lent, a second one stands by, and the two change roles
 /// when a loan lasts long (leader/followers).
 struct Loop::State {
-  boost::asio::io_context context{1};
+  // With a hint of 1 Asio would hold back what a handler posts, and posts of other threads would overtake it.
+  boost::asio::io_context context{2};
   boost::asio::executor_work_guard<boost::asio::io_context::executor_type> stay = boost::asio::make_work_guard(context);
   std::once_flag started;
   std::thread first, second;
@@ -50,7 +51,7 @@ struct Loop::State {
 
   void lead() {
     leader = std::this_thread::get_id();
-    // Borrowers run outside of Asio, which holds back what a handler posts until that has returned.
+    // Borrowers run outside of Asio, which may hold back what a handler has completed until that has returned.
     while (context.run_one() > 0) {
       if (next_borrower && !lend(std::exchange(next_borrower, nullptr)) && !stand_by()) return;
       leader.store(std::this_thread::get_id(), std::memory_order_relaxed);

@@ -22,6 +22,16 @@ bool lends(Loop& loop) {
   return answer->get_future().get();
 }
 
+TEST(Loop, another_thread_does_not_overtake_what_the_network_thread_has_posted) {
+  Loop loop;
+  std::string order;
+  on(loop, [&] {
+    loop.post([&] { order += "first "; });
+    std::thread([&] { loop.post([&] { order += "second"; }); }).join();
+  });
+  EXPECT_EQ(on(loop, [&] { return order; }), "first second");
+}
+
 TEST(Loop, goes_on_while_a_borrower_keeps_its_thread) {
   Loop loop;
   for (int turn = 0; turn < 4; ++turn) {
