@@ -215,6 +215,8 @@ class Commands(Compared):
         self.assertEqual(found.pop("changes"), json.loads(self.run_program("plan", *files[:2], "--format", "json").stdout))
         self.only("gained", found)
         self.run_program("plan", "old.vpl", "new.vpl", "old.vpl", code=2)
+        for option in (["--ignore", "celsius"], ["--limit", "3"], ["--order", "time"]):
+            self.assertIn(f"{option[0]} needs events", self.run_program("plan", *files[:2], *option, code=2).stderr)
 
 
 class Recordings(Compared):

@@ -53,6 +53,12 @@ int run(const Invocation& invocation, Session& session) {
         "state, `varpulis plan new.vpl --state FOLDER`\n");
     return exit_usage;
   }
+  for (const Option& option : events.empty() ? with_options_of_compare({}) : std::vector<Option>()) {
+    if (!invocation.gave(option.name)) continue;
+    session.error.write(
+        fmt::format("Error: --{} needs events: `varpulis plan old.vpl new.vpl EVENTS...`\n", option.name));
+    return exit_usage;
+  }
   std::vector<std::shared_ptr<const plan::Plan>> plans;
   for (const std::string& file : files) {
     const Result<std::string> text = read_program(file);

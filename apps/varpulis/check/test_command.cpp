@@ -3,6 +3,7 @@
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/cli/session.h"
 #include "apps/varpulis/input/program_file.h"
+#include "apps/varpulis/input/written_files.h"
 #include "apps/varpulis/text/diagnostic_text.h"
 #include "apps/varpulis/verify/test_quality.h"
 #include "base/text_file.h"
@@ -149,7 +150,9 @@ int report(const std::vector<scenario::TestResult>& results, const coverage::Sui
 }
 
 int run(const Invocation& invocation, Session& session) {
-  if (const Result<void> checked = check_quality_options(invocation); !checked) {
+  Result<void> checked = check_quality_options(invocation);
+  if (checked) checked = check_not_read(invocation, {"junit", "lcov"});
+  if (!checked) {
     static_cast<void>(fail(session, checked.error()));
     return exit_usage;
   }

@@ -4,6 +4,7 @@
 
 #include "apps/varpulis/connectors/credentials.h"
 #include "apps/varpulis/input/input_options.h"
+#include "apps/varpulis/input/written_files.h"
 #include "apps/varpulis/text/forecast_table.h"
 #include "apps/varpulis/text/statistics_table.h"
 #include "base/text_file.h"
@@ -197,6 +198,7 @@ void check_division(const Invocation& invocation, const plan::Plan& plan, Sessio
 }
 
 Result<void> check_drawings(const Invocation& invocation, const plan::Plan& plan, Session& session) {
+  VARPULIS_CHECK(check_not_read(invocation, {"svg", "html", "report"}));
   for (const std::string_view name : {"svg", "html", "report"}) {
     if (invocation.has(name)) VARPULIS_CHECK(check_writable(invocation.text(name)));
   }

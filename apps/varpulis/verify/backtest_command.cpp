@@ -1,11 +1,10 @@
-#include <filesystem>
-
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/connectors/credentials.h"
 #include "apps/varpulis/input/absent_types.h"
 #include "apps/varpulis/input/input_findings.h"
 #include "apps/varpulis/input/input_options.h"
 #include "apps/varpulis/input/program_file.h"
+#include "apps/varpulis/input/written_files.h"
 #include "apps/varpulis/run/run_summary.h"
 #include "apps/varpulis/verify/backtest_text.h"
 #include "backtest/backtest.h"
@@ -119,11 +118,8 @@ std::string wrong_usage(const Invocation& invocation) {
   read.push_back(invocation.text("incidents"));
   if (std::ranges::count(read, "-") > 1)
     return "only one of program, events and incidents can come from standard input";
-  const auto is_page = [&](const std::string& path) {
-    std::error_code error;
-    return std::filesystem::equivalent(path, invocation.text("html"), error);
-  };
-  return std::ranges::any_of(read, is_page) ? "--html names a file that is read; name another one" : "";
+  const Result<void> is_free = check_not_read(invocation, {"html"});
+  return is_free ? "" : is_free.error().message();
 }
 
 int run_backtest(const Invocation& invocation, Session& session) {

@@ -2,6 +2,7 @@
 #include <filesystem>
 
 #include "apps/varpulis/cli/commands.h"
+#include "apps/varpulis/input/written_files.h"
 #include "apps/varpulis/verify/chaos_files.h"
 #include "apps/varpulis/verify/compared_events.h"
 #include "chaos/render.h"
@@ -39,6 +40,17 @@ chaos::Options chaos_options_of(const Invocation& invocation) {
   return options;
 }
 
+/// What an earlier `--save` has written may be the input now.
+Result<void> check_saved_files(const Invocation& invocation) {
+  if (!invocation.has("save")) return {};
+  for (const chaos::Fault fault : chaos_options_of(invocation).faults) {
+    for (const std::string_view ending : {"jsonl", "vpl"})
+      VARPULIS_CHECK(
+          check_not_read(invocation, "save", fmt::format("{}/{}.{}", invocation.text("save"), name(fault), ending)));
+  }
+  return {};
+}
+
 /// Whether alerts depend on a fault.
 Result<bool> try_faults(const Invocation& invocation, Session& session) {
   const std::vector<std::string>& files = invocation.positionals;
@@ -64,6 +76,10 @@ Result<bool> try_faults(const Invocation& invocation, Session& session) {
 int run_chaos(const Invocation& invocation, Session& session) {
   if (const std::string_view wrong = misuse_of_chaos(invocation); !wrong.empty()) {
     session.error.write(fmt::format("Error: {}\n", wrong));
+    return exit_usage;
+  }
+  if (const Result<void> is_free = check_saved_files(invocation); !is_free) {
+    static_cast<void>(fail(session, is_free.error()));
     return exit_usage;
   }
   const Result<bool> depends = try_faults(invocation, session);

@@ -1,4 +1,5 @@
 #include "apps/varpulis/cli/commands.h"
+#include "apps/varpulis/input/written_files.h"
 #include "apps/varpulis/replay/recording.h"
 #include "apps/varpulis/verify/compared_versions.h"
 #include "base/text_file.h"
@@ -27,6 +28,10 @@ int run_compare(const Invocation& invocation, Session& session) {
   const std::vector<std::string>& files = invocation.positionals;
   if (const std::string_view wrong = misuse_of_compare(files); !wrong.empty()) {
     session.error.write(fmt::format("Error: {}\n", wrong));
+    return exit_usage;
+  }
+  if (const Result<void> is_free = check_not_read(invocation, {"html"}); !is_free) {
+    static_cast<void>(fail(session, is_free.error()));
     return exit_usage;
   }
   const std::string page = invocation.text("html");
