@@ -5,6 +5,8 @@
 #include "base/digits.h"
 #include "base/edit_distance.h"
 #include "base/similar_name.h"
+#include "codec/evt_text.h"
+#include "data/duration_text.h"
 #include "data/key_table.h"
 #include "data/text.h"
 #include "vpl/literals.h"
@@ -12,6 +14,7 @@
 namespace varpulis::backtest {
 namespace {
 
+using codec::trimmed;
 using data::Kind;
 using data::Value;
 
@@ -26,12 +29,6 @@ Error too_many() {
   return {ErrorCode::limit_exceeded,
           fmt::format("that makes more than {} combinations; take larger steps first, then small ones around the best",
                       grouped(combinations_max))};
-}
-
-std::string_view trimmed(std::string_view text) {
-  while (text.starts_with(' ')) text.remove_prefix(1);
-  while (text.ends_with(' ')) text.remove_suffix(1);
-  return text;
 }
 
 bool is_digits(std::string_view text) {
@@ -191,13 +188,7 @@ Result<Grid> parse_grid(std::span<const std::string> texts, const catalog::Globa
 
 std::string literal_text(const Value& value) {
   if (value.kind() == Kind::text) return vpl::quoted(value.as_text());
-  if (value.kind() != Kind::duration) return data::display(value);
-  if (value.as_duration() == 0) return "0s";
-  for (const std::string_view unit : {"d", "h", "m", "s", "ms", "us"}) {
-    const std::uint64_t ns = vpl::unit_ns(unit).value_or(1);
-    if (value.as_duration() % ns == 0) return fmt::format("{}{}", value.as_duration() / ns, unit);
-  }
-  return fmt::format("{}ns", value.as_duration());
+  return value.kind() == Kind::duration ? data::duration_literal(value.as_duration()) : data::display(value);
 }
 
 std::string combination_text(const Grid& grid, std::size_t combination, Mask mask) {

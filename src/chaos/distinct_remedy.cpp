@@ -5,7 +5,7 @@
 
 #include "chaos/streams.h"
 
-#include "whynot/wording.h"
+#include "data/duration_text.h"
 
 namespace varpulis::chaos {
 namespace {
@@ -111,7 +111,7 @@ class DistinctRemedy {
 
 Remedy with_distinct(const compare::Version& version, const Stages& stages, std::int64_t within) {
   DistinctRemedy remedy(version, fmt::format(".distinct(per: timestamp, within: {})",
-                                             whynot::duration_literal(static_cast<std::uint64_t>(within))));
+                                             data::duration_literal(static_cast<std::uint64_t>(within))));
   for (const WrittenStream& stream : streams_of(version, stages)) remedy.add(stream);
   return remedy.take();
 }

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "chaos/streams.h"
+#include "data/duration_text.h"
 #include "whynot/entrance.h"
 #include "whynot/wording.h"
 
@@ -39,7 +40,7 @@ whynot::Edit bound_edit(const vpl::Call& watermark, const std::string& bound) {
 }  // namespace
 
 Remedy with_watermark(const compare::Version& version, const Stages& stages, std::int64_t bound) {
-  const std::string literal = whynot::duration_literal(static_cast<std::uint64_t>(bound));
+  const std::string literal = data::duration_literal(static_cast<std::uint64_t>(bound));
   const std::string text = fmt::format(".watermark(out_of_order: {})", literal);
   Remedy remedy;
   for (const WrittenStream& stream : streams_of(version, stages)) {
@@ -61,7 +62,7 @@ Remedy with_more_time(const compare::Version& version, const Stages& stages, std
   for (const WrittenStream& stream : streams_of(version, stages)) {
     const catalog::PatternPtr pattern = whynot::pattern_of(*stream.stages.back());
     if (!pattern || !pattern->within) continue;
-    const std::string literal = whynot::duration_literal(*pattern->within + static_cast<std::uint64_t>(more));
+    const std::string literal = data::duration_literal(*pattern->within + static_cast<std::uint64_t>(more));
     const std::string text = fmt::format(".within({})", literal);
     const auto* const declared =
         stream.pattern == nullptr ? nullptr : &std::get<vpl::PatternDeclaration>(stream.pattern->node);

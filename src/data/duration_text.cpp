@@ -52,6 +52,16 @@ std::string whole_duration(std::uint64_t ns) {
   return text;
 }
 
+std::string duration_literal(std::uint64_t ns) {
+  static constexpr Unit units[] = {{ns_per_day, "d"}, {ns_per_hour, "h"}, {ns_per_minute, "m"},
+                                   {ns_per_s, "s"},   {ns_per_ms, "ms"},  {ns_per_us, "us"}};
+  if (ns == 0) return "0s";
+  for (const Unit& unit : units) {
+    if (ns % unit.ns == 0) return fmt::format("{}{}", ns / unit.ns, unit.name);
+  }
+  return fmt::format("{}ns", ns);
+}
+
 std::string described_duration(std::uint64_t ns) { return ns == 0 ? "0ns" : whole_duration(ns); }
 
 std::string with_durations_cut(std::string_view description) {

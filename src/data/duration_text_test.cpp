@@ -7,6 +7,14 @@
 namespace varpulis::data {
 namespace {
 
+TEST(DurationText, a_literal_has_one_unit) {
+  EXPECT_EQ(duration_literal(133'000'000'000), "133s");
+  EXPECT_EQ(duration_literal(120'000'000'000), "2m");
+  EXPECT_EQ(duration_literal(1'500'000), "1500us");
+  EXPECT_EQ(duration_literal(0), "0s");
+  EXPECT_EQ(duration_literal(7), "7ns");
+}
+
 TEST(DurationText, a_description_is_cut_to_what_stored_state_has) {
   for (const std::uint64_t ns : {0ULL, 7ULL, 1'500ULL, 1'500'000ULL, 1'500'000'000ULL, 60'000'000'000ULL,
                                  90'500'000'000ULL, 3'600'250'000'000ULL, 129'600'000'000'000ULL}) {

@@ -3,6 +3,8 @@
 #include <array>
 #include <cmath>
 
+#include "data/duration_text.h"
+
 namespace varpulis::mutate {
 namespace {
 
@@ -31,20 +33,6 @@ constexpr auto operator_swaps = std::to_array<OperatorSwap>({
 constexpr auto similar_functions = std::to_array<std::pair<std::string_view, std::string_view>>(
     {{"min", "max"}, {"first", "last"}, {"sum", "avg"}, {"floor", "ceil"}, {"starts_with", "ends_with"}});
 
-std::string duration_text(std::uint64_t ns) {
-  constexpr std::uint64_t second = 1'000'000'000;
-  constexpr auto units = std::to_array<std::pair<std::uint64_t, std::string_view>>({{86'400 * second, "d"},
-                                                                                    {3'600 * second, "h"},
-                                                                                    {60 * second, "m"},
-                                                                                    {second, "s"},
-                                                                                    {1'000'000, "ms"},
-                                                                                    {1'000, "us"}});
-  for (const auto& [size, name] : units) {
-    if (ns % size == 0) return fmt::format("{}{}", ns / size, name);
-  }
-  return fmt::format("{}ns", ns);
-}
-
 std::string float_text(double value) {
   const std::string text = fmt::format("{:.12g}", value);
   return text.find_first_of(".e") == std::string::npos ? text + ".0" : text;
@@ -62,7 +50,8 @@ std::vector<std::string> neighbours(const vpl::Expression& expression) {
   }
   if (const auto* duration = std::get_if<vpl::DurationLiteral>(&expression.node)) {
     if (duration->ns == 0) return {"1s"};
-    if (duration->ns <= UINT64_MAX / 2) return {duration_text(duration->ns / 2), duration_text(duration->ns * 2)};
+    if (duration->ns <= UINT64_MAX / 2)
+      return {data::duration_literal(duration->ns / 2), data::duration_literal(duration->ns * 2)};
   }
   return {};
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "data/duration_text.h"
 #include "whynot/firings.h"
 #include "whynot/relaxation.h"
 #include "whynot/wording.h"
@@ -116,7 +117,7 @@ class Search {
     std::ranges::stable_sort(nearest, {}, [&](const Firing* each) { return needed(relaxation, *each); });
     for (std::size_t i = 0; i < nearest.size() && i < 2; ++i) {
       const std::uint64_t bound = needed(relaxation, *nearest[i]);
-      VARPULIS_TRY(const std::vector<Firing> exact, firings(relaxation.with(duration_literal(bound))));
+      VARPULIS_TRY(const std::vector<Firing> exact, firings(relaxation.with(data::duration_literal(bound))));
       const auto same = std::ranges::find(exact, nearest[i]->positions(), &Firing::positions);
       if (same == exact.end() && exact.empty()) continue;
       const Firing& firing = same == exact.end() ? exact.front() : *same;

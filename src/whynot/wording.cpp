@@ -20,15 +20,6 @@ std::string duration_text(std::uint64_t ns) {
   return text.empty() ? "0s" : text;
 }
 
-std::string duration_literal(std::uint64_t ns) {
-  constexpr std::array<std::pair<std::uint64_t, std::string_view>, 7> units{
-      {{86'400'000'000'000, "d"}, {3'600'000'000'000, "h"}, {60'000'000'000, "m"}, {1'000'000'000, "s"}, {1'000'000, "ms"}, {1'000, "us"}, {1, "ns"}}};
-  for (const auto& [unit, name] : units) {
-    if (ns % unit == 0) return fmt::format("{}{}", ns / unit, name);
-  }
-  return fmt::format("{}ns", ns);
-}
-
 std::string step_text(const catalog::PatternStep& step) {
   std::string text;
   if (step.max == catalog::PatternStep::unlimited) {

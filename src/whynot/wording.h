@@ -8,8 +8,6 @@ namespace varpulis::whynot {
 
 /// "2m", "2m 13s", "1h 5m": all parts that matter.
 [[nodiscard]] std::string duration_text(std::uint64_t ns);
-/// As a program writes it, in one unit: "133s".
-[[nodiscard]] std::string duration_literal(std::uint64_t ns);
 /// "FailedPassword as first", "3 or more Failed as f".
 [[nodiscard]] std::string step_text(const catalog::PatternStep& step);
 /// The same with its condition.

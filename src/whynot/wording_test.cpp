@@ -13,9 +13,6 @@ TEST(Wording, durations_in_all_their_parts_and_as_a_program_writes_them) {
   EXPECT_EQ(duration_text(133'000'000'000), "2m 13s");
   EXPECT_EQ(duration_text(90'061'001'000'000), "1d 1h 1m 1s 1ms");
   EXPECT_EQ(duration_text(0), "0s");
-  EXPECT_EQ(duration_literal(133'000'000'000), "133s");
-  EXPECT_EQ(duration_literal(120'000'000'000), "2m");
-  EXPECT_EQ(duration_literal(1'500'000), "1500us");
 }
 
 TEST(Wording, comparisons_tell_by_how_much) {
