@@ -38,7 +38,9 @@ make_release() (
   # Nothing of who builds gets in. The build id is a hash of what the linker writes, so that it must not write what is stripped later.
   umask 022
   unset CXX CXXFLAGS CPPFLAGS GZIP TAR_OPTIONS VARPULIS_CONSOLE_BUILT
-  export SOURCE_DATE_EPOCH LC_ALL=C.UTF-8 TZ=UTC LDFLAGS=-Wl,--strip-debug
+  # LANG rather than LC_ALL, which is part of ccache's key and which other builds seldom have.
+  unset "${!LC_@}" LANGUAGE
+  export SOURCE_DATE_EPOCH LANG=C.UTF-8 TZ=UTC LDFLAGS=-Wl,--strip-debug
   ./dev package
   VARPULIS_CONSOLE_BUILT=1 ./dev package --arm
   for archive in build/package/varpulis-[0-9]*.tar.gz; do
