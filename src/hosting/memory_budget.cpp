@@ -46,13 +46,14 @@ void MemoryBudget::Account::note(std::uint64_t bytes, std::string largest) {
   if (has_verdict_ || bytes == 0) return;
   if (bytes > limits.program)
     return budget_.stop(*this, fmt::format("{} MB are allowed (--max-program-memory)", megabytes(limits.program)));
-  if (const std::uint64_t all = budget_.tenants_.at(tenant_); all > limits.tenant) {
-    return budget_.stop(budget_.largest_of(tenant_),
-                        fmt::format("more than any other pipeline of its tenant: together they need {} MB, and {} MB "
-                                    "are allowed (--max-tenant-memory)",
-                                    megabytes(all), megabytes(limits.tenant)));
-  }
+  budget_.check_tenant(tenant_);
   if (bytes >= limits.server / always_free) budget_.check_process();
+}
+
+void MemoryBudget::Account::answer() {
+  const MutexLock lock(budget_.mutex_);
+  is_asked_ = false;
+  budget_.check_tenant(tenant_);
 }
 
 Result<void> MemoryBudget::Account::verdict() const {
@@ -97,6 +98,7 @@ void MemoryBudget::Account::close() {
   const MutexLock lock(budget_.mutex_);
   if (bytes_ >= budget_.limits_.server / always_free) budget_.process_.trim();
   budget_.count(*this, 0);
+  budget_.check_tenant(tenant_);
 }
 
 void MemoryBudget::count(Account& account, std::uint64_t bytes) {
@@ -121,6 +123,32 @@ MemoryBudget::Account& MemoryBudget::largest_of(const std::string& tenant) const
     return each->tenant_ == tenant && !each->has_verdict_ ? each->bytes() : 0;
   };
   return **std::ranges::max_element(accounts_, {}, size);
+}
+
+/// What a program has noted may lag behind its state, so each of them looks again before the largest is chosen.
+void MemoryBudget::check_tenant(const std::string& tenant) {
+  const auto all = tenants_.find(tenant);
+  if (all == tenants_.end() || all->second <= limits_.tenant) {
+    asked_.erase(tenant);
+    return;
+  }
+  const bool asks = asked_.insert(tenant).second;
+  bool waits = false;
+  for (Account* const each : accounts_) {
+    // The only program of a tenant is its largest.
+    if (each->tenant_ != tenant || each->has_verdict_ || each->bytes_ == 0 || each->bytes_ == all->second) continue;
+    if (asks) {
+      each->is_asked_ = true;
+      each->wake_();
+    }
+    waits = waits || each->is_asked_;
+  }
+  if (waits) return;
+  asked_.erase(tenant);
+  stop(largest_of(tenant),
+       fmt::format("more than any other pipeline of its tenant: together they need {} MB, and {} MB are allowed "
+                   "(--max-tenant-memory)",
+                   megabytes(all->second), megabytes(limits_.tenant)));
 }
 
 void MemoryBudget::look() {

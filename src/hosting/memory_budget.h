@@ -6,6 +6,7 @@
 #include <list>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "base/mutex.h"
@@ -32,7 +33,7 @@ class MemoryBudget {
   /// Of one program. The budget outlives it.
   class Account {
    public:
-    /// `wake` is called, on any thread, when verdict() has changed. It must not use the budget.
+    /// `wake` is called, on any thread, when verdict() or is_asked() has changed. It must not use the budget.
     Account(MemoryBudget& budget, std::string tenant, std::function<void()> wake);
     ~Account();
     Account(const Account&) = delete;
@@ -42,6 +43,10 @@ class MemoryBudget {
     [[nodiscard]] bool is_outdated();
     /// Its state has so many bytes, most of them in the stream of that name, if it is known.
     void note(std::uint64_t bytes, std::string largest);
+    /// Its tenant is beyond its limit, and the budget waits for answer() to tell which program is the largest.
+    [[nodiscard]] bool is_asked() const { return is_asked_; }
+    /// What it has noted last is up to date.
+    void answer();
     /// An error: it has to stop, and to call close() when its state is gone.
     [[nodiscard]] Result<void> verdict() const;
     /// The verdict for a program that is known not to fit.
@@ -64,7 +69,7 @@ class MemoryBudget {
     std::list<Account*>::iterator place_;
     std::uint64_t used_then_ = 0;  // by the process, at note()
     std::atomic<std::uint64_t> bytes_ = 0;
-    std::atomic<bool> has_verdict_ = false;
+    std::atomic<bool> has_verdict_ = false, is_asked_ = false;
     // With the mutex of the budget, which clang cannot tell from that of another budget.
     std::uint64_t claimed_ = 0;
     std::string largest_, verdict_;
@@ -91,6 +96,7 @@ class MemoryBudget {
   void count(Account& account, std::uint64_t bytes) VARPULIS_REQUIRES(mutex_);
   [[nodiscard]] bool take(Account& account, std::uint64_t bytes) VARPULIS_REQUIRES(mutex_);
   [[nodiscard]] Account& largest_of(const std::string& tenant) const VARPULIS_REQUIRES(mutex_);
+  void check_tenant(const std::string& tenant) VARPULIS_REQUIRES(mutex_);
   void check_process() VARPULIS_REQUIRES(mutex_);
   void stop_largest(std::uint64_t needed) VARPULIS_REQUIRES(mutex_);
   void stop(Account& account, std::string_view why) VARPULIS_REQUIRES(mutex_);
@@ -102,7 +108,8 @@ class MemoryBudget {
   mutable Mutex mutex_;
   std::list<Account*> accounts_ VARPULIS_GUARDED_BY(mutex_);  // the oldest first
   std::map<std::string, std::uint64_t> tenants_
-      VARPULIS_GUARDED_BY(mutex_);  // bytes of programs without a verdict; none has 0
+      VARPULIS_GUARDED_BY(mutex_);                           // bytes of programs without a verdict; none has 0
+  std::set<std::string> asked_ VARPULIS_GUARDED_BY(mutex_);  // tenants beyond their limit whose programs were asked
   std::uint64_t claimed_ VARPULIS_GUARDED_BY(mutex_) = 0;
   std::uint64_t leaving_ VARPULIS_GUARDED_BY(mutex_) = 0;  // bytes of programs with a verdict
 };

@@ -215,6 +215,7 @@ Program::Next Program::run() {
     const MutexLock lock(mutex_);
     if (is_closing_) return {};
   }
+  answer_budget();
   const Next due = step_or_stop(), change = release_changes();
   return due && (!change || *due < *change) ? due : change;
 }

@@ -210,6 +210,7 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   [[nodiscard]] Result<void> claim_for_request(std::uint64_t bytes);
   void estimate_state(bool is_at_rest = false);
   [[nodiscard]] Next look_when_at_rest();
+  void answer_budget();
   [[nodiscard]] StateScale::Sizes sizes(std::uint64_t estimate = 0) const;
   [[nodiscard]] Result<void> check_limits();
   void drop_state();

@@ -159,6 +159,13 @@ Program::Next Program::look_when_at_rest() {
   return now + look_interval;
 }
 
+void Program::answer_budget() {
+  if (!account_->is_asked()) return;
+  const bool can_weigh = is_resumed_ && !is_held_up_ && state_ != State::stopped;
+  if (can_weigh && scale_.has_read_much(instance_->intake()->bytes_read())) estimate_state(true);
+  account_->answer();
+}
+
 Result<void> Program::check_limits() {
   if (surroundings_.clock.now() - looked_at_ >= look_interval || account_->is_outdated()) estimate_state();
   return account_->verdict();

@@ -1,0 +1,65 @@
+#include "hosting/memory_budget.h"
+
+#include <gtest/gtest.h>
+
+namespace varpulis::hosting {
+namespace {
+
+constexpr std::uint64_t mb = std::uint64_t{1} << 20U;
+
+struct TenantLimit : testing::Test {
+  static std::uint64_t nothing() { return 0; }
+
+  MemoryBudget budget{{.program = 100 * mb, .tenant = 40 * mb}, {.used = nothing, .trim = nothing}};
+  int wakes = 0;
+  MemoryBudget::Account first{budget, "one", [this] { ++wakes; }}, second{budget, "one", [] {}};
+  MemoryBudget::Account stranger{budget, "other", [] {}};
+};
+
+TEST_F(TenantLimit, stops_the_largest_also_when_it_had_noted_less) {
+  stranger.note(39 * mb, {});
+  first.note(23 * mb, {});
+  second.note(24 * mb, {});
+  second.answer();
+  EXPECT_EQ(budget.stopped(), 0U);
+  EXPECT_TRUE(first.is_asked());
+  EXPECT_EQ(wakes, 1);
+  EXPECT_FALSE(stranger.is_asked());
+  first.note(32 * mb, {});
+  first.answer();
+  EXPECT_FALSE(first.verdict().ok());
+  EXPECT_EQ(budget.stopped(), 1U);
+}
+
+TEST_F(TenantLimit, stops_none_when_the_answers_fit_and_asks_again_the_next_time) {
+  first.note(23 * mb, {});
+  second.note(24 * mb, {});
+  first.note(10 * mb, {});
+  first.answer();
+  second.answer();
+  second.note(31 * mb, {});
+  EXPECT_EQ(budget.stopped(), 0U);
+  first.answer();
+  second.answer();
+  EXPECT_FALSE(second.verdict().ok());
+}
+
+TEST_F(TenantLimit, does_not_wait_for_a_program_that_has_ended) {
+  MemoryBudget::Account third(budget, "one", [] {});
+  third.note(mb, {});
+  first.note(23 * mb, {});
+  second.note(24 * mb, {});
+  first.answer();
+  second.answer();
+  EXPECT_EQ(budget.stopped(), 0U);
+  third.close();
+  EXPECT_FALSE(second.verdict().ok());
+}
+
+TEST_F(TenantLimit, stops_an_only_program_at_once) {
+  first.note(41 * mb, {});
+  EXPECT_FALSE(first.verdict().ok());
+}
+
+}  // namespace
+}  // namespace varpulis::hosting
