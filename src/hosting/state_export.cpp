@@ -10,7 +10,7 @@ namespace varpulis::hosting {
 namespace {
 
 constexpr std::size_t piece_bytes_max = std::size_t{256} << 10U;
-constexpr std::int64_t checkpoint_patience = 30 * ns_per_s, answers_patience = ns_per_s;
+constexpr std::int64_t checkpoint_patience = 30 * ns_per_s, start_patience = 30 * ns_per_s, answers_patience = ns_per_s;
 
 class LocalExport final : public StateExport {
  public:
@@ -29,7 +29,10 @@ class LocalExport final : public StateExport {
 
   [[nodiscard]] Result<void> begin(const std::string& id, Purpose purpose) {
     is_moving_ = purpose == Purpose::move;
-    if (running_ && is_moving_) VARPULIS_CHECK(place_.ask<void>(*running_, &Program::begin_move));
+    if (running_ && is_moving_) {
+      VARPULIS_CHECK(wait_for_start());
+      VARPULIS_CHECK(place_.ask<void>(*running_, &Program::begin_move));
+    }
     if (running_ && !is_moving_) wait_for_checkpoint();
     VARPULIS_TRY(std::string identity, place_.host.identity_of(id, number_));
     add({.kind = PieceKind::identity, .bytes = std::move(identity)});
@@ -80,6 +83,15 @@ class LocalExport final : public StateExport {
   void add(Piece piece) {
     parts_.emplace_back(
         [left = std::optional(std::move(piece))]() mutable { return std::exchange(left, std::nullopt); });
+  }
+
+  /// After a start of the server it is listed as running while it still replays its journal.
+  [[nodiscard]] Result<void> wait_for_start() const {
+    const std::int64_t end = place_.clock.now() + start_patience;
+    while (running_->state() == Program::State::starting && place_.clock.now() < end) {
+      if (!place_.pause()) return TransferPlace::ending();
+    }
+    return {};
   }
 
   /// Without it the copy is as good, and only has more of the journal.

@@ -110,6 +110,18 @@ class Move(Base):
         self.assertEqual(set(steps), {1})
         self.assertEqual(self.one.call("GET", "/api/v1/pipelines/rules/metrics").json["events_processed"], 2 * len(steps))
 
+    def test_a_move_waits_for_a_pipeline_that_replays_its_journal(self) -> None:
+        with socket.create_server(("127.0.0.1", 0)) as silent, concurrent.futures.ThreadPoolExecutor() as pool:
+            silent.settimeout(60)
+            self.one.deploy(f'connector Far = http(url: "http://127.0.0.1:{silent.getsockname()[1]}/")\n{SUMS}'
+                            "stream Asked = T .where(v == 1) .enrich(Far, key: v, fields: [x], timeout: 2s) .emit(v: v)\n")
+            pool.submit(self.one.sums, 1)
+            with silent.accept()[0]:
+                self.one.kill()
+            self.one.start(until="/ready")
+            self.one.command("move", "rules", "--to", self.two.url)
+        self.assertEqual((self.one.pipelines(), self.two.sums(2, 4)), ({}, [7]))
+
     def test_a_paused_pipeline_stays_paused(self) -> None:
         self.one.deploy(SUMS)
         self.one.sums(1, 2)
