@@ -78,6 +78,7 @@ void Origins::forget_old() {
   while (roots_.size() > (holds_rows_ ? kept_max : 0)) {
     by_root_.erase(roots_.front());
     roots_.pop_front();
+    has_forgotten_ = holds_rows_;
   }
 }
 

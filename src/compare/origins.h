@@ -24,12 +24,14 @@ class Origins {
   [[nodiscard]] Origin find(std::uint64_t root) const;
   /// Between epochs.
   void forget_old();
+  /// Some whose rows may still be held back.
+  [[nodiscard]] bool has_forgotten() const { return has_forgotten_; }
 
  private:
   void keep(std::uint64_t root, Origin origin);
 
   std::map<std::pair<std::string_view, std::size_t>, const catalog::OperatorSpec*> makers_;  // by stage and place
-  bool holds_rows_ = false;
+  bool holds_rows_ = false, has_forgotten_ = false;
   std::unordered_map<std::uint64_t, Origin> by_root_;
   std::deque<std::uint64_t> roots_;  // oldest first
 };

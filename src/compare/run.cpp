@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/digits.h"
 #include "catalog/unknown_position.h"
 #include "engine/loss_report.h"
 
@@ -77,6 +78,12 @@ Result<std::vector<Alert>> Run::step() {
 std::vector<std::string> Run::losses() const {
   std::vector<std::string> lines = warnings_;
   for (std::string& line : engine::loss_report(engine_->statistics())) lines.push_back(std::move(line));
+  if (untraced_ > 0) {
+    lines.push_back(
+        fmt::format("alerts that were held back for more than {} other matches and windows: {}; they have no "
+                    "timeline, and may be listed as gained and lost where they have changed",
+                    grouped(Origins::kept_max), grouped(untraced_)));
+  }
   return lines;
 }
 
@@ -86,7 +93,7 @@ std::uint64_t Run::in_input(std::uint64_t position) const {
   return first_ + parts_.course->position_in_input(position + shifted_ - first_);
 }
 
-Alert Run::traced(std::string_view type, EventTime time, std::uint64_t root) const {
+Alert Run::traced(std::string_view type, EventTime time, std::uint64_t root) {
   Alert alert{.type = std::string(type), .time = time, .origin = origins_.find(root)};
   if (alert.origin.match) {
     for (const catalog::MatchRecord::Event& event : alert.origin.match->events)
@@ -95,6 +102,8 @@ Alert Run::traced(std::string_view type, EventTime time, std::uint64_t root) con
     alert.positions = {in_input(alert.origin.made->position)};
   } else if ((root & data::Keys::made_root) == 0) {
     alert.positions = {in_input(root)};
+  } else if (origins_.has_forgotten()) {
+    ++untraced_;
   }
   return alert;
 }

@@ -64,7 +64,7 @@ class Run final : engine::OutputSink, runtime::StageObserver {
  private:
   [[nodiscard]] Result<void> start(std::string_view state);
   [[nodiscard]] Result<void> restart(Course::Restart how);
-  [[nodiscard]] Alert traced(std::string_view type, EventTime time, std::uint64_t root) const;
+  [[nodiscard]] Alert traced(std::string_view type, EventTime time, std::uint64_t root);
   [[nodiscard]] std::uint64_t in_input(std::uint64_t position) const;
   void join_messages();
 
@@ -93,8 +93,9 @@ class Run final : engine::OutputSink, runtime::StageObserver {
   data::Epoch epoch_;  // the last one, which a spectator may look back at
   std::unique_ptr<engine::Engine> engine_;
   std::uint64_t positions_ = 0, events_ = 0;
-  std::uint64_t first_ = 0;    // position of the first event of the input
-  std::uint64_t shifted_ = 0;  // by so many the engine's positions are too small, since it has begun anew
+  std::uint64_t first_ = 0;     // position of the first event of the input
+  std::uint64_t shifted_ = 0;   // by so many the engine's positions are too small, since it has begun anew
+  std::uint64_t untraced_ = 0;  // alerts whose origin was forgotten
   bool is_over_ = false;
   std::vector<Alert> alerts_;         // of the step
   std::vector<std::uint64_t> roots_;  // of each of them

@@ -196,6 +196,12 @@ class Commands(Compared):
         self.assertEqual((done.stdout.count("\n+ "), "... 1 more" in done.stdout), (1, True))
         self.assertIn("the first 1 of 2", pathlib.Path(self.path("page.html")).read_text())
 
+    def test_alerts_whose_origin_is_forgotten_are_counted(self) -> None:
+        # Each event makes a row of its own, and all of them wait for the end of the input.
+        held = "stream Each = T .window(1) .aggregate(v: last(v))\nstream Held = Each .window(1d) .where(v < 3) .emit(v: v)\n"
+        files = self.files(held, held, "".join(f"@0s T {{v: {v}}}\n" for v in range(110_000)))
+        self.assertIn("note: both: alerts that were held back for more than 100,000 other matches and windows: 3;", self.run_program("compare", *files).stderr)
+
     def test_texts_of_events_stay_texts_and_secrets_stay_out(self) -> None:
         connector = 'connector Plant = mqtt(host: "localhost", password: "{}")\n'
         events = '{"type": "Reading", "machine": "<b>\\u001b[2J</b>", "celsius": 88}\n'
