@@ -45,7 +45,9 @@ class Members(Program):
     def etcd(self, at: Member, path: str, body: Any = None, shows: pathlib.Path | None = None, patience: float = 30) -> dict[str, Any]:
         """Empty: there is no answer. It shows the certificate of that coordinator, or the one of `shows`."""
         context = ssl.create_default_context(cafile=self.folder_of(at) / "etcd-authority.pem")
-        context.load_cert_chain(shows or self.folder_of(at) / "etcd.pem")
+        # OpenSSL opens it twice, for certificate and key, and a renewal may replace it in between.
+        with open(shows or self.folder_of(at) / "etcd.pem", "rb") as file:
+            context.load_cert_chain(f"/proc/self/fd/{file.fileno()}")
         connection = http.client.HTTPSConnection("127.0.0.1", self.kept(at)["ports"], context=context, timeout=patience)
         with contextlib.closing(connection), contextlib.suppress(OSError, http.client.HTTPException):
             connection.request("POST", f"/v3/{path}", json.dumps(body or {}))
