@@ -30,6 +30,10 @@ KINDS = {
     "repetition": ("Reading{3} where value > limit .partition_by(machine) .within(hold) .skip(past_last) .emit(machine: machine)", [LIMITS, HOLDS]),
     "three steps": ("Reading where value > limit -> Reading where value > limit -> Reading where value < 75 .partition_by(machine) .within(hold) .emit(machine: machine)",
                     [LIMITS, HOLDS]),
+    "steps that compare": ("Reading where value > limit as a -> Reading where machine == a.machine and value < a.value - 15 .within(hold) .emit(machine: a.machine)",
+                           [LIMITS, HOLDS]),
+    "three steps, one run": (("Reading where value > limit -> Reading where value > limit -> Reading where value < 75 .partition_by(machine) .within(hold) .stnm()"
+                              " .emit(machine: machine)"), [LIMITS, HOLDS]),
 }
 
 

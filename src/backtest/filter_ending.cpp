@@ -38,14 +38,19 @@ struct Term {
 class FilterEnding final : public Ending {
  public:
   FilterEnding(const Setting& setting, const FilterEndingPlace& place, const plan::Plan& first)
-      : setting_(setting), first_(first), heads_(place.heads), emit_(place.stage), tallies_(setting.grid, 0) {
+      : setting_(setting),
+        first_(first),
+        heads_(place.heads),
+        limits_(place.limits),
+        emit_(place.stage),
+        tallies_(setting.grid, 0) {
     emit_.operators = {place.stage.operators[place.emit]};
     emit_runner_ = std::make_unique<runtime::StageRunner>(emit_);
     for (std::size_t op = place.first; op < place.emit; ++op) {
       add_terms(op, *setting.dependence.call_of(place.stage, op)->arguments.front().value);
       if (op > place.first) terms_.push_back({.kind = Term::Kind::both});
     }
-    Mask mask = heads_;
+    Mask mask = heads_ | limits_.mask;
     for (const Leaf& leaf : leaves_) mask |= leaf.mask;
     tallies_ = Tallies(setting.grid, mask);
     stack_.resize(leaves_.size());
@@ -71,9 +76,11 @@ class FilterEnding final : public Ending {
   void take(std::size_t head, const data::Rows& rows, const data::Epoch& epoch) override {
     const Grid& grid = setting_.grid;
     const std::size_t base = grid.combination_of(head, heads_);
-    if (terms_.empty()) return setting_.scorer.add(tallies_.of(grid, base), with_keys(rows, epoch));
+    if (terms_.empty() && limits_.mask == 0)
+      return setting_.scorer.add(tallies_.of(grid, base), with_keys(rows, epoch));
     const AlertBits worth(setting_.scorer, rows, setting_.scorer.timelines(with_keys(rows, epoch)));
     for (Leaf& leaf : leaves_) leaf.is_known.assign(leaf.variants.size(), false);
+    if (limits_.mask != 0) within_ = matches_within(limits_, rows);
     const Mask own = tallies_.mask & ~heads_;
     for (std::size_t variant = 0, count = grid.variants(own); variant < count; ++variant) {
       const std::size_t combination = base + grid.combination_of(variant, own);
@@ -119,12 +126,17 @@ class FilterEnding final : public Ending {
       leaf.is_known[variant] = true;
       stack_[depth++] = leaf.holds[variant];
     }
-    return stack_.front();
+    if (limits_.mask == 0) return stack_.front();
+    const data::Bitmap& within = within_[setting_.grid.variant_of(combination, limits_.mask)];
+    if (terms_.empty()) return within;
+    return stack_.front() &= within;
   }
 
   Setting setting_;
   const plan::Plan& first_;
   Mask heads_;
+  TimeLimits limits_;
+  std::vector<data::Bitmap> within_;  // by variant of the limits, of the rows at hand
   plan::Stage emit_;
   std::unique_ptr<runtime::StageRunner> emit_runner_;
   std::vector<Leaf> leaves_;

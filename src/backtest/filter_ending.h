@@ -2,6 +2,7 @@
 // `.where(...) .emit(...)` for all variants at once. Conditions are taken apart at `and` and `or`; each part is
 // evaluated once for each variant of its own parameters, and a combination costs some operations on bits.
 #include "backtest/ending.h"
+#include "backtest/time_limits.h"
 
 namespace varpulis::backtest {
 
@@ -18,6 +19,7 @@ struct FilterEndingPlace {
   std::size_t first = 0;     // plain filters from here on ...
   std::size_t emit = 0;      // ... up to this plain `.emit`
   Mask heads = 0;            // what the operators before them depend on
+  TimeLimits limits;         // of the pattern before them, which the ending applies
 };
 /// Null: the conditions cannot be taken apart.
 [[nodiscard]] Result<std::unique_ptr<Ending>> make_filter_ending(const Setting& setting,

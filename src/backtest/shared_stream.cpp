@@ -55,7 +55,7 @@ bool SharedStream::can_be_cut() const {
 }
 
 /// Gives the number of operators that are left to the levels. `masks`, of all operators up to each, are changed where
-/// the ending takes the parameters of the source.
+/// the ending takes the parameters of the source or of a time limit.
 Result<std::size_t> SharedStream::build_ending(std::vector<Mask>& masks) {
   const std::vector<catalog::BoundOperator>& operators = stage_.operators;
   if (is_read_ || stage_.outputs_final || setting_.alerts[stage_.rank] != Alerts::outputs) return operators.size();
@@ -78,11 +78,15 @@ Result<std::size_t> SharedStream::build_ending(std::vector<Mask>& masks) {
   const auto before = [&](std::size_t op) { return op == 0 ? source : masks[op - 1]; };
   std::size_t first = emit;
   while (first > 0 && is_plain_filter(setting_, stage_, first - 1)) --first;
-  while (first < emit && masks[first] == before(first)) ++first;
-  VARPULIS_TRY(ending_,
-               make_filter_ending(setting_, {.stage = stage_, .first = first, .emit = emit, .heads = before(first)}));
+  VARPULIS_TRY(TimeLimits limits, first == 1 ? shared_time_limits(setting_, stage_) : TimeLimits());
+  while (limits.mask == 0 && first < emit && masks[first] == before(first)) ++first;
+  const Mask heads = before(first) & ~limits.mask;
+  VARPULIS_TRY(
+      ending_,
+      make_filter_ending(setting_, {.stage = stage_, .first = first, .emit = emit, .heads = heads, .limits = limits}));
   if (!ending_) return operators.size();
-  if (first == 0) masks.front() = source;
+  if (first <= 1) masks.front() = heads;
+  limits_ = std::move(limits);
   return first;
 }
 
@@ -118,9 +122,10 @@ Result<void> SharedStream::add_level(std::size_t begin, std::size_t end, Mask ma
   Level& level = levels_.emplace_back(grid, mask);
   for (std::size_t variant = 0; variant < grid.variants(mask); ++variant) {
     const std::size_t combination = grid.combination_of(variant, mask);
-    VARPULIS_TRY(const auto plan, setting_.variants.plan(combination));
+    VARPULIS_TRY(const auto plan, setting_.variants.plan(combination + limits_.longest));
     if (!setting_.variants.are_alike()) return {};  // nothing of this will run
     plan::Stage segment = plan->stages[stage_.rank];
+    if (limits_.mask != 0) show_first_times(segment);
     segment.outputs_final = segment.outputs_final && end == segment.operators.size();
     segment.operators.resize(end);
     segment.operators.erase(segment.operators.begin(), segment.operators.begin() + static_cast<std::ptrdiff_t>(begin));

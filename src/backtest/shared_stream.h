@@ -4,6 +4,7 @@
 #include <deque>
 
 #include "backtest/thinning.h"
+#include "backtest/time_limits.h"
 #include "runtime/stage_runner.h"
 #include "runtime/stage_time.h"
 
@@ -53,6 +54,7 @@ class SharedStream {
   bool is_read_;
   std::deque<Level> levels_;
   std::unique_ptr<Ending> ending_;  // null: the levels have all operators
+  TimeLimits limits_;               // that the ending applies; the one level runs with the longest
   runtime::StageTime time_;
   std::vector<catalog::TimeStep> steps_;     // of the epoch at hand, the same for all variants
   std::optional<SparseSteps> sparse_steps_;  // for the last level; none: it needs all

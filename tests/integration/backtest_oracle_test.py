@@ -15,6 +15,7 @@ BEGIN = 1_772_000_000
 WRITTEN = {"limit": "60", "low": "20", "hold": "7s", "n": "2", "kind": '"a"', "strict": "true"}
 VALUES = {"limit": ["40", "70.5"], "low": ["10", "45"], "hold": ["1s", "4s", "40s"], "n": ["1", "3"], "kind": ['"a"', '"b"'], "strict": ["false", "true"]}
 ABSENCE = "stream S = R where v > limit as a -> NOT R where v <= limit"
+THREE = "stream S = R where v > limit as a -> R where v > limit -> R where v < 70 as c .partition_by(m)"
 RULES = [
     # Filters at the end.
     "stream S = R .where(v < low or v > limit) .emit(m: m, over: v - limit)",
@@ -60,6 +61,28 @@ RULES = [
     "stream S = R .select(m: m, v: v - low) .where(v > 30) -> Q as b .within(hold) .emit(m: b.m)",
     "stream S = R as a -> Q .within(hold) .on_timeout(m: a.m) .where(a.v > limit) .emit(m: a.m)",
     "stream S = R as a -> all R as b .window(hold) .trend_aggregate(c: count_trends()) .where(c > n) .emit(c: c)",
+    # One matcher for all time limits.
+    THREE + " .within(hold) .emit(m: m)",
+    THREE + " .within(hold * n) .strict() .emit()",
+    THREE + " .within(hold) .not(Q) .where(c.w > limit or c.v < low) .where(a.w > 5) .emit(m: c.m)",
+    THREE + " .within(41s - hold) .where(hold > 2s or a.w > 50) .emit(m: m)",
+    "stream S = R where v > limit as a -> Q where m == a.m .within(hold) .emit(m: a.m)",
+    "stream S = R as a -> R where m == a.m and v > a.v + low .step_within(3s) -> Q .within(hold) .emit(m: a.m)",
+    "stream S = R where v > limit -> NOT Q -> R where v < limit .partition_by(m) .within(hold) .emit(m: m)",
+    "stream S = all R where v > limit as a -> Q .partition_by(m) .within(hold) .where(count(a) >= n) .emit(m: m)",
+    "stream S = Q -> R{2,4} where v > low as b .partition_by(m) .within(hold) .where(sum(b.v) > limit) .emit(m: m)",
+    "stream S = Q as a -> all R where v > a.v as b -> Q .partition_by(m) .within(hold) .stam() .emit(m: m)",
+    # Their neighbours, whose time limit does more than end runs.
+    THREE + " .within(hold) .stnm() .emit(m: m)",
+    THREE + " .within(hold) .skip(past_last) .emit(m: m)",
+    THREE + " .within(hold) .throttle(5s) .emit(m: m)",
+    "stream S = R where v > limit -> R -> NOT Q .partition_by(m) .within(hold) .emit(m: m)",
+    "stream S = R where v > limit -> R -> Q .not(Q) .partition_by(m) .within(hold) .emit(m: m)",
+    "stream S = Q -> all R where v > low .partition_by(m) .within(hold) .longest() .emit(m: m)",
+    "stream S = R where v > low -> R.increasing(v) as up -> Q .partition_by(m) .within(hold) .emit(m: m)",
+    "stream S = R -> R where v > limit .step_within(hold) -> Q .partition_by(m) .within(hold * 2) .emit(m: m)",
+    "stream S = sequence(a: R, b: R where v > limit .within(hold), c: Q) .within(9s) .emit(m: a.m)",
+    "stream S = R as a -> R where v > limit .within(hold) -> Q .within(9s) .emit(m: a.m)",
     # Several streams.
     "stream A = R .where(v > limit) .emit(m: m)\nstream B = A .throttle(hold) .emit as T (m: m)\nstream C = Q .emit(m: m)",
     "stream A = R .where(v > limit)\nstream S = join(A, Q) .on(A.m == Q.m) .window(hold) .emit(m: A.m)",
@@ -161,6 +184,7 @@ class Oracle(Program):
         self.write_events(events)
         for rule in ("stream S = R where v > low as a -> NOT Q where v > 100 .partition_by(m) .within(hold * 20) .stnm() .emit(m: m)",
                      "stream S = R where v > low -> Q where v == 77 and w < 9 .within(hold * 20) .emit(v: 1)",
+                     THREE + " .within(hold * 20) .emit(m: m)",
                      "stream S = R{5} where v > limit .partition_by(m) .within(hold * 20) .skip(past_last) .emit(m: m)",
                      "stream S = R .where(v > limit) .throttle(hold * 20, per: m) .emit(m: m)",
                      "stream S = R .where(v > low) .window(hold * 20) .aggregate(c: count()) .where(c > n) .emit(c: c)"):
