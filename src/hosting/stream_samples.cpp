@@ -3,6 +3,27 @@
 #include "hosting/event_text.h"
 
 namespace varpulis::hosting {
+namespace {
+
+/// A row that is too long keeps the fields that fit, and is marked.
+std::string sampled_row(ShownEvent event) {
+  if (std::string whole = event.json(); whole.size() <= StreamSamples::row_bytes_max) return whole;
+  const data::Map fields = std::exchange(event.fields, {});
+  event.fields.set("_truncated", data::Value::boolean(true));
+  std::size_t bytes = event.json().size();
+  for (const auto& [name, value] : fields.entries()) {
+    data::Map alone;
+    alone.set(name, value);
+    std::string text;  // its braces count for the comma and the blank before it
+    append_fields_json(text, alone);
+    if (name == "_truncated" || bytes + text.size() > StreamSamples::row_bytes_max) continue;
+    bytes += text.size();
+    event.fields.set(name, value);
+  }
+  return event.json();
+}
+
+}  // namespace
 
 Result<Sample> StreamSamples::ask(const std::string& name, std::int64_t now) {
   if (is_wanted(now) && wanted_.size() >= names_max && !wanted_.contains(name)) {
@@ -32,8 +53,7 @@ void StreamSamples::stage_left(std::string_view stream, const data::Rows& rows) 
   Sample& sample = found->second.sample;
   sample.seen += rows.size();
   for (std::size_t row = rows.size() - std::min(rows.size(), rows_max); row < rows.size(); ++row) {
-    std::string json = ShownEvent::of(rows, row).json();
-    if (json.size() <= row_bytes_max) sample.rows.push_back(std::move(json));
+    sample.rows.push_back(sampled_row(ShownEvent::of(rows, row)));
     if (sample.rows.size() > rows_max) sample.rows.pop_front();
   }
 }

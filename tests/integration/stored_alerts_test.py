@@ -303,6 +303,14 @@ class Looks(Program):
         self.assertEqual([row["fields"]["n"] for row in self.look(api, "sample", stream="Over5")["rows"]], [106, *range(13, 58, 4)])
         self.assertIn("has no stream `Under`", self.look(api, "sample", stream="Under")["error"])
 
+    def test_a_long_row_of_a_sample_keeps_what_fits_and_is_marked(self) -> None:
+        api = Api(self)
+        api.deploy("stream S = T .emit(first: text, second: text, v: v)")
+        self.look(api, "sample", stream="S")
+        send(api, *(event("T", 0, v=size, text="x" * size) for size in (1, 10_000, 20_000)))
+        self.assertEqual([row["fields"] for row in self.look(api, "sample", stream="S")["rows"]],
+                         [{"first": "x", "second": "x", "v": 1}, {"_truncated": True, "first": "x" * 10_000, "v": 10_000}, {"_truncated": True, "v": 20_000}])
+
     def test_checkpoints_are_listed_the_newest_first(self) -> None:
         api = Machine(self, "state", "--checkpoint-interval", "50ms")
         api.deploy(HOT)
