@@ -63,8 +63,8 @@ test('the author: from a first rule to the way back', async ({ page, north, sout
     await expect(findings.first()).toContainText(/error\s*Line 2/);
     await expect(results).toContainText('The program cannot run. Line 2');
     await expect(page.locator('.suggest-widget')).toBeVisible();
-    await page.keyboard.press('Escape');
     await check();
+    await page.keyboard.press('Escape');
     await findings.getByRole('button', { name: /where/ }).click();
     await expect(page.getByText('No findings.')).toBeVisible();
 
@@ -82,6 +82,7 @@ test('the author: from a first rule to the way back', async ({ page, north, sout
     await page.keyboard.press('Control+End');
     await page.keyboard.type('stream   Counts=Reading .wind');
     await expect(page.locator('.suggest-widget')).toContainText('window');
+    await check();
     await page.keyboard.press('Enter');
     await expect.poll(() => programText(page)).toContain('.window(');
     const rest = (await programText(page)).split('Counts=Reading')[1];

@@ -9,6 +9,7 @@ import FindingLine from './FindingLine.vue';
 import { LanguageClient, type Range } from './language-client';
 import { markerOf, offerFeatures, rangeOf } from './language-features';
 import { language, monaco } from './monaco';
+import { correctSpokenCompletions } from './spoken-completions';
 
 const source = defineModel<string>({ required: true });
 const theme = useTheme();
@@ -67,6 +68,7 @@ onMounted(() => {
     wordWrap: 'on',
     wrappingIndent: 'indent',
   });
+  features.push(correctSpokenCompletions(box.value!));
 });
 
 onBeforeUnmount(() => {
