@@ -106,7 +106,7 @@ class Chaos {
     });
   }
 
-  /// As virtual machines on a host that sleeps. Nobody takes over, and the stream forgets the ids of their messages.
+  /// As virtual machines on a host that sleeps. No worker takes over, and the stream forgets the ids of their messages.
   void sleep_long() {
     const std::string worker = some_worker();
     cut("faults: partition worker-stream", worker, StreamServer::machine);

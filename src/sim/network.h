@@ -12,7 +12,7 @@ class Network {
 
   struct Request {
     Process& from;
-    Process* to = nullptr;  // null: nobody listens at that address
+    Process* to = nullptr;  // null: no process listens at that address
     Edge edge = Edge::network;
     std::int64_t patience = 10 * ns_per_s;
     ErrorCode silence = ErrorCode::io;  // of the error without an answer

@@ -1,4 +1,4 @@
-// The address is the state of a page: what one sees can be sent to somebody.
+// The address is the state of a page: a link shows a colleague the same.
 import { computed, shallowReactive, type WritableComputedRef } from 'vue';
 import { router } from './router';
 

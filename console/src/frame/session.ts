@@ -16,7 +16,7 @@ export const useSession = defineStore('session', () => {
   const administersServer = ref(false);
   /** Why the state is `out` or `failed`, where that is worth telling. */
   const trouble = shallowRef<ApiError>();
-  /** `open`: the server asks nobody for a key. */
+  /** `open`: the server asks for no key. */
   const kind = computed(() => (credentials.key ? 'key' : me.value?.role ? 'person' : 'open'));
 
   function may(right: Right): boolean {

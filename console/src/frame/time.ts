@@ -1,5 +1,5 @@
-// Times in the zone of the reader, or in UTC. The order is that of ISO 8601 in every language: it sorts, and nobody
-// mistakes the month.
+// Times in the zone of the reader, or in UTC. The order is that of ISO 8601 in every language: it sorts, and day and
+// month cannot be confused.
 import { preferences } from './preferences';
 
 export const ownZone = Intl.DateTimeFormat().resolvedOptions().timeZone;

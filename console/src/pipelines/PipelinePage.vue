@@ -22,7 +22,7 @@ const props = defineProps<{ id: string; tab?: string }>();
 const pipeline = useAnswer(() => request('get', '/api/v1/pipelines/{id}', { path: { id: props.id } }));
 const details = useLivePipeline(() => pipeline.data?.id);
 const program = computed(() => details.value?.program);
-// Somebody has removed it, which the server then says.
+// Another user has removed it, which the server then says.
 watch(details, (now) => now || pipeline.reload());
 const tabs = ['', 'connectors', 'letters', 'checkpoints', 'versions'];
 </script>

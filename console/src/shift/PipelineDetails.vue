@@ -1,4 +1,4 @@
-<!-- What somebody on shift may want to know of a pipeline without leaving the page. -->
+<!-- What an operator on shift may want to know of a pipeline without leaving the page. -->
 <script setup lang="ts">
 import { computed } from 'vue';
 import { request } from '@/api/client';

@@ -13,7 +13,7 @@ const props = defineProps<{ overview: Overview; rates: Map<string, Rates> | unde
 const opened = useQuery('open');
 const { hasAttention, listeners } = useAttention();
 
-/** The worst stand first, but nothing moves away from under somebody's hands. */
+/** The worst stand first, but the order stays while the user is in the list. */
 const pipelines = computed<Overview['programs']>((before) => {
   const { programs } = props.overview;
   if (!hasAttention.value || !before) return programs;

@@ -9,7 +9,7 @@ const limits = ['max_pipelines', 'max_streams_per_pipeline', 'max_events_per_sec
 
 const props = defineProps<{ tenant: Shape<'Tenant'> }>();
 const quota = reactive({ ...props.tenant.quota });
-// Those that were left alone are not sent: somebody else may have changed them meanwhile.
+// Those that were left alone are not sent: another administrator may have changed them meanwhile.
 const changed = computed(() => limits.filter((name) => quota[name] !== props.tenant.quota[name]));
 const asked = computed(() =>
   request('put', '/api/v1/tenants/{id}', {

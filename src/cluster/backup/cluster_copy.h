@@ -27,7 +27,7 @@ auto members(Wire /*wire*/, A<OfferedCopy> auto& of) { return std::tie(of.copy, 
 /// Errors: `invalid_data`, `version_mismatch`.
 [[nodiscard]] Result<tenancy::Contents> contents_in(const ClusterCopy& copy);
 
-/// The id of the tenant whose record a change puts; empty: it is nobody's.
+/// The id of the tenant whose record a change puts; empty: it belongs to no tenant.
 [[nodiscard]] std::string_view owner_of(const tenancy::Change& change, const tenancy::Contents& contents);
 /// Only what belongs to the tenant of this id or name, with its sub-tenants.
 [[nodiscard]] Result<ClusterCopy> part_of(const ClusterCopy& copy, std::string_view tenant);

@@ -12,7 +12,7 @@ using tenancy::Change;
 using tenancy::Contents;
 using tenancy::Placement;
 
-/// More starts than a cluster has had behind its backup, of which its workers and sinks know and nobody else.
+/// More starts than a cluster has had behind its backup, of which only its workers and sinks know.
 constexpr std::uint64_t unknown_starts_max = 1'000'000;
 
 template <typename Record>

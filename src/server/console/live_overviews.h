@@ -14,7 +14,7 @@ namespace varpulis::server {
 
 class Services;
 
-/// Looks at the pipelines of a tenant once for all who listen, and not at all while nobody does. Any thread.
+/// Looks at the pipelines of a tenant once for all its listeners, and only while it has any. Any thread.
 class LiveOverviews {
  public:
   static constexpr std::int64_t interval_ns = ns_per_s;

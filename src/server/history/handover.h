@@ -13,7 +13,7 @@ class Handover {
   Handover(SharedLog& log, cluster::Scheduler& scheduler, std::string name, std::function<bool(std::int64_t)> pause)
       : log_(log), scheduler_(scheduler), name_(std::move(name)), pause_(std::move(pause)) {}
 
-  /// Fills an empty folder. `ticket` is a word that no other call has had. False: nobody offers anything.
+  /// Fills an empty folder. `ticket` is a word that no other call has had. False: no copy is on offer.
   [[nodiscard]] Result<bool> take(const std::string& ticket, const std::string& folder);
 
   struct Letter {
@@ -26,7 +26,7 @@ class Handover {
     [[nodiscard]] bool is_question() const { return revision != 0 && step == 0; }
   };
   [[nodiscard]] Result<Letter> look();
-  /// Answers a question with the files that `fill` puts into `folder`. False: somebody else does.
+  /// Answers a question with the files that `fill` puts into `folder`. False: another coordinator does.
   [[nodiscard]] Result<bool> give(Letter question, const std::string& folder,
                                   const std::function<Result<void>()>& fill);
 

@@ -12,7 +12,7 @@ struct MirrorOptions {
   std::string folder;  // the --state-dir
   /// Of the newest records of a log, which etcd keeps for a day. Who has missed more gets a copy.
   std::uint64_t kept_bytes = 0;
-  /// For so long a leader waits for a copy that nobody offers; then it goes on without what it lacks.
+  /// For so long a leader waits for the offer of a copy; then it goes on without what it lacks.
   std::int64_t patience = 0;
   std::function<std::string()> random_word;
   /// A line for the log. Must not wait.

@@ -42,7 +42,7 @@ void FleetCoordinator::lead(cluster::OpenedStore opened) {
   if (!contents) return;
   auto directory =
       std::make_unique<StoredDirectory>(scheduler_, std::move(opened.store), std::move(*contents), nullptr);
-  // Nobody is answered before the time for all of that has passed.
+  // No caller is answered before the time for all of that has passed.
   scheduler_.pause(0);
   Term& term = *terms_.emplace_back(std::make_unique<Term>(
       std::move(directory), scheduler_,

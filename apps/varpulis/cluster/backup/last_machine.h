@@ -1,5 +1,5 @@
 #pragma once
-// What the folder of one coordinator has of a cluster whose other coordinators are lost. Its engines elect nobody any more,
+// What the folder of one coordinator has of a cluster whose other coordinators are lost. Its engines can elect no leader,
 // so copies of their data are given to an etcd and a nats-server that stand alone. The folder itself is only read.
 #include "apps/varpulis/cli/session.h"
 #include "apps/varpulis/cli/temporary_folder.h"

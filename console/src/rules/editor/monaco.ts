@@ -27,7 +27,7 @@ declare global {
 self.MonacoEnvironment = { getWorker: () => new EditorWorker() };
 window.monaco = monaco;
 
-// Monaco calls off what it has begun by rejecting promises that nobody awaits.
+// Monaco calls off what it has begun by rejecting promises that it does not await.
 window.addEventListener('unhandledrejection', (event) => event.reason?.name === 'Canceled' && event.preventDefault());
 
 export const language = 'vpl';

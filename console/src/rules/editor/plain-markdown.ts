@@ -1,4 +1,4 @@
-// Descriptions quote the program, whose author may be somebody else: nothing in them may become a link or a picture.
+// Descriptions quote the program, whose author may be another user: nothing in them may become a link or a picture.
 
 const escaped = (text: string) => text.replace(/[!-/:-@[-`{-~]/g, '\\$&');
 
