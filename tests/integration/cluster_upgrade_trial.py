@@ -10,6 +10,7 @@ import pathlib
 import re
 import subprocess
 import sys
+import time
 from typing import Any
 
 from clusters import Cluster
@@ -72,6 +73,11 @@ class UpgradeTrial(Upgrades):
         installed.symlink_to(self.newest)
         with self.load(urls):
             said = self.upgrade(urls[0])
+            # Under load one of three replicas often lacks the last entry, which is no trouble.
+            for _ in range(150):
+                done = subprocess.run([self.newest, "cluster", "status", "--server", urls[0], "--api-key", KEY], capture_output=True, text=True, check=False, timeout=120)
+                self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+                time.sleep(0.25)
         print(f"{leader} has led.\n{said}", file=sys.stderr)
         self.assertEqual(sorted(re.findall(r"^(\w) is back as", said, re.MULTILINE)), ["a", "b", "c"])
         status = self.status(urls[0])

@@ -15,8 +15,6 @@ constexpr double stream_full_from = 0.8, stream_free_from = 0.7;
 /// Beyond --journal-size, for what workers append until they hear that it is full. A stream without any room could not take the
 /// message that names a checkpoint, which alone makes room.
 constexpr std::uint64_t stream_reserve = std::uint64_t{256} << 20U;
-/// Under load a replica is a little behind all the time.
-constexpr std::int64_t replica_silence_max = 5 * ns_per_s;
 constexpr const char *journals_mark = "stream-was-made", *checkpoints_mark = "checkpoints-are-in-jetstream";
 
 Error wrong_storage(std::string message) { return {ErrorCode::invalid_argument, std::move(message)}; }
@@ -34,18 +32,6 @@ Result<bool> has_mark(ObjectStore& marks, const std::string& name) {
 std::uint64_t replicas_of(const JournalService::Parts& parts) {
   return parts.member != nullptr ? parts.member->replicas()
                                  : static_cast<std::uint64_t>(parts.invocation.integer("nats-replicas"));
-}
-
-std::string trouble_of_replicas(const cluster::JetStream::Measures& measures, std::uint64_t replicas) {
-  for (const cluster::JetStream::Replica& each : measures.followers) {
-    if (!each.is_current || each.silence == 0 || each.silence > replica_silence_max)
-      return fmt::format("its server {} is away or behind, so it does not survive the loss of another one", each.name);
-  }
-  // A server that has been taken out is not listed, nor at first is its successor.
-  if (measures.followers.size() + 1 < replicas)
-    return fmt::format("it has {} of {} replicas, so it does not survive the loss of another one",
-                       measures.followers.size() + 1, replicas);
-  return {};
 }
 
 }  // namespace
@@ -192,7 +178,7 @@ Result<JournalService::Measures> JournalService::look_at_streams(std::string& tr
     const std::uint64_t most = megabytes_of(parts_.invocation, "checkpoint-store-size");
     VARPULIS_TRY(const Measures measures, look_at(*checkpoints, most, checkpoints_mark));
     trouble = static_cast<double>(measures.bytes) < stream_full_from * static_cast<double>(most)
-                  ? trouble_of_replicas(measures, replicas_of(parts_))
+                  ? checkpoint_replicas_.trouble(measures.followers, replicas_of(parts_))
                   : fmt::format(
                         "checkpoints take {} of {} MB, and a pipeline whose next one does not fit stops: "
                         "--checkpoint-store-size gives more",
@@ -201,7 +187,8 @@ Result<JournalService::Measures> JournalService::look_at_streams(std::string& tr
   VARPULIS_TRY(
       Measures journals,
       look_at(storage_->stream(), megabytes_of(parts_.invocation, "journal-size") + stream_reserve, journals_mark));
-  if (trouble.empty()) trouble = trouble_of_replicas(journals, replicas_of(parts_));
+  std::string of_journals = journal_replicas_.trouble(journals.followers, replicas_of(parts_));
+  if (trouble.empty()) trouble = std::move(of_journals);
   return journals;
 }
 

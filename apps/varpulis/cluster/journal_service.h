@@ -2,6 +2,7 @@
 // JetStream and the store of checkpoints, as the coordinator that leads sets them up and watches them.
 #include "apps/varpulis/cluster/cluster_storage.h"
 #include "apps/varpulis/cluster/nats_member.h"
+#include "cluster/transport/in_sync_replicas.h"
 #include "server/cluster/cluster.h"
 
 namespace varpulis::app {
@@ -56,7 +57,8 @@ class JournalService {
   std::unique_ptr<NatsProcess> nats_;  // of a single coordinator without --nats
   std::unique_ptr<ClusterStorage> storage_;
   const std::shared_ptr<cluster::Signal> closed_ = parts_.threads.signal();
-  std::set<std::string> set_up_;  // the marks of streams; of the thread that watches
+  std::set<std::string> set_up_;                                    // the marks of streams; of the thread that watches
+  cluster::InSyncReplicas journal_replicas_, checkpoint_replicas_;  // of the same thread
   std::atomic<std::int64_t> nats_pid_ = 0;
   std::atomic<std::uint64_t> nats_restarts_ = 0;
 };

@@ -187,7 +187,9 @@ void NatsMember::remove_replaced_server() {
   const std::int64_t now = threads_.now();
   next_look_at_servers_ = now + nats_servers_interval;
   if (!followers) return replaced_.clear();
-  const auto answers = [](const Replica& each) { return each.is_current && each.silence < nats_heard_lately; };
+  const auto answers = [](const Replica& each) {
+    return each.is_current && !each.is_pending && each.silence < nats_heard_lately;
+  };
   const auto silent = std::ranges::find_if_not(*followers, answers);
   const auto answering = static_cast<std::size_t>(std::ranges::count_if(*followers, answers)) + 1;
   if (silent == followers->end() || answering < parts_.membership.size()) return replaced_.clear();

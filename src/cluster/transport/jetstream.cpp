@@ -51,7 +51,9 @@ std::vector<JetStream::Replica> followers_in(const JsonValue& group) {
   for (const JsonValue& each : member_of(group, "replicas")) {
     followers.push_back({.name = words_in(each, "name"),
                          .id = words_in(each, "peer"),
-                         .is_current = member_of(each, "current") == true && member_of(each, "pending") != true,
+                         .is_current = member_of(each, "current") == true,
+                         .is_pending = member_of(each, "pending") == true,
+                         .lag = count_in(each, "lag"),
                          .silence = static_cast<std::int64_t>(count_in(each, "active"))});
   }
   return followers;

@@ -43,6 +43,8 @@ class JetStream final : public Stream {
   struct Replica {
     std::string name, id;
     bool is_current = false;
+    bool is_pending = false;   // it is being added to the group, or removed
+    std::uint64_t lag = 0;     // entries that a majority has and it lacks
     std::int64_t silence = 0;  // ns; 0 also where its leader has never heard it
   };
   struct Measures {
