@@ -225,6 +225,13 @@ class Life(Program):
         self.assertEqual([cluster.sums(1, pipeline=f"p{i}") for i in range(4)], [[1], [3], [5], [7]])
         wait_until(lambda: [each["pipelines_running"] for each in cluster.status()["workers"]] == [2, 2], "two on each")
 
+    def test_rebalance_names_a_worker_that_a_new_coordinator_has_not_heard_yet(self) -> None:
+        cluster = Cluster(self, workers=1, survives=False, timeout=120)
+        cluster.workers["w1"].kill()
+        cluster.kill()
+        cluster.start()
+        self.assertEqual(cluster.command("cluster", "rebalance").stdout, "0 pipelines are on their way.\nw1 takes none: it has not reported yet.\n")
+
     def test_results_are_followed_at_any_machine_through_a_failover(self) -> None:
         cluster = Cluster(self, key="secret")
         cluster.deploy("stream S = T .emit(v: v)")

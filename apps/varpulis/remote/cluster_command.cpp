@@ -166,6 +166,9 @@ Result<int> run_action(const Invocation& invocation, Session& session) {
   }
   VARPULIS_TRY(const data::Map answer, ask_cluster(server, "POST", "rebalance"));
   session.out.write(fmt::format("{} pipelines are on their way.\n", number_member(answer, "migrations_started")));
+  for (const data::Map& each : objects_member(answer, "passed_over"))
+    session.out.write(fmt::format("{} takes none: it {}.\n", one_line(text_member(each, "worker_id")),
+                                  one_line(text_member(each, "reason"))));
   return exit_fine;
 }
 

@@ -226,7 +226,13 @@ Result<void> Upgrade::upgrade(const UpgradeMachine& machine) {
 
 Result<void> Upgrade::rebalance() {
   const auto asked = [this]() -> Result<std::string> {
-    VARPULIS_CHECK(ask("POST", "/api/v1/cluster/rebalance"));
+    VARPULIS_TRY(const data::Map answer, ask("POST", "/api/v1/cluster/rebalance"));
+    // These two last for some seconds after a change of leader.
+    for (const data::Map& each : objects_member(answer, "passed_over")) {
+      const std::string reason = text_member(each, "reason");
+      if (reason == "has not reported yet" || reason == "does not reach JetStream")
+        return fmt::format("{} {}", text_member(each, "worker_id"), reason);
+    }
     return std::string();
   };
   VARPULIS_CHECK(await(asked));

@@ -299,8 +299,8 @@ constexpr Route cluster_table[] = {
      .access = Access::operators,
      .right = Right::deploy,
      .summary = "Move pipelines until the workers are loaded alike, for their cores. Those with an affinity or local "
-                "files stay.",
-     .gives = "{migrations_started: int, migration_ids: [text]}",
+                "files stay. `passed_over` are the workers that take none at the moment.",
+     .gives = "{migrations_started: int, migration_ids: [text], passed_over: [{worker_id: text, reason: text}]}",
      .handle = &rebalance,
      .action = "cluster_rebalance"},
     {.method = "GET",

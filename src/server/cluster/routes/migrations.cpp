@@ -119,7 +119,17 @@ void rebalance(Services& services, const CallPtr& call) {
     ids.add(*migration);
     ++begun;
   }
-  call->answer(200, JsonObject().set("migrations_started", begun).set_json("migration_ids", ids.text()).text());
+  JsonList passed_over;
+  const bool has_stream = services.cluster->engine().has_value();
+  for (const cluster::MachineView& each : view.machines) {
+    const std::string_view reason = each.refusal(has_stream);
+    if (!reason.empty()) passed_over.add_json(JsonObject().set("worker_id", each.id()).set("reason", reason).text());
+  }
+  call->answer(200, JsonObject()
+                        .set("migrations_started", begun)
+                        .set_json("migration_ids", ids.text())
+                        .set_json("passed_over", passed_over.text())
+                        .text());
 }
 
 }  // namespace varpulis::server
