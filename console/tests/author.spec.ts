@@ -65,6 +65,7 @@ test('the author: from a first rule to the way back', async ({ page, north, sout
     await expect(page.locator('.suggest-widget')).toBeVisible();
     await check();
     await page.keyboard.press('Escape');
+    await check();
     await findings.getByRole('button', { name: /where/ }).click();
     await expect(page.getByText('No findings.')).toBeVisible();
 
