@@ -7,23 +7,34 @@ import socket
 SIZE = 100
 # Below those that the kernel hands out, where any outgoing connection could take one of them.
 FIRST, END = 20000, 32000
+CLAIM = "\0varpulis-tests-ports"
 
 
-def is_free(port: int) -> bool:
+def can_bind(port: int, reuse_address: bool) -> bool:
     with contextlib.suppress(OSError), socket.socket() as probe:
-        probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, reuse_address)
         probe.bind(("127.0.0.1", port))
         return True
     return False
 
 
+def is_free(port: int) -> bool:
+    """No process listens on it."""
+    return can_bind(port, reuse_address=True)
+
+
+def is_unused(port: int) -> bool:
+    """Nor has it a connection in TIME_WAIT, which keeps servers without SO_REUSEADDR out for a minute after an earlier test."""
+    return can_bind(port, reuse_address=False)
+
+
 def port_block() -> int:
-    """The first of 100 free ports, which no other test gets while this process lives."""
+    """The first of 100 unused ports, which no other test gets while this process lives."""
     for first in random.sample(range(FIRST, END, SIZE), (END - FIRST) // SIZE):
         claim = socket.socket(socket.AF_UNIX)
         with contextlib.suppress(OSError):
-            claim.bind(f"\0varpulis-tests-ports-{first}")
-            if all(is_free(port) for port in range(first, first + SIZE)):
+            claim.bind(f"{CLAIM}-{first}")
+            if all(is_unused(port) for port in range(first, first + SIZE)):
                 atexit.register(claim.close)
                 return first
         claim.close()

@@ -8,6 +8,8 @@ import subprocess
 from machines import SUMS, Machine
 from program import Program, main
 
+from server import free_port
+
 BY_KEY = SUMS.replace("T .window", "T .partition_by(v) .window")
 
 
@@ -76,8 +78,7 @@ class Rollback(Program):
     def test_a_version_that_cannot_run_is_none_and_costs_none(self) -> None:
         for factor in range(2, 10):
             self.reload(times(factor))
-        with socket.create_server(("127.0.0.1", 0)) as taken:
-            port = taken.getsockname()[1]
+        port = free_port()
         listening = f"connector Hook = http(port: {port})\nstream Other = U.from(Hook)\n"
         self.reload(listening + SUMS)
         self.api.kill()

@@ -12,7 +12,7 @@ import time
 from collections.abc import Iterator
 from typing import Any
 
-from port_blocks import SIZE, is_free, port_block
+from port_blocks import SIZE, is_unused, port_block
 
 
 def own_ports() -> Iterator[int]:
@@ -28,7 +28,7 @@ PORTS_GUARD = threading.Lock()
 def free_port() -> int:
     """Neither an outgoing connection nor another test takes it before its server starts, or while that starts anew."""
     with PORTS_GUARD:
-        return next(port for port in PORTS if is_free(port))
+        return next(port for port in PORTS if is_unused(port))
 
 
 def account() -> dict[str, Any]:
