@@ -16,6 +16,8 @@ from typing import IO, Any
 from api import Api
 from program import Program, main
 
+from server import free_port
+
 HOT = "stream Hot = Reading .where(celsius > {limit}) .emit(machine: machine, celsius: celsius)\n"
 COUNTS = "stream Counts = Reading .window(2) .aggregate(n: count(), sum: sum(celsius)) .emit(n: n, sum: sum)\n"
 ALERTS = 'stream Loud = Reading .where(celsius > 100) .alert(message: "too hot") .emit(celsius: celsius)\n'
@@ -25,9 +27,9 @@ DEFAULT_PORT = 9000
 class Remote(Program):
     environment: dict[str, str]
 
-    def serve(self, *options: str, key: str = "") -> Api:
+    def serve(self, *options: str, key: str = "", port: int = 0) -> Api:
         """A server that all commands of the test talk to."""
-        api = Api(self, *options, key=key)
+        api = Api(self, *options, key=key, port=port)
         self.environment = {"VARPULIS_SERVER": api.url, "VARPULIS_API_KEY": key} if key else {"VARPULIS_SERVER": api.url}
         return api
 
@@ -139,7 +141,7 @@ class Programs(Remote):
 
 class Logs(Remote):
     def test_results_are_followed_over_a_restart(self) -> None:
-        api = self.serve("--state-dir", "state")
+        api = self.serve("--state-dir", "state", port=free_port())
         self.path("rules.vpl", HOT.format(limit=90) + ALERTS)
         program = self.deploy("rules.vpl")
         logs = self.follow("rules")
@@ -151,7 +153,6 @@ class Logs(Remote):
         self.assertEqual(line_of(logs.stderr), "ALERT [Loud] too hot\n")
         self.assertEqual([json.loads(line_of(logs.stdout))["event_type"] for _ in range(2)], ["Hot", "Loud"])
 
-        api.port = int(api.url.rsplit(":", 1)[1])
         api.kill()
         self.assertIn("waiting for it to come back", line_of(logs.stderr))
         api.start()
