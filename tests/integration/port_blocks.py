@@ -7,6 +7,7 @@ import socket
 SIZE = 100
 # Below those that the kernel hands out, where any outgoing connection could take one of them.
 FIRST, END = 20000, 32000
+STORED_PORTS = 28400  # this block is not handed out: states in tests/stored name ports of it
 CLAIM = "\0varpulis-tests-ports"
 
 
@@ -30,7 +31,8 @@ def is_unused(port: int) -> bool:
 
 def port_block() -> int:
     """The first of 100 unused ports, which no other test gets while this process lives."""
-    for first in random.sample(range(FIRST, END, SIZE), (END - FIRST) // SIZE):
+    blocks = [first for first in range(FIRST, END, SIZE) if first != STORED_PORTS]
+    for first in random.sample(blocks, len(blocks)):
         claim = socket.socket(socket.AF_UNIX)
         with contextlib.suppress(OSError):
             claim.bind(f"{CLAIM}-{first}")
