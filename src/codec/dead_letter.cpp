@@ -71,7 +71,7 @@ void DeadLetterFile::add_refused(const RefusedRow& row) {
   std::string head = "\"connector\": ";
   data::append_json_text(head, row.connector);
   if (!row.target.empty()) head += fmt::format(", \"target\": \"{}\"", row.target);
-  write(head, options_.cleaned ? options_.cleaned(row.cause) : row.cause, row.record);
+  write(head, row.cause, row.record);
 }
 
 /// A full file has room again once records are taken out of it.

@@ -9,8 +9,6 @@
 namespace varpulis::codec {
 
 struct DeadLetterOptions {
-  /// Causes in the words of servers go through it: they can repeat the secrets with which we asked. Null: they stay as they are.
-  std::function<std::string(std::string_view cause)> cleaned = nullptr;
   std::function<std::int64_t()> date = nullptr;  // ns since 1970; null: lines do not say when they were written
   std::uint64_t bytes_max = 0;                   // of the file; 0: any
 };

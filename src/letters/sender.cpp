@@ -4,6 +4,7 @@
 #include <map>
 
 #include "data/text.h"
+#include "live/redacted_connectors.h"
 #include "live/sink_target.h"
 
 namespace varpulis::letters {
@@ -52,7 +53,7 @@ Result<Sender::Way*> Sender::way_of(const Letter& letter) {
   for (auto& [name, value] : settings.parameters) {
     if (name == "client_id") value = data::Value::text(data::display(value) + "-letters");
   }
-  VARPULIS_TRY(found->opened, catalog_.connector(sink.type)->sinks->open(settings, host_));
+  VARPULIS_TRY(found->opened, live::open_sink(*catalog_.connector(sink.type), settings, host_));
   return found;
 }
 

@@ -24,7 +24,7 @@ Result<std::unique_ptr<Instance>> Instance::open(std::shared_ptr<const plan::Pla
         *around.journal, AnswerJournal::Options{.reads = asks_others(*made->plan_), .keeps = keeps});
     // Answers stand in the journal in the order of their epochs only if threads do not run ahead.
     how.steps.answers_at_once = true;
-    if (keeps) made->receipts_.emplace(*around.journal, *around.clock, around.cleaned);
+    if (keeps) made->receipts_.emplace(*around.journal, *around.clock);
   }
   if (around.tell) how.engine.late_observer = &made->late_events_;
   if (how.steps.is_live) made->late_renewed_at_ = around.clock->now();

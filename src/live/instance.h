@@ -37,7 +37,6 @@ class Instance {
     catalog::PermissionsPtr permissions = nullptr;
     std::function<void(Severity, std::string_view)> tell = nullptr;  // a sentence for the operator
     std::function<void(std::string_view)> show = nullptr;            // what sinks of type `console` write
-    Receipts::Cleaned cleaned = nullptr;
   };
 
   struct Options {

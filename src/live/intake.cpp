@@ -7,6 +7,7 @@
 #include "base/time.h"
 #include "codec/record_source.h"
 #include "data/text.h"
+#include "live/redacted_connectors.h"
 
 namespace varpulis::live {
 namespace {
@@ -126,7 +127,7 @@ Result<void> Intake::add_origins(const plan::Plan& plan, const catalog::Catalog&
       origins_.push_back(std::make_unique<Origin>());
       origin = std::prev(origins_.end());
       (*origin)->connector = (*origin)->statistics.name = source.connector;
-      (*origin)->support = type->sources;
+      (*origin)->type = type;
     }
     (*origin)->subscriptions.push_back({.connector = source.connector, .type = source.type, .parameters = source.parameters});
     // Sources that know what a message is can name it.
@@ -142,7 +143,9 @@ Result<void> Intake::add_origins(const plan::Plan& plan, const catalog::Catalog&
   for (std::size_t i = 0; i < origins_.size(); ++i) {
     Origin& origin = *origins_[i];
     origin.port = std::make_unique<Port>(*this, i);
-    if (!options_.is_replay && origin.support != nullptr) { VARPULIS_TRY(origin.source, origin.support->open(origin.subscriptions, options_.host)); }
+    if (!options_.is_replay && origin.type != nullptr) {
+      VARPULIS_TRY(origin.source, open_source(*origin.type, origin.subscriptions, options_.host));
+    }
   }
   use(plan);
   const MutexLock lock(mutex_);

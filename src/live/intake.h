@@ -187,7 +187,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
     std::uint64_t before = 0;  // of them, those of sources that were closed: each source counts from 1
     std::uint64_t calls = 0, calls_before = 0;  // batches, likewise
     std::string connector;
-    const catalog::SourceSupport* support = nullptr;
+    const catalog::ConnectorDescriptor* type = nullptr;  // null: guests
     std::vector<catalog::ConnectorSettings> subscriptions;
     std::vector<MessageReadingPtr> readings;  // of each
     std::vector<std::size_t> types;  // of each subscription, in types_

@@ -116,7 +116,7 @@ Result<bool> Intake::open_kept(data::EpochBuilder* builder) {
     const std::size_t lines_before = lines_.size();
     kept_bytes_ -= kept.batch.bytes.size();
     const Repeats repeats = open_batch(kept.batch.kind, std::move(kept.batch.bytes), kept.number);
-    if (origins_[kept.batch.origin]->support == nullptr) mark_guests(kept.batch, kept.number, lines_before, repeats);
+    if (origins_[kept.batch.origin]->type == nullptr) mark_guests(kept.batch, kept.number, lines_before, repeats);
     origins_[kept.batch.origin]->opened = kept.batch.last;
     safe[kept.batch.origin] = {.message = kept.batch.last, .call = kept.batch.call};
   }

@@ -121,7 +121,7 @@ Intake::Repeats Intake::open_batch(std::uint8_t kind, std::string bytes, std::ui
 /// They are valid until the next call.
 std::span<const std::size_t> Intake::types_of_topic(const Origin& origin, std::string_view topic) {
   static constexpr std::size_t topics_kept_max = 65'536;
-  if (origin.support == nullptr) return origin.types;
+  if (origin.type == nullptr) return origin.types;
   if (types_of_topic_.size() >= topics_kept_max) types_of_topic_.clear();
   topic_key_.assign(origin.connector).append(1, '\n').append(topic);
   const auto [known, is_new] = types_of_topic_.try_emplace(topic_key_);
@@ -130,7 +130,8 @@ std::span<const std::size_t> Intake::types_of_topic(const Origin& origin, std::s
   const std::string_view last = topic.substr(topic.find_last_of("/.") + 1);
   const bool is_named = std::ranges::any_of(types_, [last](const auto& type) { return type->name == last; });
   for (std::size_t i = 0; i < origin.subscriptions.size(); ++i) {
-    if (origin.support->matches != nullptr && !origin.support->matches(origin.subscriptions[i], topic)) continue;
+    if (origin.type->sources->matches != nullptr && !origin.type->sources->matches(origin.subscriptions[i], topic))
+      continue;
     const std::size_t type = is_named ? type_named(std::string(last), origin.readings[i]) : origin.types[i];
     if (std::ranges::find(types, type) == types.end()) types.push_back(type);
   }

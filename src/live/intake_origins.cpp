@@ -38,7 +38,7 @@ std::string Intake::origin_at(std::uint64_t position) {
 
 /// Of a part of these lines; records come in their order, so that many of them cost no more than one. Empty: it is not known.
 std::string Intake::origin_of(const Lines& lines, std::string_view record) {
-  if (!lines.batch || lines.origin == nullptr || lines.origin->support == nullptr) return {};
+  if (!lines.batch || lines.origin == nullptr || lines.origin->type == nullptr) return {};
   const std::string& text = *static_cast<const std::string*>(lines.owner.get());
   std::string origin = "\"connector\": ";
   data::append_json_text(origin, lines.origin->connector);

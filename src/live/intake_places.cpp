@@ -88,8 +88,9 @@ Result<bool> Intake::resume(const std::vector<codec::InputPlace>& places, codec:
 
 bool Intake::all_can_be_read_again() const {
   return std::ranges::all_of(origins_, [](const std::unique_ptr<Origin>& origin) {
-    return origin->support != nullptr && origin->support->recurrence != nullptr && std::ranges::all_of(origin->subscriptions, [&](const catalog::ConnectorSettings& subscription) {
-             return origin->support->recurrence(subscription) == catalog::Recurrence::from_every_place;
+    return origin->type != nullptr && origin->type->sources->recurrence != nullptr &&
+           std::ranges::all_of(origin->subscriptions, [&](const catalog::ConnectorSettings& subscription) {
+             return origin->type->sources->recurrence(subscription) == catalog::Recurrence::from_every_place;
            });
   });
 }

@@ -3,6 +3,7 @@
 
 #include "live/calendar.h"
 #include "live/intake.h"
+#include "live/redacted_connectors.h"
 
 namespace varpulis::live {
 
@@ -36,7 +37,7 @@ Result<void> Intake::start() {
     open_sources_ = origins_.size();
   }
   for (const std::unique_ptr<Origin>& origin : origins_) {
-    if (origin->support == nullptr) continue;
+    if (origin->type == nullptr) continue;
     Result<void> started = start_source(*origin, places);
     if (started) continue;
     close_sources();
@@ -62,7 +63,7 @@ Result<Intake::SourcePlaces> Intake::places_behind_journal() {
 }
 
 Result<void> Intake::start_source(Origin& origin, const SourcePlaces& all) {
-  if (!origin.source) { VARPULIS_TRY(origin.source, origin.support->open(origin.subscriptions, options_.host)); }
+  if (!origin.source) { VARPULIS_TRY(origin.source, open_source(*origin.type, origin.subscriptions, options_.host)); }
   std::vector<catalog::SourcePlace> places;
   for (const auto& [source, place] : all) {
     if (source.first == origin.connector) places.push_back({.part = source.second, .text = place});
@@ -84,9 +85,9 @@ void Intake::close_sources() {
   for (const std::unique_ptr<Origin>& origin : origins_) origin->source.reset();
   const auto comes_again = [](const Origin& origin) {
     const auto recurs = [&](const catalog::ConnectorSettings& each) {
-      return origin.support->recurrence(each) != catalog::Recurrence::never;
+      return origin.type->sources->recurrence(each) != catalog::Recurrence::never;
     };
-    return origin.support != nullptr && origin.support->recurrence != nullptr &&
+    return origin.type != nullptr && origin.type->sources->recurrence != nullptr &&
            std::ranges::all_of(origin.subscriptions, recurs);
   };
   const MutexLock lock(mutex_);

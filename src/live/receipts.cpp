@@ -142,7 +142,6 @@ class Receipts::Sink final : public catalog::Sink {
 
   void note_refusals() {
     for (catalog::Refusal& refusal : sink_->take_refusals()) {
-      if (receipts_.cleaned_) refusal.cause = receipts_.cleaned_(refusal.cause);
       for_receipt_.push_back(refusal);
       refusals_.push_back(std::move(refusal));
       ++receipts_.untaken_;

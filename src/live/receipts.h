@@ -19,12 +19,8 @@ namespace varpulis::live {
 /// Of one program, on its thread.
 class Receipts {
  public:
-  /// What is stored of the cause of a refusal: the other side may repeat a secret in it.
-  using Cleaned = std::function<std::string(std::string_view cause)>;
-
   /// All arguments outlive this, and this outlives its sinks.
-  Receipts(journal::ProgramJournal& journal, Clock& clock, Cleaned cleaned = nullptr)
-      : journal_(journal), clock_(clock), cleaned_(std::move(cleaned)) {}
+  Receipts(journal::ProgramJournal& journal, Clock& clock) : journal_(journal), clock_(clock) {}
   Receipts(const Receipts&) = delete;
   Receipts& operator=(const Receipts&) = delete;
 
@@ -44,7 +40,6 @@ class Receipts {
 
   journal::ProgramJournal& journal_;
   Clock& clock_;
-  Cleaned cleaned_;
   std::uint64_t on_the_way_ = 0;  // rows, of all sinks
   std::int64_t moved_at_ = 0;     // when one of them arrived, or the first one left
   bool has_refusals_ = false;     // in receipts behind the last note_letters_kept()

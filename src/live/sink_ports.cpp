@@ -4,6 +4,7 @@
 
 #include "base/time.h"
 #include "live/alert_port.h"
+#include "live/redacted_connectors.h"
 #include "live/sink_target.h"
 
 namespace varpulis::live {
@@ -247,7 +248,7 @@ Result<SinkPorts> SinkPorts::open(const plan::Plan& plan, const catalog::Catalog
       ports.by_sink_.push_back(known);
       continue;
     }
-    VARPULIS_TRY(std::unique_ptr<catalog::Sink> opened, type->sinks->open(settings, host));
+    VARPULIS_TRY(std::unique_ptr<catalog::Sink> opened, open_sink(*type, settings, host));
     // Sinks that can go back know by themselves what they have.
     const bool can_go_back = type->sinks->delivery != nullptr && type->sinks->delivery(settings) == catalog::Delivery::can_go_back;
     if (receipts != nullptr && opened->delivers_later() && !can_go_back) opened = receipts->kept_for(std::move(opened), target_mark(sink, *type));
@@ -264,6 +265,12 @@ Result<SinkPorts> SinkPorts::open(const plan::Plan& plan, const catalog::Catalog
 Port* SinkPorts::find(std::string_view target) {
   const auto found = std::ranges::find(ports_, target, &Named::target);
   return found == ports_.end() || target.empty() ? nullptr : found->port.get();
+}
+
+Port* SinkPorts::find_stored(std::string_view target) {
+  if (Port* const same = find(target)) return same;
+  const auto found = std::ranges::find(ports_, target, [](const Named& each) { return stored_target(each.target); });
+  return found == ports_.end() ? nullptr : find(found->target);
 }
 
 Result<void> SinkPorts::pass_on(bool at_once) {
@@ -346,7 +353,7 @@ Result<std::vector<OutputPlace>> SinkPorts::places() {
   for (const Named& each : ports_) {
     if (each.target.empty()) continue;
     VARPULIS_TRY(std::string place, each.port->sink().place());
-    if (!place.empty()) places.push_back({.sink = each.target, .text = std::move(place)});
+    if (!place.empty()) places.push_back({.sink = stored_target(each.target), .text = std::move(place)});
   }
   return places;
 }
@@ -355,7 +362,8 @@ Port* SinkPorts::find_moved(const OutputPlace& place, const std::vector<OutputPl
   const auto name = [](std::string_view target) { return target.substr(target.rfind('/') + 1); };
   if (place.sink.find('/') == std::string::npos) return nullptr;
   for (const Named& each : ports_) {
-    const bool is_another = std::ranges::find(places, each.target, &OutputPlace::sink) != places.end();
+    const bool is_another = std::ranges::any_of(
+        places, [&](const OutputPlace& other) { return find_stored(other.sink) == each.port.get(); });
     if (!is_another && name(each.target) == name(place.sink) && each.port->sink().still_has(place.text)) return each.port.get();
   }
   return nullptr;
@@ -363,7 +371,7 @@ Port* SinkPorts::find_moved(const OutputPlace& place, const std::vector<OutputPl
 
 Result<void> SinkPorts::go_back(const std::vector<OutputPlace>& places) {
   for (const OutputPlace& place : places) {
-    Port* port = find(place.sink);
+    Port* port = find_stored(place.sink);
     if (port == nullptr) port = find_moved(place, places);
     if (port != nullptr) VARPULIS_CHECK(port->sink().go_back(place.text));
   }
@@ -372,7 +380,7 @@ Result<void> SinkPorts::go_back(const std::vector<OutputPlace>& places) {
 
 void SinkPorts::repeat(const std::vector<OutputPlace>& places) {
   for (const OutputPlace& place : places) {
-    Port* const port = find(place.sink);
+    Port* const port = find_stored(place.sink);
     if (port != nullptr && port->sink().still_has(place.text)) port->skip();
   }
 }
@@ -382,9 +390,11 @@ std::vector<OutputPlace> SinkPorts::unsent() {
   for (const Named& each : ports_) {
     std::string rows = each.port->unsent();
     if (rows.empty()) continue;
-    if (std::string place = each.port->place_of_unsent(); !place.empty()) unsent.push_back({.sink = each.target, .text = std::move(place)});
-    const std::string name = each.is_awaited ? fmt::format("{}{}\n{}", unsent_rows_mark, each.connector, each.target) : std::string(unsent_mark) + each.target;
-    unsent.push_back({.sink = name, .text = std::move(rows)});
+    if (std::string place = each.port->place_of_unsent(); !place.empty())
+      unsent.push_back({.sink = stored_target(each.target), .text = std::move(place)});
+    const std::string head =
+        each.is_awaited ? fmt::format("{}{}\n", unsent_rows_mark, each.connector) : std::string(unsent_mark);
+    unsent.push_back({.sink = head + stored_target(each.target), .text = std::move(rows)});
   }
   return unsent;
 }
@@ -395,7 +405,7 @@ void SinkPorts::take_up(const std::vector<OutputPlace>& unsent) {
     constexpr std::string_view cause = "it waited for a connector that the program does not have any more";
     const bool is_awaited = rows.sink.starts_with(unsent_rows_mark);
     const std::size_t target = is_awaited ? rows.sink.find('\n') + 1 : unsent_mark.size();
-    if (Port* const port = find(std::string_view(rows.sink).substr(target))) port->take_up(rows.text);
+    if (Port* const port = find_stored(std::string_view(rows.sink).substr(target))) port->take_up(rows.text);
     else if (is_awaited) leave_unsent(rows.sink.substr(unsent_rows_mark.size(), target - 1 - unsent_rows_mark.size()), {}, rows.text, cause);
     else orphans_.add(rows.text, cause);
   }

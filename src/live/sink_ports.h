@@ -168,6 +168,7 @@ class SinkPorts {
   void leave_unsent(const std::string& connector, const std::string& mark, std::string_view rows, std::string_view cause);
 
   [[nodiscard]] Port* find(std::string_view target);
+  [[nodiscard]] Port* find_stored(std::string_view target);
   /// Of a file that was moved with its whole folder: it is called alike, and has what it had.
   [[nodiscard]] Port* find_moved(const OutputPlace& place, const std::vector<OutputPlace>& places);
 

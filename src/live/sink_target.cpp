@@ -1,5 +1,6 @@
 #include "live/sink_target.h"
 
+#include "catalog/secret.h"
 #include "data/duration_text.h"
 #include "data/fingerprint.h"
 #include "data/text.h"
@@ -12,6 +13,8 @@ std::string target_of(const sema::BoundSink& sink, const catalog::ConnectorDescr
   const std::string target = type.sinks->target({.connector = sink.connector, .type = sink.type, .parameters = sink.parameters});
   return target.empty() ? target : fmt::format("{}{} {}", is_awaited(sink, type) ? "" : "alerts by ", type.name, target);
 }
+
+std::string stored_target(std::string_view target) { return catalog::without_secrets(nullptr, {}, target); }
 
 std::string settings_of(const sema::BoundSink& sink) {
   std::string text = fmt::format("{} {}", sink.type, sink.connector);

@@ -2,43 +2,25 @@
 
 usage: secrets_test.py PROGRAM
 """
-import http.server
+import json
 import os
 import pathlib
 import signal
 import subprocess
-import threading
 import time
 
+from brokers import Mosquitto
+from connectors import Run, wait_until
 from program import Program, main
-from server import free_port
+from refusing import Refusing
 from sources import installed
+
+from server import free_port
 
 # Each place has a secret of its own, so that a leak names it. None is a part of another one.
 IN_URL, IN_PARAMETER, IN_HEADER, IN_KEY, IN_QUERY, IN_PROFILE, IN_VARIABLE, IN_FILE, OF_BROKER, OF_LOOKUP, MADE_THERE = (
     f"zq{name}-93xk" for name in ("url", "parameter", "header", "apikey", "query", "profile", "variable", "file", "broker", "lookup", "inline"))
 SECRETS = (IN_URL, IN_PARAMETER, IN_HEADER, IN_KEY, IN_QUERY, IN_PROFILE, IN_VARIABLE, IN_FILE, OF_BROKER, OF_LOOKUP, MADE_THERE)
-
-
-class Refusing(http.server.ThreadingHTTPServer):
-    """Refuses everything, and says with which words it was asked, as some servers do."""
-
-    def __init__(self) -> None:
-        class Answer(http.server.BaseHTTPRequestHandler):
-            def refuse(self) -> None:
-                body = f"{self.path} {dict(self.headers)}".encode()
-                self.send_response(401, f"no entry for {self.headers.get('Authorization')} {self.headers.get('X-Api-Key')}")
-                self.send_header("Content-Length", str(len(body)))
-                self.end_headers()
-                self.wfile.write(body)
-
-            do_GET = do_POST = refuse
-
-            def log_message(self, *_: object) -> None:
-                pass
-
-        super().__init__(("127.0.0.1", 0), Answer)
-        threading.Thread(target=self.serve_forever, daemon=True).start()
 
 
 class Secrets(Program):
@@ -129,6 +111,28 @@ stream P = T as a -> T as b .within(1m) .emit(a: a.id, b: b.id)
         self.assertIn("127.0.0.1", self.live("mqtt.vpl", "--state-dir", "state", "--record", "recording"))
         self.ask("connector", "test", "mqtt.vpl")
         self.look_everywhere()
+
+    def test_of_rows_that_wait_for_a_broker(self) -> None:
+        if not Mosquitto.program:
+            self.skipTest("mosquitto is not installed")
+        broker = Mosquitto()
+        self.addCleanup(broker.close)
+        broker.keep_for("desk", "t")
+        broker.stop()
+        self.path("rules.vpl", f"""connector Log = file(path: "events.jsonl")
+connector Out = file(path: "out.jsonl")
+connector Bus = mqtt(url: "mqtt://me:{OF_BROKER}@127.0.0.1:{broker.port}", qos: 1)
+stream S = T.from(Log) .emit(id: id) .to(Bus, topic: "t") .to(Out)
+""")
+        out = pathlib.Path(self.path("out.jsonl"))
+        run = Run(self, "--state-dir", "state")
+        wait_until(lambda: out.exists() and out.read_text().count("\n") == 5, "all rows")
+        run.stop()
+        self.assertIn("5 rows have not reached the sink Bus and are kept", run.said())
+        self.look_everywhere()
+        broker.start()
+        Run(self, "--state-dir", "state")
+        self.assertEqual([json.loads(line.split(" ", 2)[2])["id"] for line in broker.fetch("desk", "t", 5)], [0, 1, 2, 3, 4])
 
 
 if __name__ == "__main__":

@@ -10,8 +10,10 @@ import time
 import unittest
 
 from api import Api
+from brokers import Mosquitto
 from clusters import Cluster, Member
 from connectors import wait_until
+from port_blocks import STORED_PORTS
 from program import Program
 from receiver import Receiver
 
@@ -128,12 +130,21 @@ class StoredServers(Program):
         """Rows 1 to 3 are in the checkpoint of a reload, event 4 is in the journal, and so are the receipts of rows 1 and 2."""
         (example,) = STORED.glob("*/receipts.tar.gz")
         unpack(example, self.folder.name)
-        receiver = Receiver(port=28413)  # the address is part of the state
+        receiver = Receiver(port=STORED_PORTS + 13)  # the address is part of the state
         self.addCleanup(receiver.server_close)
         self.addCleanup(receiver.shutdown)
         Api(self, "--state-dir", "state")
         rows = [json.loads(body) for _, body, _ in receiver.wait_for(2)]
         self.assertEqual([(row["v"], row["version"]) for row in rows], [(3, 1), (4, 2)])
+
+    @unittest.skipUnless(Mosquitto.program, "mosquitto is not installed")
+    def test_rows_for_a_broker_that_a_checkpoint_names_with_its_password_are_sent(self) -> None:
+        unpack(STORED / "23becbde" / "password.tar.gz", self.folder.name)
+        broker = Mosquitto(f"listener {STORED_PORTS + 14} 127.0.0.1", "allow_anonymous true")
+        self.addCleanup(broker.close)
+        broker.keep_for("desk", "t")
+        Api(self, "--state-dir", "state")
+        self.assertEqual([json.loads(line.split(" ", 2)[2])["v"] for line in broker.fetch("desk", "t", 2)], [1, 2])
 
     def test_a_pipeline_keeps_the_seed_that_its_number_gave_it(self) -> None:
         unpack(STORED / "6fdc6e91" / "seeds.tar.gz", self.folder.name)

@@ -7,9 +7,9 @@
 #include <string_view>
 
 #include "apps/varpulis/cli/command_line.h"
-#include "apps/varpulis/cli/known_secrets.h"
 #include "base/display_width.h"
 #include "catalog/catalog.h"
+#include "catalog/known_secrets.h"
 
 namespace varpulis::app {
 
@@ -53,7 +53,7 @@ class DescriptorOutput final : public Output {
   [[nodiscard]] bool is_open() const override { return error_number_ == 0; }
   [[nodiscard]] std::optional<std::string> failure() const override;
   /// From now on nothing is written that contains one of them. They outlive the output.
-  void hide(const KnownSecrets& secrets) { secrets_ = &secrets; }
+  void hide(const catalog::KnownSecrets& secrets) { secrets_ = &secrets; }
 
  private:
   static constexpr std::size_t buffer_bytes_max = 64 * 1024;
@@ -61,7 +61,7 @@ class DescriptorOutput final : public Output {
   bool is_terminal_;
   bool is_colored_;
   int error_number_ = 0;
-  const KnownSecrets* secrets_ = nullptr;
+  const catalog::KnownSecrets* secrets_ = nullptr;
   std::string buffer_;
 };
 
@@ -95,7 +95,7 @@ struct Session {
   /// The same with SIGUSR1, for the wish to hear how a program is doing.
   std::atomic<bool>& (*catch_question)() = nullptr;
   /// Collects the secrets with which connectors are opened; may be null.
-  KnownSecrets* secrets = nullptr;
+  catalog::KnownSecrets* secrets = nullptr;
   /// The file of their profiles; empty: there is none.
   std::string credentials = {};
 };

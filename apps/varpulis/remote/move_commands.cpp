@@ -1,6 +1,5 @@
 // `varpulis move` and `varpulis moves`.
 #include "apps/varpulis/cli/commands.h"
-#include "apps/varpulis/cli/known_secrets.h"
 #include "apps/varpulis/remote/answer_members.h"
 #include "apps/varpulis/remote/remote_options.h"
 #include "apps/varpulis/text/text_table.h"

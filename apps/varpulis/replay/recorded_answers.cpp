@@ -40,7 +40,7 @@ void AnswerRecorder::answered(std::size_t lookup, std::uint64_t position, const 
   state::SnapshotWriter text;
   text.put(static_cast<std::uint64_t>(answer.outcome));
   text.put(data::Value::map(answer.fields));
-  text.put(cleaned_(answer.cause));
+  text.put(answer.cause);
   text.put(answer.latency_ms);
   const std::string name = name_of(lookup, key);
   std::string mark = data::fingerprint(text.bytes());

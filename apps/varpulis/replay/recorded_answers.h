@@ -14,8 +14,8 @@ namespace varpulis::app {
 /// Writes the answers into the journal of a recording, each when it is not what the same key got before.
 class AnswerRecorder final : public catalog::AnswerListener {
  public:
-  /// `cleaned`: takes secrets out of the messages of the other side. `journal` outlives the recorder.
-  AnswerRecorder(journal::Journal& journal, std::function<std::string(std::string_view)> cleaned) : journal_(journal), cleaned_(std::move(cleaned)) {}
+  /// `journal` outlives the recorder.
+  explicit AnswerRecorder(journal::Journal& journal) : journal_(journal) {}
 
   /// Of a new recording, so that it is known to have all answers, even where there are none.
   [[nodiscard]] static Result<void> begin(journal::Journal& journal);
@@ -27,7 +27,6 @@ class AnswerRecorder final : public catalog::AnswerListener {
   static constexpr std::size_t keys_max = 1'000'000;  // then it writes some again
 
   journal::Journal& journal_;
-  std::function<std::string(std::string_view)> cleaned_;
   mutable Mutex mutex_;
   std::unordered_map<std::string, std::string> last_
       VARPULIS_GUARDED_BY(mutex_);  // fingerprint of the answer, by lookup and key

@@ -72,8 +72,7 @@ Result<std::unique_ptr<Recording>> Recording::begin(const std::string& folder, c
   VARPULIS_CHECK(write_file(folder + "/program/options", given));
   VARPULIS_CHECK(recording->open_journal());
   VARPULIS_CHECK(AnswerRecorder::begin(*recording->journal_));
-  const auto cleaned = [secrets = session.secrets](std::string_view text) { return secrets == nullptr ? std::string(text) : secrets->hidden(text); };
-  recording->recorder_ = std::make_unique<AnswerRecorder>(*recording->journal_, cleaned);
+  recording->recorder_ = std::make_unique<AnswerRecorder>(*recording->journal_);
   recording->told_ = &session.error;
   return recording;
 }

@@ -30,12 +30,6 @@ bool goes_by_arrival(const plan::Plan& plan) {
                              [](const plan::Stage& stage) { return stage.depth == 0 && !stage.settings.event_time; });
 }
 
-std::function<std::string(std::string_view)> cleaner_of(const Session& session) {
-  return [secrets = session.secrets](std::string_view cause) {
-    return secrets == nullptr ? std::string(cause) : secrets->hidden(cause);
-  };
-}
-
 std::string short_name(const ProgramText& program) { return std::filesystem::path(program.name).stem().string(); }
 
 }  // namespace
@@ -79,7 +73,7 @@ Result<void> ProgramRun::open() {
     tell(fmt::format("metrics are at {}", metrics_->url()));
   }
   if (keeps_bad_records(invocation_))
-    dead_letters_.emplace(dead_letter_path(invocation_), dead_letter_options(invocation_, cleaner_of(session_)));
+    dead_letters_.emplace(dead_letter_path(invocation_), dead_letter_options(invocation_));
   VARPULIS_TRY(state_, open_state(invocation_, program_, has_sources_, clock_, session_));
   VARPULIS_CHECK(begin_version());
   sink_.emplace(shown(), *plan_, session_);
@@ -145,8 +139,7 @@ Result<std::unique_ptr<live::Instance>> ProgramRun::open_instance(std::shared_pt
                                             .console = &console,
                                             .dead_letters = dead_letters_ ? &*dead_letters_ : nullptr,
                                             .tell = teller_of(session_),
-                                            .show = [&shown_on](std::string_view text) { shown_on.write(text); },
-                                            .cleaned = cleaner_of(session_)};
+                                            .show = [&shown_on](std::string_view text) { shown_on.write(text); }};
   if (state_) state_->set(surroundings, options);
   return live::Instance::open(std::move(plan), std::move(surroundings), std::move(options));
 }

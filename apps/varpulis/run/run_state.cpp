@@ -34,8 +34,8 @@ std::string dead_letter_path(const Invocation& invocation) {
   return invocation.text("state-dir") + std::string(live::dead_letters_name);
 }
 
-codec::DeadLetterOptions dead_letter_options(const Invocation& invocation, std::function<std::string(std::string_view cause)> cleaned) {
-  codec::DeadLetterOptions options{.cleaned = std::move(cleaned)};
+codec::DeadLetterOptions dead_letter_options(const Invocation& invocation) {
+  codec::DeadLetterOptions options;
   if (invocation.has("dead-letter") || !invocation.has("state-dir")) return options;
   options.date = [] { return std::chrono::nanoseconds(std::chrono::system_clock::now().time_since_epoch()).count(); };
   options.bytes_max = codec::DeadLetterFile::state_bytes_max;

@@ -13,7 +13,7 @@ namespace varpulis::app {
 [[nodiscard]] std::vector<Option> state_options();
 /// Where bad records are kept, and how: in a --state-dir with their times, and up to a limit.
 [[nodiscard]] std::string dead_letter_path(const Invocation& invocation);
-[[nodiscard]] codec::DeadLetterOptions dead_letter_options(const Invocation& invocation, std::function<std::string(std::string_view cause)> cleaned);
+[[nodiscard]] codec::DeadLetterOptions dead_letter_options(const Invocation& invocation);
 
 /// That of --state-dir or --checkpoint-dir; null: nothing is kept. `is_live`: the events come from connectors.
 [[nodiscard]] Result<std::unique_ptr<live::StateFolder>> open_state(const Invocation& invocation,

@@ -2,6 +2,7 @@
 // hold are asked for at once; the rows then pass in their order, as if each had been asked for by itself.
 #include <algorithm>
 
+#include "catalog/known_secrets.h"
 #include "catalog/local_source.h"
 #include "data/amount.h"
 #include "data/column_builder.h"
@@ -156,8 +157,19 @@ class Enrich final : public Operator {
   }
 
   [[nodiscard]] LookupSource& source() {
-    if (!source_) source_ = plan_->lookup->support->open(plan_->lookup->settings, plan_->lookup->permissions);
+    if (source_) return *source_;
+    if (!plan_->is_local) secrets_.add(nullptr, plan_->lookup->settings);
+    source_ = plan_->lookup->support->open(plan_->lookup->settings, plan_->lookup->permissions);
     return *source_;
+  }
+
+  /// The other side may repeat a secret in the cause of a failure.
+  [[nodiscard]] std::vector<LookupAnswer> request(std::span<const data::Value> keys) {
+    std::vector<LookupAnswer> answers = source().request(keys, plan_->timeout);
+    for (LookupAnswer& each : answers) {
+      if (!each.cause.empty()) each.cause = secrets_.hidden(each.cause);
+    }
+    return answers;
   }
 
   void follow_the_world(const data::Rows& rows, OperatorContext& context) {
@@ -183,7 +195,7 @@ class Enrich final : public Operator {
       if (log.has_earlier() && log.has(rows, i, log.hash_of(question_text(keys[0]->value(i))))) continue;
       if (asked.keys.find_or_add(keys, i, hashes[i]).added) values.push_back(keys[0]->value(i));
     }
-    if (!values.empty()) asked.answers = source().request(values, plan_->timeout);
+    if (!values.empty()) asked.answers = request(values);
     return asked;
   }
 
@@ -207,7 +219,7 @@ class Enrich final : public Operator {
     const auto [id, is_new] = asked.keys.find_or_add(keys, i, hash);
     if (is_new) {
       // The cache held it when the epoch began, and forgot it for others since.
-      asked.answers.push_back(source().request({&key, 1}, plan_->timeout).front());
+      asked.answers.push_back(request({&key, 1}).front());
     }
     if (lookup.listener != nullptr) tell(*lookup.listener, position, key, asked.answers[id]);
     if (log.are_kept()) {
@@ -279,6 +291,7 @@ class Enrich final : public Operator {
 
   std::shared_ptr<const EnrichPlan> plan_;
   AnswerCache cache_;
+  catalog::KnownSecrets secrets_;
   std::unique_ptr<LookupSource> source_;  // opened by the first question
   LocalSource* local_ = nullptr;          // the same, where the plan says that it is one
 };

@@ -4,16 +4,20 @@
 #include <vector>
 
 #include "base/mutex.h"
+#include "catalog/connector.h"
 
-namespace varpulis::app {
+namespace varpulis::catalog {
 
 /// Secrets with which connectors were opened. Messages of clients and servers can contain them, whatever we do ourselves. Any thread.
 class KnownSecrets {
  public:
   /// Very short ones are passed over: hidden everywhere, they would make messages unreadable and protect nothing.
   void add(std::string_view secret);
+  /// All that secret_parts() finds in them. `type` may be null.
+  void add(const ConnectorDescriptor* type, const ConnectorSettings& settings);
   [[nodiscard]] bool empty() const;
-  /// The text with `***` in their place, also where a longer text in base64 contains them, as `user:password` does in a header.
+  /// The text with `***` in their place, also where a longer text in base64 contains them, as `user:password` does in a header,
+  /// and where an excerpt ends within one.
   [[nodiscard]] std::string hidden(std::string_view text) const;
 
  private:
@@ -24,4 +28,4 @@ class KnownSecrets {
   std::vector<std::string> encoded_ VARPULIS_GUARDED_BY(mutex_);
 };
 
-}  // namespace varpulis::app
+}  // namespace varpulis::catalog
