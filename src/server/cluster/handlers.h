@@ -44,7 +44,7 @@ void remove_group(Services& services, const CallPtr& call);
 void validate_source(Services& services, const CallPtr& call);
 /// The one that the path names; null: it is none of the caller's, and the call was refused.
 [[nodiscard]] std::shared_ptr<const tenancy::Group> group_of(Services& services, const Call& call);
-[[nodiscard]] JsonObject group_json(Cluster& cluster, const tenancy::Group& group);
+[[nodiscard]] JsonObject group_json(Services& services, const Call& call, const tenancy::Group& group);
 [[nodiscard]] std::string_view group_status(Cluster& cluster, const GroupLayout& layout);
 /// The ids of groups, by those of their programs.
 [[nodiscard]] std::map<std::string, std::string> groups_by_program(const Cluster& cluster);

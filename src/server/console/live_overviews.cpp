@@ -2,6 +2,7 @@
 
 #include "server/routes/handlers.h"
 #include "server/services.h"
+#include "server/shown_source.h"
 
 namespace varpulis::server {
 namespace {
@@ -78,14 +79,16 @@ void LiveOverviews::begin_if_due(const std::string& tenant, Audience& audience) 
 void LiveOverviews::serve(const std::string& tenant, const std::vector<std::shared_ptr<Listener>>& listeners,
                           std::int64_t now) {
   const Message overview("overview", overview_text(services_, tenant, Page()));
-  std::map<std::string, Message> of_programs;
+  std::map<std::pair<std::string, bool>, Message> of_programs;  // by id, and whether it has secrets
   for (const std::shared_ptr<Listener>& listener : listeners) {
     bool has_sent = tell(*listener, listener->of_tenant, overview);
     const auto program = listener->program.empty() ? nullptr : services_.directory.program(listener->program);
     if (program) {
-      if (!of_programs.contains(program->id))
-        of_programs.try_emplace(program->id, "pipeline", program_overview_text(services_, program, Page()));
-      has_sent = tell(*listener, listener->of_program, of_programs.at(program->id)) || has_sent;
+      const bool with_secrets = sees_secrets(*listener->call, program->id);
+      const std::pair key(program->id, with_secrets);
+      if (!of_programs.contains(key))
+        of_programs.try_emplace(key, "pipeline", program_overview_text(services_, program, Page(), with_secrets));
+      has_sent = tell(*listener, listener->of_program, of_programs.at(key)) || has_sent;
     }
     if (!has_sent && now - listener->sent_at >= silence_ns_max)
       has_sent = listener->call->client->send(listener->call->number, ": nothing new\n\n");

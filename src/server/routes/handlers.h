@@ -170,7 +170,7 @@ void go_to_page(Services& services, const CallPtr& call);
 [[nodiscard]] std::string overview_text(Services& services, const std::string& tenant, const Page& page);
 [[nodiscard]] std::string program_overview_text(Services& services,
                                                 const std::shared_ptr<const tenancy::Program>& program,
-                                                const Page& page);
+                                                const Page& page, bool with_secrets);
 
 // console.cpp
 void show_console(Services& services, const CallPtr& call);

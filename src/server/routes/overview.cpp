@@ -14,6 +14,7 @@
 #include "server/routes/handlers.h"
 #include "server/services.h"
 #include "server/session_cookie.h"
+#include "server/shown_source.h"
 
 namespace varpulis::server {
 namespace {
@@ -108,12 +109,13 @@ std::string overview_text(Services& services, const std::string& tenant, const P
 }
 
 std::string program_overview_text(Services& services, const std::shared_ptr<const tenancy::Program>& program,
-                                  const Page& page) {
+                                  const Page& page, bool with_secrets) {
   const View view = look_at(services, {program}).front();
   constexpr Shown all{.lines_max = hosting::ResultFeed::lines_kept_max, .bytes_max = hosting::ResultFeed::lines_kept_max * hosting::ResultFeed::line_bytes_max};
   JsonObject text;
   const hosting::Recent recent = recent_of(services, view);
-  text.set("program", description(services, view, recent, all)).set("source", program->source);
+  text.set("program", description(services, view, recent, all))
+      .set("source", shown_source(services, program->source, with_secrets));
   const hosting::Numbers none{};
   const hosting::Numbers& numbers = view.known.numbers ? *view.known.numbers : none;
   const engine::Statistics streams{.streams = page.cut(numbers.engine.streams)};
@@ -135,7 +137,7 @@ void show_program_overview(Services& services, const CallPtr& call) {
   const Result<Page> page = Page::of(*call);
   if (!page) return call->refuse(400, "invalid_limit", page.error().message());
   if (const auto program = program_of(services, *call))
-    call->answer(200, program_overview_text(services, program, *page));
+    call->answer(200, program_overview_text(services, program, *page, sees_secrets(*call, program->id)));
 }
 
 /// The address is relative, as those of the page are: a proxy may serve it below a path.

@@ -5,16 +5,17 @@
 #include "server/list_answer.h"
 #include "server/routes/handlers.h"
 #include "server/services.h"
+#include "server/shown_source.h"
 
 namespace varpulis::server {
 namespace {
 
-JsonObject description(const Services& services, const tenancy::Program& program) {
+JsonObject description(const Services& services, const Call& call, const tenancy::Program& program) {
   JsonObject text;
   text.set("id", program.id)
       .set("name", program.name)
       .set("status", program_status(services, program))
-      .set("source", program.source);
+      .set("source", shown_source(services, program.source, sees_secrets(call, program.id)));
   text.set("uptime_secs", (services.clock.date() - program.created_at) / ns_per_s);
   const bool is_copy = tenancy::is_copy(program.id);
   text.set("scope_level", is_copy ? "global" : "own").set("read_only", is_copy);
@@ -95,13 +96,15 @@ void deploy_program(Services& services, const CallPtr& call) {
 }
 
 void list_programs_of(const Services& services, const Call& call, const std::string& tenant) {
-  answer_list(call, "pipelines", services.directory.programs(tenant), [&](const tenancy::Program& program) { return description(services, program); });
+  answer_list(call, "pipelines", services.directory.programs(tenant),
+              [&](const tenancy::Program& program) { return description(services, call, program); });
 }
 
 void list_programs(Services& services, const CallPtr& call) { list_programs_of(services, *call, call->caller.tenant); }
 
 void show_program(Services& services, const CallPtr& call) {
-  if (const auto program = program_of(services, *call)) call->answer(200, description(services, *program).text());
+  if (const auto program = program_of(services, *call))
+    call->answer(200, description(services, *call, *program).text());
 }
 
 void remove_program(Services& services, const CallPtr& call) {

@@ -4,6 +4,7 @@
 #include "server/body.h"
 #include "server/routes/handlers.h"
 #include "server/services.h"
+#include "server/shown_source.h"
 
 namespace varpulis::server {
 namespace {
@@ -50,7 +51,7 @@ void list_versions(Services& services, const CallPtr& call) {
                  .set("version", each.number)
                  .set("created_at", format_time(EventTime{each.created_at}))
                  .set("current", &each == &versions.back())
-                 .set("source", each.source));
+                 .set("source", shown_source(services, each.source, sees_secrets(*call, program->id))));
   }
   call->answer(200, JsonObject().set("pipeline_id", program->id).set_json("versions", list.text()).text());
 }

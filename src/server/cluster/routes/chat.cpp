@@ -4,6 +4,7 @@
 #include "net/http_client.h"
 #include "server/cluster/handlers.h"
 #include "server/cluster/json_members.h"
+#include "server/shown_source.h"
 
 namespace varpulis::server {
 namespace {
@@ -15,7 +16,7 @@ std::string listing_of(const Cluster& cluster, const std::string& tenant, const 
   return list.text();
 }
 
-/// They show what the routes show to this caller.
+/// They show what the routes show to this caller, but no secrets: the model is another party's.
 std::vector<ChatTool> tools_for(Services& services, const std::string& tenant) {
   Cluster& cluster = *services.cluster;
   const auto workers = [&cluster](const std::string& /*none*/) {
@@ -30,7 +31,7 @@ std::vector<ChatTool> tools_for(Services& services, const std::string& tenant) {
       list.add(JsonObject()
                    .set("name", each->name)
                    .set("status", program_status(services, *each))
-                   .set("source", each->source));
+                   .set("source", shown_source(services, each->source, false)));
     return list.text();
   };
   return {{.name = "list_pipelines", .description = "The pipelines with their status and text.", .use = pipelines},

@@ -6,6 +6,7 @@
 #include "server/cluster/handlers.h"
 #include "server/cluster/json_members.h"
 #include "server/list_answer.h"
+#include "server/shown_source.h"
 #include "tenancy/make_command.h"
 
 namespace varpulis::server {
@@ -91,7 +92,8 @@ std::string_view group_status(Cluster& cluster, const GroupLayout& layout) {
                                           : "failed";
 }
 
-JsonObject group_json(Cluster& cluster, const tenancy::Group& group) {
+JsonObject group_json(Services& services, const Call& call, const tenancy::Group& group) {
+  Cluster& cluster = *services.cluster;
   const GroupLayout layout = GroupLayout::stored(group.layout);
   JsonList placements;
   JsonObject sources;
@@ -105,7 +107,7 @@ JsonObject group_json(Cluster& cluster, const tenancy::Group& group) {
         .set("status", state.status);
     if (!state.trouble.empty()) text.set("error", state.trouble);
     placements.add(text);
-    sources.set(member.name, member.source);
+    sources.set(member.name, shown_source(services, member.source, sees_secrets(call, member.program)));
   }
   JsonObject text;
   text.set("id", group.id)
@@ -136,7 +138,7 @@ void deploy_group(Services& services, const CallPtr& call) {
                          .created_at = services.clock.date(),
                          .layout = {}};
     const Result<void> stored = deploy_members(services, group, *layout);
-    if (stored) return call->answer(201, group_json(*services.cluster, group).text());
+    if (stored) return call->answer(201, group_json(services, *call, group).text());
     const Result<void> removed = remove_members(services, *layout);
     call->refuse(removed ? stored.error() : removed.error());
   });
@@ -144,11 +146,11 @@ void deploy_group(Services& services, const CallPtr& call) {
 
 void list_groups(Services& services, const CallPtr& call) {
   answer_list(*call, "pipeline_groups", services.cluster->records<tenancy::Group>(call->caller.tenant),
-              [&services](const tenancy::Group& group) { return group_json(*services.cluster, group); });
+              [&](const tenancy::Group& group) { return group_json(services, *call, group); });
 }
 
 void show_group(Services& services, const CallPtr& call) {
-  if (const auto group = group_of(services, *call)) call->answer(200, group_json(*services.cluster, *group).text());
+  if (const auto group = group_of(services, *call)) call->answer(200, group_json(services, *call, *group).text());
 }
 
 void remove_group(Services& services, const CallPtr& call) {

@@ -1,0 +1,17 @@
+#pragma once
+// The text of a pipeline as a caller sees it. Secrets that stand in it are shown only to callers that may change it,
+// since those send the text back.
+#include <string>
+#include <string_view>
+
+#include "server/services.h"
+
+namespace varpulis::server {
+
+/// The copy of a global pipeline has the secrets of the server's administrator, and no tenant may change it.
+[[nodiscard]] bool sees_secrets(const Call& call, const std::string& program_id);
+
+/// Unless `with_secrets`, there is `***` in their place.
+[[nodiscard]] std::string shown_source(const Services& services, std::string_view source, bool with_secrets);
+
+}  // namespace varpulis::server
