@@ -25,14 +25,18 @@ def buildah(*arguments: str) -> str:
     return done.stdout.strip()
 
 
-def build(name: str, *options: str) -> None:
+def make_base() -> None:
     if BASE not in buildah("images", "--format", "{{.Name}}").split():
         container = buildah("from", "scratch")
         buildah("add", container, "build/roots/bookworm.tar", "/")
         os.chmod(buildah("mount", container), 0o755)
         buildah("commit", "--rm", container, BASE)
+
+
+def build(name: str, *options: str, base: str = BASE) -> None:
+    make_base()
     # Only Docker's format has a health check.
-    buildah("bud", "--isolation", "chroot", "--format", "docker", "--layers", "--pull-never", "--build-arg", f"BASE={BASE}", "--file", "deploy/docker/Dockerfile",
+    buildah("bud", "--isolation", "chroot", "--format", "docker", "--layers", "--pull-never", "--build-arg", f"BASE={base}", "--file", "deploy/docker/Dockerfile",
             "--tag", name, *options, ".")
 
 

@@ -23,12 +23,12 @@ if [ ${#trials[@]} -gt 0 ]; then
   engines || fail "nats-server or etcd could not be built, which the trials need"
   build dev varpulis clients/all
   [[ ! ${trials[*]} =~ (compose|chart|kubernetes)_trial ]] || container_tools
-  if [[ ${trials[*]} =~ (image|compose|chart)_trial ]] && [ "$(id -u)" = 0 ]; then
+  if [[ ${trials[*]} =~ (image|compose|chart|from_source)_trial ]] && [ "$(id -u)" = 0 ]; then
     require images
     . tools/dev/shared/fresh_root.sh
     base_of bookworm
     # VARPULIS_PACKAGES_BUILT=1 takes those that are in build/package.
-    [ -n "${VARPULIS_PACKAGES_BUILT:-}" ] || ./dev package
+    [[ -n ${VARPULIS_PACKAGES_BUILT:-} || ! ${trials[*]} =~ (image|compose|chart)_trial ]] || ./dev package
   fi
   for file in "${trials[@]}"; do
     say "$file"
