@@ -220,7 +220,7 @@ const inCluster = test.extend({
     const ends = [];
     try {
       await coordinator.start();
-      ends.push(...launchWorkers(coordinator));
+      ends.push(...launchWorkers(coordinator, '--max-pipelines', '2'));
       await use(coordinator);
     } finally {
       await Promise.all(ends.map((end) => end()));
@@ -246,6 +246,8 @@ inCluster('operator: the machines of a cluster', async ({ page, server, north, s
   await button(second, 'Move').click();
   await agree(page, 'with its state while it runs', 'Move');
   await expect(first.getByRole('row')).toHaveCount(3);
+  await expect(first).toContainText(/It gets no further pipeline: w\d has as many pipelines as it takes/);
+  await expect(second).not.toContainText('no further pipeline');
   await button(first, 'Drain').click();
   await agree(page, 'to other machines while they run', 'Drain');
   await expect(first).toContainText('takes no pipelines');

@@ -69,6 +69,9 @@ async function drain(): Promise<void> {
         {{ t('cluster.load', { count: pipelines.length, most: worker.max_pipelines }) }} · {{ worker.version }}
       </p>
       <p v-if="worker.trouble" class="text-error"><Words lang="en" :text="worker.trouble" /></p>
+      <p v-else-if="worker.status === 'ready' && worker.takes_no_pipelines" class="text-warning">
+        {{ t('cluster.passedOver') }} <Words lang="en" :text="`${worker.id} ${worker.takes_no_pipelines}`" />
+      </p>
       <p v-if="worker.status === 'unhealthy'"><Words :text="t('cluster.ifSilent')" /></p>
       <p v-if="worker.status === 'draining'">{{ t('cluster.ifDrained') }}</p>
     </div>
