@@ -27,5 +27,7 @@ node console/tools/notices.mjs build/console/licenses.txt
 
 if $is_tested; then
   require browser
+  . tools/dev/shared/engines.sh
+  engines || say "etcd could not be built: the page of several coordinators is not tried"
   npm run --prefix console --silent test || fail "the console does not pass its tests"
 fi
