@@ -3,6 +3,7 @@
 usage: unopened_connectors_test.py PROGRAM
 """
 import pathlib
+import re
 import shutil
 import socket
 import sqlite3
@@ -134,7 +135,8 @@ class Installed(Program):
                     self.check_answer(administer("PUT", f"/{original}", vpl_source=text), deployed)
                     runs = ("running", text if deployed.status == 201 else WORKING)
                     self.assertEqual([(each["status"], each["vpl_source"]) for each in administer("GET", "").json["pipelines"]], [runs])
-                    self.assertEqual(self.shown("rules"), runs)
+                    of_copy = re.sub(r'(access_key|secret_key|webhook_url): "[^"]*"', r'\1: "***"', runs[1])
+                    self.assertEqual(self.shown("rules"), ("running", of_copy))
                     self.assertEqual(self.sums("rules", 2), [3])
                 finally:
                     administer("DELETE", f"/{original}")
