@@ -410,9 +410,9 @@ class Streams(HttpProgram):
         self.addCleanup(feed.shutdown)
         process = self.begin(f'connector Feed = http(url: "http://127.0.0.1:{feed.server_port}/feed")\nconnector Out = file(path: "out.jsonl")\n'
                              "stream All = Order.from(Feed) .emit(id: id) .to(Out)", *KEPT)
-        end = time.monotonic() + 60
+        end, first = time.monotonic() + 60, process
         while len(self.rows("out.jsonl")) < 100 and time.monotonic() < end:
-            if len(feed.asked_from) == 2 and len(self.rows("out.jsonl")) > 50 and process.poll() is None:
+            if len(feed.asked_from) == 2 and len(self.rows("out.jsonl")) > 50 and process is first:
                 process.kill()
                 process.wait()
                 process = self.begin_again(*KEPT)
