@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "plan/shown_operator.h"
 #include "runtime/graph.h"
 
 namespace varpulis::engine {
@@ -146,7 +147,7 @@ Statistics Engine::statistics() const {
     }
     const std::vector<catalog::StateUsage> usage = graph.usage(stage.rank);
     for (std::size_t op = 0; op < usage.size(); ++op) {
-      stream.operators.push_back({.text = stage.operators[op].spec->describe(),
+      stream.operators.push_back({.text = plan::shown_operator(stage.operators[op]),
                                   .rows_in = counts.operators[op].first,
                                   .rows_out = counts.operators[op].second,
                                   .state = usage[op]});

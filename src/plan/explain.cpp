@@ -1,9 +1,10 @@
 #include <algorithm>
 
 #include "catalog/notice.h"
-#include "data/duration_text.h"
 #include "data/compare.h"
+#include "data/duration_text.h"
 #include "plan/division.h"
+#include "plan/shown_operator.h"
 
 namespace varpulis::plan {
 namespace {
@@ -121,7 +122,7 @@ std::string explain(const Plan& plan) {
     if (!stage.settings.context.empty()) text += fmt::format("  in context {}\n", stage.settings.context);
     for (const catalog::BoundOperator& each : stage.operators) {
       const std::string bound = state_text(*each.spec);
-      text += fmt::format("  .{}", each.spec->describe());
+      text += fmt::format("  .{}", shown_operator(each));
       if (!bound.empty()) text += fmt::format("   [state: {}]", bound);
       text += '\n';
     }

@@ -86,7 +86,8 @@ class Written(Program):
         self.addCleanup(self.receiver.server_close)
         self.addCleanup(self.receiver.shutdown)
         self.url = f"http://127.0.0.1:{self.receiver.server_port}"
-        self.text = f'connector Far = http(url: "{self.url}", token: "{SECRET}")\n{SINK}'
+        self.text = f'connector Far = http(url: "{self.url}", token: "{SECRET}")\n{SINK}\n'
+        self.text += f'stream A = T .alert(webhook: "{self.url}/?token={SECRET}", message: "hot")'
         self.hidden = self.text.replace(SECRET, "***")
 
     def texts(self, tenant: Tenant, key: str) -> set[str]:
@@ -97,6 +98,7 @@ class Written(Program):
         answers += tenant.call("GET", "/pipelines/rules/versions", key=key).json["versions"]
         others = [tenant.call("POST", "/pipelines/rules/plan", {"source": "stream S = T .emit(v: v)"}, key), tenant.call("GET", "/pipelines/rules/topology", key=key)]
         self.assertEqual([(each.status, SECRET in json.dumps(each.json)) for each in others], [(200, False)] * 2)
+        self.assertNotIn(SECRET, json.dumps([each | {"source": ""} for each in answers]))
         return {each["source"] for each in answers}
 
     def test_only_callers_that_may_deploy_see_them(self) -> None:
@@ -104,6 +106,17 @@ class Written(Program):
         tenant.deploy(self.text)
         self.assertEqual(self.texts(tenant, tenant.add_key(name="author", scopes="read,deploy")["api_key"]), {self.text})
         self.assertEqual(self.texts(tenant, tenant.add_key(name="viewer", scopes="read,inject")["api_key"]), {self.hidden})
+        for scopes, text in (("read,admin,deploy", self.text), ("read,admin", self.hidden)):
+            (listed,) = tenant.call("GET", f"/orgs/{tenant.id}/pipelines", key=tenant.add_key(name=scopes, scopes=scopes)["api_key"]).json["pipelines"]
+            self.assertEqual(listed["source"], text)
+
+    def test_explain_and_alerts_have_none_of_a_webhook(self) -> None:
+        self.assertIn('/?token=***"', self.run_program("explain", self.path("rules.vpl", self.text)).stdout)
+        tenant = Tenant(Api(self, key="secret"), "Plant")
+        lines = tenant.follow(tenant.deploy(self.text), tenant.key)
+        answer = tenant.inject("rules", v=1).json
+        alert = next(line for line in lines if b"hot" in line)
+        self.assertNotIn(SECRET, f"{answer} {alert} {tenant.call('GET', '/alerts').json}")
 
     def test_no_tenant_sees_those_of_a_global_pipeline(self) -> None:
         tenant = Tenant(Api(self, key="secret"), "Plant")
