@@ -40,7 +40,7 @@ std::optional<SecretPart> find_secret(std::string_view text, std::string_view se
 void KnownSecrets::add(std::string_view secret) {
   // Of the value of a header, servers mostly repeat the credentials alone.
   for (const std::string_view scheme : {"Bearer ", "bearer ", "Basic ", "Token ", "token ", "ApiKey "}) {
-    if (secret.starts_with(scheme)) secret.remove_prefix(scheme.size());
+    if (secret.starts_with(scheme) && secret.size() >= scheme.size() + bytes_min) secret.remove_prefix(scheme.size());
   }
   const MutexLock lock(mutex_);
   if (secret.size() < bytes_min || std::ranges::find(secrets_, secret) != secrets_.end()) return;

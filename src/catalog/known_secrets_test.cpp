@@ -35,6 +35,12 @@ TEST(KnownSecrets, hides_what_an_excerpt_has_left_of_them) {
   EXPECT_EQ(secrets.hidden("so... gehen, geh..."), "so... gehen, geh...");
 }
 
+TEST(KnownSecrets, hides_a_short_token_together_with_its_scheme) {
+  KnownSecrets secrets;
+  secrets.add("Bearer abc");
+  EXPECT_EQ(secrets.hidden("Bearer abc, abc"), "***, abc");
+}
+
 TEST(KnownSecrets, finds_them_in_settings) {
   KnownSecrets secrets;
   secrets.add(nullptr, {.connector = "Far",
