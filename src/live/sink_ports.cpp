@@ -362,8 +362,9 @@ Port* SinkPorts::find_moved(const OutputPlace& place, const std::vector<OutputPl
   const auto name = [](std::string_view target) { return target.substr(target.rfind('/') + 1); };
   if (place.sink.find('/') == std::string::npos) return nullptr;
   for (const Named& each : ports_) {
+    const std::string stored = stored_target(each.target);
     const bool is_another = std::ranges::any_of(
-        places, [&](const OutputPlace& other) { return find_stored(other.sink) == each.port.get(); });
+        places, [&](const OutputPlace& other) { return other.sink == stored || other.sink == each.target; });
     if (!is_another && name(each.target) == name(place.sink) && each.port->sink().still_has(place.text)) return each.port.get();
   }
   return nullptr;
