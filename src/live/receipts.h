@@ -5,7 +5,6 @@
 // (the program was changed, the journal was repaired) sends them. Receipts are handed to the operating system at once and reach the disk with
 // the next sync of the journal: one that is missing costs repetitions, never a row.
 #include <cstdint>
-#include <functional>
 #include <memory>
 #include <optional>
 #include <string>

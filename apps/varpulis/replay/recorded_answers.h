@@ -1,6 +1,5 @@
 #pragma once
 // What `.enrich` got during a live run, kept beside its events: a replay asks no connector.
-#include <functional>
 #include <map>
 #include <memory>
 #include <unordered_map>
