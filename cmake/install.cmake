@@ -47,7 +47,7 @@ install(TARGETS varpulis RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR} COMPONENT p
 install(CODE "file(CREATE_LINK varpulis \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${CMAKE_INSTALL_BINDIR}/varpulis-lsp\" SYMBOLIC)" COMPONENT program)
 varpulis_strip(program ${CMAKE_INSTALL_BINDIR}/varpulis)
 varpulis_strip(program lib/varpulis/varpulis_*.so)
-install(FILES README.md ${VARPULIS_GENERATED}/copyright DESTINATION ${documents} COMPONENT program)
+install(FILES README.md CHANGELOG.md ${VARPULIS_GENERATED}/copyright DESTINATION ${documents} COMPONENT program)
 install(DIRECTORY docs examples DESTINATION ${documents} COMPONENT program)
 install(FILES cmake/varpulis@.service cmake/varpulis-server.service DESTINATION lib/systemd/system COMPONENT program)
 include(cmake/install_cluster.cmake)
