@@ -50,7 +50,7 @@ function(varpulis_library name)
   endif()
 
   if(VARPULIS_TESTS AND tests)
-    varpulis_test(varpulis_${name}_test SOURCES ${tests} DEPS ${name} ${ARG_TEST_DEPS})
+    varpulis_test(varpulis_${name}_test SOURCES ${tests} DEPS ${name} ${ARG_TEST_DEPS} APART ${ARG_APART})
   endif()
   if(VARPULIS_HEADERS)
     varpulis_headers_alone(${name})
@@ -94,12 +94,20 @@ function(varpulis_fuzzers name)
   endforeach()
 endfunction()
 
-# varpulis_test(<program> SOURCES <file>... DEPS <folder>...): a GoogleTest program, run by ctest as one test.
+# varpulis_test(<program> SOURCES <file>... DEPS <folder>... APART <file>...): a GoogleTest program.
 function(varpulis_test program)
-  cmake_parse_arguments(ARG "" "" "SOURCES;DEPS" ${ARGN})
+  cmake_parse_arguments(ARG "" "" "SOURCES;DEPS;APART" ${ARGN})
   find_package(GTest REQUIRED)
   # GoogleTest's own macros trip these.
   set(options -Wno-sign-conversion -Wno-conversion)
+  # Test code takes longer to compile than to run. The libraries under test keep their flags.
+  list(APPEND options -Og)
+  if(NOT VARPULIS_SANITIZE)
+    list(APPEND options -g0)
+  endif()
+  if(VARPULIS_GROUP_SIZE GREATER 1)
+    list(APPEND options -Wno-shadow)  # the files of a group see each other's constants; the preset clang checks each alone
+  endif()
   if(NOT TARGET varpulis_test_headers)
     # Owns the precompiled header that all test programs share.
     add_library(varpulis_test_headers OBJECT ${PROJECT_SOURCE_DIR}/cmake/precompiled_test.cpp)
@@ -108,7 +116,10 @@ function(varpulis_test program)
     target_link_libraries(varpulis_test_headers PRIVATE GTest::gtest)
     target_compile_options(varpulis_test_headers PRIVATE ${options})
   endif()
-  add_executable(${program} ${ARG_SOURCES})
+  list(TRANSFORM ARG_SOURCES PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/ REGEX "^[^/]")
+  varpulis_group(groups ${program} FILES ${ARG_SOURCES} APART ${ARG_APART})
+  add_executable(${program} ${groups})
+  target_include_directories(${program} PRIVATE ${PROJECT_SOURCE_DIR})
   target_precompile_headers(${program} REUSE_FROM varpulis_test_headers)
   foreach(dep ${ARG_DEPS})
     target_link_libraries(${program} PRIVATE varpulis_${dep})
@@ -116,6 +127,7 @@ function(varpulis_test program)
   target_link_libraries(${program} PRIVATE GTest::gmock GTest::gtest GTest::gtest_main)
   target_compile_options(${program} PRIVATE ${options})
   add_test(NAME ${program} COMMAND ${program} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+  set_tests_properties(${program} PROPERTIES LABELS gtest)  # tools/suite reads its cases
 endfunction()
 
 # varpulis_extensions(<folder> <kind> NAMES <name>...), kind: function, aggregate, operator or connector.

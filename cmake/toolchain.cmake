@@ -3,9 +3,11 @@ set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
-if(PROJECT_IS_TOP_LEVEL)
-  set(CMAKE_POSITION_INDEPENDENT_CODE OFF)
-endif()
+# One set of objects serves the executable, libvarpulis.a, the tests and shared libraries that embed the engine.
+set(CMAKE_POSITION_INDEPENDENT_CODE ON)
+set(CMAKE_CXX_VISIBILITY_PRESET hidden)
+# CMake would compile executables with -fPIE, for which the libraries' precompiled header is not valid.
+set(CMAKE_CXX_COMPILE_OPTIONS_PIE ${CMAKE_CXX_COMPILE_OPTIONS_PIC})
 
 option(VARPULIS_TESTS "Build the tests" OFF)
 option(VARPULIS_BENCHMARKS "Build the benchmarks" OFF)
@@ -17,7 +19,7 @@ set(VARPULIS_SANITIZE "" CACHE STRING "Sanitizers, as for -fsanitize=")
 find_program(VARPULIS_CCACHE ccache)
 if(VARPULIS_CCACHE)
   set(CMAKE_CXX_COMPILER_LAUNCHER
-      ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1 CCACHE_IGNOREOPTIONS=-Werror
+      ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1 CCACHE_IGNOREOPTIONS=-Werror
       CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime ${VARPULIS_CCACHE})
 endif()
 # Object files do not depend on where the clone lies.
@@ -41,23 +43,40 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   add_compile_options(-Wno-missing-designated-field-initializers -Wno-deprecated-declarations)
   # What a mutex guards (src/base/mutex.h). An error in every build: g++ does not check it, and the presets for sanitizers have no -Werror.
   add_compile_options(-Wthread-safety -Werror=thread-safety)
+  # Otherwise the compiler cache misses the precompiled header of every clone.
+  add_compile_options("SHELL:-Xclang -fno-pch-timestamp")
 endif()
-# For development alone: at -O3 warnings depend on the compiler's version, and a user's first build must not fail on a false one.
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  if(CMAKE_CXX_FLAGS MATCHES "-O[23]" OR CMAKE_BUILD_TYPE MATCHES "^Rel")
+    # At -O3 g++ 12 sees overflows in operations on std::string where there are none (its bug 105651 and relatives).
+    add_compile_options(-Wno-restrict -Wno-stringop-overflow -Wno-stringop-overread -Wno-array-bounds)
+    # These depend on what the optimizer inlines, and so on the compiler's version and on the group of a file.
+    add_compile_options(-Wno-error=maybe-uninitialized -Wno-error=free-nonheap-object)
+  endif()
+  # Collecting its garbage less often saves the compiler a tenth of its time.
+  add_compile_options(--param=ggc-min-heapsize=786432)
+endif()
+# For development alone: a user's first build must not fail on a warning of a newer compiler.
 option(VARPULIS_WERROR "Treat warnings as errors" OFF)
 if(VARPULIS_WERROR)
   add_compile_options(-Werror)
-elseif(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  # At -O3 g++ 12 sees overflows in operations on std::string where there are none (its bug 105651 and relatives).
-  add_compile_options(-Wno-restrict -Wno-stringop-overflow -Wno-stringop-overread -Wno-array-bounds)
 endif()
 if(VARPULIS_SANITIZE)
   add_compile_options(-fsanitize=${VARPULIS_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer)
   add_link_options(-fsanitize=${VARPULIS_SANITIZE})
+  add_compile_definitions(VARPULIS_SANITIZED)
   if(VARPULIS_FUZZERS)
     add_compile_options(-fsanitize=fuzzer-no-link)
   endif()
 else()
   add_link_options(-static-libgcc -static-libstdc++)
+endif()
+
+option(VARPULIS_COVERAGE "Count the executed lines (clang only)" OFF)
+if(VARPULIS_COVERAGE)
+  # Relocatable counters can live in the profile's file, where they survive SIGKILL.
+  add_compile_options(-fprofile-instr-generate -fcoverage-mapping "SHELL:-mllvm -runtime-counter-relocation")
+  add_link_options(-fprofile-instr-generate)
 endif()
 
 set_property(GLOBAL APPEND PROPERTY JOB_POOLS varpulis_link=1)

@@ -40,9 +40,9 @@ STRINGS_AND_COMMENTS = re.compile(
     r'R"(?P<tag>[^()\\\s]{0,16})\(.*?\)(?P=tag)"|"(?:\\.|[^"\\\n])*"|\'(?:\\.|[^\'\\\n])+\'|//[^\n]*|/\*.*?\*/', re.DOTALL)
 
 
-def blank(text):
+def blank(text: str) -> str:
     """The text with literals and comments emptied; line numbers stay, and so do the names of included headers."""
-    def emptied(match):
+    def emptied(match: re.Match[str]) -> str:
         found = match.group(0)
         if found[0] == "'" and match.start() > 0 and text[match.start() - 1].isalnum():
             return found  # a digit separator, as in 1'000

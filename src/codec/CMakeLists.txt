@@ -1,1 +1,1 @@
-varpulis_library(codec DEPS data LINKS external::zlib external::zstd)
+varpulis_library(codec DEPS data LINKS external::zlib external::zstd APART csv_verdict.cpp)

@@ -1,4 +1,4 @@
-varpulis_library(functions DEPS catalog sums regex LINKS external::re2)
+varpulis_library(functions DEPS catalog sums regex LINKS external::re2 APART aggregate_test.cpp)
 
 varpulis_extensions(functions function NAMES
   abs ceil clamp cos exp floor log log10 max min pow round sin sqrt tan

@@ -4,6 +4,7 @@ if(VARPULIS_TESTS)
   # A client that tests in Python drive through its standard input, against a real broker.
   add_executable(mqtt_client ${PROJECT_SOURCE_DIR}/tests/mqtt/mqtt_client.cpp)
   target_link_libraries(mqtt_client PRIVATE varpulis_mqtt)
+  add_dependencies(test_drivers mqtt_client)
   file(GLOB files CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/mqtt/*_test.py)
   foreach(file IN LISTS files)
     cmake_path(GET file STEM name)

@@ -1,1 +1,1 @@
-varpulis_library(pattern DEPS data state sums APART continuations.cpp)
+varpulis_library(pattern DEPS data state sums APART continuations.cpp one_run_numbers.cpp)

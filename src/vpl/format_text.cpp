@@ -60,11 +60,11 @@ void Printer::append(std::string& out, const Expression& expression, std::size_t
     void operator()(const BoolLiteral& literal) const { out += literal.value ? "true" : "false"; }
     void operator()(const IntegerLiteral& literal) const { out += fmt::format("{}", literal.value); }
     void operator()(const FloatLiteral& literal) const { out += literal.text; }
-    void operator()(const TextLiteral& literal) const { out += quoted(literal.value); }
+    void operator()(const TextLiteral& literal) const { out += vpl::quoted(literal.value); }
     void operator()(const FormattedText& literal) const {
       out += "f\"";
       for (const TextPart& part : literal.parts) {
-        const std::string text = quoted(part.text);
+        const std::string text = vpl::quoted(part.text);
         for (const char c : std::string_view(text).substr(1, text.size() - 2)) {
           out += c;
           if (c == '{' || c == '}') out += c;
@@ -91,7 +91,7 @@ void Printer::append(std::string& out, const Expression& expression, std::size_t
       out += '{';
       for (const MapEntry& entry : map.entries) {
         if (&entry != map.entries.data()) out += ", ";
-        out += entry.quoted ? quoted(entry.key.text) : entry.key.text;
+        out += entry.quoted ? vpl::quoted(entry.key.text) : entry.key.text;
         out += ": ";
         printer.append(out, entry.value, indent);
       }

@@ -57,7 +57,7 @@ TEST(Lexer, decodes_strings) {
                                        "gr\xC3\xB6\xC3\x9F"
                                        "e",
                                        "\\q"}) {
-    EXPECT_EQ(text_value(quoted(value)), value);
+    EXPECT_EQ(text_value(vpl::quoted(value)), value);
   }
 }
 

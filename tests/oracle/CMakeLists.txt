@@ -1,8 +1,9 @@
 # The oracle of pattern matching: a naive matcher, and programs that compare the engine with it.
 file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
 list(FILTER sources EXCLUDE REGEX "(main|_fuzzer)\\.cpp$")
-add_library(varpulis_oracle_comparison STATIC ${sources})
-target_include_directories(varpulis_oracle_comparison PUBLIC ${PROJECT_SOURCE_DIR}/tests)
+varpulis_group(groups oracle FILES ${sources} APART matcher.cpp trends.cpp)
+add_library(varpulis_oracle_comparison STATIC ${groups})
+target_include_directories(varpulis_oracle_comparison PUBLIC ${PROJECT_SOURCE_DIR}/tests PRIVATE ${PROJECT_SOURCE_DIR})
 target_link_libraries(varpulis_oracle_comparison PUBLIC varpulis_builtins varpulis_engine)
 target_precompile_headers(varpulis_oracle_comparison REUSE_FROM varpulis_base)
 # What it lacks in cleverness it makes up for by the compiler's.

@@ -22,6 +22,10 @@ const std::vector<ExitCode>& exit_codes() {
 }
 
 const std::vector<Command>& command_table() {
+#ifdef VARPULIS_DEMO
+  static const std::vector<Command> table = {run_command(), check_command(), whynot_command(), demo_command(),
+                                             version_command()};
+#else
   static const std::vector<Command> table = {
       run_command(),
       server_command(),
@@ -74,6 +78,7 @@ const std::vector<Command>& command_table() {
       mcp_command(),
       version_command(),
   };
+#endif
   return table;
 }
 

@@ -25,7 +25,12 @@ bool give_up_everything() {
     const rlimit both{.rlim_cur = most, .rlim_max = most};
     return ::setrlimit(resource, &both) == 0;
   };
-  if (!limit(RLIMIT_AS, memory_bytes_max) || !limit(RLIMIT_CPU, processor_seconds_max) || !limit(RLIMIT_FSIZE, 0) || !limit(RLIMIT_CORE, 0) || !limit(RLIMIT_NOFILE, files_max)) return false;
+#ifndef VARPULIS_SANITIZED  // a sanitizer reserves terabytes of address space
+  if (!limit(RLIMIT_AS, memory_bytes_max)) return false;
+#endif
+  if (!limit(RLIMIT_CPU, processor_seconds_max) || !limit(RLIMIT_FSIZE, 0) || !limit(RLIMIT_CORE, 0) ||
+      !limit(RLIMIT_NOFILE, files_max))
+    return false;
   ::close_range(STDERR_FILENO + 1, ~0U, 0);
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) return false;
