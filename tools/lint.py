@@ -10,10 +10,11 @@ import layers
 import links
 import registration
 import rules
+import sleeps
 import tree
 
 CHECKS = {"layers": layers.check, "forbidden": forbidden.check, "registration": registration.check, "tree": tree.check,
-          "links": links.check, "rules": rules.check, "cookbook": cookbook.check, "formatting": formatting.check}
+          "links": links.check, "rules": rules.check, "cookbook": cookbook.check, "formatting": formatting.check, "sleeps": sleeps.check}
 
 
 def main():
@@ -25,8 +26,7 @@ def main():
         failed += 1 if problems else 0
         for problem in problems:
             print(f"{problem} [{name}]")
-    print(f"lint: {time.monotonic() - start:.1f} s")
-    print(f"{len(CHECKS) - failed} passed, {failed} failed")
+    print(f"lint: {failed} of {len(CHECKS)} checks have findings, {time.monotonic() - start:.1f} s")
     sys.exit(1 if failed else 0)
 
 

@@ -190,7 +190,7 @@ TEST(LoadedSource, hands_over_messages_from_a_place_and_pauses) {
   };
   wait_for("9");
   source->confirm(3);
-  std::this_thread::sleep_for(milliseconds(5));
+  std::this_thread::sleep_for(milliseconds(5));  // a chance to deliver too much
   {
     const MutexLock lock(taken.mutex);
     EXPECT_EQ(taken.texts, "6:t:5:\"_key\": 1 7:t:5:\"_key\": 1 8:t:5:\"_key\": 1 ");

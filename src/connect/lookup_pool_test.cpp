@@ -174,7 +174,7 @@ TEST_F(LookupPoolTest, where_all_hang_the_first_that_comes_back_goes_on) {
     auto outage = std::make_unique<Outage>();
     (void)pool.request(std::vector<Value>(4, Value::text("hang")), 1'000'000);
     std::thread end([&] {
-      std::this_thread::sleep_for(std::chrono::milliseconds(50));
+      std::this_thread::sleep_for(std::chrono::milliseconds(50));  // the length of the outage
       outage.reset();
     });
     EXPECT_EQ(text_of(pool.request(std::vector{Value::text("a")}, minute)[0], "key"), "a");

@@ -16,6 +16,7 @@ import urllib.parse
 import urllib.request
 from typing import Any
 
+import cases
 from server import Server, free_port
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -251,4 +252,4 @@ class GithubSignIn(unittest.TestCase):
 
 if __name__ == "__main__":
     Client.program = sys.argv.pop(1)
-    unittest.main()
+    cases.main()

@@ -122,9 +122,11 @@ class People(Program):
     @tries("--session-idle-timeout", "--session-absolute-timeout")
     def test_sessions_end_by_the_clock(self) -> None:
         idle, absolute = self.api("--session-idle-timeout", "3s"), self.api("--session-absolute-timeout", "3s")
-        headers = [(api, sign_in(api)) for api in (idle, absolute)]
-        self.assertEqual([me(api, header).status for api, header in headers], [200, 200])
-        time.sleep(3)
+        headers = []
+        for api in (idle, absolute):
+            headers.append((api, sign_in(api)))
+            self.assertEqual(me(*headers[-1]).status, 200)
+        time.sleep(3)  # at least the timeouts
         errors = [me(api, header).json["error"] for api, header in headers]
         self.assertIn("done nothing for 3 s", errors[0])
         self.assertRegex(errors[1], "signed in more than 3 s ago|expired")

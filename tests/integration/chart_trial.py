@@ -16,7 +16,6 @@ from followed_pages import Page
 from images import ROOT, Image, main_with_image
 from kubernetes_api import API_SERVER
 from kubernetes_nodes import NODES, SPACE, Kubernetes
-from program import Program
 from upgrades import OLDER
 
 CHART, URL = "deploy/helm/varpulis", "http://127.0.0.1:9000"
@@ -25,23 +24,6 @@ LEASE = "/apis/coordination.k8s.io/v1/namespaces/varpulis/leases/varpulis-coordi
 SERVICE_MONITORS = {"metadata": {"name": "servicemonitors.monitoring.coreos.com"}, "spec": {
     "group": "monitoring.coreos.com", "scope": "Namespaced", "names": {"kind": "ServiceMonitor", "plural": "servicemonitors"},
     "versions": [{"name": "v1", "served": True, "storage": True, "schema": {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}}]}}
-
-
-class Files(Program):
-    def helm(self, *arguments: str) -> "subprocess.CompletedProcess[str]":
-        return subprocess.run(["helm", *arguments], cwd=ROOT, capture_output=True, text=True, check=False)
-
-    def test_the_manifests_are_those_of_the_chart(self) -> None:
-        for mode in ("server", "cluster"):
-            self.assertEqual(self.helm("lint", "--strict", CHART, "--set", f"mode={mode}").returncode, 0)
-            made, kept = self.helm("template", "varpulis", CHART, "--set", f"mode={mode}").stdout, (ROOT / f"deploy/kubernetes/{mode}.yaml").read_text()
-            # Releases of Helm differ in empty lines.
-            self.assertEqual(made.split(), kept.split(), "deploy/README.md tells how they are made anew")
-
-    def test_mistakes_are_refused(self) -> None:
-        for value, message in (("mode=clustre", "mode"), ("worker.replica=4", "replica"), ("worker.autoscaling.enabled=true", "set mode=cluster"), ("ingress.enabled=true", "ingress.host")):
-            done = self.helm("template", "varpulis", CHART, "--set", value)
-            self.assertEqual((done.returncode, message in done.stderr), (1, True), done.stderr)
 
 
 class Chart(ContainerTest):
@@ -58,7 +40,7 @@ class Chart(ContainerTest):
 
     def wait(self, is_so: Callable[[], object], what: str) -> None:
         def looked() -> bool:
-            time.sleep(0.5)
+            time.sleep(0.5)  # the interval of a poll
             self.assertEqual(self.kubernetes.troubles, [])
             return bool(is_so())
 

@@ -13,6 +13,8 @@ import sys
 import tempfile
 import unittest
 
+import cases
+
 PROGRAM = None
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 HOT = "stream Hot = Reading .where(value > 90) .emit(value: value)"
@@ -593,4 +595,4 @@ class Cli(unittest.TestCase):
 
 if __name__ == "__main__":
     PROGRAM = os.path.abspath(sys.argv.pop(1))
-    unittest.main()
+    cases.main()

@@ -98,10 +98,10 @@ class ClusterStorm(Load):
             pause = self.longest_pause(lambda: freeze(sleeper.process.pid))
             self.cluster.wait_until_running(away_from=sleeper)
             successor = self.cluster.placement()
-            time.sleep(max(self.sleep - seconds_since(begun), 0))
+            time.sleep(max(self.sleep - seconds_since(begun), 0))  # how long the worker is frozen
             sleeper.process.send_signal(signal.SIGCONT)
             wait_until(lambda: sleeper.call("GET", "/health").json["pipelines"] == 0, "the old owner to let go")
-            time.sleep(2 * self.timeout)
+            time.sleep(2 * self.timeout)  # a chance for a wrong failover; the check holds after any delay
             now = self.cluster.placement()
             self.assertEqual((now["worker_id"], now["generation"], now["status"]), (successor["worker_id"], successor["generation"], "running"), self.cluster.logs())
             return f"asleep for {self.sleep} s: pause {pause:.2f} s"

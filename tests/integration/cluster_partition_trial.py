@@ -155,7 +155,7 @@ class Storm(Load):
 
     def cut(self, kind: str) -> None:
         with self.partition(kind):
-            time.sleep(self.chance.uniform(1, 12))
+            time.sleep(self.chance.uniform(1, 12))  # the length of the partition
             if kind in ("unplugged", "cut from the others"):
                 self.wait_for_answers()
 

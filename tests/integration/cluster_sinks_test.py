@@ -57,7 +57,7 @@ class OldOwner(Program):
             wait_until(lambda: "has stopped here" in sleeper.said(), "the old owner to be refused")
         finally:
             cluster.process.send_signal(signal.SIGCONT)
-        time.sleep(0.5)
+        time.sleep(0.5)  # a chance for a wrong failover; the checks hold after any delay
         send(3)
         wait_for_all()
         self.assertEqual(cluster.placement()["generation"], successor["generation"], cluster.logs())

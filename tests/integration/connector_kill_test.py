@@ -92,7 +92,7 @@ class KillsUnderLoad(Conformance, Part):
     def kill_server(self) -> None:
         self.server.process.kill()
         self.server.process.wait()
-        time.sleep(self.chance.random() * 0.3)
+        time.sleep(self.chance.random() * 0.3)  # the length of the outage
         self.server.start()
 
     def promise(self, sink: str) -> str:

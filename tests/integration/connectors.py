@@ -254,7 +254,7 @@ class SinkConformance(Conformance):
         self.server.process.kill()
         self.server.process.wait()
         self.append(3, 2000)
-        time.sleep(1)
+        time.sleep(1)  # the length of the outage
         self.server.start()
         self.wait_for_rows(run, 1999)
         self.assertEqual(run.stop(), 0, run.said())

@@ -82,10 +82,8 @@ class Files(Program):
         self.assertIn("has no index.html", self.run_program("server", "--port", "0", "--console-dir", ".", code=1).stderr)
 
     def test_a_program_without_it_says_how_to_get_it(self) -> None:
-        api = Api(self)
-        if fetch(api, "/")[0] == 303:
-            self.skipTest("this program has the console in it")
-        answer = api.call("GET", "/console/")
+        self.program += "_without_console"
+        answer = Api(self).call("GET", "/console/")
         self.assertEqual((answer.status, answer.json["code"]), (404, "no_console"))
         self.assertIn("./dev console", answer.json["error"])
 

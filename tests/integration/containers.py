@@ -44,7 +44,7 @@ class ContainerTest(Program):
         seen: list[Any] = []
 
         def is_so() -> bool:
-            time.sleep(0.5)
+            time.sleep(0.5)  # the interval of a poll
             status = call(f"{url}/api/v1/cluster/status") or {"coordinators": [], "workers": [], "pipelines": []}
             seen[:] = [status]
             shares = [each["pipelines_running"] for each in status["workers"] if each["status"] == "ready"]

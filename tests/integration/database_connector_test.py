@@ -237,7 +237,7 @@ class FileSink(Sink, Program):
         other = sqlite3.connect(self.path("shop.db"), isolation_level=None)
         other.execute("BEGIN EXCLUSIVE")
         self.append(3, 2000)
-        time.sleep(1)
+        time.sleep(1)  # how long the database is locked
         other.execute("ROLLBACK")
         other.close()
         self.wait_for_rows(run, 1999)

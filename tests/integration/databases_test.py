@@ -9,6 +9,7 @@ import unittest
 from collections.abc import Iterator
 from typing import Any
 
+from connectors import wait_until
 from database_servers import MariaDb, PostgreSql, Proxy, SqlServer
 from frozen import freeze
 from program import Program, main
@@ -138,7 +139,7 @@ class PostgreSqlTest(Database, Program):
     def test_a_query_that_fails_costs_no_connection(self) -> None:
         log = pathlib.Path(self.server.home.name, "log")
         self.server.sql("ALTER SYSTEM SET log_connections = on;\nSELECT pg_reload_conf();")
-        time.sleep(0.2)
+        wait_until(lambda: 'parameter "log_connections" changed' in log.read_text(), "the new setting")
         self.declaration = self.declared("SELECT name, tier FROM customer WHERE number = $1", more=", max_connections: 1")
         before = log.read_text().count("connection received")
         rows, told = self.simulate(self.stream(), [{"id": f"x{i}"} for i in range(50)] + [{"id": 0}])

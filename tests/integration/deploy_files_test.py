@@ -1,10 +1,13 @@
 """What can be said of deploy/ without building an image.   usage: deploy_files_test.py PROGRAM"""
 import pathlib
 import re
+import subprocess
+import unittest
 
 from program import Program, main
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
+CHART, HELM = "deploy/helm/varpulis", ROOT / "build/helm/bin/helm"
 
 
 class Files(Program):
@@ -27,6 +30,24 @@ class Files(Program):
             {"type": "Reading", "sensor": sensor, "zone": "west", "celsius": celsius, "timestamp": f"2026-03-02T09:{second // 60:02}:{second % 60:02}Z"}
             for sensor, celsius, second in readings])
         self.assertEqual(rows, [{"sensor": "s1", "zone": "west", "celsius": 90}])
+
+
+@unittest.skipUnless(HELM.exists(), "build/helm has no Helm: ./dev test installs it")
+class Chart(Program):
+    def helm(self, *arguments: str) -> "subprocess.CompletedProcess[str]":
+        return subprocess.run([HELM, *arguments], cwd=ROOT, capture_output=True, text=True, check=False)
+
+    def test_the_manifests_are_those_of_the_chart(self) -> None:
+        for mode in ("server", "cluster"):
+            self.assertEqual(self.helm("lint", "--strict", CHART, "--set", f"mode={mode}").returncode, 0)
+            made, kept = self.helm("template", "varpulis", CHART, "--set", f"mode={mode}").stdout, (ROOT / f"deploy/kubernetes/{mode}.yaml").read_text()
+            # Releases of Helm differ in empty lines.
+            self.assertEqual(made.split(), kept.split(), "deploy/README.md has the command that regenerates them")
+
+    def test_mistakes_are_refused(self) -> None:
+        for value, message in (("mode=clustre", "mode"), ("worker.replica=4", "replica"), ("worker.autoscaling.enabled=true", "set mode=cluster"), ("ingress.enabled=true", "ingress.host")):
+            done = self.helm("template", "varpulis", CHART, "--set", value)
+            self.assertEqual((done.returncode, message in done.stderr), (1, True), done.stderr)
 
 
 if __name__ == "__main__":

@@ -10,6 +10,8 @@ import sys
 import tempfile
 import unittest
 
+import cases
+
 PROGRAM = None
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 GOLDEN = pathlib.Path(__file__).resolve().parent / "detect"
@@ -228,4 +230,4 @@ class Detect(unittest.TestCase):
 
 if __name__ == "__main__":
     PROGRAM = os.path.abspath(sys.argv.pop(1))
-    unittest.main()
+    cases.main()

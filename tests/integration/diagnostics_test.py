@@ -11,6 +11,8 @@ import sys
 import tempfile
 import unittest
 
+import cases
+
 PROGRAM = None
 REWRITE = False
 EXPECTED = pathlib.Path(__file__).resolve().parents[1] / "diagnostics" / "files"
@@ -71,4 +73,4 @@ class Diagnostics(unittest.TestCase):
 if __name__ == "__main__":
     PROGRAM = str(pathlib.Path(sys.argv[1]).resolve())
     REWRITE = "--rewrite" in sys.argv[2:]
-    unittest.main(argv=sys.argv[:1])
+    cases.main(argv=sys.argv[:1])

@@ -11,6 +11,8 @@ import tempfile
 import unittest
 import xml.etree.ElementTree
 
+import cases
+
 PROGRAM = None
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 RULES = "examples/rules"
@@ -223,4 +225,4 @@ class Explain(unittest.TestCase):
 
 if __name__ == "__main__":
     PROGRAM = os.path.abspath(sys.argv.pop(1))
-    unittest.main()
+    cases.main()

@@ -9,7 +9,7 @@ import time
 
 from connectors import wait_until
 from frozen import freeze
-from program import Program, main
+from program import Program, main, read_until
 
 RULES = """connector Log = file(path: "events.jsonl")
 connector Out = file(path: "out.jsonl")
@@ -57,13 +57,13 @@ class FileSource(Program):
 
     def test_follows_a_file_that_is_turned_over_and_emptied(self) -> None:
         process = self.begin()
-        time.sleep(0.2)
+        read_until(process.stderr, "there is no file events.jsonl yet")
         self.append(3)
         self.wait_for_all(process)
         with self.input.open("a", encoding="utf-8") as file:
             file.write('{"id": ')
             file.flush()
-            time.sleep(0.3)
+            time.sleep(0.3)  # a chance to read half a line; the check holds after any delay
             self.assertEqual(len(self.seen()), 3)
             file.write(f"{self.sent}}}\n")
             self.sent += 1
@@ -73,12 +73,10 @@ class FileSource(Program):
         self.append(2)
         self.wait_for_all(process)
         self.input.write_text("", encoding="utf-8")
-        time.sleep(0.3)
+        read_until(process.stderr, "events.jsonl was emptied")
         self.append(1)
         self.wait_for_all(process)
-        said = self.stop(process)
-        self.assertIn("there is no file events.jsonl yet", said)
-        self.assertIn("events.jsonl was emptied", said)
+        self.stop(process)
 
     def begin_in_a_long_line(self) -> "subprocess.Popen[str]":
         """The program has found the unfinished last line too long."""

@@ -73,8 +73,7 @@ def main_with_image(*tools: str) -> None:
     if os.environ.get(OWN_NETWORK) != str(os.getpid()):
         lacking = [tool for tool in ("buildah", *tools) if not shutil.which(tool)] + ([] if has_namespaces() else ["the right to make namespaces"])
         if lacking:
-            print(f"skipped, for lack of: {', '.join(lacking)}", file=sys.stderr)
-            return
+            sys.exit(f"error: the trial cannot run without: {', '.join(lacking)}")
         build(IMAGE)
         enter_own_network()
     main()

@@ -1,4 +1,4 @@
-"""A broker of Kafka for tests, and a client that is not ours. Both are installed by `./dev test` where Java and Maven are."""
+"""A broker of Kafka for tests, and a client that is not ours. Both are installed by `./dev test`."""
 import json
 import os
 import pathlib
@@ -12,7 +12,7 @@ from server import Server, free_port
 
 FOLDER = pathlib.Path(__file__).resolve().parents[2] / "build" / "kafka"
 IS_HERE = (FOLDER / "server").is_dir() and (FOLDER / "python").is_dir()
-MISSING = "build/kafka has no broker: Java, Maven or its registry was missing when ./dev test looked for them"
+MISSING = "build/kafka has no broker: ./dev test installs it"
 sys.path.insert(0, str(FOLDER / "python"))
 
 Options = dict[str, str | int | float | bool]

@@ -279,7 +279,7 @@ class KafkaDetails(KafkaTest):
             """Whoever was replaced learns it when it writes the next time."""
             with open(self.path("in.jsonl"), "a") as file:
                 file.write(json.dumps({"id": next(ids)}) + "\n")
-            time.sleep(0.3)
+            time.sleep(0.3)  # the interval of a poll
             return first.process.poll() is not None or second.process.poll() is not None
 
         wait_until(has_ended, "an end")

@@ -110,7 +110,7 @@ stream Out = Events .emit(v: v, version: {version}, ballast: range(40000)) .to(H
         driver.feed([(v, "a", v) for v in range(50)])  # their rows are more than the sink holds
         wait_until(lambda: driver.says("Hook: the program waits until it takes rows"), "it says that it waits")
         wait_until(lambda: any(path.stat().st_size > 10_000_000 for path in driver.checkpoints()), "a checkpoint has the rows")
-        time.sleep(DOWN_SECONDS)
+        time.sleep(DOWN_SECONDS)  # the length of the outage
         self.assertEqual(driver.reload(large(2)), "")
         if isinstance(driver, ByServer):
             saved = driver.server().call("POST", "/api/v1/pipelines/rules/checkpoint").json["checkpoint"]

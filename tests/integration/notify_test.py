@@ -12,7 +12,7 @@ import time
 from collections.abc import Iterator
 
 from http_connector_test import HttpProgram
-from program import Row, main
+from program import Row, main, read_until
 from receiver import Receiver
 
 from server import free_port
@@ -125,8 +125,7 @@ class Webhooks(Notify):
         self.assertEqual(texts, ["1", "2", "3"])
         self.assertNotIn("wait in the checkpoint", said)
         process = self.begin_again("--state-dir", "state")  # and they do not come again
-        time.sleep(0.3)
-        self.assertNotIn("alerts for", self.end(process)[1])
+        self.assertNotIn("alerts for", read_until(process.stderr, "\n") + self.end(process)[1])
 
     def send(self, port: int, *values: int) -> int:
         import http.client

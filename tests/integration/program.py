@@ -2,16 +2,30 @@
 import json
 import os
 import pathlib
+import select
 import subprocess
 import sys
 import tempfile
+import time
 import unittest
 from collections.abc import Iterable, Mapping
-from typing import Any
+from typing import IO, Any
 
+import cases
 from options import without_taken_away
 
 Row = dict[str, Any]
+
+
+def read_until(pipe: IO[Any] | None, *texts: str, seconds: float = 60) -> str:
+    """Reads until all texts have appeared, and returns what it has read. It buffers nothing, so `communicate` returns all the rest."""
+    assert pipe is not None
+    read, end = b"", time.monotonic() + seconds
+    while missing := [text for text in texts if text.encode() not in read]:
+        more = os.read(pipe.fileno(), 65536) if select.select([pipe], [], [], max(end - time.monotonic(), 0))[0] else b""
+        assert more, f"{missing} did not appear in: {read.decode(errors='replace')}"
+        read += more
+    return read.decode(errors="replace")
 
 
 class Live:
@@ -78,4 +92,4 @@ class Program(unittest.TestCase):
 def main() -> None:
     """Runs the tests of the file that was started, with the program that its command line names."""
     Program.program = os.path.abspath(sys.argv.pop(1))
-    unittest.main()
+    cases.main()

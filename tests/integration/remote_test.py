@@ -131,8 +131,6 @@ class Programs(Remote):
 
     def test_usage(self) -> None:
         api = self.serve()
-        if api.call("GET", "/api/v1/usage").status == 404:
-            self.skipTest("the server does not tell usage yet")
         self.path("rules.vpl", COUNTS)
         api.inject(self.deploy("rules.vpl"), "Reading", celsius=1)
         self.assertRegex(self.ask("status"), r"Tenant: \S+\n  Events processed:      1\n  Output events emitted: 0\n  Active pipelines:      1\nQuota:\n  Max pipelines: +1000\n")
@@ -251,6 +249,7 @@ class Places(Remote):
 
     def test_the_server_of_this_machine_needs_no_name(self) -> None:
         with socket.socket() as own:
+            own.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)  # an earlier run leaves connections in TIME_WAIT
             try:
                 own.bind(("127.0.0.1", DEFAULT_PORT))
             except OSError:

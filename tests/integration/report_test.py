@@ -11,6 +11,8 @@ import tempfile
 import unittest
 import xml.etree.ElementTree as xml
 
+import cases
+
 PROGRAM = None
 HTML, SVG = "{http://www.w3.org/1999/xhtml}", "{http://www.w3.org/2000/svg}"
 RULES = """# <b>not bold</b> & more
@@ -152,4 +154,4 @@ class Report(unittest.TestCase):
 
 if __name__ == "__main__":
     PROGRAM = os.path.abspath(sys.argv.pop(1))
-    unittest.main()
+    cases.main()

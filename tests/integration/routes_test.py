@@ -143,6 +143,7 @@ class Routes(Program):
 
     def setUp(self) -> None:
         super().setUp()
+        self.program += "_without_console"  # with the console, / redirects to it instead of the documented response
         self.api = Api(self, "--state-dir", "state", "--playground", "--allow-registration", "--admin-password", PASSWORD,
                        "--allow-network", "127.0.0.1", "--log-level", "error", key="secret")
         Routes.target = Api(self, "--state-dir", "target", "--checkpoint-interval", "1h", "--log-level", "error")

@@ -11,6 +11,8 @@ import sys
 import tempfile
 import unittest
 
+import cases
+
 PROGRAM = None
 
 # ---- just enough of the protocol buffers of ONNX (onnx.proto) for models of one operation
@@ -141,4 +143,4 @@ class Refusal(Base):
 
 if __name__ == "__main__":
     PROGRAM = os.path.abspath(sys.argv.pop(1))
-    unittest.main()
+    cases.main()

@@ -7,7 +7,7 @@ import os
 import pathlib
 import signal
 import subprocess
-import time
+from collections.abc import Callable
 
 from brokers import Mosquitto
 from connectors import Run, wait_until
@@ -59,13 +59,16 @@ stream P = T as a -> T as b .within(1m) .emit(a: a.id, b: b.id)
         self.said.append(f"{arguments}: {done.stdout}{done.stderr}")
         return self.said[-1]
 
-    def live(self, *arguments: str) -> str:
-        process = subprocess.Popen([self.program, "run", *arguments], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
-                                   text=True, env=self.env, cwd=self.folder.name)
+    def live(self, *arguments: str, until: Callable[[str], bool]) -> str:
+        """Stops it once `until` holds for what it has printed."""
+        log = pathlib.Path(self.path("live.log"))
+        with log.open("w") as output:
+            process = subprocess.Popen([self.program, "run", *arguments], stdin=subprocess.DEVNULL, stdout=output, stderr=output, env=self.env, cwd=self.folder.name)
         self.addCleanup(process.kill)
-        time.sleep(2.5)
+        wait_until(lambda: until(log.read_text(errors="replace")), "the errors of the connectors")
         process.send_signal(signal.SIGTERM)
-        self.said.append("".join(process.communicate(timeout=40)))
+        process.wait(40)
+        self.said.append(log.read_text())
         return self.said[-1]
 
     def look_everywhere(self) -> None:
@@ -77,8 +80,9 @@ stream P = T as a -> T as b .within(1m) .emit(a: a.id, b: b.id)
         self.assertEqual(found, [])
 
     def test_of_a_run_with_everything(self) -> None:
+        rejected = pathlib.Path(self.path("bad.jsonl"))  # five rows for each of four sinks
         said = self.live("rules.vpl", "--state-dir", "state", "--record", "recording", "--report", "report.html", "--html", "alerts.html", "--stats",
-                         "--dead-letter", "bad.jsonl")
+                         "--dead-letter", "bad.jsonl", until=lambda _: rejected.exists() and rejected.read_bytes().count(b"\n") >= 20)
         self.assertIn("401", said)  # the errors were there
         self.assertIn("***", said)
         self.assertIn("stream P", self.ask("explain", "rules.vpl"))
@@ -108,7 +112,7 @@ stream P = T as a -> T as b .within(1m) .emit(a: a.id, b: b.id)
     def test_of_brokers(self) -> None:
         self.sources["mqtt.vpl"] = (f'connector Bus = mqtt(url: "mqtt://me:{OF_BROKER}@127.0.0.1:{free_port()}")\nstream S = T.from(Bus, topic: "t") .emit(v: value)\n')
         self.path("mqtt.vpl", self.sources["mqtt.vpl"])
-        self.assertIn("127.0.0.1", self.live("mqtt.vpl", "--state-dir", "state", "--record", "recording"))
+        self.assertIn("127.0.0.1", self.live("mqtt.vpl", "--state-dir", "state", "--record", "recording", until=lambda said: "127.0.0.1" in said))
         self.ask("connector", "test", "mqtt.vpl")
         self.look_everywhere()
 

@@ -15,7 +15,7 @@ from typing import Any
 
 from api import Api
 from options import tries
-from program import Program, main
+from program import Program, main, read_until
 from slow_program import slow_program
 
 COUNTS = "stream Counts = T .window(3) .aggregate(n: count()) .emit(n: n)\n"
@@ -50,7 +50,8 @@ class End(Life):
         connection = socket.create_connection(("127.0.0.1", int(api.url.rsplit(":", 1)[1])), 30)
         self.addCleanup(connection.close)
         connection.sendall(b"POST /api/v1/pipelines HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Type: application/json\r\nContent-Length: 2\r\n\r\n{")
-        time.sleep(0.2)
+        for _ in range(2):  # the network thread serves connections in turn, so it has read these bytes before the second response
+            api.call("GET", "/health")
         return connection
 
     def test_it_waits_for_requests(self) -> None:
@@ -117,9 +118,7 @@ class Health(Life):
         self.assertEqual(health["components"]["connectors"], {"up": 0, "degraded": 0, "down": 1})
         self.assertNotIn("troubles", health)
         api.process.send_signal(signal.SIGUSR1)
-        time.sleep(0.5)
-        said = api.stop()
-        self.assertIn("INFO server: pipelines: ", said)
+        said = read_until(api.process.stderr, "INFO server: pipelines: ") + api.stop()
         self.assertRegex(said, "WARN server: the connector Away is down: .* pipeline=alone ")
 
 

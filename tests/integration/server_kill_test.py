@@ -155,18 +155,18 @@ class ServerKill(Program):
         self.begin(state)
         assert self.process is not None
         if self.chance.random() < 0.2:
-            time.sleep(self.chance.random() * 0.1)
+            time.sleep(self.chance.random() * 0.1)  # kills at a random moment
             self.end()
             return "killed while it started"
         senders = self.load(self.wait_until_ready(), ledgers)
-        time.sleep(self.chance.random() * 0.4)
+        time.sleep(self.chance.random() * 0.4)  # kills at a random moment
         way = self.chance.choice(("killed", "killed", "stopped", "killed while it stopped"))
         if way == "stopped":
             self.stop()
         else:
             if way == "killed while it stopped":
                 self.process.send_signal(signal.SIGTERM)
-                time.sleep(self.chance.random() * 0.03)
+                time.sleep(self.chance.random() * 0.03)  # kills at a random moment
             self.end()
         for sender in senders:
             sender.join()

@@ -22,6 +22,10 @@ COMES_BACK = "document.dispatchEvent(new Event('visibilitychange'))"  # to the t
 
 @unittest.skipUnless(BROWSER, "needs chromium")
 class Page(Program):
+    def setUp(self) -> None:
+        super().setUp()
+        self.program += "_without_console"
+
     def summary(self, tab: Tab, start: str) -> str:
         """What the page begins with, once it begins like that."""
         tab.value(COMES_BACK)

@@ -11,7 +11,7 @@ from collections.abc import Callable
 
 from api import Api
 from options import tries
-from program import Program, main
+from program import Program, main, read_until
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "mqtt"))
 from certificates import Authority
@@ -83,7 +83,7 @@ class Tls(Program):
         # One that cannot be used changes nothing.
         pathlib.Path(self.certificate).write_text("nothing")
         api.process.send_signal(signal.SIGHUP)
-        time.sleep(0.5)
+        said = read_until(api.process.stderr, "the certificate stays as before")
         self.assertEqual(self.name_of(api), "first")
         new_certificate, new_key = self.own.certify("second")
         shutil.copy(new_key, self.key)
@@ -95,7 +95,7 @@ class Tls(Program):
         pathlib.Path(self.key).write_bytes(first[1])
         api.process.send_signal(signal.SIGHUP)
         self.until(lambda: self.name_of(api) == "first")
-        self.assertRegex(api.stop(), r"WARN server: the certificate stays as before: .*first\.pem.* cannot be used")
+        self.assertRegex(said + api.stop(), r"WARN server: the certificate stays as before: .*first\.pem.* cannot be used")
 
 
 class Settings(Program):
@@ -113,14 +113,14 @@ class Settings(Program):
         quotas.write_text("tiers:\n  free: {max_pipelines: seven}\n")
         config.write_text("logging:\n  level: http=info\nserver:\n  workdir: .\n")
         api.process.send_signal(signal.SIGHUP)
-        time.sleep(0.5)
+        said = read_until(api.process.stderr, "quotas stay as before")
         self.assertEqual(quota(), 1)
         quotas.write_text("tiers:\n  free: {max_pipelines: 7}\n")
         end = time.monotonic() + 20
         while quota() != 7:
             self.assertLess(time.monotonic(), end)
             time.sleep(0.05)
-        said = api.stop()
+        said += api.stop()
         self.assertIn("INFO http: answered method=POST path=/api/v1/tenants", said)
         self.assertIn("WARN server: quotas stay as before: ", said)
         self.assertIn("WARN server: --workdir will count after a restart", said)

@@ -9,6 +9,8 @@ import tempfile
 import time
 import unittest
 
+import cases
+
 PROGRAM = ""
 HOT = "stream Hot = Reading .where(value > 90) .emit(value: value)"
 
@@ -96,7 +98,7 @@ class Shell(unittest.TestCase):
         process.stdin.flush()
         self.assertIn("95", process.stdout.readline())
         process.send_signal(signal.SIGINT)
-        time.sleep(0.3)
+        time.sleep(0.3)  # a chance to exit wrongly; the checks hold after any delay
         process.stdin.write(reading(96, 1))
         process.stdin.flush()
         self.assertIn("96", process.stdout.readline())
@@ -115,4 +117,4 @@ class Shell(unittest.TestCase):
 
 if __name__ == "__main__":
     PROGRAM = str(pathlib.Path(sys.argv.pop(1)).resolve())
-    unittest.main()
+    cases.main()

@@ -24,6 +24,13 @@ class SmallDisk:
     def __init__(self, test: Program, megabytes: int) -> None:
         place = test.path("disk")
         os.mkdir(place)
+        self.state = f"{place}/state"  # as seen by the program
+        if os.getuid() == 0 and all(line.split()[1] != "/" for line in pathlib.Path("/proc/self/mounts").read_text().splitlines()):
+            # In a chroot, / is not a mount point, and unshare cannot make the mounts private.
+            subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={megabytes}m", "none", place], check=True)
+            test.addCleanup(subprocess.run, ["umount", "--lazy", place], check=True)
+            self.folder = pathlib.Path(place)
+            return
         as_root = [] if os.getuid() == 0 else ["--user", "--map-root-user"]
         mount = f"mount -t tmpfs -o size={megabytes}m none {shlex.quote(place)} && echo mounted && exec cat"
         try:
@@ -36,7 +43,6 @@ class SmallDisk:
         if (said := holder.stdout.readline().strip()) != "mounted":
             test.skipTest(f"this machine does not let the test mount a tmpfs in a namespace of its own: {said}")
         self.folder = pathlib.Path(f"/proc/{holder.pid}/root{place}")  # as seen from outside
-        self.state = f"{place}/state"  # as seen by the program
         as_user = "--user --preserve-credentials" if as_root else ""
         start_through(test, "on-small-disk", f"exec nsenter --target {holder.pid} {as_user} --mount")
 

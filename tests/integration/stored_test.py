@@ -9,6 +9,7 @@ import tempfile
 import time
 import unittest
 
+import cases
 from api import Api
 from brokers import Mosquitto
 from clusters import Cluster, Member
@@ -223,4 +224,4 @@ class StoredServers(Program):
 
 if __name__ == "__main__":
     Program.program = PROGRAM = str(pathlib.Path(sys.argv.pop(1)).resolve())
-    unittest.main()
+    cases.main()

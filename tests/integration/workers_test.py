@@ -100,7 +100,7 @@ class Workers(Program):
         first = run.output.readline()
         rules.write_text("stream Seen = Order .emit(id: id, user: user)\n", encoding="utf-8")
         # The full pipe holds the run up, however fast the machine is, until it is time for its next look at the program.
-        time.sleep(0.5)
+        time.sleep(0.5)  # at least the interval of --watch
         rows = [json.loads(line) for line in (first, *run.output)]
         told = run.end()
         self.assertEqual(run.process.returncode, 0, told)

@@ -8,6 +8,7 @@ import sys
 import threading
 import unittest
 
+import cases
 from brokers import Mosquitto
 
 PROGRAM = ""
@@ -112,4 +113,4 @@ def main() -> None:
     """Runs the tests of the file that was started, with the program that its command line names."""
     global PROGRAM
     PROGRAM = os.path.abspath(sys.argv.pop(1))
-    unittest.main()
+    cases.main()

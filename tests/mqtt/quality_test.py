@@ -1,9 +1,9 @@
 """What MQTT offers beside plain delivery, in both versions.   usage: quality_test.py CLIENT"""
 import pathlib
 import subprocess
-import time
 
 from clients import BrokerTest, Client, main, payloads
+from connectors import wait_until
 
 
 class Each:
@@ -82,7 +82,7 @@ class Each:
             for member in members:
                 member.expect("connected anew")
             self.publish_lines("in", [str(i) for i in range(20)])
-            time.sleep(0.5)
+            wait_until(lambda: sum(member.lines.qsize() for member in members) >= 20, "all messages")
             parts = [payloads([member.next() for _ in range(member.lines.qsize())]) for member in members]
             self.assertEqual(sorted(parts[0] + parts[1]), list(range(20)))
             self.assertTrue(all(parts))

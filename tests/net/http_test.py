@@ -53,7 +53,7 @@ class Requests(unittest.TestCase):
         size, count = 100_000, 300
         with socket.create_connection(("127.0.0.1", server.port), 10) as client:
             client.sendall(f"GET /size?{size} HTTP/1.1\r\nHost: a\r\n\r\n".encode() * (count - 1) + f"GET /size?{size} HTTP/1.0\r\n\r\n".encode())
-            time.sleep(0.2)
+            time.sleep(0.2)  # a slow client: any delay will do
             said = until_closed(client)
         self.assertEqual((said.count(b"200 OK"), said.count(b"x")), (count, count * size))
 
@@ -206,7 +206,7 @@ class Streams(unittest.TestCase):
         answer.read1(5)
         with idle:
             self.assertEqual(until_closed(idle), b"")
-        time.sleep(2)
+        time.sleep(2)  # longer than the timeouts, which must not apply
         server.tell(f"send {number} still")
         self.assertEqual(answer.read1(100), b"still")
 
@@ -243,7 +243,7 @@ class End(unittest.TestCase):
         size = 20_000_000
         with socket.create_connection(("127.0.0.1", server.port), 10) as client:
             client.sendall(f"GET /size?{size} HTTP/1.0\r\n\r\n".encode())
-            time.sleep(3)
+            time.sleep(3)  # a slow client: any delay will do
             self.assertEqual(until_closed(client).count(b"x"), size)
 
 

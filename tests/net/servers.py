@@ -9,6 +9,8 @@ import threading
 import time
 import unittest
 
+from tests.integration import cases
+
 
 class Server:
     """The program http_server: its options, the lines that it says and the commands that it takes."""
@@ -80,4 +82,4 @@ class Server:
 def main() -> None:
     """Runs the tests of the file that was started, with the program that its command line names."""
     Server.program = os.path.abspath(sys.argv.pop(1))
-    unittest.main()
+    cases.main()
