@@ -1,6 +1,6 @@
-"""Lints what recent commits brought: clang-tidy on the C++ lines they touched, ruff on the Python files, mypy on the new ones.
+"""Lints what recent commits brought: clang-tidy on the C++ lines they touched, ruff on the Python files, mypy on those that are not tests.
 
-Older lines are left as they are. C++ files that have passed are noted in BUILD/tidy/passed, and not read again while their inputs stay.
+Files that are older than the linters are exempt, but for their new lines. C++ files that have passed are noted in BUILD/tidy/passed, and not read again while their inputs stay.
 """
 from __future__ import annotations
 
@@ -14,12 +14,15 @@ import re
 import subprocess
 import sys
 import time
+from collections.abc import Iterable, Iterator
 
 import changes
 import tidy_units
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 NOISE = re.compile(r"^(?:\d+ (?:warning|error)s? .*generated|Suppressed |Use -header-filter|\d+ warnings? treated as error).*\n", re.MULTILINE)
+EXEMPT_AT = "6fdc6e91"
+TEST = re.compile(r"(?:^|/)tests/|_test\.py$")
 FINDING = re.compile(r"^(\S+?):\d+:\d+: (?:error|warning): ", re.MULTILINE)
 
 
@@ -122,11 +125,29 @@ def mypy_batches(root: pathlib.Path, files: list[str]) -> list[list[str]]:
     return [names for _, names in batches]
 
 
-def python_commands(changed: dict[str, changes.Change], build: pathlib.Path) -> list[list[str]]:
-    mypy = ["mypy", "--strict", "--follow-imports=silent", f"--cache-dir={build / 'tidy' / 'mypy'}"]
-    new = sorted(name for name, change in changed.items() if change.is_new)
-    ruff = [["ruff", "check", "--no-cache", "--quiet", "--output-format=concise", *sorted(changed)]] if changed else []
-    return ruff + [mypy + batch for batch in mypy_batches(ROOT, new)]
+def ruff(root: pathlib.Path, changed: dict[str, changes.Change], exempt: set[str]) -> tuple[bool, str]:
+    """Whether it has passed, and its findings. In exempt files only the changed lines count."""
+    _, said = run([sys.executable, "-m", "ruff", "check", "--no-cache", "--quiet", "--output-format=concise", *sorted(changed)], root)
+
+    def counts(line: str) -> bool:
+        place = re.match(r"(\S+?):(\d+):\d+: ", line)
+        return not place or place[1] not in exempt or any(hunk.first <= int(place[2]) <= hunk.last for hunk in changed[place[1]].hunks)
+
+    findings = list(filter(counts, said.splitlines()))
+    return not findings, "\n".join(findings)
+
+
+def check_python(root: pathlib.Path, changed: dict[str, changes.Change], exempt: set[str], cache: pathlib.Path) -> Iterator[tuple[str, bool, str]]:
+    """For each run of a tool: its name, whether it has passed, and what it has printed."""
+    if changed:
+        yield "ruff", *ruff(root, changed, exempt)
+    for batch in mypy_batches(root, sorted(name for name in changed.keys() - exempt if not TEST.search(name))):
+        yield "mypy", *run([sys.executable, "-m", "mypy", "--strict", "--follow-imports=silent", f"--cache-dir={cache}", *batch], root)
+
+
+def exempt_files(root: pathlib.Path, names: Iterable[str], commit: str) -> set[str]:
+    """Those that existed at the commit, also under another name."""
+    return set(names) - {name for name, change in changes.since(root, commit, "*.py").items() if change.is_new}
 
 
 def main() -> int:
@@ -157,14 +178,14 @@ def main() -> int:
         print("\n".join(" ".join(group) for group in groups))
         return 0
 
-    commands = python_commands(changed("*.py"), build)
+    scripts = changed("*.py")
+    checks = list(check_python(ROOT, scripts, exempt_files(ROOT, scripts, EXEMPT_AT), build / "tidy" / "mypy"))
     failed = len(unused)
-    for command in commands:
-        has_passed, said = run([sys.executable, "-m", *command], ROOT)
+    for tool, has_passed, said in checks:
         failed += not has_passed
-        print(f"{command[0]}: passed" if has_passed else f"{command[0]}: failed\n{said}", flush=True)
+        print(f"{tool}: passed" if has_passed else f"{tool}: failed\n{said}", flush=True)
     failed += len(tidy.read_all(groups, arguments.jobs))
-    print(f"{len(files) + len(unused) + len(commands) - failed} passed, {failed} failed")
+    print(f"tidy: {failed} of {len(files) + len(unused) + len(checks)} checks have findings")
     return 1 if failed else 0
 
 

@@ -14,7 +14,7 @@ import sys
 import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
-PROGRAM = ROOT / "build" / "dev" / "apps" / "varpulis" / "varpulis"
+PROGRAM = pathlib.Path(os.environ.get("VARPULIS", ROOT / "build" / "release" / "apps" / "varpulis" / "varpulis"))
 
 BLOCK = re.compile(r"```console\n(.*?)```", re.DOTALL)
 FENCE = re.compile(r"^```(\w*)\n(.*?)^```$", re.DOTALL | re.MULTILINE)

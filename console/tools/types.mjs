@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import openapiTS, { astToString } from 'openapi-typescript';
 
 const binary =
-  process.env.VARPULIS ?? fileURLToPath(new URL('../../build/dev/apps/varpulis/varpulis', import.meta.url));
+  process.env.VARPULIS ?? fileURLToPath(new URL('../../build/release/apps/varpulis/varpulis', import.meta.url));
 
 /** It has the routes of a coordinator, too. */
 function askBinary() {

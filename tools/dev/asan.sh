@@ -1,9 +1,13 @@
 # usage: ./dev asan [name]
-# the tests under address and undefined behaviour sanitizers
+# the tests of the first tier, or those that match the name, under the address and undefined behaviour sanitizers
 exec </dev/null
-require build test clang
-node_servers
-amazon_server
-kafka_server
-build asan
-exec python3 tools/dev/shared/run_tests.py --preset asan --programs-only "$@"
+. tools/dev/shared/test_tools.sh
+require build clients test clang
+gate_tools
+build asan product test_drivers
+# The same run measures coverage. %c keeps the counters in the file, so that a server that a test kills counts too.
+rm -rf build/asan/profiles
+mkdir -p build/asan/profiles
+export LLVM_PROFILE_FILE=$PWD/build/asan/profiles/%m%c.profraw
+sanitized_suite asan "$@"
+[ $# -gt 0 ] || touch build/asan/profiles/complete

@@ -1,4 +1,4 @@
-# usage: ./dev bench [name] [--save] [--compare COMMIT] [--peers]
+# usage: ./dev bench [name] [--save] [--compare COMMIT [--limit PERCENT]] [--peers]
 # run the benchmarks; `live`: the server and the connectors, into bench/results/live.md; --save: keep the numbers in bench/results/; --compare: instructions of short workloads then and now (minutes); --peers: beside Esper, Siddhi and Flink CEP, which takes long
 if [ "${1:-}" = --peers ]; then
   shift
@@ -11,6 +11,7 @@ fi
 if [ "${1:-}" = live ]; then
   shift
   require build clients bench services
+  . tools/dev/shared/test_tools.sh
   kafka_server
   build bench varpulis varpulis_client_kafka kafka_loop
   exec python3 bench/live.py "$@"
@@ -18,12 +19,14 @@ fi
 
 save=false
 baseline=
+limit=5
 name=
 while [ $# -gt 0 ]; do
   case $1 in
     --save) save=true ;;
     --compare) baseline=${2:?--compare needs a commit}; shift ;;
-    -*) fail "bench knows --save and --compare COMMIT, found $1" ;;
+    --limit) limit=${2:?--limit needs a percentage}; shift ;;
+    -*) fail "bench knows --save, --compare COMMIT and --limit PERCENT, found $1" ;;
     *) name=$1 ;;
   esac
   shift
@@ -41,7 +44,7 @@ if [ -n "$baseline" ]; then
   cp bench/instructions_bench.cpp bench/program_run.h bench/epoch_list.h "$before/bench/"
   (cd "$before" && build bench instructions_bench)
   build bench instructions_bench
-  exec python3 tools/dev/shared/compare_instructions.py "$before/build/bench" build/bench --name "$name"
+  exec python3 tools/dev/shared/compare_instructions.py "$before/build/bench" build/bench --name "$name" --limit "$limit"
 fi
 
 require build bench

@@ -1,6 +1,5 @@
-# usage: ./dev build [target...] [--release]
+# usage: ./dev build [target...] [--release | --preset NAME]
 # build everything or the targets; --release: one file, build/release/varpulis
-preset=dev
 targets=()
 while [ $# -gt 0 ]; do
   case $1 in
@@ -19,6 +18,7 @@ esac
 [ "$preset" = release ] || require test
 # A developer who names targets wants these alone.
 [ "$preset" = release ] && [ ${#targets[@]} -gt 0 ] || require clients
+[ "$preset" != release ] || [ ${#targets[@]} -gt 0 ] || targets=(product)
 build "$preset" "${targets[@]}"
 
 if [ "$preset" = release ] && [ -f "$(program release)" ]; then

@@ -1,21 +1,32 @@
-# usage: ./dev ci
-# what CI runs: lint, tidy over the last three commits, the release build, the console, the bill of materials, the demonstration, test
+# usage: ./dev ci [--full [STAGE...]]
+# the gate as CI runs it, where an unexpected skip fails; --full: the gate and all stages of the second tier (hours), or only these stages
 exec </dev/null
-phase() {
-  local name=$1 start=$SECONDS
-  shift
-  say "== $name"
-  "$@" || fail "$name failed"
-  say "== $name: $((SECONDS - start)) s"
-}
-phase packages require build clients test lint
-phase lint ./dev lint
-# Older commits had their turn. A clone without them has nothing to compare with.
-if git rev-parse --verify --quiet HEAD~3 >/dev/null; then phase tidy ./dev tidy --since HEAD~3; fi
-phase release ./dev build --release
-phase console ./dev console
-phase sbom ./dev sbom --updates
-phase build ./dev build
-phase demo ./dev demo --fast
-say "== test"
-exec ./dev test  # prints its own timings, and the closing line as the last one
+export CI=true
+[ $# -gt 0 ] || exec ./dev test
+[ "$1" = --full ] || fail "ci knows --full, found $1"
+shift
+
+. tools/dev/shared/stages.sh
+chosen=("$@")
+for stage in "${chosen[@]}"; do
+  [[ " ${stages[*]} " == *" $stage "* ]] || fail "there is no stage '$stage'. Hint: the stages are ${stages[*]}"
+done
+[ $# -gt 0 ] || chosen=("${stages[@]}")
+
+# A failed stage does not stop the others: a full run takes hours, and should report all that it can.
+results=() failed=0
+for stage in "${chosen[@]}"; do
+  say "== stage $stage"
+  start=$SECONDS status=0
+  timeout --kill-after 30 90m bash -euo pipefail -c ". tools/dev/shared/shell.sh; . tools/dev/shared/stages.sh; stage_$stage" &
+  trap 'kill $!; exit 130' INT TERM  # timeout leaves the terminal's process group
+  wait $! || status=$?
+  case $status in
+    0) outcome=passed ;;
+    124) outcome="timed out" failed=1 ;;
+    *) outcome=failed failed=1 ;;
+  esac
+  results+=("stage $stage: $outcome, $(((SECONDS - start + 30) / 60)) min")
+done
+printf '%s\n' "${results[@]}"
+exit $failed

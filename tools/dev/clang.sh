@@ -1,6 +1,6 @@
 # usage: ./dev clang [name]
-# build with the second compiler, every header also alone, and run the tests
+# build with the second compiler, every file and header alone, and run the unit tests and scenarios
 exec </dev/null
-require build test clang
+require build clients test clang
 build clang
-exec python3 tools/dev/shared/run_tests.py --preset clang --programs-only "$@"
+suite clang --kinds unit,programs,scenarios --slowdown 3 "$@"

@@ -1,12 +1,13 @@
 # usage: ./dev demo
-# set up, build and run the demonstration: a program for files, which is quickly built
+# install packages, build only what the demonstration needs, and run it
 say "1/3  packages"
 require demo
-say "2/3  build (a few minutes the first time)"
+say "2/3  build"
 build demo varpulis
 cp "$(program demo)" build/demo/varpulis
 say "3/3  varpulis demo"
 build/demo/varpulis demo "$@"
 say "
-Here \`varpulis\` is build/demo/varpulis. The whole program, which is faster and connects to brokers and the web, comes from
+Here \`varpulis\` is build/demo/varpulis, which has only the commands run, check, whynot and demo, for files and pipes.
+To build the full program, which is faster and has the server and the connectors:
   ./dev build --release"

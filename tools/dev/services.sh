@@ -1,6 +1,7 @@
 # usage: ./dev services [name]
 # try the connectors with real servers, also killed ones, and run the programs of their pages, then the long trials of a cluster and of containers; or only the tests that match the name
 exec </dev/null
+. tools/dev/shared/test_tools.sh
 tests=() trials=() failed=0
 for file in tests/integration/{*connector*,postgres_cdc}_test.py; do
   test=$(basename "$file" _test.py)
@@ -11,17 +12,16 @@ for file in tests/integration/*_trial.py; do
 done
 [ $((${#tests[@]} + ${#trials[@]})) -gt 0 ] || fail "no test of a connector and no trial matches '$1'"
 if [ ${#tests[@]} -gt 0 ]; then
-  require build clients services
+  require build clients test
   kafka_server
   amazon_server
-  build dev varpulis clients/all
-  python3 tools/dev/shared/run_tests.py --preset dev --no-scenarios "^varpulis_($(IFS='|'; echo "${tests[*]}"))\$" || failed=1
+  build "$preset" product
+  suite "$preset" "^($(IFS='|'; echo "${tests[*]}"))\$" || failed=1
 fi
 if [ ${#trials[@]} -gt 0 ]; then
-  require build clients services trials
-  . tools/dev/shared/engines.sh
-  engines || fail "nats-server or etcd could not be built, which the trials need"
-  build dev varpulis clients/all
+  require build clients test trials
+  cluster_servers
+  build "$preset" product
   [[ ! ${trials[*]} =~ (compose|chart|kubernetes)_trial ]] || container_tools
   if [[ ${trials[*]} =~ (image|compose|chart|from_source)_trial ]] && [ "$(id -u)" = 0 ]; then
     require images
@@ -32,7 +32,7 @@ if [ ${#trials[@]} -gt 0 ]; then
   fi
   for file in "${trials[@]}"; do
     say "$file"
-    python3 "$file" build/dev/apps/varpulis/varpulis -v || failed=1
+    "$python" "$file" "$(program "$preset")" -v || failed=1
   done
 fi
 exit $failed

@@ -3,6 +3,7 @@
 case ${1:-} in
   --services)
     require services
+    . tools/dev/shared/test_tools.sh
     kafka_server
     say "all servers are installed" ;;
   "")

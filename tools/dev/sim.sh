@@ -6,8 +6,8 @@ case ${1:-} in
 esac
 require build test
 if [ "${1:-}" = --fleet ]; then
-  build dev varpulis_fleet
-  exec build/dev/src/sim/varpulis_fleet
+  build "$preset" varpulis_fleet
+  exec "$(directory "$preset")/src/sim/varpulis_fleet"
 fi
-build dev varpulis_sim_test
-exec build/dev/src/sim/varpulis_sim_test --gtest_filter=Chaos.violates_nothing "${options[@]}"
+build "$preset" varpulis_sim_test
+exec "$(directory "$preset")/src/sim/varpulis_sim_test" --gtest_filter=Chaos.violates_nothing "${options[@]}"

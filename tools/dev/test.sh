@@ -1,14 +1,34 @@
 # usage: ./dev test [name]
-# unit tests, scenarios, lint and script tests, or only those that match the name
+# the gate that every change passes: lint, the release build with the console, and the tests of the first tier; or the tests of both tiers that match the name
 exec </dev/null
-require build clients test lint
-node_servers
-amazon_server
-request_maker
-assistant_clients
-kafka_server
-. tools/dev/shared/engines.sh
-engines || say "nats-server or etcd could not be built: pipelines that survive their machine, or three coordinators, are not tried"
-editor_tools
-build dev
-exec python3 tools/dev/shared/run_tests.py --preset dev "$@"
+[[ $# -le 1 && ${1:-} != -* ]] || fail "test takes the name of a test or of a topic of scenarios, found '$*'"
+. tools/dev/shared/test_tools.sh
+
+if [ $# = 1 ]; then
+  require build clients test lint tidy
+  all_test_tools
+  build "$preset" product test_drivers
+  [[ $1 != *console* ]] || ./dev console --build
+  suite "$preset" "$1"
+  exit
+fi
+
+phases=
+# phase <name> <limit in CI, in minutes> <shell code>
+phase() {
+  local start=$SECONDS status=0 limit=()
+  [ -z "${CI:-}" ] || limit=(timeout --kill-after 30 "$2m")
+  say "== $1"
+  "${limit[@]}" bash -euo pipefail -c ". tools/dev/shared/shell.sh; . tools/dev/shared/test_tools.sh; $3" || status=$?
+  [ $status != 124 ] || fail "phase $1 timed out after $2 minutes"
+  [ $status = 0 ] || fail "phase $1 failed"
+  phases+=" $1=$((SECONDS - start))"
+}
+
+phase packages 15 'require build clients test lint tidy node java go'
+phase lint 5 './dev lint'
+phase tools 20 'gate_tools'
+phase product 60 'configure ci && "$python" tools/group_conflicts.py build/release && build ci product'
+phase console 10 './dev console --build && ./dev sbom && build ci test_drivers'
+phase tidy 45 './dev tidy'
+phase tests 45 "suite ci --tier gate --phases '$phases'"

@@ -1,23 +1,27 @@
-# usage: ./dev tidy [--since COMMIT [--list]] [file...]
-# clang-tidy on the changed C++ files, or on these; --since: on the lines that came after a commit, with ruff and mypy on Python; --list: only tell what it would read
-since=
-if [ "${1:-}" = --since ]; then
-  since=$(git rev-parse --verify --quiet "${2:?--since needs a commit}^{commit}") || fail "there is no commit '$2'"
-  shift 2
-fi
+# usage: ./dev tidy [--mark | --since COMMIT] [--list] [path...]
+# clang-tidy, ruff and mypy on the code that came after the commit in tools/last_linted, or after COMMIT; --mark: if it passes, record HEAD there; --list: only list the files
+marker=tools/last_linted
+since=$(<$marker)
+is_marking=false
+case ${1:-} in
+  --since) since=${2:?--since needs a commit}; shift 2 ;;
+  --mark)
+    [ $# = 1 ] || fail "--mark checks all new code, found '$2' after it"
+    [ -z "$(git status --porcelain)" ] || fail "--mark records HEAD, and the work tree has changes. Hint: commit them first"
+    is_marking=true
+    shift
+    ;;
+esac
+commit=$(git rev-parse --verify --quiet "$since^{commit}") || fail "there is no commit '$since'. Hint: in a shallow clone, run git fetch --unshallow"
+. tools/dev/shared/test_tools.sh
 require build clients test tidy
+python_checkers
 configure clang
 # clang-tidy reads headers by itself, but for the precompiled ones.
 mapfile -t precompiled < <(ninja -C build/clang -t targets all | sed -n 's/^\(.*\.pch\): .*/\1/p')
-nice ninja -C build/clang -j "$jobs" --quiet "${precompiled[@]}" || fail "the precompiled headers cannot be built"
-if [ -n "$since" ]; then
-  python_tools
-  exec nice python3 tools/new_code.py "$since" build/clang "clang-tidy-$clang" --jobs "$jobs" "$@"
+nice ninja -C build/clang -j "$jobs" --quiet "${precompiled[@]}" >&2 || fail "the precompiled headers cannot be built"
+PYTHONPATH=$PWD/build/python nice "$python" tools/new_code.py "$commit" build/clang "clang-tidy-$clang" --jobs "$jobs" "$@"
+if $is_marking; then
+  git rev-parse HEAD >$marker
+  say "commit $marker, so that later runs start here"
 fi
-files=("$@")
-if [ $# = 0 ]; then
-  mapfile -t files < <(git diff --name-only --diff-filter=d HEAD -- '*.cpp'; git ls-files --others --exclude-standard -- '*.cpp')
-fi
-[ ${#files[@]} -gt 0 ] || { say "no C++ file has changed; name some"; exit 0; }
-printf '%s\n' "${files[@]}" | nice xargs -P "$jobs" -n 1 "clang-tidy-$clang" -p build/clang --quiet \
-  2> >(grep -vE "^[0-9]+ warnings? generated" >&2)

@@ -1,9 +1,8 @@
 # usage: ./dev tsan [name]
-# the tests under the thread sanitizer
+# the tests of the first tier, or those that match the name, under the thread sanitizer
 exec </dev/null
-require build test clang
-node_servers
-amazon_server
-kafka_server
-build tsan
-exec python3 tools/dev/shared/run_tests.py --preset tsan --programs-only "$@"
+. tools/dev/shared/test_tools.sh
+require build clients test clang
+gate_tools
+build tsan product test_drivers
+sanitized_suite tsan "$@"

@@ -25,8 +25,14 @@ class Dev(unittest.TestCase):
                 self.assertEqual(result.returncode, 1)
                 self.assertIn("there is no command", result.stderr)
 
+    def test_rejects_an_unknown_stage_before_it_runs_any(self):
+        result = dev("ci", "--full", "sim", "asn")
+        self.assertEqual(result.returncode, 1)
+        self.assertRegex(result.stderr, r"^error: there is no stage 'asn'. Hint: the stages are gate .* asan ")
+
     def test_refuses_unknown_options(self):
-        for command in [("build", "--relase"), ("fmt", "--chekc"), ("bench", "--sav"), ("bench", "--compar"), ("setup", "--servics")]:
+        for command in [("build", "--relase"), ("fmt", "--chekc"), ("bench", "--sav"), ("bench", "--compar"), ("setup", "--servics"),
+                        ("ci", "--ful"), ("test", "--all"), ("scn", "--rewrit")]:
             with self.subTest(command):
                 result = dev(*command)
                 self.assertEqual(result.returncode, 1)

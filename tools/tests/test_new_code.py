@@ -1,8 +1,10 @@
 import contextlib
 import io
 import os
+import re
 import shutil
 import unittest
+from unittest import mock
 
 import changes
 import new_code
@@ -90,3 +92,16 @@ class Reading(NewCodeCase):
         _, failed, said = self.read()
         self.assertEqual(failed, ["src/c.cpp"])
         self.assertIn("requires holding mutex", said)
+
+
+class Python(NewCodeCase):
+    def test_old_lines_are_exempt_and_tests_need_no_types(self) -> None:
+        old = self.commit({"old.py": "import os\n\n\ndef f(a):\n    return a\n"})
+        untyped = "import os\n\n\ndef g(b):\n    return [b]\n"
+        self.commit({"old.py": "import os\n\n\ndef f(a):\n    return a + unknown\n", "new.py": untyped, "tests/new_test.py": untyped})
+        self.commit({"README.md": "a later commit"})
+        changed = changes.since(self.root, old, "*.py")
+        with mock.patch.dict(os.environ, PYTHONPATH=str(new_code.ROOT / "build" / "python")):
+            checks = list(new_code.check_python(self.root, changed, new_code.exempt_files(self.root, changed, old), self.root / "cache"))
+        self.assertEqual([(tool, has_passed, re.findall(r"^(\S+?:\d+):", said, re.MULTILINE)) for tool, has_passed, said in checks],
+                         [("ruff", False, ["new.py:1", "old.py:5", "tests/new_test.py:1"]), ("mypy", False, ["new.py:4"])])

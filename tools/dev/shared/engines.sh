@@ -17,6 +17,16 @@ go_toolchain() {
   echo "$root"
 }
 
+# enter_go <folder>: moves this subshell into a temporary directory below the folder, with that Go and empty caches. Sets `toolchain`.
+enter_go() {
+  require go
+  mkdir -p "$1" && scratch=$(mktemp -d "$1/new.XXXXXX") && cd "$scratch" || return
+  trap 'rm -rf "$scratch"' EXIT
+  export GOPATH=$scratch GOMODCACHE=$scratch/modules GOCACHE=$scratch/cache GOBIN= GOFLAGS=-modcacherw GOTOOLCHAIN=local CGO_ENABLED=0
+  toolchain=$(go_toolchain) || return
+  export GOROOT=$toolchain PATH=$toolchain/bin:$PATH GOARCH= GOAMD64=v1 GOARM64=v8.0
+}
+
 # go_notices <toolchain> <program>: the licences of all that the program contains.
 go_notices() {
   local module
@@ -50,12 +60,8 @@ engines() (
   has_engine nats-server "nats-server: $nats_version" || missing+=(nats-server)
   has_engine etcd "etcd Version: ${etcd_version#v}" || missing+=(etcd)
   [ ${#missing[@]} != 0 ] || exit 0
-  command -v go >/dev/null || require go
-  mkdir -p "$folder" && scratch=$(mktemp -d "$folder/new.XXXXXX") && cd "$scratch" || exit
-  trap 'rm -rf "$scratch"' EXIT
-  export GOPATH=$scratch GOMODCACHE=$scratch/modules GOCACHE=$scratch/cache GOBIN= GOFLAGS=-modcacherw GOTOOLCHAIN=local CGO_ENABLED=0
-  toolchain=$(go_toolchain) || exit
-  export GOROOT=$toolchain PATH=$toolchain/bin:$PATH GOARCH=${1:-} GOAMD64=v1 GOARM64=v8.0
+  enter_go "$folder" || exit
+  export GOARCH=${1:-}
   go_options=(-p "$jobs" -trimpath -buildvcs=false -ldflags '-s -w')
   renice -n 10 "$BASHPID" >log 2>&1 || true
   for engine in "${missing[@]}"; do

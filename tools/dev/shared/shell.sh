@@ -1,8 +1,14 @@
 # What the commands share: settings, messages, packages and builds. Sourced by ./dev from the root of the clone.
 
 clang=${VARPULIS_CLANG:-19}
-# Two at most unless asked for: a compiler process needs up to 1 GB of memory.
-jobs=${VARPULIS_JOBS:-$(($(nproc) < 2 ? 1 : 2))}
+# Two at most unless asked for: a compiler process needs up to 2.5 GB of memory.
+memory_mb=$(($(getconf _PHYS_PAGES) * $(getconf PAGE_SIZE) >> 20))
+jobs=${VARPULIS_JOBS:-$(($(nproc) < 2 || memory_mb < 5000 ? 1 : 2))}
+# What build, run, scn and others use. `ci` shares its objects with ./dev test; `dev` recompiles faster and has all assertions.
+preset=${VARPULIS_PRESET:-ci}
+# Another python3 on the PATH would not see the modules that the distribution's packages install.
+python=python3
+! command -v dpkg-query >/dev/null || python=/usr/bin/python3
 
 say() { printf '%s\n' "$*" >&2; }
 fail() { printf 'error: %s\n' "$*" >&2; exit 1; }
@@ -13,24 +19,44 @@ require() {
   install_missing "$@"
 }
 
+# The build directory of a preset.
+directory() { if [ "$1" = ci ]; then echo build/release; else echo "build/$1"; fi; }
+
 # configure <preset> [cmake argument...]
 configure() {
   local preset=$1 log
   shift
   case $preset in asan | tsan | clang) set -- "-DCMAKE_CXX_COMPILER=clang++-$clang" "$@" ;; esac
-  mkdir -p "build/$preset"
-  log=build/$preset/configure.log
+  mkdir -p "$(directory "$preset")"
+  log=$(directory "$preset")/configure.log
   cmake --preset "$preset" "$@" >"$log" 2>&1 || { cat "$log" >&2; fail "cmake --preset $preset failed"; }
 }
 
-# build <preset> [target...]: configures and builds; shows progress on a terminal, else only the compiler's words.
+. tools/dev/shared/progress.sh
+
+# build <preset> [target...]: configures and builds, and shows the progress and the compiler's messages.
 build() {
-  local preset=$1 quiet=(--quiet)
+  local preset=$1
   shift
-  [ ! -t 1 ] || quiet=()
   configure "$preset"
-  nice ninja -C "build/$preset" -j "$jobs" "${quiet[@]}" "$@" || fail "the build of preset $preset failed"
+  NINJA_STATUS=$progress_format nice ninja -C "$(directory "$preset")" -j "$jobs" "$@" | show_progress >&2 || fail "the build of preset $preset failed"
 }
 
 # The program as a preset builds it.
-program() { echo "build/$1/apps/varpulis/varpulis"; }
+program() { echo "$(directory "$1")/apps/varpulis/varpulis"; }
+
+# suite <preset> [argument...]: runs tests that `build <preset> product test_drivers` has prepared (tools/suite).
+suite() { "$python" -m tools.suite --build "$(directory "$1")" --jobs "$jobs" "${@:2}"; }
+
+# sanitized_suite <preset> [name]: the tests of the product. A sanitizer's report fails the run even if no test notices the process that wrote it.
+sanitized_suite() {
+  local tier=gate status=0 logs=$PWD/build/$1/sanitizer
+  [ $# = 1 ] || tier=all
+  rm -rf "$logs"
+  mkdir -p "$logs"
+  export ASAN_OPTIONS=log_path=$logs/address UBSAN_OPTIONS=log_path=$logs/undefined:print_stacktrace=1
+  export TSAN_OPTIONS=log_path=$logs/thread:suppressions=$PWD/tests/sanitizers/thread_suppressions.txt
+  suite "$1" --tier $tier --kinds unit,programs,scenarios,integration --sanitized --slowdown 5 "${@:2}" || status=$?
+  [ -z "$(ls "$logs")" ] || { head -n 60 "$logs"/* >&2; fail "the sanitizer wrote $(ls "$logs" | wc -l) reports to build/$1/sanitizer"; }
+  return $status
+}

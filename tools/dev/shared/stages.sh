@@ -1,0 +1,69 @@
+# The stages of `./dev ci --full`; docs/development/testing.md describes them. Each installs and builds what it needs.
+. tools/dev/shared/test_tools.sh
+
+stages=(gate slow sensitivity performance asan coverage fuzz tsan sim demo debug clang trials arm)
+last_release=11c6489b
+
+stage_gate() { ./dev test; }
+
+# The plugin for ONNX is removed afterwards: packages made from build/release do not contain it.
+stage_slow() {
+  require build clients test lint tidy jdk
+  all_test_tools
+  onnx_runtime
+  peer_engines
+  build ci product
+  ./dev console --build
+  ./dev sbom --updates
+  trap 'configure ci -U "VARPULIS_ONNX_*"; rm -f build/release/apps/varpulis/varpulis_onnx.so build/release/maps/varpulis_onnx.so.map' EXIT
+  configure ci -U 'VARPULIS_ONNX_*' -DVARPULIS_ONNX_ROOT="$PWD/build/onnx"
+  build ci product test_drivers
+  suite ci --tier slow
+}
+
+stage_sensitivity() {
+  require build clients test
+  all_test_tools
+  build ci product test_drivers
+  "$python" -m tools.suite.sensitivity --jobs "$jobs"
+}
+
+stage_performance() { ./dev bench --compare $last_release --limit 10; }
+
+stage_asan() { ./dev asan; }
+
+# The profiles are a by-product of ./dev asan.
+stage_coverage() {
+  require build clients test clang
+  build asan
+  [ build/asan/profiles/complete -nt "$(program asan)" ] || ./dev asan
+  "$python" -m tools.suite.line_coverage build/asan --llvm "$clang" --floor 70
+}
+
+stage_fuzz() {
+  local file
+  for file in $(git ls-files '*_fuzzer.cpp'); do ./dev fuzz "$(basename "$file" _fuzzer.cpp)" 60; done
+}
+
+stage_tsan() { ./dev tsan; }
+
+stage_sim() { ./dev sim 10000; }
+
+stage_demo() {
+  ./dev demo --fast
+  "$python" tools/group_conflicts.py build/demo
+}
+
+# The preset for editing, with the checks that NDEBUG removes.
+stage_debug() {
+  require build clients test
+  build dev product
+  suite dev --kinds unit,programs,scenarios
+}
+
+stage_clang() { ./dev clang; }
+
+# Chart, image, Compose, network partitions and rolling upgrades.
+stage_trials() { ./dev services _trial; }
+
+stage_arm() { ./dev arm; }

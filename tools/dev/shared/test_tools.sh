@@ -1,0 +1,122 @@
+# Servers, clients and checkers that the distribution does not package, each in a directory of build/. Sourced by commands.
+# A failed installation is an error: the tests that need the tool would otherwise be skipped.
+
+# install_once <directory> <version> <command>...: runs the command unless that version is installed there completely.
+install_once() {
+  local directory=$1 version=$2
+  shift 2
+  [ ! -f "$directory/.installed" ] || [ "$(<"$directory/.installed")" != "$version" ] || return 0
+  say "installing $directory"
+  rm -rf "$directory"
+  mkdir -p "$directory"
+  "$@" >&2 </dev/null || fail "could not install $directory ($version). Hint: check that the package registry is reachable"
+  echo "$version" >"$directory/.installed"
+}
+
+# from_pypi <directory> <requirement>...
+from_pypi() {
+  install_once "$1" "${*:2}" "$python" -m pip install --quiet --disable-pip-version-check --root-user-action ignore --no-compile --no-warn-conflicts \
+    --target "$1" "${@:2}"
+}
+
+npm_options=(--ignore-scripts --no-audit --no-fund --loglevel error)
+
+# from_npm <directory> <package>
+from_npm() {
+  require node
+  install_once "$1/node_modules" "$2" npm install --prefix "$1" "${npm_options[@]}" "$2"
+}
+
+# Version 8 runs with the Node of Debian 12.
+identity_provider() { from_npm build/node oidc-provider@8.8.1; }
+
+# A mock of Amazon's services.
+amazon_server() { from_pypi build/moto 'moto[server]==5.2.1'; }
+
+# Generates requests from the server's OpenAPI document.
+api_fuzzer() { from_pypi build/schemathesis schemathesis==4.32.5; }
+
+# The official clients of the Model Context Protocol.
+assistant_clients() {
+  from_pypi build/mcp/python mcp==2.4.0
+  from_npm build/mcp @modelcontextprotocol/sdk@1.32.3
+}
+
+kafka_server() {
+  local project=tests/integration/kafka/pom.xml
+  require java
+  install_once build/kafka/server "$(cksum <$project)" \
+    mvn --quiet --batch-mode --file $project dependency:copy-dependencies -DoutputDirectory="$PWD/build/kafka/server"
+  from_pypi build/kafka/python confluent-kafka==2.16.1
+}
+
+editor_tools() {
+  from_pypi build/tree-sitter-python tree-sitter==0.25.2
+  require node
+  install_once editors/vscode/node_modules "$(cksum <editors/vscode/package.json)" npm install --prefix editors/vscode --no-package-lock "${npm_options[@]}"
+}
+
+console_packages() {
+  require node
+  node -e 'process.exit(parseInt(process.versions.node) < 18 ? 1 : 0)' || fail "Node $(node --version) is too old for the console. Hint: install Node 18 or later"
+  install_once console/node_modules "$(cksum <console/package-lock.json)" npm ci --prefix console "${npm_options[@]}"
+}
+
+# The distribution's versions are too old or missing.
+python_checkers() { from_pypi build/python ruff==0.17.8 mypy==2.5.0; }
+
+# nats-server and etcd. They take minutes to compile, so the clones of a user share them, as they share the compiler cache.
+cluster_servers() {
+  . tools/dev/shared/engines.sh
+  local cache=${XDG_CACHE_HOME:-$HOME/.cache}/varpulis/engines-$nats_version-$etcd_version-$engines_go_version
+  [ -d build/engines ] || [ ! -d "$cache" ] || { mkdir -p build && cp -r "$cache" build/engines; }
+  engines || fail "could not build nats-server and etcd. Hint: check that the Go module proxy is reachable"
+  [ -d "$cache" ] || { mkdir -p "${cache%/*}" && cp -r build/engines "$cache.$$" && mv "$cache.$$" "$cache"; }
+}
+
+# from_conda <directory> <package>...
+from_conda() {
+  [ -f "$1/.installed" ] || command -v micromamba >/dev/null || fail "micromamba is not installed, and ${*:2} come from conda-forge. Hint: install micromamba"
+  install_once "$1" "${*:2}" sh -c 'rmdir "$0" && micromamba create --yes --quiet --prefix "$PWD/$0" --channel conda-forge "$@"' "$@"
+}
+
+# Helm, Compose and the servers of Kubernetes.
+container_tools() {
+  from_conda build/kubernetes kubernetes-helm=4.2 docker-compose kubernetes-server=1.34 kubernetes-client=1.34
+  PATH=$PWD/build/kubernetes/bin:$PATH
+}
+
+# A version that works with the C++ library of Debian 12.
+onnx_runtime() { from_conda build/onnx 'onnxruntime-cpp=1.16.3=*cpu' libstdcxx-ng=12; }
+
+# Debian has no Helm. Compiling it takes minutes, so conda-forge's build is preferred.
+helm_tool() {
+  if command -v micromamba >/dev/null; then
+    from_conda build/helm kubernetes-helm=4.2
+  else
+    . tools/dev/shared/engines.sh
+    install_once build/helm v4.2.4 compile_helm "$PWD/build/helm" v4.2.4
+  fi
+}
+
+# compile_helm <directory> <version>: without optimization, which saves time.
+compile_helm() (
+  enter_go "$1" || exit
+  GOBIN=$1/bin go install -p "$jobs" -gcflags=all='-N -l' -ldflags '-s -w' "helm.sh/helm/v4/cmd/helm@$2" >log 2>&1 || { tail -n 15 log; exit 1; }
+)
+
+gate_tools() {
+  python_checkers
+  identity_provider
+  amazon_server
+  kafka_server
+  helm_tool
+  cluster_servers
+}
+
+all_test_tools() {
+  gate_tools
+  api_fuzzer
+  assistant_clients
+  editor_tools
+}

@@ -1,0 +1,132 @@
+"""Runs the tests of a build. The last line is 'N passed, N failed, N skipped'; the exit status is 1 if any failed."""
+from __future__ import annotations
+
+import argparse
+import collections
+import concurrent.futures
+import os
+import re
+import shutil
+import signal
+import sys
+import threading
+import time
+
+from . import discovery, jobs, results, timings
+from .discovery import ROOT, Kind, Test
+from .plan import TIERS, Plan, Selection
+from .results import Case, Outcome
+
+LOG_TAIL = 12_000  # characters
+BUILD_LIMIT = 3600  # seconds
+RELEASE = "build/release"
+
+
+class Suite:
+    def __init__(self, options: argparse.Namespace) -> None:
+        self.options = options
+        self.plan = Plan.read(ROOT / "tests" / "plan.toml")
+        self.build = ROOT / options.build
+        self.reports = self.build / "reports" / options.tier
+        self.cancelled = threading.Event()
+        self.seconds: dict[str, float] = {}
+
+    def selection(self, test: Test) -> Selection | None:
+        return self.plan.selection(test.name, self.options.tier, self.options.sanitized)
+
+    def tests(self) -> list[Test]:
+        """Those of the tier that the options select. The ones with long limits come first, so that they do not end last."""
+        name = self.options.name
+        tests = [test for test in discovery.all_tests(self.build) if not name or re.search(name, test.name)]
+        if name and (paths := discovery.scenario_paths(name)):
+            tests = [test for test in tests if test.kind != Kind.SCENARIOS] + list(discovery.scenarios(self.build, paths))
+        tests = [test for test in tests if test.kind.value in self.options.kinds and self.selection(test)]
+        return sorted(tests, key=lambda test: (-self.plan.limit(test.name), list(Kind).index(test.kind)))
+
+    def execute(self, job: jobs.Job) -> list[Case]:
+        log = self.reports / f"{job.name}.log"
+        end = jobs.run(job, log, self.cancelled)
+        cases = [results.judged(case, self.plan, self.options.strict) for case in results.cases_of(job, end)]
+        self.seconds[job.name] = end.seconds
+        counts = collections.Counter(case.outcome for case in cases if case.outcome != Outcome.OTHER_TIER)
+        text = f"{job.name:<32} {end.seconds:6.1f} s  {', '.join(f'{outcome.name.lower()} {count}' for outcome, count in counts.items())}\n"
+        if (counts[Outcome.FAILED] or counts[Outcome.QUARANTINED]) and not self.cancelled.is_set():
+            text += f"---- {log.relative_to(ROOT)}\n{log.read_text(errors='replace')[-LOG_TAIL:]}\n----\n"
+        print(text, end="", flush=True)
+        return cases
+
+    def run_test(self, test: Test) -> list[Case]:
+        selection = self.selection(test)
+        assert selection is not None
+        return self.execute(test.job(selection, self.reports, self.plan.limit(test.name) * self.options.slowdown))
+
+    def compile_tests(self) -> list[Case]:
+        command = ["nice", "ninja", "-C", str(self.build), "-j", str(self.options.jobs), "--quiet"]
+        cases = self.execute(jobs.Job("compile_tests", command, ROOT, None, BUILD_LIMIT))
+        return [case for case in cases if case.outcome != Outcome.PASSED]  # a compilation is not a test
+
+    def run(self) -> list[Case]:
+        shutil.rmtree(self.reports, ignore_errors=True)
+        self.reports.mkdir(parents=True)
+        compiled = (Kind.GTEST, Kind.PROGRAM)
+        # Most integration tests wait more than they compute, so there are two for each processor, and the compiler runs beside them.
+        pool = concurrent.futures.ThreadPoolExecutor(2 * self.options.jobs)
+        try:
+            tests = self.tests()
+            running = [pool.submit(self.run_test, test) for test in tests if test.kind not in compiled]
+            cases = self.compile_tests() if any(test.kind in compiled for test in tests) else []
+            if not cases:  # CTest lists a command only once its executable exists
+                running += [pool.submit(self.run_test, test) for test in self.tests() if test.kind in compiled]
+            return cases + [case for each in running for case in each.result()]
+        finally:
+            self.cancelled.set()
+            pool.shutdown(cancel_futures=True)
+
+    def check_plan(self, cases: list[Case]) -> list[Case]:
+        stale = results.stale_keys(self.plan, (test.name for test in discovery.all_tests(self.build)), cases)
+        return [Case("tests/plan.toml", "", Outcome.FAILED, f"'{key}' matches no test case. Hint: correct or remove the key") for key in stale]
+
+    def breakdown(self, cases: list[Case]) -> str:
+        kinds = {test.name: test.kind.value for test in self.tests()}
+        passed = collections.Counter(kinds[case.test] for case in cases if case.outcome == Outcome.PASSED)
+        return f"passed by kind: {', '.join(f'{kind} {count}' for kind, count in sorted(passed.items())) or 'none'}"
+
+
+def parse_options() -> argparse.Namespace:
+    kinds = [kind.value for kind in Kind]
+    parser = argparse.ArgumentParser(prog="python3 -m tools.suite", description=__doc__)
+    parser.add_argument("name", nargs="?", help="a regular expression for the names of tests, or a topic of scenarios")
+    parser.add_argument("--build", default=RELEASE, help="the build directory")
+    parser.add_argument("--tier", choices=TIERS, default="all")
+    parser.add_argument("--kinds", type=lambda text: text.split(","), default=kinds, help=f"default: {','.join(kinds)}")
+    parser.add_argument("--jobs", type=int, default=2, help="number of processors to use")
+    parser.add_argument("--slowdown", type=float, default=1, help="factor for all time limits, for instrumented builds")
+    parser.add_argument("--sanitized", action="store_true", help="omit the cases that cannot run under a sanitizer")
+    parser.add_argument("--strict", action="store_true", default=bool(os.environ.get("CI")), help="fail on unexpected skips; the default in CI")
+    parser.add_argument("--phases", help="'name=seconds ...' of the phases before the tests; prints the timings of the whole run")
+    return parser.parse_args()
+
+
+def main() -> int:
+    options = parse_options()
+    # Also undoes the SIG_IGN of a background job, which the programs under test would inherit.
+    for number in (signal.SIGINT, signal.SIGTERM):
+        signal.signal(number, signal.default_int_handler)
+    start, suite = time.monotonic(), Suite(options)
+    cases = suite.run()
+    if not cases:
+        cases.append(Case(options.name or options.tier, "", Outcome.FAILED, "no test and no scenario topic matches"))
+    if options.build == RELEASE:  # other presets do not build every test
+        cases += suite.check_plan(cases)
+    lines = [""]
+    if options.phases is not None:
+        lines += [*timings.compilation(suite.build / ".ninja_log"), *timings.phases(options.phases, time.monotonic() - start)]
+    print("\n".join([*lines, f"slowest tests: {timings.slowest(suite.seconds)}", suite.breakdown(cases), *results.summary(cases)]))
+    return 1 if any(case.outcome == Outcome.FAILED for case in cases) else 0
+
+
+if __name__ == "__main__":
+    try:
+        sys.exit(main())
+    except KeyboardInterrupt:
+        sys.exit("interrupted")
