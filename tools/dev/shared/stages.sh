@@ -51,7 +51,9 @@ stage_sim() { ./dev sim 10000; }
 
 stage_demo() {
   ./dev demo --fast
+  require lint
   "$python" tools/group_conflicts.py build/demo
+  "$python" tests/integration/demo_test.py build/demo/varpulis
 }
 
 # The preset for editing, with the checks that NDEBUG removes.
