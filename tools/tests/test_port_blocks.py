@@ -1,10 +1,13 @@
-"""The ports that tests are given can be bound, whatever ran before.   usage: port_blocks_test.py PROGRAM"""
+"""The ports that tests are given can be bound, whatever ran before."""
+import pathlib
 import socket
+import sys
 import unittest
 from unittest import mock
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "tests" / "integration"))
+
 from port_blocks import SIZE, is_free, port_block
-from program import main
 
 from server import free_port
 
@@ -28,7 +31,3 @@ class Ports(unittest.TestCase):
         # This process has claimed both, so it asks for them under another name.
         with mock.patch("port_blocks.CLAIM", "\0varpulis-tests-ports-again"), mock.patch("random.sample", return_value=[used, clean]):
             self.assertEqual(port_block(), clean)
-
-
-if __name__ == "__main__":
-    main()
