@@ -1,8 +1,8 @@
-"""`varpulis cluster upgrade` under load: of three machines that `cluster start` watches, and from the first commit that has a cluster.
+"""`varpulis cluster upgrade` under load: of three machines that `cluster start` watches, from the first commit that has a cluster, and from the last release.
 
 usage: cluster_upgrade_trial.py PROGRAM
 
-That commit is built below build/, which takes some minutes once. VARPULIS_FIRST_CLUSTER names a program that was built from it.
+Those commits are built below build/older, once. VARPULIS_FIRST_CLUSTER names a program that was built from the first.
 """
 import json
 import os
@@ -24,24 +24,29 @@ FIRST_CLUSTER = "23becbde"
 
 
 class UpgradeTrial(Upgrades):
-    def first_release(self) -> str:
-        if "VARPULIS_FIRST_CLUSTER" in os.environ:
-            return os.environ["VARPULIS_FIRST_CLUSTER"]
-        folder = ROOT / "build/first-cluster"
+    def built_from(self, commit: str, version: str | None = None) -> str:
+        folder = ROOT / "build/older" / commit
         lists = folder / "CMakeLists.txt"
         if not lists.exists():
-            archive = subprocess.run(["git", "archive", FIRST_CLUSTER], cwd=ROOT, capture_output=True, check=False)
+            archive = subprocess.run(["git", "archive", commit], cwd=ROOT, capture_output=True, check=False)
             if archive.returncode != 0:
-                self.skipTest(f"this clone lacks the commit {FIRST_CLUSTER}")
+                self.skipTest(f"this clone lacks the commit {commit}")
             folder.mkdir(parents=True, exist_ok=True)
             subprocess.run(["tar", "-x"], input=archive.stdout, cwd=folder, check=True)
-            lists.write_text(re.sub(r"(?<=varpulis VERSION )\S+", OLDER, lists.read_text()))
+            if version:
+                lists.write_text(re.sub(r"(?<=varpulis VERSION )\S+", version, lists.read_text()))
         for command in (["cmake", "--preset", "dev", "-DVARPULIS_WERROR=OFF"], ["ninja", "-C", "build/dev", "varpulis"]):
             subprocess.run(command, cwd=folder, stdout=subprocess.DEVNULL, check=True)
         return str(folder / "build/dev/apps/varpulis/varpulis")
 
     def test_from_the_first_commit_that_has_a_cluster(self) -> None:
-        self.program = self.first_release()
+        self.upgrade_from(os.environ.get("VARPULIS_FIRST_CLUSTER") or self.built_from(FIRST_CLUSTER, OLDER))
+
+    def test_from_the_last_release(self) -> None:
+        self.upgrade_from(self.built_from((ROOT / "tools/last_release").read_text().strip()))
+
+    def upgrade_from(self, program: str) -> None:
+        self.program = program
         cluster = Cluster(self, *TO_HOOK, key=KEY, workers=3, timeout=30, worker_options=TO_HOOK)
         cluster.deploy(self.rules)
         with self.load([cluster.url, *(each.url for each in cluster.workers.values())]):

@@ -16,6 +16,6 @@ case ${1:-} in
     build arm all vector_test
     qemu-aarch64 -L "$sysroot" build/arm/tests/arm/vector_test --gtest_brief=1
     ./dev build --release
-    python3 tests/integration/arm_trial.py build/release/varpulis -v
+    suite release --kinds trials arm_trial
     ;;
 esac

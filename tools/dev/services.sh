@@ -8,7 +8,8 @@ for file in tests/integration/{*connector*,postgres_cdc}_test.py; do
   [[ $test != *${1:-}* ]] || tests+=("$test")
 done
 for file in tests/integration/*_trial.py; do
-  [[ $(basename "$file" .py) != *${1:-}* ]] || trials+=("$file")
+  trial=$(basename "$file" .py)
+  [[ $trial != *${1:-}* || $trial = arm_trial ]] || trials+=("$trial")  # that one belongs to ./dev arm
 done
 [ $((${#tests[@]} + ${#trials[@]})) -gt 0 ] || fail "no test of a connector and no trial matches '$1'"
 if [ ${#tests[@]} -gt 0 ]; then
@@ -30,9 +31,9 @@ if [ ${#trials[@]} -gt 0 ]; then
     # VARPULIS_PACKAGES_BUILT=1 takes those that are in build/package.
     [[ -n ${VARPULIS_PACKAGES_BUILT:-} || ! ${trials[*]} =~ (image|compose|chart)_trial ]] || ./dev package
   fi
-  for file in "${trials[@]}"; do
-    say "$file"
-    "$python" "$file" "$(program "$preset")" -v || failed=1
+  for trial in "${trials[@]}"; do
+    say "$trial"
+    suite "$preset" --kinds trials "^$trial\$" || failed=1
   done
 fi
 exit $failed

@@ -32,7 +32,7 @@ class Suite:
         self.seconds: dict[str, float] = {}
 
     def selection(self, test: Test) -> Selection | None:
-        return self.plan.selection(test.name, self.options.tier, self.options.sanitized)
+        return self.plan.selection(test.name, self.options.tier, self.options.sanitizer)
 
     def tests(self) -> list[Test]:
         """Those of the tier that the options select. The ones with long limits come first, so that they do not end last."""
@@ -69,18 +69,19 @@ class Suite:
         shutil.rmtree(self.reports, ignore_errors=True)
         self.reports.mkdir(parents=True)
         compiled = (Kind.GTEST, Kind.PROGRAM)
-        # Most integration tests wait more than they compute, so there are two for each processor, and the compiler runs beside them.
-        pool = concurrent.futures.ThreadPoolExecutor(2 * self.options.jobs)
+        # Most integration tests wait more than they compute, so there are two for each processor. The compiler runs beside them, then what it built.
+        waiting, computing = (concurrent.futures.ThreadPoolExecutor(count * self.options.jobs) for count in (2, 1))
         try:
             tests = self.tests()
-            running = [pool.submit(self.run_test, test) for test in tests if test.kind not in compiled]
+            running = [waiting.submit(self.run_test, test) for test in tests if test.kind not in compiled]
             cases = self.compile_tests() if any(test.kind in compiled for test in tests) else []
             if not cases:  # CTest lists a command only once its executable exists
-                running += [pool.submit(self.run_test, test) for test in self.tests() if test.kind in compiled]
+                running += [computing.submit(self.run_test, test) for test in self.tests() if test.kind in compiled]
             return cases + [case for each in running for case in each.result()]
         finally:
             self.cancelled.set()
-            pool.shutdown(cancel_futures=True)
+            for pool in (waiting, computing):
+                pool.shutdown(cancel_futures=True)
 
     def check_plan(self, cases: list[Case]) -> list[Case]:
         stale = results.stale_keys(self.plan, (test.name for test in discovery.all_tests(self.build)), cases)
@@ -93,15 +94,15 @@ class Suite:
 
 
 def parse_options() -> argparse.Namespace:
-    kinds = [kind.value for kind in Kind]
+    kinds = [kind.value for kind in Kind if kind != Kind.TRIALS]
     parser = argparse.ArgumentParser(prog="python3 -m tools.suite", description=__doc__)
     parser.add_argument("name", nargs="?", help="a regular expression for the names of tests, or a topic of scenarios")
     parser.add_argument("--build", default=RELEASE, help="the build directory")
     parser.add_argument("--tier", choices=TIERS, default="all")
-    parser.add_argument("--kinds", type=lambda text: text.split(","), default=kinds, help=f"default: {','.join(kinds)}")
+    parser.add_argument("--kinds", type=lambda text: text.split(","), default=kinds, help=f"{Kind.TRIALS.value}, or some of the default: {','.join(kinds)}")
     parser.add_argument("--jobs", type=int, default=2, help="number of processors to use")
     parser.add_argument("--slowdown", type=float, default=1, help="factor for all time limits, for instrumented builds")
-    parser.add_argument("--sanitized", action="store_true", help="omit the cases that cannot run under a sanitizer")
+    parser.add_argument("--sanitizer", default="", help="omit the cases that cannot run under this one")
     parser.add_argument("--strict", action="store_true", default=bool(os.environ.get("CI")), help="fail on unexpected skips; the default in CI")
     parser.add_argument("--phases", help="'name=seconds ...' of the phases before the tests; prints the timings of the whole run")
     return parser.parse_args()

@@ -1,4 +1,4 @@
-"""Finds the tests: those registered with CTest, the scenarios, the tests of the scripts and those of the console."""
+"""Finds the tests: those registered with CTest, the scenarios, the tests of the scripts and those of the console, and the trials."""
 from __future__ import annotations
 
 import dataclasses
@@ -24,6 +24,7 @@ class Kind(enum.Enum):
     SCENARIOS = "scenarios"
     GTEST = "unit"
     PROGRAM = "programs"
+    TRIALS = "trials"  # each needs the whole machine; ./dev services prepares and runs them
 
 
 @dataclasses.dataclass(frozen=True)
@@ -38,7 +39,7 @@ class Test:
         report = reports / f"{self.name}.xml"
         command, environment = list(self.command or [self.name]), dict(self.environment)
         match self.kind:
-            case Kind.PYTHON | Kind.SCRIPTS:
+            case Kind.PYTHON | Kind.SCRIPTS | Kind.TRIALS:
                 environment |= {"VARPULIS_TEST_REPORT": str(report), "VARPULIS_TEST_ONLY": " ".join(selection.only),
                                 "VARPULIS_TEST_EXCEPT": " ".join(selection.omitted)}
             case _ if selection != Selection():
@@ -94,8 +95,13 @@ def console(build: pathlib.Path) -> Iterator[Test]:
                    ROOT / "console", {"VARPULIS": str(program_in(build))})
 
 
+def trials(build: pathlib.Path) -> Iterator[Test]:
+    for file in sorted((ROOT / "tests" / "integration").glob("*_trial.py")):
+        yield Test(file.stem, Kind.TRIALS, [sys.executable, str(file), str(program_in(build)), "-v"])
+
+
 def all_tests(build: pathlib.Path) -> list[Test]:
-    return [*registered(build), *scenarios(build, list(SCENARIOS)), *scripts(build), *console(build)]
+    return [*registered(build), *scenarios(build, list(SCENARIOS)), *scripts(build), *console(build), *trials(build)]
 
 
 if __name__ == "__main__":  # for ./dev scn --rewrite

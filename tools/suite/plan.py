@@ -40,21 +40,21 @@ class Plan:
     limits: dict[str, int] = dataclasses.field(default_factory=dict)
     skips: dict[str, str] = dataclasses.field(default_factory=dict)
     quarantine: dict[str, str] = dataclasses.field(default_factory=dict)
-    not_sanitized: dict[str, str] = dataclasses.field(default_factory=dict)
+    not_under: dict[str, dict[str, str]] = dataclasses.field(default_factory=dict)  # by sanitizer
 
     @staticmethod
     def read(file: pathlib.Path) -> Plan:
         return Plan(**tomllib.loads(file.read_text()))
 
-    def selection(self, test: str, tier: str, is_sanitized: bool = False) -> Selection | None:
+    def selection(self, test: str, tier: str, sanitizer: str = "") -> Selection | None:
         """None: the test has no case in this tier."""
         slow = patterns_in(self.slow, test)
         only = slow if tier == "slow" else ("*",)
-        omitted = (slow if tier == "gate" else ()) + (patterns_in(self.not_sanitized, test) if is_sanitized else ())
+        omitted = (slow if tier == "gate" else ()) + patterns_in(self.not_under.get(sanitizer, {}), test)
         return Selection(only, omitted) if only and "*" not in omitted else None
 
     def limit(self, test: str) -> int:
         return self.limits.get(test, LIMIT)
 
     def all_keys(self) -> Iterable[str]:
-        return (*self.slow, *self.limits, *self.skips, *self.quarantine, *self.not_sanitized)
+        return (*self.slow, *self.limits, *self.skips, *self.quarantine, *(key for table in self.not_under.values() for key in table))

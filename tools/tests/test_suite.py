@@ -108,6 +108,10 @@ class Rules(unittest.TestCase):
         plan = Plan(slow={"a": "long"})
         self.assertEqual([plan.selection(test, tier) for test in "ab" for tier in ("gate", "slow")], [None, Selection(), Selection(), None])
 
+    def test_a_sanitizer_omits_only_its_own_cases(self):
+        plan = Plan(slow={"a/T.long": ""}, not_under={"tsan": {"a/T.memory": ""}})
+        self.assertEqual([plan.selection("a", "gate", each).omitted for each in ("asan", "tsan")], [("T.long",), ("T.long", "T.memory")])
+
     def test_keys_that_match_nothing_are_found(self):
         plan = Plan(slow={"a/T.x": "", "a/T.renamed": "", "b/T.unknown": ""}, limits={"removed": 5})
         self.assertEqual(results.stale_keys(plan, ["a", "b"], [Case("a", "T.x", Outcome.OTHER_TIER)]), ["a/T.renamed", "removed"])

@@ -1,8 +1,8 @@
 # The stages of `./dev ci --full`; docs/development/testing.md describes them. Each installs and builds what it needs.
 . tools/dev/shared/test_tools.sh
 
-stages=(gate slow sensitivity performance asan coverage fuzz tsan sim demo debug clang trials arm)
-last_release=11c6489b
+stages=(gate slow sensitivity performance asan coverage fuzz tsan sim demo debug clang cluster upgrade containers from_source arm)
+last_release=$(<tools/last_release)
 
 stage_gate() { ./dev test; }
 
@@ -28,7 +28,7 @@ stage_sensitivity() {
   "$python" -m tools.suite.sensitivity --jobs "$jobs"
 }
 
-stage_performance() { ./dev bench --compare $last_release --limit 10; }
+stage_performance() { ./dev bench --compare "$last_release" --limit 10; }
 
 stage_asan() { ./dev asan; }
 
@@ -65,7 +65,26 @@ stage_debug() {
 
 stage_clang() { ./dev clang; }
 
-# Chart, image, Compose, network partitions and rolling upgrades.
-stage_trials() { ./dev services _trial; }
+# run_trials <name>...
+run_trials() {
+  local name status=0
+  for name in "$@"; do ./dev services "${name}_trial" || status=1; done
+  return $status
+}
 
-stage_arm() { ./dev arm; }
+stage_cluster() { run_trials cluster_partition cluster_stream history; }
+
+stage_upgrade() { run_trials cluster_upgrade; }
+
+stage_containers() {
+  ./dev package
+  VARPULIS_PACKAGES_BUILT=1 run_trials image compose chart kubernetes
+}
+
+stage_from_source() { run_trials from_source; }
+
+stage_arm() {
+  ./dev arm
+  ./dev package --arm
+  run_trials image
+}
