@@ -105,8 +105,9 @@ std::string MysqlSession::connect() {
 Ran MysqlSession::run(const Statement& statement, Rows* rows) { return rows == nullptr && !statement.values().empty() ? change(statement) : ask(statement, rows); }
 
 Ran MysqlSession::failed(unsigned number, std::string_view state, std::string cause) {
+  const Ran::How how = how_failed(number, state);  // `state` may point into the connection, which closing frees
   if (MysqlConnection::is_broken(number)) connection_.close();
-  return {.how = how_failed(number, state), .cause = std::move(cause)};
+  return {.how = how, .cause = std::move(cause)};
 }
 
 Ran MysqlSession::change(const Statement& statement) {
