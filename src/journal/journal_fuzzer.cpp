@@ -1,5 +1,7 @@
 // A damaged journal is opened or refused; what is read from it was written there. With an odd first byte the checksums are made to fit the damage:
 // then anything may be read, and nothing may break.
+#include <cstring>
+
 #include "base/assert.h"
 #include "journal/crc32c.h"
 #include "journal/journal.h"

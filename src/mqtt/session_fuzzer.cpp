@@ -1,6 +1,8 @@
 // A broker that sends anything. In which pieces it comes makes no difference.
 #include "mqtt/session.h"
 
+#include <fmt/format.h>
+
 #include "base/assert.h"
 
 namespace {
@@ -32,7 +34,8 @@ std::string run(std::string_view bytes, int version, std::size_t piece) {
   Session session(
       {.host = "broker", .client_id = "us", .version = version, .keeps_session = true, .unacknowledged_max = 9},
       {{.filter = "in", .qos = 2}}, told);
-  for (const std::uint8_t qos : {0, 1, 2, 2}) session.publish(make_publication("out", "x", qos, false, version));
+  for (const int qos : {0, 1, 2, 2})
+    session.publish(make_publication("out", "x", static_cast<std::uint8_t>(qos), false, version));
   session.begin();
   std::string out;
   // A good beginning, so that chance has less to find out.
@@ -64,7 +67,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* bytes, std::size_t siz
   const std::string_view input(reinterpret_cast<const char*>(bytes), size);
   for (const int version : {4, 5}) {
     const std::string expected = run(input, version, std::max<std::size_t>(size, 1));
-    for (const std::size_t piece : {1, 5}) VARPULIS_ASSERT(run(input, version, piece) == expected);
+    for (const std::size_t piece : {1U, 5U}) VARPULIS_ASSERT(run(input, version, piece) == expected);
   }
   return 0;
 }
