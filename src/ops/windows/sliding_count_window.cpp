@@ -99,8 +99,10 @@ class SlidingCountWindows final : public WindowPolicy {
 
   /// Whether the one window is full, comes out at each of these rows, and each is the latest.
   [[nodiscard]] bool slides_at_each(const WindowRows& rows) const {
+    if (slide_ != 1 || rows.count == 0) return false;  // without rows, there may be no window yet
     const Window& window = windows_[0];
-    return slide_ == 1 && rows.count > 0 && window.arrived >= rows_ && window.last.is_latest(rows.time[0]) && std::is_sorted(rows.time, rows.time + rows.count);
+    return window.arrived >= rows_ && window.last.is_latest(rows.time[0]) &&
+           std::is_sorted(rows.time, rows.time + rows.count);
   }
   void slide_at_each(const WindowRows& rows, WindowChanges& changes) {
     changes.script.steps.assign(rows.count, {.slot = 0, .evictions = 1, .what = WindowStep::add | WindowStep::emit});
