@@ -6,6 +6,7 @@
 #include <mutex>
 #include <thread>
 
+#include <openssl/crypto.h>
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
@@ -99,7 +100,11 @@ struct Loop::State {
   }
 };
 
-Loop::Loop() : state_(std::make_unique<State>()) {}
+Loop::Loop() : state_(std::make_unique<State>()) {
+  // A static loop runs until exit destroys it. If OpenSSL registered its exit handler after this point, that handler
+  // would free the library's state while the loop's threads still use it.
+  OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, nullptr);
+}
 
 Loop::~Loop() {
   VARPULIS_ASSERT(!is_here());
