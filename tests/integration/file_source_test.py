@@ -134,6 +134,8 @@ class FileSource(Program):
             self.append(10)
             process = self.begin(*options)
             for turn in range(8):
+                if turn == 4:  # a program that was always killed before it opened the file cannot follow its rotation
+                    wait_until(lambda: bool(self.seen()), "the first row")
                 self.append(chance.randrange(2000))
                 if turn == 4:
                     os.rename(self.input, f"{self.input}.1")

@@ -43,7 +43,8 @@ class Load(Program):
     machines: Sequence[Machine]  # that take events
     host = "127.0.0.1"           # at which they reach the other servers
     patience: float = 60         # seconds, in which one of them has to acknowledge an event
-    readings_ahead = 800         # of the last one whose result has come
+    # Of the last one whose result has arrived. A backlog's results can precede its acknowledgements, so the broker may hold twice as many.
+    readings_ahead = 400
 
     def setUp(self) -> None:
         super().setUp()
