@@ -7,7 +7,7 @@ import threading
 import time
 import unittest
 
-from tools.suite import discovery, jobs, line_coverage, results, timings
+from tools.suite import discovery, jobs, line_coverage, results, sensitivity, timings
 from tools.suite.plan import Plan, Selection
 from tools.suite.results import Case, Outcome
 from tools.tests.tree_case import TreeCase
@@ -24,6 +24,14 @@ class Files(TreeCase):
         self.end = jobs.run(job, self.root / "log", threading.Event())
         self.cases = results.cases_of(job, self.end)
         return {case.name: case.outcome for case in self.cases}
+
+    def test_only_a_failed_case_shows_that_a_file_tests_the_program(self):
+        for body, expected in [("def test_a(self): self.fail()", PASSED), ("def test_a(self): pass", FAILED),
+                               ("def test_a(self): self.skipTest('no plugin')", FAILED), ("import missing_module", FAILED)]:
+            with self.subTest(body):
+                (self.root / "file.xml").unlink(missing_ok=True)
+                self.run_file(body)
+                self.assertEqual(sensitivity.verdict("file", self.end, self.cases).outcome, expected)
 
     def test_each_case_counts_once(self):
         found = self.run_file("""
