@@ -11,7 +11,7 @@ import urllib.request
 from typing import Any, NamedTuple
 
 from options import without_taken_away
-from program import Program
+from program import SLOWDOWN, Program
 
 
 class Answer(NamedTuple):
@@ -22,7 +22,7 @@ class Answer(NamedTuple):
 
 class Api:
     """`varpulis server` in the folder of a test, on a port of its own."""
-    patience: float = 60  # seconds, for an answer
+    patience: float = 60 * SLOWDOWN  # seconds, for an answer
 
     def __init__(self, test: Program, *options: str, key: str = "", port: int | None = 0, tls: ssl.SSLContext | None = None, variables: dict[str, str] | None = None) -> None:
         self.test, self.key, self.options, self.tls, self.variables = test, key, options, tls, variables or {}

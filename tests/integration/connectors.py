@@ -9,7 +9,7 @@ import time
 from collections.abc import Callable, Iterable
 from typing import TYPE_CHECKING, Any
 
-from program import Program, Row
+from program import SLOWDOWN, Program, Row
 from server import Server
 
 if TYPE_CHECKING:
@@ -20,7 +20,7 @@ else:
 
 def wait_until(is_so: Callable[[], bool], what: str, seconds: float = 60) -> None:
     """Looks again and again. Slow machines are not an error before the limit."""
-    end = time.monotonic() + seconds
+    end = time.monotonic() + seconds * SLOWDOWN
     while not is_so():
         if time.monotonic() > end:
             raise TimeoutError(what)

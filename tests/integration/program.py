@@ -15,12 +15,13 @@ import cases
 from options import without_taken_away
 
 Row = dict[str, Any]
+SLOWDOWN = float(os.environ.get("VARPULIS_TEST_SLOWDOWN", "1"))  # factor for timeouts, which tools/suite sets for instrumented builds
 
 
 def read_until(pipe: IO[Any] | None, *texts: str, seconds: float = 60) -> str:
     """Reads until all texts have appeared, and returns what it has read. It buffers nothing, so `communicate` returns all the rest."""
     assert pipe is not None
-    read, end = b"", time.monotonic() + seconds
+    read, end = b"", time.monotonic() + seconds * SLOWDOWN
     while missing := [text for text in texts if text.encode() not in read]:
         more = os.read(pipe.fileno(), 65536) if select.select([pipe], [], [], max(end - time.monotonic(), 0))[0] else b""
         assert more, f"{missing} did not appear in: {read.decode(errors='replace')}"
@@ -43,7 +44,7 @@ class Live:
 
     def end(self) -> str:
         """Ends the input and waits for the program. Returns all that it said on standard error."""
-        return self.process.communicate(timeout=60)[1]
+        return self.process.communicate(timeout=60 * SLOWDOWN)[1]
 
 
 class Program(unittest.TestCase):
@@ -62,8 +63,8 @@ class Program(unittest.TestCase):
 
     def run_program(self, *arguments: str, code: int = 0, env: Mapping[str, str] | None = None) -> "subprocess.CompletedProcess[str]":
         environment = os.environ | {"no_proxy": "127.0.0.1"} | dict(env or {})
-        done = subprocess.run([self.program, *without_taken_away(arguments)], stdin=subprocess.DEVNULL, capture_output=True, encoding="utf-8", timeout=60,
-                              env=environment, cwd=self.folder.name, check=False)
+        done = subprocess.run([self.program, *without_taken_away(arguments)], stdin=subprocess.DEVNULL, capture_output=True, encoding="utf-8",
+                              timeout=60 * SLOWDOWN, env=environment, cwd=self.folder.name, check=False)
         self.assertEqual(done.returncode, code, (arguments, done.stdout[-900:], done.stderr[-900:]))
         return done
 

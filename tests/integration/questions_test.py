@@ -5,7 +5,7 @@ usage: questions_test.py PROGRAM
 import os
 import subprocess
 
-from program import Program, main
+from program import SLOWDOWN, Program, main
 
 EVENTS = "".join(f'{{"type": "Reading", "timestamp": "2026-03-02T09:00:{s:02}Z", "machine": "M{s % 2}", "temp": {70 + s}}}\n' for s in range(30))
 
@@ -95,7 +95,7 @@ class Questions(Program):
         path = self.path("loops.vpl", "for a in 1..=9999:\n  for b in 1..=9999:\n" + body + "stream All = merge(S1_1, S1_2) .emit()\n")
         before = os.times().children_user
         text = self.run_program("check", path, code=1).stdout
-        self.assertLess(os.times().children_user - before, 1.0)
+        self.assertLess(os.times().children_user - before, 1.0 * SLOWDOWN)
         self.assertIn("Errors:   1\n", text)
         self.assertIn("[E133]", text)
 

@@ -113,6 +113,7 @@ def main() -> int:
     # Also undoes the SIG_IGN of a background job, which the programs under test would inherit.
     for number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(number, signal.default_int_handler)
+    os.environ["VARPULIS_TEST_SLOWDOWN"] = str(options.slowdown)  # for the timeouts inside tests
     start, suite = time.monotonic(), Suite(options)
     cases = suite.run()
     if not cases:
