@@ -18,8 +18,10 @@ set(VARPULIS_SANITIZE "" CACHE STRING "Sanitizers, as for -fsanitize=")
 # Paths below the source folder are relative to the cache, so that all clones and worktrees share their objects.
 find_program(VARPULIS_CCACHE ccache)
 if(VARPULIS_CCACHE)
+  # Huge pages and a larger cache in malloc save the compiler about a tenth of its time.
   set(CMAKE_CXX_COMPILER_LAUNCHER
-      ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1 CCACHE_IGNOREOPTIONS=-Werror
+      ${CMAKE_COMMAND} -E env GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864:glibc.malloc.tcache_count=4096
+      CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1 CCACHE_IGNOREOPTIONS=-Werror
       CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime ${VARPULIS_CCACHE})
 endif()
 # Object files do not depend on where the clone lies.

@@ -25,6 +25,7 @@ enter_go() {
   export GOPATH=$scratch GOMODCACHE=$scratch/modules GOCACHE=$scratch/cache GOBIN= GOFLAGS=-modcacherw GOTOOLCHAIN=local CGO_ENABLED=0
   toolchain=$(go_toolchain) || return
   export GOROOT=$toolchain PATH=$toolchain/bin:$PATH GOARCH= GOAMD64=v1 GOARM64=v8.0
+  export GOGC=400  # the compiler collects garbage less often
 }
 
 # go_notices <toolchain> <program>: the licences of all that the program contains.
@@ -62,7 +63,7 @@ engines() (
   [ ${#missing[@]} != 0 ] || exit 0
   enter_go "$folder" || exit
   export GOARCH=${1:-}
-  go_options=(-p "$jobs" -trimpath -buildvcs=false -ldflags '-s -w')
+  go_options=(-p "$jobs" -trimpath -buildvcs=false -gcflags=all=-dwarf=false -ldflags '-s -w')
   renice -n 10 "$BASHPID" >log 2>&1 || true
   for engine in "${missing[@]}"; do
     say "building $engine"
