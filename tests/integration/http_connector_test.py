@@ -22,7 +22,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from connectors import wait_until
-from program import Program, Row, main
+from program import SLOWDOWN, Program, Row, main
 from receiver import Receiver
 from sources import installed
 
@@ -88,7 +88,7 @@ class WebHook(HttpProgram):
         return said
 
     def ask(self, method: str, path: str, body: str | bytes = "", headers: Mapping[str, str] | None = None) -> Answer:
-        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=30)
+        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=30 * SLOWDOWN)
         try:
             connection.request(method, path, body, dict(headers or {}))
             answer = connection.getresponse()
@@ -197,7 +197,7 @@ class WebHook(HttpProgram):
             receiver = Receiver(port=alerts)
             self.addCleanup(receiver.server_close)
             self.addCleanup(receiver.shutdown)
-            answers = [answer.result(60) for answer in waiting]
+            answers = [answer.result(60 * SLOWDOWN) for answer in waiting]
         self.assertEqual({status for status, _ in answers}, {200, 503}, answers)
         taken = sum(answer["count"] for status, answer in answers if status == 200)
         wait_until(lambda: len(self.rows("out.jsonl")) >= 50 + taken, "all are read")
