@@ -37,6 +37,12 @@ write_basic_package_version_file(varpulisConfigVersion.cmake COMPATIBILITY SameM
 install(FILES ${PROJECT_SOURCE_DIR}/cmake/varpulisConfig.cmake ${CMAKE_CURRENT_BINARY_DIR}/varpulisConfigVersion.cmake
         DESTINATION lib/cmake/varpulis COMPONENT development)
 
-if(VARPULIS_TESTS AND NOT VARPULIS_SANITIZE)  # the example is built without them
+if(VARPULIS_TESTS AND VARPULIS_SANITIZE)
+  # run.sh builds the example as a separate project, which has no sanitizer.
+  add_executable(embedding_example ${PROJECT_SOURCE_DIR}/examples/embedding/main.cpp)
+  target_link_libraries(embedding_example PRIVATE varpulis::varpulis)
+  add_test(NAME embedding COMMAND bash -o pipefail -c "\"$0\" | diff \"$1\" -"
+           $<TARGET_FILE:embedding_example> ${PROJECT_SOURCE_DIR}/tests/embedding/example_output.jsonl)
+elseif(VARPULIS_TESTS)
   add_test(NAME embedding COMMAND ${PROJECT_SOURCE_DIR}/tests/embedding/run.sh ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
 endif()

@@ -15,10 +15,7 @@ quietly() { "$@" >"$work/log" 2>&1 || { cat "$work/log"; echo "failed: $*"; exit
 # expect <program>
 expect() {
   "$1" >"$work/output"
-  diff - "$work/output" <<'OUT'
-{"event_type": "Hot", "timestamp": "1970-01-01T00:00:01Z", "unit": "B1", "over": 3}
-{"event_type": "Hot", "timestamp": "1970-01-01T00:00:03Z", "unit": "B2", "over": 6.5}
-OUT
+  diff "$source/tests/embedding/example_output.jsonl" "$work/output"
 }
 
 # against <prefix> <folder>: builds the example with the copy that is installed there.

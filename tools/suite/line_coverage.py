@@ -15,11 +15,16 @@ from .discovery import ROOT, Kind
 NOT_PRODUCT = r"^/usr/|/build/|/tests/|/testing/|_(test|fuzzer|bench)\.cpp$"
 
 
+def library_of(file: pathlib.Path) -> str:
+    """The public header belongs to the library that implements it. The headers that all plugins share count as `clients`."""
+    return "apps/library" if file.parts[0] == "include" else "/".join(file.parent.parts[:2])
+
+
 def libraries(files: list[dict[str, Any]], root: pathlib.Path) -> dict[str, tuple[int, int]]:
     """Executed and executable lines by library, such as src/codec. `files` are those of `llvm-cov export`."""
     executed, executable = collections.Counter[str](), collections.Counter[str]()
     for file in files:
-        library = "/".join((root / file["filename"]).relative_to(root).parts[:2])
+        library = library_of((root / file["filename"]).relative_to(root))
         executed[library] += file["summary"]["lines"]["covered"]
         executable[library] += file["summary"]["lines"]["count"]
     return {library: (executed[library], count) for library, count in sorted(executable.items()) if count}

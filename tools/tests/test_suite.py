@@ -130,6 +130,10 @@ class Rules(unittest.TestCase):
 
 
 class Coverage(unittest.TestCase):
+    def test_a_header_is_not_a_library(self):
+        files = ("clients/egress.h", "clients/redis/redis.cpp", "include/varpulis/varpulis.h")
+        self.assertEqual([line_coverage.library_of(pathlib.Path(each)) for each in files], ["clients", "clients/redis", "apps/library"])
+
     def test_each_library_has_to_reach_the_floor(self):
         files = [{"filename": f"/clone/{name}", "summary": {"lines": {"covered": covered, "count": count}}}
                  for name, covered, count in (("src/a/x.cpp", 60, 60), ("src/a/deep/y.h", 10, 40), ("src/b/z.cpp", 699, 1000))]
