@@ -22,6 +22,7 @@ class Install(Program):
         self.program = str(self.prefix / "bin" / "varpulis")
 
     def test_everything_is_in_its_place(self) -> None:
+        self.assertEqual(self.run_program("--version").stdout, subprocess.check_output([Program.program, "--version"], text=True))
         share = self.prefix / "share"
         manual = (share / "man/man1/varpulis.1").read_text()
         self.assertIn(".TH", manual)
