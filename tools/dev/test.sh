@@ -27,7 +27,7 @@ phase() {
 
 phase packages 15 'require build clients test lint tidy node java go'
 phase lint 5 './dev lint'
-# Installing mostly waits for the network and the disk, so the compiler runs meanwhile. Unlike a background job, a pipeline receives Ctrl-C.
+# Installing also waits for the network and the disk, so the compiler runs meanwhile. Unlike a background job, a pipeline receives Ctrl-C.
 phase product 60 '{ gate_tools; console_packages; } >&2 | { configure ci; "$python" tools/group_conflicts.py build/release; build ci product; }'
 phase console 10 './dev console --build && ./dev sbom && build ci test_drivers'
 phase tidy 45 './dev tidy'
