@@ -11,6 +11,7 @@ import tomllib
 from collections.abc import Iterable
 
 LIMIT = 120  # seconds
+FUZZER_LIMIT = 400  # not in the file, whose keys must match a test in every build
 TIERS = ("gate", "slow", "all")
 
 
@@ -54,7 +55,7 @@ class Plan:
         return Selection(only, omitted) if only and "*" not in omitted else None
 
     def limit(self, test: str) -> int:
-        return self.limits.get(test, LIMIT)
+        return self.limits.get(test, FUZZER_LIMIT if test.endswith("_fuzzer") else LIMIT)
 
     def all_keys(self) -> Iterable[str]:
         return (*self.slow, *self.limits, *self.skips, *self.quarantine, *(key for table in self.not_under.values() for key in table))
