@@ -153,7 +153,11 @@ class Logs(Remote):
 
         api.kill()
         self.assertIn("waiting for it to come back", line_of(logs.stderr))
+        # A client that reconnects during the recovery sees the replayed results.
+        logs.send_signal(signal.SIGSTOP)
         api.start()
+        api.inject(program, "Reading", machine="pump", celsius=20)
+        logs.send_signal(signal.SIGCONT)
         self.assertEqual(line_of(logs.stderr), "note: connected again; what came out meanwhile is not shown\n")
         api.inject(program, "Reading", machine="press", celsius=96)
         self.assertEqual(json.loads(line_of(logs.stdout))["machine"], "press")
