@@ -6,7 +6,7 @@ import signal
 import subprocess
 import time
 
-from program import Program, main
+from program import SLOWDOWN, Program, main
 from receiver import Receiver
 
 HEAD = """connector Log = file(path: "events.jsonl")
@@ -53,7 +53,7 @@ class ChangedProgram(Program):
                 total = 20 if i + 1 < self.taken + count else 40
                 file.write(json.dumps({"event_type": "Order", "timestamp": f"2026-03-02T09:00:{i:02}Z", "id": i, "total": total}) + "\n")
         self.taken += count
-        limit = time.monotonic() + 30
+        limit = time.monotonic() + 30 * SLOWDOWN
         while not any(row.get("id") == self.taken - 1 for row in self.written(name)):
             self.assertLess(time.monotonic(), limit, self.written(name))
             time.sleep(0.02)

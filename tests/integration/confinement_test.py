@@ -12,7 +12,7 @@ from typing import Any
 
 from api import Answer, Api
 from options import tries
-from program import Program, main
+from program import SLOWDOWN, Program, main
 from receiver import Receiver
 from sources import installed
 
@@ -47,7 +47,7 @@ class Confinement(Program):
         return folder
 
     def until(self, condition: Callable[[], Any]) -> None:
-        end = time.monotonic() + 20
+        end = time.monotonic() + 20 * SLOWDOWN
         while not condition():
             self.assertLess(time.monotonic(), end)
             time.sleep(0.01)

@@ -12,7 +12,7 @@ from clusters import NATS_SERVER, Member
 from connectors import wait_until
 from frozen import freeze
 from port_blocks import port_block
-from program import Program
+from program import SLOWDOWN, Program
 
 from server import free_port
 
@@ -125,7 +125,7 @@ class Coordinators:
 
     def call(self, method: str, path: str, body: Any = None, **headers: str) -> Answer:
         """As a careful client: to one coordinator after the other, until the answer is not "send it again"."""
-        end, last = time.monotonic() + 90, ""
+        end, last = time.monotonic() + 90 * SLOWDOWN, ""
         while time.monotonic() < end:
             for each in self.running():
                 try:

@@ -9,7 +9,7 @@ import time
 from typing import Any
 
 from api import Api
-from program import Program, main
+from program import SLOWDOWN, Program, main
 from receiver import Receiver
 
 RULES = 'connector Desk = http(url: "http://127.0.0.1:{port}/")\nstream All = T .emit(v: v) .to(Desk)\n'
@@ -20,7 +20,7 @@ REFUSED: tuple[int, dict[str, str], str] = (404, {}, "closed")
 class DeadLetters(Program):
     def letters(self, api: Api, program: str, query: str = "", count: int | None = None) -> Any:
         """The answer of the server, once it has so many."""
-        end = time.monotonic() + 30
+        end = time.monotonic() + 30 * SLOWDOWN
         while True:
             answer = api.call("GET", f"/api/v1/pipelines/{program}/dlq{query}")
             self.assertEqual(answer.status, 200, answer)
@@ -96,7 +96,7 @@ class DeadLetters(Program):
             self.assertEqual(api.call("POST", f"/api/v1/pipelines/{program}/events-batch", {"events": batch}).json["accepted"], 20)
             removed += int(self.run_program("dlq", "drop", f"state/programs/{program}", "--all").stdout.split()[0])
         desk.wait_for(count)
-        end = time.monotonic() + 30
+        end = time.monotonic() + 30 * SLOWDOWN
         while removed < count and time.monotonic() < end:
             removed += api.call("DELETE", f"/api/v1/pipelines/{program}/dlq").json["removed"]
         self.assertEqual(removed, count)
@@ -141,7 +141,7 @@ class DeadLetters(Program):
 
         def run_until(last: int) -> None:
             with subprocess.Popen([self.program, "run", "-q", "rules.vpl", "--state-dir", "state"], cwd=root, stdin=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True) as process:
-                end = time.monotonic() + 30
+                end = time.monotonic() + 30 * SLOWDOWN
                 while not (root / "out.jsonl").exists() or f'"id": {last}' not in (root / "out.jsonl").read_text(encoding="utf-8"):
                     self.assertLess(time.monotonic(), end)
                     time.sleep(0.05)

@@ -9,7 +9,7 @@ import time
 
 from connectors import wait_until
 from frozen import freeze
-from program import Program, main, read_until
+from program import SLOWDOWN, Program, main, read_until
 
 RULES = """connector Log = file(path: "events.jsonl")
 connector Out = file(path: "out.jsonl")
@@ -44,7 +44,7 @@ class FileSource(Program):
         return [json.loads(line)["id"] for line in self.output.read_text(encoding="utf-8").splitlines() if line.endswith("}")]
 
     def wait_for_all(self, process: "subprocess.Popen[str]") -> None:
-        end = time.monotonic() + 30
+        end = time.monotonic() + 30 * SLOWDOWN
         while len(self.seen()) < self.sent and time.monotonic() < end and process.poll() is None:
             time.sleep(0.02)
         self.assertEqual(self.seen(), list(range(self.sent)))

@@ -190,7 +190,7 @@ class WebHook(HttpProgram):
         large = "\n".join(json.dumps({"id": 2, "text": "x" * 1_000_000}) for _ in range(13))
         with concurrent.futures.ThreadPoolExecutor(200) as clients:
             waiting = [clients.submit(self.post, large) for _ in range(7)]
-            deadline = time.monotonic() + 20
+            deadline = time.monotonic() + 20 * SLOWDOWN
             while not any(answer.done() for answer in waiting) and time.monotonic() < deadline:
                 waiting.append(clients.submit(self.post, '{"id": 3}'))
                 time.sleep(0.2)
@@ -410,7 +410,7 @@ class Streams(HttpProgram):
         self.addCleanup(feed.shutdown)
         process = self.begin(f'connector Feed = http(url: "http://127.0.0.1:{feed.server_port}/feed")\nconnector Out = file(path: "out.jsonl")\n'
                              "stream All = Order.from(Feed) .emit(id: id) .to(Out)", *KEPT)
-        end, first = time.monotonic() + 60, process
+        end, first = time.monotonic() + 60 * SLOWDOWN, process
         while len(self.rows("out.jsonl")) < 100 and time.monotonic() < end:
             if len(feed.asked_from) == 2 and len(self.rows("out.jsonl")) > 50 and process is first:
                 process.kill()

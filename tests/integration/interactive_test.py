@@ -6,7 +6,7 @@ import select
 import time
 from typing import Any
 
-from program import Live, Program, main
+from program import SLOWDOWN, Live, Program, main
 
 HOT = "stream Hot = Reading .where(celsius > 30) .emit(room: room)"
 PAID = "stream Paid = Order as o -> Payment where order == o.id as p .within(5m) .emit(id: o.id)"
@@ -149,7 +149,7 @@ what is this?
 
         def see(words: str) -> str:
             shown = b""
-            until = time.monotonic() + 30
+            until = time.monotonic() + 30 * SLOWDOWN
             while words.encode() not in shown:
                 self.assertLess(time.monotonic(), until, (words, shown))
                 if select.select([terminal], [], [], 0.1)[0]:

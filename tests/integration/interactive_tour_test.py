@@ -7,7 +7,7 @@ import re
 import select
 import time
 
-from program import Program, main
+from program import SLOWDOWN, Program, main
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 EVENTS = "examples/tour/machines.jsonl"
@@ -53,7 +53,7 @@ class Tour(Program):
 
         def see(words: str) -> str:
             shown = b""
-            until = time.monotonic() + 30
+            until = time.monotonic() + 30 * SLOWDOWN
             while words.encode() not in shown:
                 self.assertLess(time.monotonic(), until, (words, shown))
                 if select.select([terminal], [], [], 0.1)[0]:

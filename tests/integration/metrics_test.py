@@ -10,7 +10,7 @@ import time
 import urllib.error
 import urllib.request
 
-from program import Program, main
+from program import SLOWDOWN, Program, main
 
 RULES = """connector Log = file(path: "events.jsonl")
 connector Out = file(path: "out.jsonl")
@@ -62,7 +62,7 @@ class Metrics(Program):
 
     def scrape(self, url: str, name: str, labels: str, expected: float) -> Series:
         """All numbers, once this one is as it should be."""
-        end = time.monotonic() + 30
+        end = time.monotonic() + 30 * SLOWDOWN
         while True:
             with urllib.request.urlopen(url, timeout=10) as answer:
                 self.assertEqual(answer.headers["Content-Type"], "text/plain; version=0.0.4; charset=utf-8")

@@ -15,7 +15,7 @@ import time
 from brokers import Mosquitto
 from connectors import Conformance, Run, wait_until
 from frozen import freeze
-from program import Program, Row, main
+from program import SLOWDOWN, Program, Row, main
 
 # What the guide asks of a broker that is to lose nothing.
 KEEPS_ALL = ("allow_anonymous true", "autosave_on_changes true", "autosave_interval 1", "max_queued_messages 0")
@@ -125,7 +125,7 @@ class MqttConnector(Program):
     def check_seen(self, process: "subprocess.Popen[str]", sent: int, deliveries: int, kills: int) -> None:
         """Every message is there, and only those twice that the broker has sent twice."""
         file = pathlib.Path(self.folder.name, "out.jsonl")
-        end = time.monotonic() + 30
+        end = time.monotonic() + 30 * SLOWDOWN
         while time.monotonic() < end and not any(row.get("id") == sent - 1 for row in self.rows(file)):
             time.sleep(0.1)
         process.send_signal(signal.SIGTERM)

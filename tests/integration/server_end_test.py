@@ -15,7 +15,7 @@ from typing import Any
 
 from api import Api
 from options import tries
-from program import Program, main, read_until
+from program import SLOWDOWN, Program, main, read_until
 from slow_program import slow_program
 
 COUNTS = "stream Counts = T .window(3) .aggregate(n: count()) .emit(n: n)\n"
@@ -25,7 +25,7 @@ THREAD_KILL = {"x86_64": 234, "aarch64": 131}  # numbers of the system call tgki
 
 class Life(Program):
     def until(self, condition: Callable[[], Any], seconds: float = 30) -> Any:
-        end = time.monotonic() + seconds
+        end = time.monotonic() + seconds * SLOWDOWN
         while not (found := condition()):
             self.assertLess(time.monotonic(), end)
             time.sleep(0.02)

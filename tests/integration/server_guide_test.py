@@ -15,7 +15,7 @@ import urllib.request
 from collections.abc import Callable
 from typing import NamedTuple
 
-from program import Program, main
+from program import SLOWDOWN, Program, main
 
 from server import free_port
 
@@ -85,7 +85,7 @@ class Guide(Program):
         return running
 
     def wait_until(self, running: Running, condition: Callable[[], bool]) -> None:
-        end = time.monotonic() + 30
+        end = time.monotonic() + 30 * SLOWDOWN
         while not condition() and running.process.poll() is None and time.monotonic() < end:
             time.sleep(0.02)
 

@@ -8,7 +8,7 @@ from typing import Any
 
 from api import Api
 from options import tries
-from program import Program, main
+from program import SLOWDOWN, Program, main
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "telemetry"))
 from collector_test import Collector
@@ -87,7 +87,7 @@ class Log(Program):
 
 class OpenTelemetry(Program):
     def until(self, condition: Callable[[], Any]) -> None:
-        end = time.monotonic() + 20
+        end = time.monotonic() + 20 * SLOWDOWN
         while not condition():
             self.assertLess(time.monotonic(), end)
             time.sleep(0.02)

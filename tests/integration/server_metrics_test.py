@@ -12,7 +12,7 @@ from alerts_rules_test import Prometheus
 from api import Api
 from metrics_test import Series, parsed
 from options import tries
-from program import Program, main
+from program import SLOWDOWN, Program, main
 
 from server import free_port
 
@@ -31,7 +31,7 @@ class ServerMetrics(Program):
         return parsed(self.text)
 
     def until(self, condition: Callable[[], Any]) -> Any:
-        end = time.monotonic() + 20
+        end = time.monotonic() + 20 * SLOWDOWN
         while not (found := condition()):
             self.assertLess(time.monotonic(), end, self.text)
             time.sleep(0.05)

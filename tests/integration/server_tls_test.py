@@ -11,7 +11,7 @@ from collections.abc import Callable
 
 from api import Api
 from options import tries
-from program import Program, main, read_until
+from program import SLOWDOWN, Program, main, read_until
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "mqtt"))
 from certificates import Authority
@@ -42,7 +42,7 @@ class Tls(Program):
         return str(subject["commonName"])
 
     def until(self, condition: Callable[[], bool]) -> None:
-        end = time.monotonic() + 20
+        end = time.monotonic() + 20 * SLOWDOWN
         while not condition():
             self.assertLess(time.monotonic(), end)
             time.sleep(0.05)
@@ -116,7 +116,7 @@ class Settings(Program):
         said = read_until(api.process.stderr, "quotas stay as before")
         self.assertEqual(quota(), 1)
         quotas.write_text("tiers:\n  free: {max_pipelines: 7}\n")
-        end = time.monotonic() + 20
+        end = time.monotonic() + 20 * SLOWDOWN
         while quota() != 7:
             self.assertLess(time.monotonic(), end)
             time.sleep(0.05)

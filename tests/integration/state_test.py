@@ -7,7 +7,7 @@ import signal
 import subprocess
 import time
 
-from program import Program, main
+from program import SLOWDOWN, Program, main
 
 RULES = """connector Log = file(path: "events.jsonl")
 connector Out = file(path: "out.jsonl")
@@ -49,7 +49,7 @@ class State(Program):
         return [json.loads(line)["id"] for line in self.output.read_text(encoding="utf-8").splitlines() if line.endswith("}")]
 
     def wait_for(self, expected: list[int]) -> None:
-        end = time.monotonic() + 30
+        end = time.monotonic() + 30 * SLOWDOWN
         while self.seen() != expected and time.monotonic() < end:
             time.sleep(0.02)
         self.assertEqual(self.seen(), expected)
@@ -71,7 +71,7 @@ class State(Program):
         """It computes and does not come to an end."""
         def ticks() -> int:
             return int(pathlib.Path(f"/proc/{process.pid}/stat").read_text(encoding="utf-8").rsplit(")", 1)[1].split()[11])
-        begun, end = ticks(), time.monotonic() + 30
+        begun, end = ticks(), time.monotonic() + 30 * SLOWDOWN
         while ticks() < begun + 50 and time.monotonic() < end:
             time.sleep(0.05)
 
@@ -171,7 +171,7 @@ class State(Program):
         self.assertIn("lost: no checkpoint is there", repaired)
         process = self.begin()
         self.append(6000)
-        end = time.monotonic() + 30
+        end = time.monotonic() + 30 * SLOWDOWN
         while self.seen()[-1] != 6000 and time.monotonic() < end:
             time.sleep(0.05)
         self.assertEqual(self.seen()[-1], 6000)

@@ -15,7 +15,7 @@ from brokers import Mosquitto
 from clusters import Cluster, Member
 from connectors import wait_until
 from port_blocks import STORED_PORTS
-from program import Program
+from program import SLOWDOWN, Program
 from receiver import Receiver
 
 PROGRAM = ""
@@ -75,7 +75,7 @@ class Stored(unittest.TestCase):
         """Goes on until the last event is there. What has come out in all: first the events, then the windows."""
         rows: list[dict[str, float | str]] = []
         with subprocess.Popen([PROGRAM, "run", "-q", "rules.vpl", "--state-dir", "state"], stdin=subprocess.DEVNULL, stderr=subprocess.PIPE, cwd=folder, text=True) as process:
-            end = time.monotonic() + 30
+            end = time.monotonic() + 30 * SLOWDOWN
             while not any(row.get("id") == last for row in rows) and time.monotonic() < end and process.poll() is None:
                 time.sleep(0.02)
                 rows = [json.loads(line) for line in (folder / "out.jsonl").read_text(encoding="utf-8").splitlines() if line.endswith("}")]

@@ -11,7 +11,7 @@ import subprocess
 import termios
 import time
 
-from program import Program, main
+from program import SLOWDOWN, Program, main
 
 COLUMNS = 80
 RULES = """connector Log = file(path: "events.jsonl")
@@ -57,7 +57,7 @@ class Terminal(Program):
 
     def wait_for(self, *texts: str) -> str:
         """The last line, once all of them stand there."""
-        end = time.monotonic() + 30
+        end = time.monotonic() + 30 * SLOWDOWN
         while time.monotonic() < end and not all(text in self.screen.lines[-1] for text in texts):
             if select.select([self.terminal], [], [], 0.5)[0]:
                 self.screen.show(os.read(self.terminal, 65536).decode())
@@ -92,7 +92,7 @@ class Terminal(Program):
         said = ""
         for total in (2, 3):
             os.write(self.terminal, f'{{"type": "Order", "total": {total}}}\n'.encode())
-            end = time.monotonic() + 30
+            end = time.monotonic() + 30 * SLOWDOWN
             while f"Big  total: {total}" not in said and time.monotonic() < end:
                 said += os.read(self.terminal, 65536).decode()
             time.sleep(1.2)

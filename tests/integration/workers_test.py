@@ -7,7 +7,7 @@ import signal
 import subprocess
 import time
 
-from program import Program, main
+from program import SLOWDOWN, Program, main
 
 RULES = """stream Dear = Order .where(total > 900) .emit(id: id, total: total)
 stream Mean = Order .partition_by(user) .window(10) .aggregate(user: last(user), mean: avg(total)) .emit(user: user, mean: mean)
@@ -84,7 +84,7 @@ class Workers(Program):
                 process = subprocess.Popen([self.program, "run", "rules.vpl", "orders.jsonl", "--checkpoint-dir", state, "--workers", workers], stdout=file,
                                            stdin=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True, cwd=self.folder.name)
                 begun = out.stat().st_size
-                end = time.monotonic() + 30
+                end = time.monotonic() + 30 * SLOWDOWN
                 while process.poll() is None and out.stat().st_size == begun and time.monotonic() < end:
                     time.sleep(0.001)
                 if run < 3:
