@@ -30,7 +30,8 @@ class ClockJump(Program):
         super().setUp()
         self.set_clock("+0")
         self.variables = {"LD_PRELOAD": str(LIBRARY), "FAKETIME_TIMESTAMP_FILE": self.path("clock"), "FAKETIME_NO_CACHE": "1", "DONT_FAKE_MONOTONIC": "1",
-                          # Otherwise ASan's allocator reads the clock, and libfaketime calls the allocator from there.
+                          # Otherwise a sanitizer's allocator reads the clock, and libfaketime calls the allocator from there.
+                          "TSAN_OPTIONS": os.environ.get("TSAN_OPTIONS", "") + ":allocator_release_to_os_interval_ms=-1",
                           "ASAN_OPTIONS": os.environ.get("ASAN_OPTIONS", "") + ":verify_asan_link_order=0:allocator_release_to_os_interval_ms=-1"}
 
     def set_clock(self, offset: str) -> None:

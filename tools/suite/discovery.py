@@ -42,10 +42,10 @@ class Test:
             case Kind.PYTHON | Kind.SCRIPTS | Kind.TRIALS:
                 environment |= {"VARPULIS_TEST_REPORT": str(report), "VARPULIS_TEST_ONLY": " ".join(selection.only),
                                 "VARPULIS_TEST_EXCEPT": " ".join(selection.omitted)}
+            case Kind.GTEST:
+                command += [f"--gtest_output=xml:{report}", f"--gtest_filter={':'.join(selection.only)}-{':'.join(selection.omitted)}"]
             case _ if selection != Selection():
                 raise SystemExit(f"error: tests/plan.toml names cases of {self.name}, which runs only as a whole. Hint: name the test alone")
-            case Kind.GTEST:
-                command.append(f"--gtest_output=xml:{report}")
             case Kind.SCENARIOS:
                 command += ["--junit", str(report)]
             case Kind.CONSOLE:
