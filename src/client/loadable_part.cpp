@@ -26,9 +26,11 @@ std::string program_folder() {
 
 /// Client libraries leave threads running at exit, where OpenSSL's exit handler would free the locks that they use.
 void disable_openssl_exit_handler(void* scope) {
-  constexpr std::uint64_t no_atexit = 0x80000;  // OPENSSL_INIT_NO_ATEXIT; the demonstration is built without OpenSSL's headers
+  constexpr std::uint64_t no_atexit =
+      0x80000;  // OPENSSL_INIT_NO_ATEXIT; the demonstration is built without OpenSSL's headers
   using Initialize = int (*)(std::uint64_t options, const void* settings);
-  if (void* const initialize = ::dlsym(scope, "OPENSSL_init_crypto")) reinterpret_cast<Initialize>(initialize)(no_atexit, nullptr);
+  if (void* const initialize = ::dlsym(scope, "OPENSSL_init_crypto"))
+    reinterpret_cast<Initialize>(initialize)(no_atexit, nullptr);
 }
 
 }  // namespace

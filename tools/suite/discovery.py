@@ -4,6 +4,7 @@ from __future__ import annotations
 import dataclasses
 import enum
 import json
+import os
 import pathlib
 import subprocess
 import sys
@@ -75,7 +76,7 @@ def scenario_paths(topic: str | None) -> list[str]:
     if not topic:
         return list(SCENARIOS)
     candidates = (path for root in SCENARIOS for path in (root if root.endswith(topic) else f"{root}/{topic}", f"{root}/{topic}.scn"))
-    return [path for path in candidates if (ROOT / path).exists()]
+    return [path for path in candidates if os.path.exists(ROOT / path)]  # Path.exists raises for a long regular expression
 
 
 def scenarios(build: pathlib.Path, paths: list[str]) -> Iterator[Test]:

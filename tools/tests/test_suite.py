@@ -120,6 +120,13 @@ class Rules(unittest.TestCase):
         plan = Plan(slow={"a/T.long": ""}, not_under={"tsan": {"a/T.memory": ""}})
         self.assertEqual([plan.selection("a", "gate", each).omitted for each in ("asan", "tsan")], [("T.long",), ("T.long", "T.memory")])
 
+    def test_googletest_gets_the_selection_as_its_filter(self):
+        job = discovery.Test("a", discovery.Kind.GTEST, ["a"]).job(Selection(omitted=("T.*", "U.long")), pathlib.Path("reports"), 1)
+        self.assertIn("--gtest_filter=*-T.*:U.long", job.command)
+
+    def test_a_long_expression_is_no_topic_of_scenarios(self):
+        self.assertEqual(discovery.scenario_paths("name|" * 100), [])
+
     def test_keys_that_match_nothing_are_found(self):
         plan = Plan(slow={"a/T.x": "", "a/T.renamed": "", "b/T.unknown": ""}, limits={"removed": 5})
         self.assertEqual(results.stale_keys(plan, ["a", "b"], [Case("a", "T.x", Outcome.OTHER_TIER)]), ["a/T.renamed", "removed"])
