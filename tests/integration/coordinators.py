@@ -107,7 +107,10 @@ class Coordinators:
 
     def standby(self) -> Member:
         leader = self.leader()
-        return next(each for each in self.running() if each is not leader)
+        standby = next(each for each in self.running() if each is not leader)
+        # It knows the leader a moment before it can forward requests.
+        self.wait(lambda: standby.call("GET", "/ready").status == 200, "a ready standby")
+        return standby
 
     def wait(self, condition: Any, what: str, seconds: float = 90) -> None:
         try:
