@@ -13,7 +13,7 @@ import tarfile
 import threading
 import time
 
-from program import Program, main
+from program import Program, main, read_until
 from sources import installed
 
 RULES = """connector Log = file(path: "events.jsonl")
@@ -69,6 +69,8 @@ class Incident(Program):
             for part in range(3):
                 with open(self.path("events.jsonl"), "a", encoding="utf-8") as file:
                     file.write(logins(part * 7, 7))
+                while self.live.count('"Branch"') < (part + 1) * 7:
+                    self.live += read_until(process.stdout, "\n")
                 time.sleep(0.7)
                 if part == 0:
                     self.between = datetime.datetime.now(datetime.timezone.utc).isoformat().replace("+00:00", "Z")
@@ -76,7 +78,8 @@ class Incident(Program):
                     self.path("branches.csv", "branch,place\n0,east\n1,west\n")
                     time.sleep(0.7)
             process.send_signal(signal.SIGTERM)
-            self.live, said = process.communicate(timeout=30)
+            rest, said = process.communicate(timeout=30)
+            self.live += rest
             self.assertEqual(process.returncode, 0, said)
         server.shutdown()
         server.server_close()

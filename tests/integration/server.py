@@ -71,7 +71,7 @@ class Server(abc.ABC):
     def start(self) -> None:
         with open(os.path.join(self.home.name, "log"), "w") as log:
             self.process = subprocess.Popen(self.command(), stdin=subprocess.DEVNULL, stdout=log, stderr=log, cwd=self.home.name, **self.account())
-        for _ in range(600):
+        for _ in range(2000):  # Kafka can need more than 30 s on a busy machine
             if self.ready in pathlib.Path(self.home.name, "log").read_text(errors="replace"):
                 return
             assert self.process.poll() is None, pathlib.Path(self.home.name, "log").read_text()[-800:]
