@@ -14,6 +14,7 @@ import threading
 from typing import IO, Any
 
 from api import Api
+from frozen import freeze
 from program import Program, main
 
 from server import free_port
@@ -154,7 +155,7 @@ class Logs(Remote):
         api.kill()
         self.assertIn("waiting for it to come back", line_of(logs.stderr))
         # A client that reconnects during the recovery sees the replayed results.
-        logs.send_signal(signal.SIGSTOP)
+        freeze(logs.pid)
         api.start()
         api.inject(program, "Reading", machine="pump", celsius=20)
         logs.send_signal(signal.SIGCONT)

@@ -13,6 +13,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from port_blocks import SIZE, is_unused, port_block
+from program import SLOWDOWN
 
 
 def own_ports() -> Iterator[int]:
@@ -71,7 +72,7 @@ class Server(abc.ABC):
     def start(self) -> None:
         with open(os.path.join(self.home.name, "log"), "w") as log:
             self.process = subprocess.Popen(self.command(), stdin=subprocess.DEVNULL, stdout=log, stderr=log, cwd=self.home.name, **self.account())
-        for _ in range(2000):  # Kafka can need more than 30 s on a busy machine
+        for _ in range(int(600 * SLOWDOWN)):
             if self.ready in pathlib.Path(self.home.name, "log").read_text(errors="replace"):
                 return
             assert self.process.poll() is None, pathlib.Path(self.home.name, "log").read_text()[-800:]
