@@ -3,13 +3,12 @@ import collections
 import json
 import pathlib
 import random
-import signal
 import subprocess
 import time
 from collections.abc import Callable, Iterable
 from typing import TYPE_CHECKING, Any
 
-from program import SLOWDOWN, Program, Row
+from program import SLOWDOWN, Program, Row, terminate
 from server import Server
 
 if TYPE_CHECKING:
@@ -46,7 +45,7 @@ class Run:
         self.process.wait()
 
     def stop(self) -> int:
-        self.process.send_signal(signal.SIGTERM)
+        terminate(self.process)
         return self.process.wait(60)
 
 

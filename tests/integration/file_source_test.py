@@ -9,7 +9,7 @@ import time
 
 from connectors import wait_until
 from frozen import freeze
-from program import SLOWDOWN, Program, main, read_until
+from program import SLOWDOWN, Program, main, read_until, terminate
 
 RULES = """connector Log = file(path: "events.jsonl")
 connector Out = file(path: "out.jsonl")
@@ -50,7 +50,7 @@ class FileSource(Program):
         self.assertEqual(self.seen(), list(range(self.sent)))
 
     def stop(self, process: "subprocess.Popen[str]") -> str:
-        process.send_signal(signal.SIGTERM)
+        terminate(process)
         _, said = process.communicate(timeout=30)
         self.assertEqual(process.returncode, 0, said)
         return said

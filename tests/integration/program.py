@@ -3,6 +3,7 @@ import json
 import os
 import pathlib
 import select
+import signal
 import subprocess
 import sys
 import tempfile
@@ -27,6 +28,18 @@ def read_until(pipe: IO[Any] | None, *texts: str, seconds: float = 60) -> str:
         assert more, f"{missing} did not appear in: {read.decode(errors='replace')}"
         read += more
     return read.decode(errors="replace")
+
+
+def terminate(process: "subprocess.Popen[Any]") -> None:
+    """Sends SIGTERM once the process handles it. After a restart, the output that a test waits for may exist before that."""
+    end = time.monotonic() + 60 * SLOWDOWN
+    while process.poll() is None:
+        caught = pathlib.Path(f"/proc/{process.pid}/status").read_text().partition("SigCgt:")[2].split()[0]
+        if int(caught, 16) >> (signal.SIGTERM - 1) & 1:
+            break
+        assert time.monotonic() < end, "the process does not handle SIGTERM"
+        time.sleep(0.01)
+    process.terminate()
 
 
 class Live:

@@ -7,7 +7,7 @@ import signal
 import subprocess
 import time
 
-from program import SLOWDOWN, Program, main
+from program import SLOWDOWN, Program, main, terminate
 
 RULES = """connector Log = file(path: "events.jsonl")
 connector Out = file(path: "out.jsonl")
@@ -62,7 +62,10 @@ class State(Program):
         self.assertIsNone(process.poll())
 
     def stop(self, process: "subprocess.Popen[str]", how: signal.Signals = signal.SIGTERM) -> str:
-        process.send_signal(how)
+        if how == signal.SIGTERM:
+            terminate(process)
+        else:
+            process.send_signal(how)
         _, said = process.communicate(timeout=30)
         self.assertEqual(process.returncode, 0 if how == signal.SIGTERM else -how, said)
         return said
