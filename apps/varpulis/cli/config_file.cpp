@@ -174,7 +174,10 @@ std::vector<std::string> parts_without_effect(const std::vector<ConfigEntry>& en
   for (const auto& [name, value] : entries) {
     // The log always has times.
     const bool wants_no_times = name == "logging.timestamps" && value != "true";
-    if (name == "query_file" || (!wants_no_times && std::ranges::any_of(used, [&name = name](std::string_view section) { return name.starts_with(section); }))) continue;
+    if (name == "query_file" || (!wants_no_times && std::ranges::any_of(used, [&key = name](std::string_view section) {
+          return key.starts_with(section);
+        })))
+      continue;
     const std::string part = name.substr(0, name.find('.'));
     if (std::ranges::find(parts, part) == parts.end()) parts.push_back(part);
   }
