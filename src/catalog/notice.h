@@ -4,6 +4,8 @@
 #include <string>
 #include <string_view>
 
+#include <fmt/format.h>
+
 #include "catalog/evaluation.h"
 
 namespace varpulis::catalog {

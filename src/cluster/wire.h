@@ -44,7 +44,7 @@ class WireWriter {
       bytes_ += value;
     } else if constexpr (requires { members(Wire(), value); }) {
       const std::size_t begin = begin_struct();
-      std::apply([this](const auto&... each) { (put(each), ...); }, members(Wire(), value));
+      std::apply([&](const auto&... each) { (put(each), ...); }, members(Wire(), value));
       end_struct(begin);
     } else if constexpr (requires { to_wire(Wire(), value); }) {
       put(to_wire(Wire(), value));

@@ -95,7 +95,7 @@ TEST(LoadedSink, brings_each_row_once_where_the_other_side_keeps_numbers) {
   std::string place;
   int checkpoint = 0;
   std::minstd_rand random(5);
-  for (int round = 0; checkpoint < count; ++round) {
+  while (checkpoint < count) {
     const std::unique_ptr<catalog::Sink> sink = make_loaded_sink(numbered, settings(), {}).value();
     if (place.empty()) place = sink->place().value();
     else ASSERT_TRUE(sink->go_back(place).ok());

@@ -7,6 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include <fmt/format.h>
+
 #include "catalog/lookup.h"
 
 namespace varpulis::connect {

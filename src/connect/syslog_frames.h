@@ -2,6 +2,7 @@
 // Messages of syslog in a stream of bytes (RFC 6587): each ends with a line feed, or has its length in front.
 #include <cstddef>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace varpulis::connect {

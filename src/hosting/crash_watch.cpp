@@ -58,7 +58,7 @@ Result<void> prepare(const std::string& folder, const std::string& release, cons
     if (is_known && before->is_alone) return Error(ErrorCode::invalid_data, "the server crashed twice while it ran or prepared it, and not at an event: deploy a changed version of it");
     note.emplace(folder, release, nothing, is_known ? Idle::once_more : Idle::first_time);
   }
-  const RunningHere running(note);
+  const RunningHere watched(note);
   work();
   return {};
 }

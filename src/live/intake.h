@@ -10,6 +10,8 @@
 #include <unordered_map>
 #include <vector>
 
+#include <fmt/format.h>
+
 #include "base/clock.h"
 #include "base/mutex.h"
 #include "catalog/catalog.h"

@@ -5,6 +5,8 @@
 #include <string>
 #include <string_view>
 
+#include <fmt/format.h>
+
 #include "base/clock.h"
 #include "base/mutex.h"
 #include "net/http_server.h"

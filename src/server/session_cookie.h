@@ -2,6 +2,8 @@
 #include <string>
 #include <string_view>
 
+#include <fmt/format.h>
+
 namespace varpulis::server {
 
 /// Where pages keep the token of the signed-in user. Scripts can't read it, and other sites can't have it sent.

@@ -1,6 +1,7 @@
 #pragma once
 #include <set>
 #include <string>
+#include <tuple>
 
 #include "ops/joins/join_buffer.h"
 

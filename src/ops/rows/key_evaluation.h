@@ -1,4 +1,6 @@
 #pragma once
+#include <fmt/format.h>
+
 #include "catalog/field_hint.h"
 #include "catalog/operator.h"
 #include "data/key_table.h"
