@@ -27,6 +27,7 @@ RULES = [
     ("chain of dynamic_cast", re.compile(r"\bdynamic_cast\b(?:[^\n]*\n){1,6}?[^\n]*\bdynamic_cast\b"), (),
      "add a virtual function, or use a variant"),
     ("using namespace std", re.compile(r"\busing\s+namespace\s+std\b\s*;"), (), "write std::"),
+    ("<xxhash.h>", re.compile(r"#\s*include\s*<xxhash\.h>"), ("src/data/xxh3.h",), "include data/xxh3.h, which also compiles at -Og"),
     MUTEX,
 ]
 # The server knows programs by id, so that they may run on another machine. Its tests may set up a local worker.

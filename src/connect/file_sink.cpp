@@ -10,9 +10,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define XXH_INLINE_ALL
-#include <xxhash.h>
-
 #include <deque>
 
 #include "base/time.h"
@@ -21,6 +18,7 @@
 #include "connect/open_file.h"
 #include "connect/rotation.h"
 #include "connect/row_format.h"
+#include "data/xxh3.h"
 
 namespace varpulis::connect {
 namespace {

@@ -9,10 +9,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define XXH_INLINE_ALL
-#include <xxhash.h>
-
 #include "connect/open_file.h"
+#include "data/xxh3.h"
 
 namespace varpulis::connect {
 namespace {

@@ -3,8 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
-#define XXH_INLINE_ALL
-#include <xxhash.h>
+#include "data/xxh3.h"
 
 namespace varpulis::connect {
 namespace {

@@ -2,11 +2,7 @@
 
 #include <cmath>
 
-#ifndef NDEBUG
-#define XXH_NO_INLINE_HINTS 1  // xxHash 0.8.3 insists on inlining what g++ at -Og cannot inline
-#endif
-#define XXH_INLINE_ALL
-#include <xxhash.h>
+#include "data/xxh3.h"
 
 namespace varpulis::data {
 namespace {

@@ -5,10 +5,8 @@
 #include <cstring>
 #include <deque>
 
-#define XXH_INLINE_ALL
-#include <xxhash.h>
-
 #include "base/time.h"
+#include "data/xxh3.h"
 #include "live/message_batch.h"
 #include "state/snapshot.h"
 

@@ -1,9 +1,7 @@
 // This file does not change: what release 0.1 stored opens in every later one.
 #include "live/release_0_1.h"
 
-#define XXH_INLINE_ALL
-#include <xxhash.h>
-
+#include "data/xxh3.h"
 #include "state/snapshot.h"
 
 namespace varpulis::live {

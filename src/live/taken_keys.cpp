@@ -2,9 +2,7 @@
 
 #include <algorithm>
 
-#define XXH_INLINE_ALL
-#include <xxhash.h>
-
+#include "data/xxh3.h"
 #include "state/snapshot.h"
 
 namespace varpulis::live {

@@ -4,10 +4,7 @@
 
 #include <fmt/format.h>
 
-#define XXH_INLINE_ALL
-#define XXH_NO_INLINE_HINTS 1  // g++ refuses to inline the streaming functions where it does not optimise
-#include <xxhash.h>
-
+#include "data/xxh3.h"
 #include "state/snapshot.h"
 
 namespace varpulis::state {

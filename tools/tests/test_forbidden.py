@@ -13,7 +13,7 @@ class Forbidden(unittest.TestCase):
                      "std::random_device seed;", 'const char* home = std::getenv("HOME");', "throw Error();",
                      "std::regex pattern;", "std::any value;", "#include <regex>", "using namespace std;",
                      "auto x = co_await connect({.host = host});", "co_await spawn([=] { run(); });",
-                     "std::this_thread::sleep_for(1s);",
+                     "std::this_thread::sleep_for(1s);", "#include <xxhash.h>",
                      "if (auto* a = dynamic_cast<A*>(p)) {\n  f();\n} else if (dynamic_cast<B*>(p)) {\n}"]:
             with self.subTest(code):
                 self.assertEqual(len(problems(code)), 1, problems(code))
