@@ -21,6 +21,9 @@ from upgrades import KEY, OLDER, TO_HOOK, Upgrades
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 FIRST_CLUSTER = "23becbde"
+# Unoptimized clang compiles fastest. Without timestamps in the precompiled header, the two commits share objects in the compiler cache.
+FAST_BUILD = [f"-DCMAKE_CXX_COMPILER=clang++-{os.environ.get('VARPULIS_CLANG', '19')}", "-DCMAKE_CXX_FLAGS=-O0 -w -Xclang -fno-pch-timestamp",
+              "-DVARPULIS_WERROR=OFF", "-DVARPULIS_TESTS=OFF"]
 
 
 class UpgradeTrial(Upgrades):
@@ -35,8 +38,9 @@ class UpgradeTrial(Upgrades):
             subprocess.run(["tar", "-x"], input=archive.stdout, cwd=folder, check=True)
             if version:
                 lists.write_text(re.sub(r"(?<=varpulis VERSION )\S+", version, lists.read_text()))
-        for command in (["cmake", "--preset", "dev", "-DVARPULIS_WERROR=OFF"], ["ninja", "-C", "build/dev", "varpulis"]):
-            subprocess.run(command, cwd=folder, stdout=subprocess.DEVNULL, check=True)
+        for command in (["cmake", "--preset", "dev", *FAST_BUILD], ["ninja", "-C", "build/dev", "varpulis"]):
+            done = subprocess.run(command, cwd=folder, env=os.environ | {"CCACHE_DEPEND": "1"}, capture_output=True, text=True, check=False)
+            self.assertEqual(done.returncode, 0, done.stdout[-3000:] + done.stderr)
         return str(folder / "build/dev/apps/varpulis/varpulis")
 
     def test_from_the_first_commit_that_has_a_cluster(self) -> None:

@@ -24,6 +24,7 @@ if [ ${#trials[@]} -gt 0 ]; then
   cluster_servers
   build "$preset" product
   [[ ! ${trials[*]} =~ (compose|chart|kubernetes)_trial ]] || container_tools
+  [[ ${trials[*]} != *cluster_upgrade_trial* ]] || require clang
   if [[ ${trials[*]} =~ (image|compose|chart|from_source)_trial ]] && [ "$(id -u)" = 0 ]; then
     require images
     . tools/dev/shared/fresh_root.sh
