@@ -48,5 +48,7 @@ varpulis_external(openssl ARCHIVE libssl.a HINT libssl-dev)
 varpulis_external(crypto ARCHIVE libcrypto.a HINT libssl-dev)
 if(TARGET external_openssl AND TARGET external_crypto)
   find_package(Threads REQUIRED)
-  target_link_libraries(external_openssl INTERFACE external::crypto external::zlib external::zstd Threads::Threads ${CMAKE_DL_LIBS})
+  # CMake keeps the order of archives only within one list, not across interface targets.
+  target_link_libraries(external_openssl INTERFACE ${VARPULIS_ARCHIVE_crypto} ${VARPULIS_ARCHIVE_zlib} ${VARPULIS_ARCHIVE_zstd}
+                        Threads::Threads ${CMAKE_DL_LIBS})
 endif()
