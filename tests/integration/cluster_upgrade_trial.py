@@ -21,7 +21,7 @@ from upgrades import KEY, OLDER, TO_HOOK, Upgrades
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 FIRST_CLUSTER = "23becbde"
-# Unoptimized clang compiles fastest. Without timestamps in the precompiled header, the two commits share objects in the compiler cache.
+# Unoptimized, to shorten the build. A timestamp in the precompiled header would defeat the compiler cache.
 FAST_BUILD = [f"-DCMAKE_CXX_COMPILER=clang++-{os.environ.get('VARPULIS_CLANG', '19')}", "-DCMAKE_CXX_FLAGS=-O0 -w -Xclang -fno-pch-timestamp",
               "-DVARPULIS_WERROR=OFF", "-DVARPULIS_TESTS=OFF"]
 
