@@ -22,7 +22,8 @@ auto members(Wire /*wire*/, A<catalog::StateUsage> auto& of) {
 }
 auto members(Wire /*wire*/, A<codec::ReadCounts> auto& of) {
   return std::tie(of.events, of.bad_records, of.texts_cut, of.arrays_cut, of.fields_dropped, of.values_too_deep,
-                  of.cells_unfit, of.times_unread, of.times_back, of.times_forward);
+                  of.cells_unfit, of.times_unread, of.times_back, of.times_forward, of.times_ambiguous,
+                  of.times_nonexistent, of.values_not_finite);
 }
 auto members(Wire /*wire*/, A<live::Intake::Statistics> auto& of) {
   return std::tie(of.connectors, of.waiting_bytes, of.behind_ns);

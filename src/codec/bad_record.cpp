@@ -18,6 +18,9 @@ ReadCounts& ReadCounts::operator+=(const ReadCounts& other) {
   times_unread += other.times_unread;
   times_back += other.times_back;
   times_forward += other.times_forward;
+  times_ambiguous += other.times_ambiguous;
+  times_nonexistent += other.times_nonexistent;
+  values_not_finite += other.values_not_finite;
   return *this;
 }
 
@@ -67,6 +70,14 @@ void Faults::tell(std::string_view topic, std::string text, Severity severity) {
   findings_.push_back({.topic = std::string(topic), .text = std::move(text), .severity = severity});
 }
 
+void Faults::count_not_finite(std::uint64_t values) {
+  static constexpr std::string_view topic = "not-finite";
+  counts.values_not_finite += values;
+  if (values == 0 || !wants(topic)) return;
+  tell(topic, fmt::format("{}: NaN and infinite values are not valid JSON and are read as null", options_.source),
+       Severity::note);
+}
+
 void Faults::tell_first(std::string_view topic, std::string text) {
   findings_.push_back({.topic = std::string(topic), .text = std::move(text), .comes_first = true});
 }
@@ -94,6 +105,11 @@ void Faults::add_findings_of_order(std::vector<Finding>& all) const {
 std::vector<Finding> Faults::findings() const {
   std::vector<Finding> all = findings_;
   if (!options_.time_use.empty()) add_findings_of_order(all);
+  if (types.has_override()) {
+    all.push_back({.topic = types.has_requested_type() ? "type-overridden" : "type-absent",
+                   .text = fmt::format("{}: {}", options_.source, types.describe()),
+                   .severity = types.has_requested_type() ? Severity::note : Severity::warning});
+  }
   if (!times.open_zone.empty()) {
     all.push_back({.topic = "zone",
                    .text = fmt::format("{}: several time zones are called `{}`, so its times are taken for UTC; --time-zone says which one it is",

@@ -8,6 +8,7 @@
 #include "base/diagnostic.h"
 #include "base/result.h"
 #include "codec/time_text.h"
+#include "codec/type_overrides.h"
 
 namespace varpulis::codec {
 
@@ -40,6 +41,9 @@ struct ReadCounts {
   std::uint64_t times_unread = 0;     // events whose time is not where it should be, or cannot be read
   std::uint64_t times_back = 0;       // events that are earlier than the one before them
   std::uint64_t times_forward = 0;    // events that are later than the one before them, or the first
+  std::uint64_t times_ambiguous = 0;    // local times in the hour that daylight saving repeats
+  std::uint64_t times_nonexistent = 0;  // local times in the hour that daylight saving skips
+  std::uint64_t values_not_finite = 0;  // bare NaN and infinities in JSON: null
 
   ReadCounts& operator+=(const ReadCounts& other);
   /// With the bad records and times of `other`: what scanning finds out. All else counts when a record is decoded.
@@ -47,6 +51,8 @@ struct ReadCounts {
     ReadCounts result = *this;
     result.bad_records = other.bad_records;
     result.times_unread = other.times_unread;
+    result.times_ambiguous = other.times_ambiguous;
+    result.times_nonexistent = other.times_nonexistent;
     result.times_back = other.times_back;
     result.times_forward = other.times_forward;
     return result;
@@ -82,6 +88,8 @@ class Faults {
   void misread(std::uint64_t line, std::string_view topic, std::string_view cause);
   /// Something to be told that is no reason to stop.
   void tell(std::string_view topic, std::string text, Severity severity = Severity::warning);
+  /// Counts bare NaN and infinities of a JSON record, and reports the first.
+  void count_not_finite(std::uint64_t values);
   /// A warning that is to be read before the first result.
   void tell_first(std::string_view topic, std::string text);
   /// What was told turns out not to be so.
@@ -107,6 +115,7 @@ class Faults {
 
   ReadCounts counts;
   InputTimes times;
+  TypeOverrides types;
   std::uint64_t untimed = 0;  // records that have no field for their time
 
  private:

@@ -3,6 +3,8 @@
 #include "base/assert.h"
 #include "codec/asked_time.h"
 #include "codec/csv_column.h"
+#include "codec/csv_column_names.h"
+#include "codec/csv_header.h"
 #include "codec/csv_number.h"
 #include "codec/csv_records.h"
 #include "codec/csv_spellings.h"
@@ -101,6 +103,7 @@ class CsvDecoder final : public Decoder {
     if (whole_lines == 0 || faults_.stop()) return false;
     layout_ = find_layout(chunk.bytes.substr(0, whole_lines));
     if (chunk.bytes.size() < layout_.header_offset) return false;
+    if (!judge_header(chunk.bytes.substr(0, whole_lines)) && !may_be_enough) return false;
     records_.set_layout(layout_);
     records_.set_sampling(true);
     const bool is_judged = judge(chunk, may_be_enough);
@@ -111,8 +114,12 @@ class CsvDecoder final : public Decoder {
     place_.pass(chunk.bytes.substr(used, layout_.header_offset - used));
     used = layout_.header_offset;
     CsvSpan record;
+    if (!layout_.has_header || !csv_.column_names.empty())
+      report_csv_column_names(csv_, options_.event_type, columns_.size(), layout_.has_header, faults_);
+    if (!layout_.has_header) return has_types_ = true;
     if (!records_.next(chunk, used, place_, record)) return false;
     tell_lines_passed();
+    tell_row_names();
     if (layout_.has_units) {
       if (!records_.next(chunk, used, place_, record)) return false;
       tell_units(record.view());
@@ -131,6 +138,17 @@ class CsvDecoder final : public Decoder {
     return {.delimiter = csv_.delimiter != '\0' ? csv_.delimiter : guess_csv_delimiter(header)};
   }
 
+  /// Completes layout_. False: further records may change the result.
+  bool judge_header(std::string_view sample) {
+    if (restored_ || options_.has_legacy_rules) return true;
+    return judge_csv_header(sample,
+                            {.given_names = csv_.column_names,
+                             .names_read = options_.names_read,
+                             .is_delimiter_given = csv_.delimiter != '\0',
+                             .is_header_given = csv_.header_line > 0 || csv_.always_has_header},
+                            layout_);
+  }
+
   /// Names and types of the columns, without consuming anything. False: more input is needed.
   bool judge(const Chunk& chunk, bool may_be_enough) {
     columns_.clear();
@@ -145,7 +163,12 @@ class CsvDecoder final : public Decoder {
       if (may_be_enough) faults_.fail(std::move(*error));
       return false;
     }
-    records_.set_header(std::string(record.view()));
+    if (layout_.has_header) {
+      records_.set_header(std::string(record.view()));
+    } else {
+      at -= place.next_offset - place.offset;
+      place.put_back();
+    }
     if (layout_.has_units && !records_.next(chunk, at, place, record)) return false;
     has_no_value_text_ = !layout_.no_value.empty();
     if (restored_) {
@@ -171,6 +194,16 @@ class CsvDecoder final : public Decoder {
                  Severity::note);
   }
 
+  void tell_row_names() {
+    static constexpr std::string_view topic = "row-names";
+    if (!layout_.has_row_names || !faults_.wants(topic)) return;
+    faults_.tell(topic,
+                 fmt::format("{}: every row has one cell more than the header, so the first cell is read as a row "
+                             "name, in the field `{}`",
+                             faults_.source(), columns_.front().name),
+                 Severity::note);
+  }
+
   void tell_units(std::string_view record) {
     static constexpr std::string_view topic = "units";
     if (!faults_.wants(topic)) return;
@@ -191,10 +224,12 @@ class CsvDecoder final : public Decoder {
       const auto number = plain_cell_number(column.name);
       const bool is_time = column.name.find(':') != std::string::npos && writer_.time({.text = column.name});
       if (!is_time && !(number && !number->is_integer && !is_bare_exponent(column.name))) continue;
-      faults_.misread(place_.line, topic,
-                      fmt::format("`{}` stands where the names of the columns should be, and is taken for one; put a line with names "
-                                  "above the others",
-                                  excerpt(column.name)));
+      faults_.misread(
+          place_.line, topic,
+          fmt::format(
+              "`{}` stands where the names of the columns should be, and is taken for one; put a line with names "
+              "above the others, or use --column-names a,b,c",
+              excerpt(column.name)));
       return;
     }
   }
@@ -213,6 +248,15 @@ class CsvDecoder final : public Decoder {
     }
   }
 
+  /// By cells(), the first record of the table. A column without a name has an empty one.
+  [[nodiscard]] std::vector<std::string> column_names() const {
+    std::vector<std::string> names(layout_.has_row_names ? 1 : 0);
+    for (std::size_t i = layout_.has_name_in_front ? 1 : 0; i < cells().size(); ++i)
+      names.emplace_back(cells()[i].text);
+    return layout_.has_header && csv_.column_names.empty() ? names
+                                                           : csv_column_names(csv_, options_.event_type, names.size());
+  }
+
   /// The columns by the record with their names, or why there are none.
   std::optional<Error> read_header(CsvSpan record, std::uint64_t line) {
     std::string_view cause;
@@ -221,15 +265,15 @@ class CsvDecoder final : public Decoder {
                    fmt::format("{}, line {}: the header line of the CSV: {}; if the input is something else, --format says what",
                                faults_.source(), line, cause));
     }
-    for (std::size_t i = layout_.has_name_in_front ? 1 : 0; i < cells().size(); ++i) {
-      std::string name(cells()[i].text);
+    for (std::string& name : column_names()) {
       const bool is_nameless = name.empty();
       if (is_nameless) name = fmt::format("column_{}", columns_.size() + 1);
       if (std::ranges::find(columns_, name, &CsvColumn::name) != columns_.end()) {
-        return Error(ErrorCode::invalid_data,
-                     fmt::format("{}: the CSV has two columns called `{}`; give one another name, or say with --header-line N "
-                                 "where the names are",
-                                 faults_.source(), name));
+        return Error(
+            ErrorCode::invalid_data,
+            fmt::format("{}: the CSV has two columns called `{}`; give one another name, or say with --header-line N "
+                        "where the names are. If it has no header, use --column-names a,b,c",
+                        faults_.source(), name));
       }
       columns_.push_back({.name = std::move(name), .is_nameless = is_nameless, .is_spare = is_nameless});
     }
@@ -237,7 +281,8 @@ class CsvDecoder final : public Decoder {
       return Error(ErrorCode::limit_exceeded, fmt::format("{}: the CSV has {} columns, at most {} are allowed",
                                                           faults_.source(), columns_.size(), options_.limits.fields_max));
     }
-    const auto type_column = std::ranges::find(columns_, "event_type", &CsvColumn::name);
+    const auto type_column =
+        options_.ignores_type_members ? columns_.end() : std::ranges::find(columns_, "event_type", &CsvColumn::name);
     if (type_column != columns_.end()) {
       type_column_ = static_cast<std::size_t>(type_column - columns_.begin());
       type_column->is_given = true;
@@ -427,6 +472,8 @@ class CsvDecoder final : public Decoder {
         return;
       }
     }
+    if (type_column_ && options_.is_event_type_explicit)
+      faults_.types.add(options_.event_type, type.name(), "event_type");
     faults_.counts.texts_cut += records_.texts_cut();
     builder.end_event(type, time);
     ++faults_.counts.events;

@@ -1,7 +1,7 @@
 #pragma once
 // CSV (RFC 4180): a header line with the names of the columns, then one event per record. Quoted cells may hold delimiters, doubled quotes
 // and line ends. Cells without quotes are trimmed; an empty one is null. What people and programs write above the table is passed over
-// (csv_layout.h), as are the header where it comes again and records of delimiters alone.
+// (csv_layout.h), as are the header where it comes again and records of delimiters alone. A table may lack its header (csv_header.h).
 #include <string>
 #include <utility>
 #include <vector>
@@ -24,6 +24,8 @@ struct CsvOptions {
   };
   std::vector<DeclaredEvent> declared;
   DecimalMark decimal = DecimalMark::open;  // settles what the cells leave open
+  std::vector<std::string> column_names;    // of a table without header; they replace a header that is there
+  bool always_has_header = false;           // a first record that looks like data is the header all the same
   std::uint64_t header_line = 0;            // the line with the names of the columns; 0: to be found
 };
 

@@ -16,6 +16,8 @@ struct CsvLayout {
   bool has_comments = false;        // lines that begin with # are no records anywhere
   bool has_name_in_front = false;   // the record with the names begins with what it is called, `#fields`
   bool has_units = false;           // the record behind the names has the units of the columns
+  bool has_header = true;           // false: the record at header_offset is the first event
+  bool has_row_names = false;       // records have a cell in front that the header does not name, as R writes them
   std::string no_value;             // what stands in cells without value; empty: nothing special
   std::vector<CsvType> types;       // by column, where lines above the header tell them; `open`: not told
 };

@@ -274,7 +274,9 @@ TEST(CsvSpreadsheet, takes_texts_out_of_formulas) {
 
 TEST(CsvSpreadsheet, says_when_there_are_no_names) {
   const auto finding = [](const char* text) {
-    const Lines findings = read(csv_options(text)).findings;
+    ReaderOptions options = csv_options(text);
+    options.csv.header_line = 1;  // else a first row of values is data (csv_header_test.cpp)
+    const Lines findings = read(options).findings;
     return findings.empty() ? std::string() : findings[0];
   };
   EXPECT_TRUE(finding("T-01,1.5\nT-02,2.5\n").starts_with("<text>, line 1: `1.5` stands where the names")) << finding("T-01,1.5\nT-02,2.5\n");

@@ -10,6 +10,8 @@ namespace {
 
 // "csv2", numbers, the types as two letters for each column, and what stands for no value, with blanks between them. "csv1" lacks the last of
 // the numbers. "csv3" is for inputs with amounts: behind the types it has a word for each column, `-` or a letter and the unit in Base64.
+// For a table without header, or with row names, a word that says so precedes all this.
+constexpr std::string_view no_header_word = "no-header ", row_names_word = "row-names ";
 constexpr std::string_view magic = "csv2", magic_without_units = "csv1", magic_with_amounts = "csv3";
 constexpr std::string_view amount_letters = "ifIF";  // ints or floats; capitals may be codes
 constexpr std::string_view type_letters = "sifbto";  // in the order of CsvType
@@ -58,13 +60,18 @@ std::string to_text(const CsvVerdict& verdict) {
     text += mark_letters[static_cast<std::size_t>(type.mark)];
   }
   for (std::size_t i = 0; has_amounts && i < verdict.types.size(); ++i) text += ' ' + to_text(verdict.types[i].amounts);
+  if (!layout.has_header) text.insert(0, no_header_word);
+  else if (layout.has_row_names) text.insert(0, row_names_word);
   return text + ' ' + layout.no_value;
 }
 
 std::optional<CsvVerdict> csv_verdict(std::string_view text) {
+  CsvVerdict verdict;
+  verdict.layout.has_header = !text.starts_with(no_header_word);
+  verdict.layout.has_row_names = text.starts_with(row_names_word);
+  if (!verdict.layout.has_header || verdict.layout.has_row_names) next_word(text);
   const std::string_view version = next_word(text);
   if (version != magic && version != magic_without_units && version != magic_with_amounts) return std::nullopt;
-  CsvVerdict verdict;
   std::uint64_t delimiter = 0, has_comments = 0, has_name_in_front = 0, knows_times = 0, has_units = 0;
   if (!take_number(text, delimiter) || !take_number(text, verdict.layout.header_offset) ||
       !take_number(text, verdict.layout.header_line) || !take_number(text, has_comments) ||

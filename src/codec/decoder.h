@@ -18,6 +18,7 @@ struct Chunk {
   std::string_view bytes;
   bool is_last = false;                                // no more will come: the last record may lack its line end
   bool has_paused = false;                             // no more came for a while: what holds_back() has to do with this
+  bool ends_record = false;                            // a record that awaits_lines() ends with the last complete line
   const std::shared_ptr<const void>* owner = nullptr;  // what columns keep for views into the bytes
 };
 
@@ -47,6 +48,9 @@ struct DeclaredTime {
 struct DecodeOptions {
   EventLimits limits;
   std::string event_type;  // for records that name none; empty: such a record is bad
+  bool is_event_type_explicit = false;  // the user specified it: records with another type are reported
+  bool ignores_type_members = false;    // `event_type`, `type` and `EventID` are ordinary fields
+  bool is_multiline = false;            // a log line without a time continues the record before it
   std::string time_field;  // what holds the event time, see TimePlace; empty: the format's own rule
   bool finds_time = true;  // where that rule finds none in a file, a sample of it says where it is (found_times.h)
   bool is_time_found = false;               // that sample has named `time_field`, not the user
@@ -57,6 +61,9 @@ struct DecodeOptions {
   /// What counts as a record is judged as release 0.1 did it: of an input that a run of that release began to read, the same events are to be
   /// passed over.
   bool counts_like_0_1 = false;
+  /// An earlier release began to read this input, and its results must be reproduced: a bare NaN makes a record bad, members beside
+  /// `data` are dropped, and a CSV always has a header.
+  bool has_legacy_rules = false;
   std::shared_ptr<const TimeFormat> time_format;  // null: any that is read without being told
   const TimeZone* time_zone = nullptr;            // of times that name none; null: UTC
   std::vector<DeclaredTime> declared_times;       // of single event types, before all else
@@ -91,6 +98,8 @@ class Decoder {
   /// Whether records wait because what they mean is judged by many of them. When the input pauses, a chunk with `has_paused` has them
   /// judged by what is there.
   [[nodiscard]] virtual bool holds_back() const { return false; }
+  /// Whether the last record is incomplete only because further lines may continue it.
+  [[nodiscard]] virtual bool awaits_lines() const { return false; }
   /// What was judged so far, for a later run, which follow()s it instead of judging anew; to be called before the first record. Empty:
   /// nothing.
   [[nodiscard]] virtual std::string verdict() const { return {}; }

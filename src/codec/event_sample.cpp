@@ -9,7 +9,9 @@ EventSample::EventSample(DecodeOptions options, std::string source, bool keeps_l
     : options_(std::move(options)),
       keeps_lines_(keeps_lines),
       faults_({.source = std::move(source)}),
-      builder_(everything_) {}
+      builder_(everything_) {
+  options_.is_multiline = false;  // lines are joined by their times, which the sample has yet to find
+}
 
 Result<std::unique_ptr<EventSample>> EventSample::open(const DecodeOptions& options, const Faults& of_input,
                                                        bool keeps_lines, const MakeDecoder& make_decoder) {
@@ -46,10 +48,11 @@ void EventSample::add_event(const Record& record, const std::shared_ptr<const vo
     add_envelope(record, events_.back().fields);
 }
 
-/// What stands beside the fields in `data` is no field, and may be the time all the same.
+/// A member beside `data` may hold the time even if the program does not read it.
 void EventSample::add_envelope(const Record& record, data::Map& fields) {
   ReadCounts counts;
   JsonScanner scanner(options_.limits, counts);
+  scanner.accepts_not_finite = true;
   scanner.at = copier_.copy_as_line(record).body.data();
   data::Value object;
   if (!scanner.value(object, 0) || object.kind() != data::Kind::map) return;

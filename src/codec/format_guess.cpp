@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <map>
 
+#include "codec/cri_line.h"
+#include "codec/csv_header.h"
 #include "codec/log_format.h"
 #include "codec/log_time.h"
 #include "codec/text_decoder.h"
@@ -94,7 +96,55 @@ const LineShape* first_row_of_table(const std::vector<LineShape>& lines) {
   return nullptr;
 }
 
+/// `Order {id: 7}`, `Tick(1, 2)`, JSON, or a line that sets the time; not `Starting server (pid 7)`.
+bool may_be_event(std::string_view line) {
+  if (line.starts_with('@') || line.starts_with("BATCH") || line.starts_with('`')) return true;
+  const std::size_t bracket = line.find_first_of("{(");
+  if (bracket == std::string_view::npos) return false;
+  const std::string_view name = line.substr(0, bracket);
+  return name.substr(0, name.find_last_not_of(" \t") + 1).find_first_of(" \t") == std::string_view::npos;
+}
+
 }  // namespace
+
+std::optional<Format> format_named(std::string_view name) {
+  static constexpr std::pair<std::string_view, Format> formats[] = {
+      {"guess", Format::guess}, {"evt", Format::evt},       {"jsonl", Format::json_lines}, {"csv", Format::csv},
+      {"lines", Format::lines}, {"syslog", Format::syslog}, {"logfmt", Format::logfmt},    {"cef", Format::cef},
+      {"clf", Format::clf},     {"cri", Format::cri}};
+  const auto* const found = std::ranges::find(formats, name, &std::pair<std::string_view, Format>::first);
+  return found == std::end(formats) ? std::nullopt : std::optional(found->second);
+}
+
+std::string_view front_lines(std::string_view bytes, std::size_t lines, bool is_all) {
+  std::size_t size = 0;
+  for (; lines > 0; --lines) {
+    const std::size_t end = bytes.find('\n', size);
+    if (end == std::string_view::npos) return is_all ? bytes : bytes.substr(0, size);
+    size = end + 1;
+  }
+  return bytes.substr(0, size);
+}
+
+bool is_unstructured(std::string_view whole_lines, Format by_first_line, std::span<const std::string> names_read) {
+  if (by_first_line != Format::evt && by_first_line != Format::csv) return false;
+  bool has_content = false;
+  for (std::string_view rest = without_byte_order_mark(whole_lines); !rest.empty();) {
+    std::string_view line = rest.substr(0, rest.find('\n'));
+    rest.remove_prefix(std::min(rest.size(), line.size() + 1));
+    line.remove_prefix(std::min(line.find_first_not_of(" \t\r"), line.size()));
+    if (by_first_line == Format::evt && may_be_event(line) && !line.starts_with('#') && !line.starts_with("//"))
+      return false;
+    has_content |= !line.empty() && !is_of_evt(line);
+  }
+  return has_content && !is_table(whole_lines, names_read);
+}
+
+bool is_container_log(std::string_view bytes) {
+  bytes = without_byte_order_mark(bytes);
+  bytes.remove_prefix(std::min(bytes.find_first_not_of("\r\n"), bytes.size()));
+  return cri_line(bytes.substr(0, bytes.find_first_of("\r\n"))).has_value();
+}
 
 Format format_of_name(std::string_view path) {
   path = without_compression_suffix(path);

@@ -1,5 +1,7 @@
 #pragma once
 // The format of an input that names none: by its name, else by its first lines.
+#include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -18,6 +20,16 @@ namespace varpulis::codec {
 [[nodiscard]] bool has_line(std::string_view bytes);
 /// By the first line that says something: JSON Lines and `.evt` are read alike; what is no log and has neither bracket is CSV.
 [[nodiscard]] Format format_of_first_line(std::string_view bytes);
+
+/// The first `lines` lines of the bytes, without an incomplete one unless `is_all`.
+[[nodiscard]] std::string_view front_lines(std::string_view bytes, std::size_t lines, bool is_all);
+/// Whether a text that format_of_first_line() has taken for `.evt` or CSV is neither.
+[[nodiscard]] bool is_unstructured(std::string_view whole_lines, Format by_first_line,
+                                   std::span<const std::string> names_read);
+/// Whether the first line is in the format of container runtimes.
+[[nodiscard]] bool is_container_log(std::string_view bytes);
+/// The format that options call so; none: there is no such format.
+[[nodiscard]] std::optional<Format> format_named(std::string_view name);
 
 /// Lines by which is_log() judges.
 inline constexpr std::size_t log_lines_judged = 50;

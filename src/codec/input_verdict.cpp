@@ -1,6 +1,6 @@
 // The text: the number of the rules and a blank; the times and a line feed; from rules 4 on a list of words, each with its size and a colon in
 // front, and a line feed; the decoder's verdict. The words: `log`, `turned`, `found`; `field` with the field, `type` with type and field, `line`
-// with five digits for the members of LogTimeForm.
+// with five digits for the members of LogTimeForm. From rules 5 on also `cri`, `multiline`, and `end` with an offset.
 #include "codec/input_verdict.h"
 
 #include <charconv>
@@ -38,6 +38,12 @@ void take_words(std::string_view& text, InputVerdict& verdict) {
   for (std::string_view word = take_sized(text); !word.empty(); word = take_sized(text)) {
     verdict.is_log |= word == "log";
     verdict.is_turned |= word == "turned";
+    verdict.is_container_log |= word == "cri";
+    verdict.is_multiline |= word == "multiline";
+    if (word == "end") {
+      const std::string_view offset = take_sized(text);
+      std::from_chars(offset.data(), offset.data() + offset.size(), verdict.record_ends.emplace_back());
+    }
     has_found |= word == "found";
     if (word == "field") found.field = take_sized(text);
     if (word == "line") found.in_line = form_of_digits(take_sized(text));
@@ -56,6 +62,9 @@ std::string to_text(const InputVerdict& verdict) {
   if (verdict.rules < InputVerdict::Rules::finds_times) return text + verdict.of_decoder;
   if (verdict.is_log) append_sized(text, {"log"});
   if (verdict.is_turned) append_sized(text, {"turned"});
+  if (verdict.is_container_log) append_sized(text, {"cri"});
+  if (verdict.is_multiline) append_sized(text, {"multiline"});
+  for (const std::uint64_t offset : verdict.record_ends) append_sized(text, {"end", std::to_string(offset)});
   if (verdict.found) {
     append_sized(text, {"found"});
     if (!verdict.found->field.empty()) append_sized(text, {"field", verdict.found->field});
@@ -71,7 +80,7 @@ std::string to_text(const InputVerdict& verdict) {
 InputVerdict input_verdict(std::string_view text) {
   using Rules = InputVerdict::Rules;
   InputVerdict verdict;
-  const bool has_rules = text.size() >= 2 && text[0] >= '1' && text[0] <= '4' && text[1] == ' ';
+  const bool has_rules = text.size() >= 2 && text[0] >= '1' && text[0] <= '5' && text[1] == ' ';
   verdict.rules = has_rules ? static_cast<Rules>(text[0] - '0') : Rules::of_0_1;
   text.remove_prefix(std::min<std::size_t>(text.size(), 2));
   if (const std::size_t end = text.find('\n'); end != std::string_view::npos) {

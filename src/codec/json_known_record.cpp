@@ -33,6 +33,7 @@ bool JsonRecordDecoder::recognise(std::string_view text, std::uint64_t offset, b
 
 /// Whether the values that are neither plain numbers nor plain texts are JSON.
 bool JsonRecordDecoder::checks_others(bool takes_utf8) {
+  scanner_.accepts_not_finite = false;  // read() counts those
   for (std::size_t i = 0; i < known_->layout.members.size(); ++i) {
     const ValueSpan& span = layouts_->values().spans[i];
     if (span.shape != ValueSpan::Shape::other) continue;
@@ -81,7 +82,7 @@ void JsonRecordDecoder::read_recognised(const std::shared_ptr<const void>* owner
   owner_ = owner;
   builder_ = &builder;
   KnownJsonLayout& known = *known_;
-  const std::vector<JsonLayout::Member>& members = known.layout.members;
+  std::vector<JsonLayout::Member>& members = known.layout.members;
   if (known.fields.type() != nullptr) [[likely]] {
     type_ = known.fields.type();
     declared_ = known.declared;
@@ -90,6 +91,9 @@ void JsonRecordDecoder::read_recognised(const std::shared_ptr<const void>* owner
     begin_type(static_cast<Form>(known.form), known.layout.type);
     known.fields.set_type(*type_, members.size());
     known.declared = declared_;
+    for (JsonLayout::Member& member : members) {
+      if (member.use.is_beside_data) member.use.is_field = is_named_by_program(member.name);
+    }
   }
   expected_form_ = form_;
   if (!type_->wanted()) return;
@@ -133,9 +137,16 @@ bool JsonRecordDecoder::find_uses(KnownJsonLayout& known, const LineValues& valu
   bool has_asked = options_.time_field.empty(), has_underscored = false;
   for (std::uint32_t i = 0; i < layout.members.size(); ++i) {
     JsonLayout::Member& member = layout.members[i];
-    // In `data` no name means anything, and beside it nothing is a field.
-    const Special special = !member.is_in_data && may_be_special(member.name) ? classify(member.name) : Special::none;
+    // In `data` no name means anything.
+    const Special special = !member.is_in_data && may_be_special(member.name)
+                                ? classify(member.name, options_.ignores_type_members)
+                                : Special::none;
     member.use = {.time_rank = rank_of(special), .is_field = member.is_in_data || !has_data_, .converts_integers = is_record};
+    const auto hides_it = [&member](const JsonLayout::Member& other) {
+      return other.is_in_data && other.name == member.name;
+    };
+    member.use.is_beside_data =
+        has_data_ && !is_envelope_member(special) && std::ranges::none_of(layout.members, hides_it);
     if (member.name == options_.time_field && !member.name.empty()) {
       member.use.time_rank = rank_of_time_field;
       has_asked = true;

@@ -17,6 +17,7 @@ struct JsonLayout {
     int time_rank = -1;  // of what may tell the time; -1: it does not
     bool is_field = true;
     bool converts_integers = false;  // of texts
+    bool is_beside_data = false;     // a field only if the program names it
   };
   struct Member {
     ExpectedBytes before;     // what stands between the value before and this one: `, "name": `

@@ -34,10 +34,11 @@ const char* BracketSearch::find(const char* begin, const char* end) {
   return nullptr;
 }
 
-std::string only_list_of(std::string_view object) {
+std::string only_list_of(std::string_view object, bool accepts_not_finite) {
   EventLimits limits;
   ReadCounts counts;
   JsonScanner scanner(limits, counts);
+  scanner.accepts_not_finite = accepts_not_finite;
   std::string list;
   scanner.at = object.data() + 1;
   for (scanner.skip_space(); *scanner.at == '"'; scanner.skip_space()) {
@@ -78,67 +79,15 @@ Record JsonListDecoder::place_of(std::string_view part) const {
           .offset = offset_ + std::min(before, document_bytes_ - 1)};
 }
 
-void JsonListDecoder::add(std::string_view record, const std::string& around) {
-  records_.push_back({.time = {}, .body = record, .line = 0, .offset = 0});
-  if (!options_.reads_parent) return;
-  const std::string_view members = record.substr(record.find_first_not_of(" \t\r", 1));
-  composed_ += fmt::format("{{\"_parent\": {{{}}}{}{}\n", around, members.starts_with('}') ? "" : ", ", members);
+void JsonListDecoder::add_record(std::string_view object, const std::string& around) {
+  records_.push_back({.time = {}, .body = object, .line = 0, .offset = 0});
+  if (options_.reads_parent) composed_.append(with_parent(object, around)).push_back('\n');
 }
 
-/// The members of an object but for the list, as they stand there.
-std::string JsonListDecoder::members_around(const char* object, std::string_view list) {
-  std::string text;
-  const std::string_view first_of_path = list.substr(0, list.find('.'));
-  JsonScanner scanner(options_.limits, faults_.counts);
-  scanner.at = object + 1;
-  for (scanner.skip_space(); *scanner.at == '"'; scanner.skip_space()) {
-    const char* const begin = scanner.at++;
-    JsonScanner::Text name;
-    if (!scanner.text(name)) break;
-    const bool is_list = name.view == list || name.view == first_of_path;
-    scanner.skip_space();
-    ++scanner.at;  // the colon
-    scanner.skip_space();
-    if (!scanner.skip_value()) break;
-    if (!is_list) text.append(text.empty() ? "" : ", ").append(begin, scanner.at);
-    scanner.skip_space();
-    if (*scanner.at != ',') break;
-    ++scanner.at;
-  }
-  return text;
-}
-
-void JsonListDecoder::collect(const char* object, std::size_t level, const std::string& around) {
-  const std::string& list = path_.lists()[level];
-  const auto report = [this](const char* begin, const char* end, std::string_view cause) {
-    const Record place = place_of({begin, static_cast<std::size_t>(end - begin)});
-    faults_.bad(place.line, place.offset, cause, place.body);
-  };
-  const char* const end = document_.data() + document_.size();
-  const char* const value = members_.find(object, list);
-  if (value == nullptr || (*value != '[' && *value != 'n')) {
-    BracketSearch brackets;
-    const char* const object_end = brackets.find(object, end);
-    return report(object, object_end == nullptr ? end : object_end, fmt::format("it has no list `{}`", list));
-  }
-  if (*value == 'n') return;  // null
-  std::string outside = around;
-  if (options_.reads_parent) {
-    const std::string own = members_around(object, list);
-    if (!own.empty()) outside += (outside.empty() ? "" : ", ") + own;
-  }
-  JsonScanner scanner(options_.limits, faults_.counts);
-  scanner.at = value + 1;
-  for (scanner.skip_space(); *scanner.at != ']' && !faults_.stop(); scanner.skip_space()) {
-    const char* const begin = scanner.at;
-    if (!scanner.skip_value()) return report(begin, end, scanner.error());
-    if (*begin != '{') report(begin, scanner.at, "not a JSON object");
-    else if (level + 1 < path_.lists().size()) collect(begin, level + 1, outside);
-    else add({begin, static_cast<std::size_t>(scanner.at - begin)}, outside);
-    scanner.skip_space();
-    if (*scanner.at == ',') ++scanner.at;
-    else if (*scanner.at != ']') return report(scanner.at, end, "invalid JSON: expected ',' or ']'");
-  }
+bool JsonListDecoder::add_bad(std::string_view part, std::string_view cause) {
+  const Record place = place_of(part);
+  faults_.bad(place.line, place.offset, cause, place.body);
+  return !faults_.stop();
 }
 
 bool JsonListDecoder::next_document(const Chunk& chunk, std::size_t& used) {
@@ -153,10 +102,11 @@ bool JsonListDecoder::next_document(const Chunk& chunk, std::size_t& used) {
   if (!is_object && document_end == end) document_end = nullptr;
   if (document_end == nullptr && !chunk.is_last) {
     if (static_cast<std::size_t>(end - p) > document_bytes_max) {
-      faults_.fail(Error(ErrorCode::limit_exceeded,
-                         fmt::format("{}: the JSON document that begins in line {} has more than {} MB; write its records one "
-                                     "a line, for example with jq -c '.{}'",
-                                     faults_.source(), line_, document_bytes_max >> 20U, path_.text())));
+      faults_.fail(
+          Error(ErrorCode::limit_exceeded,
+                fmt::format("{}: the JSON document that begins in line {} has more than {} MB; write its records one "
+                            "a line, for example with jq -c '.{}'",
+                            faults_.source(), line_, document_bytes_max >> 20U, lists_.path().text())));
     }
     return false;
   }
@@ -174,7 +124,7 @@ void JsonListDecoder::take_apart(std::string_view text) {
   document_ = copier_.copy_as_line({.time = {}, .body = text}).body;
   owners_.push_back(copier_.owner());
   composed_.clear();
-  collect(document_.data(), 0, {});
+  lists_.collect(document_, *this);
   // Records come in the order of the input, so lines are counted once.
   std::size_t counted = 0;
   std::uint64_t line = line_;

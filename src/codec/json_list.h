@@ -1,10 +1,9 @@
 #pragma once
 // JSON documents whose events are the elements of a list in them: {"Records": [{...}, {...}]}.
 #include "codec/character_set.h"
-#include "codec/json_member.h"
 #include "codec/json_record.h"
 #include "codec/record_copier.h"
-#include "codec/record_path.h"
+#include "codec/record_lists.h"
 
 namespace varpulis::codec {
 
@@ -19,18 +18,24 @@ class BracketSearch {
 };
 
 /// The name of the only list of objects in a JSON object (on one line) that otherwise holds plain values; empty: it is no such object.
-[[nodiscard]] std::string only_list_of(std::string_view object);
+[[nodiscard]] std::string only_list_of(std::string_view object, bool accepts_not_finite);
 
 /// Decodes the records in the lists that DecodeOptions::records names. An event is a record, with the members around the lists in its field
 /// `_parent` where that is read. Documents follow each other, on lines or not, or in an array. Memory: the largest document, up to
 /// document_bytes_max.
-class JsonListDecoder final : public Decoder {
+class JsonListDecoder final : public Decoder, RecordLists::Receiver {
  public:
   static constexpr std::size_t document_bytes_max = 256u << 20;
 
   /// `options` and `faults` outlive the decoder.
   JsonListDecoder(const DecodeOptions& options, RecordPath path, Faults& faults)
-      : options_(options), path_(std::move(path)), faults_(faults), characters_(options, faults), json_(options, faults), time_keeper_(options, faults) {}
+      : options_(options),
+        lists_(std::move(path),
+               {.reads_parent = options.reads_parent, .accepts_not_finite = !options.has_legacy_rules}),
+        faults_(faults),
+        characters_(options, faults),
+        json_(options, faults),
+        time_keeper_(options, faults) {}
 
   [[nodiscard]] std::size_t decode(const Chunk& chunk, data::EpochBuilder& builder, std::size_t positions_max) override;
   [[nodiscard]] std::size_t scan(const Chunk& chunk, std::vector<Record>& records, std::size_t records_max,
@@ -45,21 +50,18 @@ class JsonListDecoder final : public Decoder {
   /// `text` is the document in UTF-8, on the same lines.
   void take_apart(std::string_view text);
   void take(const Chunk& chunk, std::size_t& used, std::size_t bytes);
-  /// Adds the records below an object; `around` has the members on the way to it.
-  void collect(const char* object, std::size_t level, const std::string& around);
-  void add(std::string_view record, const std::string& around);
-  [[nodiscard]] std::string members_around(const char* object, std::string_view list);
+  void add_record(std::string_view object, const std::string& around) override;
+  bool add_bad(std::string_view part, std::string_view cause) override;
   /// The place in the input of a part of the document.
   [[nodiscard]] Record place_of(std::string_view part) const;
   void judge();
 
   const DecodeOptions& options_;
-  RecordPath path_;
+  RecordLists lists_;
   Faults& faults_;
   CharacterSet characters_;
   JsonRecordDecoder json_;
   TimeKeeper time_keeper_;
-  JsonMembers members_;
   RecordCopier copier_;
   BracketSearch brackets_;
   std::uint64_t line_ = 1, offset_ = 0;  // of what comes next

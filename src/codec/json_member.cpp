@@ -12,7 +12,8 @@ const char* JsonMembers::member(const char* object, std::string_view name) {
     if (!scanner_.text(key)) return nullptr;
     const bool is_wanted = key.view == name;
     scanner_.skip_space();
-    ++scanner_.at;  // the colon
+    if (*scanner_.at != ':') return found;
+    ++scanner_.at;
     scanner_.skip_space();
     if (is_wanted) found = scanner_.at;
     if (!scanner_.skip_value()) return found;  // the text was cut off

@@ -35,13 +35,15 @@ std::string type_of_windows_record(std::int64_t id, bool is_sysmon) {
 }  // namespace
 
 void JsonRecordDecoder::start(const char* begin, data::EpochBuilder* builder) {
-  scanner_.at = begin;
+  scanner_.at = begin_ = begin;
+  scanner_.accepts_not_finite = !options_.has_legacy_rules;
+  scanner_.restart_count();
   builder_ = builder;
   type_ = nullptr;
   time_ = {};
   form_ = Form::unknown;
   speculates_ = true;
-  type_is_underscored_ = time_is_underscored_ = time_was_envelope_ = has_data_ = false;
+  type_is_underscored_ = time_is_underscored_ = time_was_envelope_ = has_data_ = has_written_ = is_typed_by_id_ = false;
   data_value_ = nullptr;
   fields_ = 0;
   members_.clear();
@@ -69,7 +71,17 @@ bool JsonRecordDecoder::read(const char* begin, const char* end, const std::shar
   expected_form_ = form_;
   if (!asked_times_.empty()) [[unlikely]]
     find_asked_time(begin);
+  if (type_ == nullptr) return true;
+  if (scanner_.not_finite_count() > 0) [[unlikely]]
+    faults_.count_not_finite(scanner_.not_finite_count());
+  if (options_.is_event_type_explicit) note_type();
   return true;
+}
+
+void JsonRecordDecoder::note_type() {
+  std::string_view source = is_typed_by_id_ ? "EventID" : "type";
+  if (form_ == Form::envelope) source = type_is_underscored_ ? "_event_type" : "event_type";
+  faults_.types.add(options_.event_type, type_->name(), source);
 }
 
 void JsonRecordDecoder::find_asked_time(const char* begin) {
@@ -179,7 +191,7 @@ bool JsonRecordDecoder::resolve_form() {
   const char *event_type = nullptr, *underscored = nullptr, *id = nullptr, *channel = nullptr, *type = nullptr,
              *data = nullptr;
   for (const Member& entry : members_) {
-    switch (classify(entry.key)) {
+    switch (classify(entry.key, options_.ignores_type_members)) {
       case Special::event_type: event_type = entry.value; break;
       case Special::underscored_event_type: underscored = entry.value; break;
       case Special::event_id: id = entry.value; break;
@@ -212,6 +224,7 @@ bool JsonRecordDecoder::resolve_form() {
       if (!scanner_.text(text)) return false;
       is_sysmon = text.view.find("Sysmon") != std::string_view::npos;
     }
+    is_typed_by_id_ = true;
     begin_type(Form::record, type_of_windows_record(number.as_integer(), is_sysmon));
     return true;
   }
@@ -254,7 +267,7 @@ JsonRecordDecoder::Outcome JsonRecordDecoder::set_form(Form form, std::string_vi
 }
 
 JsonRecordDecoder::Outcome JsonRecordDecoder::member_before_form(std::string_view key) {
-  const Special special = classify(key);
+  const Special special = classify(key, options_.ignores_type_members);
   const bool is_envelope = special == Special::event_type || special == Special::underscored_event_type;
   if (*scanner_.at == '"' && (is_envelope || (special == Special::type && expected_form_ == Form::record))) {
     ++scanner_.at;
@@ -269,7 +282,7 @@ JsonRecordDecoder::Outcome JsonRecordDecoder::member_before_form(std::string_vie
 
 JsonRecordDecoder::Outcome JsonRecordDecoder::member(std::string_view key, bool is_predicted) {
   if (form_ == Form::unknown) return member_before_form(key);
-  const Special special = may_be_special(key) ? classify(key) : Special::none;
+  const Special special = may_be_special(key) ? classify(key, options_.ignores_type_members) : Special::none;
   const bool is_envelope = form_ == Form::envelope;
   const bool is_record = form_ == Form::record;
   const bool holds_fields = !has_data_ && data_value_ == nullptr;
@@ -325,15 +338,17 @@ JsonRecordDecoder::Outcome JsonRecordDecoder::member(std::string_view key, bool 
     rank = rank_of(special);
   }
   if (!options_.time_field.empty() && key == options_.time_field) rank = rank_of_time_field;
+  const bool is_beside_data = !holds_fields && is_field_beside_data(key);
   if (rank >= 0) {
     bool is_time = false;
     const char* const value_end = time_candidate(key, rank, is_time);
     if (!is_time) is_field = holds_fields;  // what tells no time must not get lost
-    if (!is_field && value_end != nullptr) {
+    if (!is_field && !is_beside_data && value_end != nullptr) {
       scanner_.at = value_end;
       return Outcome::done;
     }
   }
+  if (is_beside_data) return field_beside_data(key) ? Outcome::done : Outcome::failed;
   const bool ok = is_field ? field(key, is_predicted, converts_integers) : scanner_.skip_value();
   return ok ? Outcome::done : Outcome::failed;
 }
@@ -354,8 +369,7 @@ const char* JsonRecordDecoder::time_candidate(std::string_view key, int rank, bo
   } else if (*begin == '-' || is_digit(*begin)) {
     Number number;
     end = read_number(begin, number);
-    if (end == nullptr) return nullptr;
-    time = time_reader_.read(number, {begin, static_cast<std::size_t>(end - begin)});
+    if (end != nullptr) time = time_reader_.read(number, {begin, static_cast<std::size_t>(end - begin)});
   } else {
     is_unusual = *begin == '{';
   }
@@ -394,9 +408,13 @@ void JsonRecordDecoder::note_unread_time(std::string_view key, bool is_unusual) 
 }
 
 bool JsonRecordDecoder::data_object() {
-  abandon();  // members before `data` were taken for fields
-  faults_.counts = counts_before_;
   has_data_ = true;
+  if (speculates_) {
+    abandon();  // members before `data` were taken for fields
+    faults_.counts = counts_before_;
+    data_value_ = scanner_.at;
+    if (has_written_ && !members_before_data()) return false;
+  }
   fields_ = 0;
   bool more = false;
   enter_object(more);
@@ -411,6 +429,38 @@ bool JsonRecordDecoder::data_object() {
   return true;
 }
 
+/// Writes those of them that remain fields, and returns to `data`.
+bool JsonRecordDecoder::members_before_data() {
+  scanner_.at = begin_ + 1;
+  for (;;) {
+    bool is_predicted = false, more = false;
+    const std::string_view key = next_member(is_predicted);
+    if (key.data() == nullptr) return false;
+    if (scanner_.at == data_value_) return true;
+    if (!(is_field_beside_data(key) ? field_beside_data(key) : scanner_.skip_value()) || !after_member(more))
+      return false;
+  }
+}
+
+bool JsonRecordDecoder::is_named_by_program(std::string_view key) const {
+  if (type_ == nullptr || !type_->wanted() || options_.has_legacy_rules) return false;
+  const data::Projection& projection = builder_->projection();
+  const data::Projection::Type* const read = projection.find(type_->name());
+  // Projection::all() has one entry for every name. Tools that record whole events for a program rely on the options instead.
+  if (read == projection.find({})) return std::ranges::find(options_.names_read, key) != options_.names_read.end();
+  return std::ranges::binary_search(read->fields, key, std::less<>());
+}
+
+bool JsonRecordDecoder::is_field_beside_data(std::string_view key) {
+  return !is_envelope_member(classify(key)) && is_named_by_program(key) &&
+         members_of_text_.member(data_value_, key) == nullptr;
+}
+
+bool JsonRecordDecoder::field_beside_data(std::string_view key) {
+  data::ColumnBuilder* const column = type_->field(key);
+  return column == nullptr ? scanner_.skip_value() : write(*column, key, false);
+}
+
 bool JsonRecordDecoder::field(std::string_view key, bool is_predicted, bool converts_integers) {
   if (++fields_ > options_.limits.fields_max) {
     ++faults_.counts.fields_dropped;
@@ -418,7 +468,9 @@ bool JsonRecordDecoder::field(std::string_view key, bool is_predicted, bool conv
   }
   if (type_ == nullptr) return scanner_.skip_value();
   data::ColumnBuilder* const column = is_predicted ? type_->predicted_field() : type_->field(key);
-  return column == nullptr ? scanner_.skip_value() : write(*column, key, converts_integers);
+  if (column == nullptr) return scanner_.skip_value();
+  has_written_ = true;
+  return write(*column, key, converts_integers);
 }
 
 /// The number that a text is meant to be: by the declaration of the event, else, in some records, that of a plain int.
@@ -457,7 +509,7 @@ bool JsonRecordDecoder::write(data::ColumnBuilder& column, std::string_view key,
     }
     case 't': return scanner_.word("true") && (column.boolean(row, true), true);
     case 'f': return scanner_.word("false") && (column.boolean(row, false), true);
-    case 'n': return scanner_.word("null") && (column.null(row), true);
+    case 'n': return scanner_.null() && (column.null(row), true);
     case '{':
     case '[': {
       data::Value value;
@@ -467,8 +519,8 @@ bool JsonRecordDecoder::write(data::ColumnBuilder& column, std::string_view key,
     }
     default: {
       Number number;
-      if (*scanner_.at != '-' && !is_digit(*scanner_.at)) return scanner_.fail("invalid JSON: expected a value");
-      if (!scanner_.number(number)) return false;
+      if (*scanner_.at != '-' && !is_digit(*scanner_.at)) return scanner_.not_finite() && (column.null(row), true);
+      if (!scanner_.number(number)) return scanner_.not_finite(scanner_.error()) && (column.null(row), true);
       write_number(column, row, number);
       return true;
     }

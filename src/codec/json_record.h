@@ -18,7 +18,8 @@ struct LineValues;
 
 /// Decodes JSON objects as events. The type of an event comes from
 ///  1. `event_type` (or `_event_type`): the envelope. Fields are the members of the object `data`, else all others but the envelope's
-///     `timestamp` (or `_timestamp`), which is a field where it holds no time;
+///     `timestamp` (or `_timestamp`), which is a field where it holds no time. A member beside `data` is a field if the
+///     program names it and `data` has no member of that name, so that events which are passed on whole do not grow;
 ///  2. an integer `EventID`: a Windows or Sysmon record;
 ///  3. `type`;
 ///  4. the reader's option.
@@ -86,6 +87,12 @@ class JsonRecordDecoder {
   void begin_type(Form form, std::string_view type);
   Outcome set_form(Form form, std::string_view type);
   bool data_object();
+  bool members_before_data();
+  /// Whether the program reads a field of the current type by this name.
+  [[nodiscard]] bool is_named_by_program(std::string_view key) const;
+  [[nodiscard]] bool is_field_beside_data(std::string_view key);
+  bool field_beside_data(std::string_view key);
+  void note_type();
   bool field(std::string_view key, bool is_predicted, bool converts_integers);
   [[nodiscard]] std::optional<Number> number_of_text(std::string_view key, std::string_view text, bool converts_integers) const;
   bool write(data::ColumnBuilder& column, std::string_view key, bool converts_integers);
@@ -141,6 +148,7 @@ class JsonRecordDecoder {
 
   // The record being read.
   const std::shared_ptr<const void>* owner_ = nullptr;
+  const char* begin_ = nullptr;
   const char* end_ = nullptr;
   data::EpochBuilder* builder_ = nullptr;
   data::TypeBuilder* type_ = nullptr;  // null while unknown, and when only checking
@@ -152,7 +160,9 @@ class JsonRecordDecoder {
   Form form_ = Form::unknown;
   bool speculates_ = true;  // else the flags below are facts
   bool type_is_underscored_ = false, time_is_underscored_ = false, time_was_envelope_ = false, has_data_ = false;
-  const char* data_value_ = nullptr;  // in two passes: the `data` that counts
+  const char* data_value_ = nullptr;  // the `data` that counts; in one pass only once it is reached
+  bool has_written_ = false;          // a field that the program reads
+  bool is_typed_by_id_ = false;       // by `EventID`
   std::size_t fields_ = 0;
   std::vector<Member> members_;  // not yet written
   std::deque<std::string> decoded_keys_;

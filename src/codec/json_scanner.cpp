@@ -1,5 +1,7 @@
 #include "codec/json_scanner.h"
 
+#include <algorithm>
+
 #include "codec/utf8.h"
 
 namespace varpulis::codec {
@@ -7,6 +9,23 @@ namespace varpulis::codec {
 void JsonScanner::cut(std::string_view& text) {
   text = utf8_prefix(text, limits_.text_bytes_max);
   ++counts_.texts_cut;
+}
+
+bool JsonScanner::not_finite(std::string_view cause) {
+  if (!accepts_not_finite) return fail(cause);
+  const char* const begin = at + (*at == '-' || *at == '+' ? 1 : 0);
+  for (const std::string_view name : {"nan", "infinity", "inf"}) {
+    const auto differs =
+        std::mismatch(name.begin(), name.end(), begin, [](char small, char c) { return small == (c | 0x20); });
+    if (differs.first != name.end()) continue;
+    if (not_finite_count_ == 0 || at > last_not_finite_) {
+      ++not_finite_count_;
+      last_not_finite_ = at;
+    }
+    at = begin + name.size();
+    return true;
+  }
+  return fail(cause);
 }
 
 bool JsonScanner::escaped_text(const char* begin, Text& out) {
@@ -76,7 +95,7 @@ bool JsonScanner::value(data::Value& out, std::size_t depth) {
     }
     case 't': out = data::Value::boolean(true); return word("true");
     case 'f': out = data::Value::boolean(false); return word("false");
-    case 'n': out = data::Value::null(); return word("null");
+    case 'n': out = data::Value::null(); return null();
     case '{':
     case '[':
       if (depth > limits_.depth_max) {
@@ -87,8 +106,11 @@ bool JsonScanner::value(data::Value& out, std::size_t depth) {
       return *at == '{' ? object(out, depth) : array(out, depth);
     default: {
       Number number_read;
-      if (*at != '-' && !is_digit(*at)) return fail("invalid JSON: expected a value");
-      if (!number(number_read)) return false;
+      const bool is_number = *at == '-' || is_digit(*at);
+      if (!is_number || !number(number_read)) {
+        out = data::Value::null();
+        return is_number ? not_finite(error_) : not_finite();
+      }
       out = number_read.is_integer ? data::Value::integer(number_read.as_integer())
                                    : data::Value::real(number_read.as_real());
       return true;
@@ -168,11 +190,11 @@ bool JsonScanner::skip_scalar() {
     }
     case 't': return word("true");
     case 'f': return word("false");
-    case 'n': return word("null");
+    case 'n': return null();
     default: {
       Number ignored;
-      if (*at != '-' && !is_digit(*at)) return fail("invalid JSON: expected a value");
-      return number(ignored);
+      if (*at != '-' && !is_digit(*at)) return not_finite();
+      return number(ignored) || not_finite(error_);
     }
   }
 }

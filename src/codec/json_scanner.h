@@ -31,6 +31,14 @@ class JsonScanner {
   JsonScanner(const EventLimits& limits, ReadCounts& counts) : limits_(limits), counts_(counts) {}
 
   const char* at = nullptr;
+  /// Bare `NaN`, `Infinity` and `inf`, in any letter case and with an optional sign, are null instead of an error.
+  bool accepts_not_finite = false;
+  /// How many of those were read since restart_count(). A value that is read again counts once.
+  [[nodiscard]] std::size_t not_finite_count() const { return not_finite_count_; }
+  void restart_count() { not_finite_count_ = 0; }
+  /// To be called where a value is not JSON. True: it is one of those, and `at` is behind it. Otherwise fails with `cause`.
+  [[nodiscard, gnu::cold]] bool not_finite(std::string_view cause = "invalid JSON: expected a value");
+
   [[nodiscard]] std::string_view error() const { return error_; }
   bool fail(std::string_view cause) {
     error_ = cause;
@@ -72,6 +80,8 @@ class JsonScanner {
     at += expected.size();
     return true;
   }
+  /// `null`, or `nan` where that is accepted.
+  [[nodiscard]] bool null() { return word("null") || not_finite(); }
   /// Any value; `depth` is that of a container found here (1 for the value of a field). Containers deeper than the limit become null.
   [[nodiscard]] bool value(data::Value& out, std::size_t depth);
   /// Passes over any value, checking it. Constant stack.
@@ -90,6 +100,8 @@ class JsonScanner {
   const EventLimits& limits_;
   ReadCounts& counts_;
   std::string_view error_;
+  std::size_t not_finite_count_ = 0;
+  const char* last_not_finite_ = nullptr;  // the furthest one that was counted
   std::string decoded_;   // a text with escapes
   std::string brackets_;  // open ones, in skip_value()
 };

@@ -50,6 +50,23 @@ inline Special classify(std::string_view key) {
   }
 }
 
+/// Whether the member may supply the type of an event.
+constexpr bool is_type_member(Special special) {
+  return special == Special::event_type || special == Special::underscored_event_type || special == Special::type ||
+         special == Special::event_id;
+}
+
+inline Special classify(std::string_view key, bool ignores_type_members) {
+  const Special special = classify(key);
+  return ignores_type_members && is_type_member(special) ? Special::none : special;
+}
+
+/// Whether the member is part of an envelope with `data`, and so never a field beside it.
+constexpr bool is_envelope_member(Special special) {
+  return special == Special::event_type || special == Special::underscored_event_type || special == Special::data ||
+         special == Special::timestamp || special == Special::underscored_timestamp;
+}
+
 /// The order in which the members that may hold the time count; the field that the reader was told comes first. -1: it holds none.
 inline constexpr int rank_of_time_field = 0;
 constexpr int rank_of(Special special) {

@@ -2,8 +2,16 @@
 
 #include "codec/time_sample.h"
 #include "codec/utf8.h"
+#include "codec/zone_name.h"
 
 namespace varpulis::codec {
+namespace {
+
+std::string_view without_trailing_blanks(std::string_view text) {
+  return text.substr(0, text.find_last_not_of(" \t\r\n") + 1);
+}
+
+}  // namespace
 
 bool LogDecoder::next_line(const Chunk& chunk, std::size_t& used, std::string_view& line) {
   for (;;) {
@@ -34,9 +42,79 @@ bool LogDecoder::next_line(const Chunk& chunk, std::size_t& used, std::string_vi
       if (unmarked.size() < line.size()) characters_.set_utf8();
       line = unmarked;
     }
-    line = line.substr(0, line.find_last_not_of(" \t\r") + 1);
-    if (!line.empty()) return true;
+    if (line.ends_with('\r')) line.remove_suffix(1);
+    if (!without_trailing_blanks(line).empty()) return true;
   }
+}
+
+bool LogDecoder::next_record(const Chunk& chunk, std::size_t& used, std::string_view& record) {
+  line_ += std::exchange(continuations_, 0);
+  is_joined_ = false;
+  while (!faults_.stop() && next_line(chunk, used, record)) {
+    if (partial_lines_) {
+      const std::optional<std::string_view> whole = partial_lines_->add(record, line_, offset_);
+      if (!whole) continue;
+      is_joined_ = whole->data() != record.data();
+      if (is_joined_) record = copier_.copy({.time = {}, .body = *whole}).body;
+    } else if (options_.is_multiline && !extend(chunk, used, record)) {
+      put_back(used);
+      return false;
+    }
+    record = without_trailing_blanks(record);
+    return true;
+  }
+  if (partial_lines_ && chunk.is_last && !faults_.stop()) partial_lines_->finish();
+  return false;
+}
+
+bool LogDecoder::has_time(std::string_view line) {
+  line = without_trailing_blanks(line);
+  if (line.empty() || !take_apart(line)) return false;
+  if (!options_.time_field.empty() && record_.find(options_.time_field) != nullptr) return true;
+  if (record_.time.empty() || !options_.time_in_line) return !record_.time.empty();
+  // `at main (app.js:10:15)` has something like a time of day where other lines have their time.
+  return options_.time_in_line->kind != LogTimeForm::Kind::moment || read_with_zone_name(record_.time).has_value();
+}
+
+bool LogDecoder::extend(const Chunk& chunk, std::size_t& used, std::string_view& record) {
+  if (!open_ && !has_time(record)) return true;
+  const auto begin = static_cast<std::size_t>(record.data() - chunk.bytes.data());
+  Extent extent = std::exchange(open_, std::nullopt).value_or(Extent{.bytes = used - begin, .continuations = 0});
+  for (;;) {
+    const std::string_view rest = chunk.bytes.substr(begin + extent.bytes);
+    const std::size_t end = rest.find('\n');
+    const std::string_view line = rest.substr(0, end);
+    if (end == std::string_view::npos && !chunk.is_last && line.size() <= options_.limits.line_bytes_max) {
+      if (chunk.ends_record) break;
+      open_ = extent;
+      return false;
+    }
+    if (rest.empty() || line.size() > options_.limits.line_bytes_max || has_time(line)) break;
+    if (extent.bytes + line.size() > multiline_bytes_max(options_.limits)) {
+      static constexpr std::string_view topic = "multiline-limit";
+      if (!faults_.wants(topic)) break;
+      faults_.tell(
+          topic,
+          fmt::format("{}, line {}: the multiline record exceeds {} bytes; its remaining lines are separate events",
+                      faults_.source(), line_, multiline_bytes_max(options_.limits)));
+      break;
+    }
+    extent = {.bytes = extent.bytes + std::min(line.size() + 1, rest.size()),
+              .continuations = extent.continuations + 1};
+  }
+  next_offset_ += begin + extent.bytes - used;
+  used = begin + extent.bytes;
+  continuations_ = extent.continuations;
+  record = chunk.bytes.substr(begin, extent.bytes);
+  return true;
+}
+
+void LogDecoder::put_back(std::size_t& used) {
+  used -= next_offset_ - offset_;
+  next_offset_ = offset_;
+  --line_;
+  continuations_ = 0;
+  if (partial_lines_) partial_lines_->put_back();
 }
 
 bool LogDecoder::read(std::string_view line, std::uint64_t number, std::uint64_t offset) {
@@ -51,7 +129,8 @@ bool LogDecoder::read(std::string_view line, std::uint64_t number, std::uint64_t
 
 bool LogDecoder::take_apart(std::string_view line) {
   record_.clear();
-  if (!format_->read(line, record_)) return false;
+  if (!(options_.is_multiline ? format_->read_lines(line, record_) : format_->read(line, record_))) return false;
+  if (options_.is_multiline) line = without_trailing_blanks(line.substr(0, line.find('\n')));
   if (options_.time_in_line) record_.time = time_in_line(line, *options_.time_in_line, options_.time_format.get());
   return true;
 }
@@ -104,9 +183,7 @@ EventTime LogDecoder::time() {
 }
 
 bool LogDecoder::put_back_and_judge(const Chunk& chunk, std::size_t& used) {
-  used -= next_offset_ - offset_;
-  next_offset_ = offset_;
-  --line_;
+  put_back(used);
   return judge(chunk, used);
 }
 
@@ -120,7 +197,7 @@ bool LogDecoder::judge(const Chunk& chunk, std::size_t used) {
     if (end == std::string_view::npos && !chunk.is_last) break;
     std::string_view line = rest.substr(0, end);
     rest.remove_prefix(std::min(rest.size(), line.size() + 1));
-    line = line.substr(0, line.find_last_not_of(" \t\r") + 1);
+    line = without_trailing_blanks(line);
     if (line.empty() || !take_apart(line)) continue;
     sample.add(own_time());
     ++records;
@@ -162,6 +239,10 @@ void LogDecoder::write(std::string_view line, const std::shared_ptr<const void>&
       }
     }
   }
+  if (partial_lines_) {
+    faults_.count_not_finite(std::exchange(record_.counts.values_not_finite, 0));
+    faults_.counts += record_.counts;
+  }
   builder.end_event(type, time);
   ++faults_.counts.events;
 }
@@ -170,14 +251,14 @@ std::size_t LogDecoder::decode(const Chunk& chunk, data::EpochBuilder& builder, 
   std::size_t used = 0;
   if (holds_back() && !judge(chunk, used)) return used;
   std::string_view line;
-  while (builder.positions() < positions_max && !builder.full() && !faults_.stop() && next_line(chunk, used, line)) {
+  while (builder.positions() < positions_max && !builder.full() && next_record(chunk, used, line)) {
     if (!read(line, line_, offset_)) continue;
     const EventTime event_time = time();
     if (faults_.is_halted()) [[unlikely]] {
       if (faults_.stop() || !put_back_and_judge(chunk, used)) break;
       continue;
     }
-    write(line, *chunk.owner, builder, event_time);
+    write(line, is_joined_ ? copier_.owner() : *chunk.owner, builder, event_time);
   }
   return used;
 }
@@ -186,14 +267,16 @@ std::size_t LogDecoder::scan(const Chunk& chunk, std::vector<Record>& records, s
                              bool /*times_only*/) {
   std::size_t used = 0;
   if (holds_back() && !judge(chunk, used)) return used;
+  owners_.clear();
   std::string_view line;
-  while (records.size() < records_max && !faults_.stop() && next_line(chunk, used, line)) {
+  while (records.size() < records_max && next_record(chunk, used, line)) {
     if (!read(line, line_, offset_)) continue;
     const EventTime event_time = time();
     if (faults_.is_halted()) [[unlikely]] {
       if (faults_.stop() || !put_back_and_judge(chunk, used)) break;
       continue;
     }
+    if (is_joined_) owners_.push_back(copier_.owner());
     records.push_back({.time = event_time, .body = line, .line = line_, .offset = offset_});
   }
   return used;
@@ -201,7 +284,10 @@ std::size_t LogDecoder::scan(const Chunk& chunk, std::vector<Record>& records, s
 
 void LogDecoder::decode_record(const Record& record, const std::shared_ptr<const void>& owner,
                                data::EpochBuilder& builder) {
-  if (read(record.body, record.line, record.offset)) write(record.body, owner, builder, record.time);
+  // `owner` does not keep a joined line.
+  const std::string_view body = partial_lines_ ? copier_.copy(record).body : record.body;
+  if (read(body, record.line, record.offset))
+    write(body, partial_lines_ ? copier_.owner() : owner, builder, record.time);
 }
 
 }  // namespace varpulis::codec

@@ -2,11 +2,15 @@
 #include "codec/asked_time.h"
 #include "codec/character_set.h"
 #include "codec/log_format.h"
+#include "codec/partial_lines.h"
+#include "codec/record_copier.h"
 
 namespace varpulis::codec {
 
 /// Decodes logs of one event a line. Event time is where the format has it, or in the field that the reader was told. A line that is none of
 /// the format is a bad record; empty ones are passed over.
+/// With DecodeOptions::is_multiline, a line with a time and the following lines without one are one record. It is consumed only when its
+/// end is known, so the consumed bytes always end between two records.
 class LogDecoder final : public Decoder {
  public:
   /// `options` and `faults` outlive the decoder.
@@ -17,18 +21,27 @@ class LogDecoder final : public Decoder {
         characters_(options, faults),
         asked_times_(options, faults),
         time_keeper_(options, faults),
-        time_reader_(options.time_spelling(), faults.times) {}
+        time_reader_(options.time_spelling(), faults.times) {
+    if (format_->has_partial_lines()) partial_lines_.emplace(options.limits.line_bytes_max, faults);
+  }
 
   [[nodiscard]] std::size_t decode(const Chunk& chunk, data::EpochBuilder& builder, std::size_t positions_max) override;
   [[nodiscard]] std::size_t scan(const Chunk& chunk, std::vector<Record>& records, std::size_t records_max,
                                  bool times_only) override;
   [[nodiscard]] bool holds_back() const override { return faults_.is_halted() && !faults_.stop(); }
+  [[nodiscard]] bool awaits_lines() const override { return open_.has_value(); }
   void decode_record(const Record& record, const std::shared_ptr<const void>& owner,
                      data::EpochBuilder& builder) override;
 
  private:
-  /// The next line that is not empty, without line end and blanks behind it. False: none is left in the chunk.
+  /// The next line that is not blank, without line end. False: none is left in the chunk.
   bool next_line(const Chunk& chunk, std::size_t& used, std::string_view& line);
+  /// The next record, without trailing blanks: a line, joined partial lines, or a line with its continuation. False: none is complete.
+  bool next_record(const Chunk& chunk, std::size_t& used, std::string_view& record);
+  /// Extends `record`, the current line, by the lines that continue it. False: its end is not known yet.
+  bool extend(const Chunk& chunk, std::size_t& used, std::string_view& record);
+  [[nodiscard]] bool has_time(std::string_view line);
+  void put_back(std::size_t& used);
   /// Takes the line apart. False: it is bad, and reported.
   bool read(std::string_view line, std::uint64_t number, std::uint64_t offset);
   /// Fills record_. False: the line is none of the format.
@@ -58,6 +71,17 @@ class LogDecoder final : public Decoder {
   std::string dated_;      // a time of day with a date in front
   std::uint64_t line_ = 0, offset_ = 0;
   std::uint64_t next_offset_ = 0;
+  std::uint64_t continuations_ = 0;  // lines of the current record behind line_
+  std::optional<PartialLines> partial_lines_;
+  RecordCopier copier_;                              // gives joined partial lines an owner
+  std::vector<std::shared_ptr<const void>> owners_;  // of those that the last scan() found
+  bool is_joined_ = false;                           // the current record is in copier_
+  /// The record that was put back because it may continue, as far as it was examined.
+  struct Extent {
+    std::size_t bytes = 0;
+    std::uint64_t continuations = 0;
+  };
+  std::optional<Extent> open_;
   bool discards_line_ = false;  // the rest of an overlong line is to come
 };
 

@@ -23,6 +23,46 @@ void LogRecord::clear() {
   fields_.clear();
   decoded_.clear();
   time = {};
+  counts = {};
+}
+
+void LogRecord::add_json(std::string_view name, std::string_view json, data::Value value) {
+  fields_.push_back({.name = name, .kind = data::Kind::map, .text = json, .nested = std::move(value)});
+}
+
+void LogRecord::set_first(std::string_view name, std::string_view text) {
+  std::erase_if(fields_, [name](const Field& field) { return field.name == name; });
+  fields_.insert(fields_.begin(), {.name = name, .text = text});
+}
+
+void LogRecord::append_lines(std::string_view lines) {
+  auto field = fields_.end();
+  for (const std::string_view name : {"line", "message", "msg"}) {
+    if (field != fields_.end()) break;
+    field = std::ranges::find_if(
+        fields_, [name](const Field& each) { return each.name == name && each.kind == data::Kind::text; });
+  }
+  std::string text(field == fields_.end() ? std::string_view() : field->text);
+  for (const char c : lines.substr(field == fields_.end() ? 1 : 0)) {
+    if (c == '\n') text.erase(text.find_last_not_of(" \t\r") + 1);
+    text += c;
+  }
+  if (field == fields_.end()) return add_decoded("message", std::move(text));
+  field->text = keep(std::move(text));
+  field->in_line = false;
+}
+
+bool LogFormat::read_lines(std::string_view lines, LogRecord& record) {
+  const std::size_t end = lines.find('\n');
+  if (end == std::string_view::npos) return read(lines, record);
+  const std::string_view first = lines.substr(0, lines.find_last_not_of(" \t\r\n", end) + 1);
+  if (first.empty() || !read(first, record)) return false;
+  record.append_lines(lines.substr(end));
+  return true;
+}
+
+std::size_t multiline_bytes_max(const EventLimits& limits) {
+  return std::min(limits.line_bytes_max, limits.text_bytes_max);
 }
 
 void LogRecord::add_decoded(std::string_view name, std::string text) {

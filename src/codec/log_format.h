@@ -6,6 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include "codec/bad_record.h"
+#include "codec/limits.h"
 #include "codec/number.h"
 #include "data/value.h"
 
@@ -16,7 +18,7 @@ class LogRecord {
  public:
   struct Field {
     std::string_view name;
-    data::Kind kind = data::Kind::text;  // text, integer, real, boolean, or map: in `nested`
+    data::Kind kind = data::Kind::text;  // text, integer, real, boolean, or map: any value, in `nested`
     std::string_view text;
     bool in_line = true;  // the text is a view into the line
     Number number;
@@ -31,10 +33,19 @@ class LogRecord {
   void add_map(std::string_view name, data::Map map);
   /// What the text is by itself: an int, a float, true or false, else the text. Numbers in names' clothes (`007`, `12e4`) stay texts.
   void add_value(std::string_view name, std::string_view text);
+  /// A value of any kind, and how the line writes it in JSON.
+  void add_json(std::string_view name, std::string_view json, data::Value value);
+  /// Puts a text field in front, in place of any field of that name.
+  void set_first(std::string_view name, std::string_view text);
+  /// Appends further lines, each preceded by a line feed, to the field `line`, `message` or `msg`; without one they become `message`.
+  void append_lines(std::string_view lines);
+  /// Keeps a name that is not in the line as it is, until clear().
+  [[nodiscard]] std::string_view keep(std::string name) { return decoded_.emplace_back(std::move(name)); }
   [[nodiscard]] const std::vector<Field>& fields() const { return fields_; }
   [[nodiscard]] const Field* find(std::string_view name) const;
 
   std::string_view time;  // where the line tells it; empty: nowhere
+  ReadCounts counts;      // what was cut or replaced in the values of add_json()
 
  private:
   std::vector<Field> fields_;
@@ -49,13 +60,22 @@ class LogFormat {
   [[nodiscard]] virtual std::string_view name() const = 0;
   /// Takes a line apart that is not empty. False: it is none of this format.
   virtual bool read(std::string_view line, LogRecord& record) = 0;
+  /// Whether lines may be partial ones (cri_line.h), which the caller joins before read().
+  [[nodiscard]] virtual bool has_partial_lines() const { return false; }
+
+  /// As read(), for a line that may be followed by continuation lines.
+  bool read_lines(std::string_view lines, LogRecord& record);
 };
+
+/// The size up to which lines are appended to a multiline record: one that no limit cuts.
+[[nodiscard]] std::size_t multiline_bytes_max(const EventLimits& limits);
 
 [[nodiscard]] std::unique_ptr<LogFormat> make_lines_format();
 [[nodiscard]] std::unique_ptr<LogFormat> make_syslog_format();
 [[nodiscard]] std::unique_ptr<LogFormat> make_logfmt_format();
 [[nodiscard]] std::unique_ptr<LogFormat> make_cef_format();
 [[nodiscard]] std::unique_ptr<LogFormat> make_clf_format();
+[[nodiscard]] std::unique_ptr<LogFormat> make_cri_format(const EventLimits& limits);
 
 /// Whether a line can hardly be anything else.
 [[nodiscard]] bool is_plain_log_line(std::string_view line);  // a time or a word in brackets, then words: `lines`

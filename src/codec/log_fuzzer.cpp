@@ -3,7 +3,17 @@
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* bytes, std::size_t size) {
   using varpulis::codec::Format;
-  for (const Format format : {Format::lines, Format::guess})
-    varpulis::codec::testing::check_any_chunks({reinterpret_cast<const char*>(bytes), size}, format);
+  using varpulis::codec::testing::check_any_chunks;
+  const std::string text(reinterpret_cast<const char*>(bytes), size);
+  for (const Format format : {Format::lines, Format::guess}) check_any_chunks(text, format);
+  check_any_chunks("2026-03-02T09:00:00Z ERROR " + text, Format::lines, true);
+  // Each line gets the prefix of a container log, by the size of what is before it.
+  std::string container;
+  for (std::size_t i = 0; i < size; ++i) {
+    if (i == 0 || text[i - 1] == '\n')
+      container += fmt::format("2026-03-02T09:00:00Z {} {} ", i % 2 == 0 ? "stdout" : "stderr", i % 3 == 1 ? 'P' : 'F');
+    container += text[i];
+  }
+  check_any_chunks(container, Format::cri);
   return 0;
 }

@@ -43,7 +43,12 @@ class MergingReader final : public EventReader {
   }
   [[nodiscard]] std::vector<InputPlace> places() const override {
     std::vector<InputPlace> places;
-    for (const Input& input : inputs_) places.push_back(input.source->place());
+    for (const Input& input : inputs_) {
+      InputPlace& place = places.emplace_back(input.source->place());
+      // Multiline input resumes by its bytes, and scanning is ahead of the events.
+      if (input.source->is_multiline() && input.next < input.records.size())
+        place.bytes = input.records[input.next].offset;
+    }
     return places;
   }
   Result<bool> resume(const std::vector<InputPlace>& places, Resumption& resumption) override {

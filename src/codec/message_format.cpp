@@ -59,9 +59,25 @@ class FieldWriter {
 
 class LogMessages final : public MessageFormat {
  public:
-  LogMessages(std::unique_ptr<LogFormat> format, const DeclaredFields* declared) : format_(std::move(format)), fields_(declared) {}
+  LogMessages(std::unique_ptr<LogFormat> format, const DeclaredFields* declared, bool is_multiline)
+      : format_(std::move(format)), fields_(declared), is_multiline_(is_multiline) {}
+
+  bool begins_record(std::string_view line, const TimeFormat* time_format) override {
+    line = without_end(line);
+    record_.clear();
+    if (line.empty() || !format_->read(line, record_)) return false;
+    if (!record_.time.empty()) return true;
+    // No sample says where the time is, so only one in front or behind a level counts, and not one within a message.
+    const std::optional<LineTime> time = first_time_in(line, time_format);
+    if (!time || time->form.kind == LogTimeForm::Kind::day) return false;
+    return time->form.place <= (time->form.kind == LogTimeForm::Kind::time_of_day ? 0 : 1);
+  }
 
   void read(std::string_view payload, MessageRecords& records) override {
+    if (is_multiline_) {
+      if (!without_end(payload).empty()) read_line(without_end(payload), records);
+      return;
+    }
     // What is sent with a number in front may have line ends in it.
     const bool is_sent = payload.starts_with('<');
     while (!payload.empty()) {
@@ -78,7 +94,8 @@ class LogMessages final : public MessageFormat {
   void read_line(std::string_view line, MessageRecords& records) {
     record_.clear();
     if (!is_utf8(line)) return records.bad("not valid UTF-8", line);
-    if (!format_->read(line, record_)) return records.bad(fmt::format("not a line of the format {}", format_->name()), line);
+    if (!(is_multiline_ ? format_->read_lines(line, record_) : format_->read(line, record_)))
+      return records.bad(fmt::format("not a line of the format {}", format_->name()), line);
     fields_.clear();
     for (const LogRecord::Field& field : record_.fields()) {
       switch (field.kind) {
@@ -86,9 +103,10 @@ class LogMessages final : public MessageFormat {
         case data::Kind::real: fields_.add_number(field.name, field.number, field.text); break;
         case data::Kind::boolean: fields_.add_json(field.name, field.number.as_integer() != 0 ? "true" : "false"); break;
         case data::Kind::map: {
-          std::string json;
+          // JSON is passed on as it is written, so that the decoder counts what it cuts or replaces.
+          std::string json(field.text);
           data::JsonLosses losses;
-          data::append_json(json, field.nested, losses);
+          if (json.empty()) data::append_json(json, field.nested, losses);
           fields_.add_json(field.name, json);
           break;
         }
@@ -101,6 +119,7 @@ class LogMessages final : public MessageFormat {
   std::unique_ptr<LogFormat> format_;
   LogRecord record_;
   FieldWriter fields_;
+  bool is_multiline_;
 };
 
 /// A header and records of RFC 4180. Each cell is what it looks like by itself, unless its field is declared: other messages may never come.
@@ -191,6 +210,7 @@ std::unique_ptr<LogFormat> log_format(std::string_view name) {
   if (name == "syslog") return make_syslog_format();
   if (name == "logfmt") return make_logfmt_format();
   if (name == "cef") return make_cef_format();
+  if (name == "cri") return make_cri_format({});
   return name == "clf" ? make_clf_format() : nullptr;
 }
 
@@ -200,7 +220,7 @@ Result<std::unique_ptr<MessageFormat>> make_message_format(const MessageFormatWo
   if (words.format == "csv") return std::unique_ptr<MessageFormat>(std::make_unique<CsvMessages>(words, declared));
   std::unique_ptr<LogFormat> log = log_format(words.format);
   if (!log) return Error(ErrorCode::invalid_argument, fmt::format("there is no format `{}` of messages", words.format));
-  return std::unique_ptr<MessageFormat>(std::make_unique<LogMessages>(std::move(log), declared));
+  return std::unique_ptr<MessageFormat>(std::make_unique<LogMessages>(std::move(log), declared, words.is_multiline));
 }
 
 }  // namespace varpulis::codec

@@ -26,12 +26,17 @@ class MessageFormat {
   virtual ~MessageFormat() = default;
   /// What is in a message depends on nothing but the message: the same ones give the same events after a restart.
   virtual void read(std::string_view payload, MessageRecords& records) = 0;
+  /// Of multiline logs: whether the line has a time, and so begins a record. `time_format` is the user's, or null.
+  [[nodiscard]] virtual bool begins_record(std::string_view /*line*/, const TimeFormat* /*time_format*/) {
+    return true;
+  }
 };
 
 struct MessageFormatWords {
-  std::string format;   // csv, lines, syslog, logfmt, cef or clf
+  std::string format;   // csv, lines, syslog, logfmt, cef, clf or cri
   std::string columns;  // of csv: the header line; empty: the first line of each message is one
   char decimal = '.';   // of csv
+  bool is_multiline = false;  // of logs: read() gets one record, whose lines the caller has joined
 };
 
 /// Fields that `declared` has as texts stay texts, whatever they look like. Errors: another format. `declared` outlives it; null: none are.

@@ -59,11 +59,14 @@ void widen(TimeSpan* span, std::span<const Record> records) {
   }
 }
 
+enum class Order : std::uint8_t { sorted, unsorted, unknown };
+
 /// Whether the times never go back. Reads to the end, or to where they do, or to the record where strict reading ends.
-Result<bool> is_in_order(const ReaderOptions& options, std::unique_ptr<ByteSource> source, TimeSpan* span) {
+Result<Order> order_of(const ReaderOptions& options, std::unique_ptr<ByteSource> source, TimeSpan* span) {
   ReaderOptions silent = options;
   silent.bad_records = nullptr;
   VARPULIS_TRY(auto records_source, RecordSource::open(silent, std::move(source)));
+  if (records_source->is_foreign()) return Order::unknown;  // it can be read only where a checkpoint says how
   std::vector<Record> records;
   EventTime last = EventTime::min();
   for (;;) {
@@ -71,12 +74,12 @@ Result<bool> is_in_order(const ReaderOptions& options, std::unique_ptr<ByteSourc
     const auto scanned = records_source->scan(records, records_per_scan, true);
     widen(span, records);
     for (const Record& record : records) {
-      if (record.time < last) return false;
+      if (record.time < last) return Order::unsorted;
       last = record.time;
     }
-    if (records_source->faults().stop()) return true;
+    if (records_source->faults().stop()) return Order::sorted;
     VARPULIS_CHECK(scanned);
-    if (records.empty()) return true;
+    if (records.empty()) return Order::sorted;
   }
 }
 
@@ -99,6 +102,7 @@ class SortedInput {
       for (const Record& record : scanned) {
         steps.add(last.value_or(record.time), record.time);
         last = record.time;
+        seen_records_ += record.offset < seen_.bytes ? 1U : 0U;
         VARPULIS_CHECK(records_.add(record));
       }
       widen(span_, scanned);
@@ -149,7 +153,11 @@ class SortedInput {
     seen_ = places[*found];
     places.erase(places.begin() + static_cast<std::ptrdiff_t>(*found));
     if (seen_.events > 0) VARPULIS_CHECK(source_->follow(seen_.verdict));
+    if (seen_.events > 0 && source_->is_multiline()) source_->end_record_at(seen_.bytes);
     VARPULIS_CHECK(sort());
+    // Lines that arrived late were events of their own in a run that did not sort.
+    if (source_->is_multiline() && source_->place().bytes >= seen_.bytes)
+      seen_.events = std::min(seen_.events, seen_records_);
     if (seen_.events > events_ && events_ > 0) return input_is_shorter(source_->name(), seen_.events, events_);
     to_pass_over_ = seen_.events;
     resumption.passed_over += seen_.events;
@@ -166,6 +174,7 @@ class SortedInput {
   std::uint64_t events_ = 0;
   // Of what lies in the bytes that an earlier run has seen, it took the first events in the order of times. Others may have come since.
   InputPlace seen_;
+  std::uint64_t seen_records_ = 0;  // that begin in those bytes
   std::uint64_t to_pass_over_ = 0;
 };
 
@@ -221,9 +230,9 @@ class SortingReader final : public EventReader {
 Result<std::unique_ptr<EventReader>> open_ordered_reader(const ReaderOptions& options,
                                                          const OrderingOptions& ordering) {
   std::unique_ptr<ByteSource> again;
-  bool in_order = false;
+  Order order = Order::unknown;
   if (can_be_read_twice(options)) {
-    VARPULIS_TRY(in_order, is_in_order(options, nullptr, ordering.span));
+    VARPULIS_TRY(order, order_of(options, nullptr, ordering.span));
   } else {
     std::unique_ptr<ByteSource> live;
     if (options.path == "-") {
@@ -232,12 +241,14 @@ Result<std::unique_ptr<EventReader>> open_ordered_reader(const ReaderOptions& op
       VARPULIS_TRY(live, open_file(options.path));
     }
     VARPULIS_TRY(auto spool, TemporaryFile::create(ordering.temporary_directory));
-    VARPULIS_TRY(in_order, is_in_order(options, std::make_unique<SpoolingSource>(*live, *spool), ordering.span));
+    VARPULIS_TRY(order, order_of(options, std::make_unique<SpoolingSource>(*live, *spool), ordering.span));
     again = std::make_unique<SpooledSource>(std::move(live), std::move(spool));
   }
   VARPULIS_TRY(auto source, RecordSource::open(options, std::move(again)));
-  if (in_order && options.equal_times != EqualTimes::reverse) return make_arrival_reader(std::move(source));
-  if (ordering.note && !in_order) ordering.note(source_name(options) + ": events are not in the order of their times; sorting them");
+  if (order == Order::sorted && options.equal_times != EqualTimes::reverse)
+    return make_arrival_reader(std::move(source));
+  if (ordering.note && order == Order::unsorted)
+    ordering.note(source_name(options) + ": events are not in the order of their times; sorting them");
   auto input = std::make_unique<SortedInput>(std::move(source), ordering.memory_bytes_max, ordering);
   auto reader = std::make_unique<SortingReader>();
   reader->add(std::move(input));

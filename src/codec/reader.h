@@ -11,7 +11,7 @@
 
 namespace varpulis::codec {
 
-enum class Format { guess, evt, json_lines, csv, lines, syslog, logfmt, cef, clf };
+enum class Format { guess, evt, json_lines, csv, lines, syslog, logfmt, cef, clf, cri };
 
 /// In which order sorting leaves events of equal times.
 enum class EqualTimes : std::uint8_t {

@@ -2,6 +2,8 @@
 
 #include <sys/stat.h>
 
+#include "codec/event_list.h"
+#include "codec/foreign_file.h"
 #include "codec/format_guess.h"
 #include "codec/json_document.h"
 #include "codec/json_list.h"
@@ -15,6 +17,8 @@ namespace {
 
 constexpr std::string_view records_topic = "records", log_topic = "log";
 constexpr int pause_ms = 100;  // a live input that is silent for so long is judged by what is there
+constexpr int record_silence_ms = 1000;  // after so long a multiline record is complete
+constexpr std::size_t table_lines_judged = 200;
 
 /// Whether the first member of the object that is no plain value is a list of objects, as far as the text goes.
 bool may_have_list(std::string_view object) {
@@ -30,13 +34,14 @@ bool may_have_list(std::string_view object) {
   return p < end && *p == '{';
 }
 
-std::unique_ptr<LogFormat> log_format(Format format) {
+std::unique_ptr<LogFormat> log_format(Format format, const EventLimits& limits = {}) {
   switch (format) {
     case Format::lines: return make_lines_format();
     case Format::syslog: return make_syslog_format();
     case Format::logfmt: return make_logfmt_format();
     case Format::cef: return make_cef_format();
     case Format::clf: return make_clf_format();
+    case Format::cri: return make_cri_format(limits);
     default: return nullptr;
   }
 }
@@ -118,6 +123,14 @@ Result<void> RecordSource::begin() {
     }
     if (options_.format == Format::guess) VARPULIS_CHECK(guess_format());
   }
+  const bool is_guessed = format_by_first_line_ != Format::guess && format_by_first_line_ != Format::json_lines;
+  if (is_guessed || (!is_told && options_.format == Format::csv)) {
+    VARPULIS_TRY(const std::string_view front, read_front(log_lines_judged, 0));
+    foreign_ = foreign_text(front.empty() ? input_.bytes() : front);
+  }
+  if (is_foreign()) faults_.take_back(log_topic);
+  else report_unused_options();
+  verdict_.is_multiline = options_.decode.is_multiline;
   if (options_.decode.records && options_.format != Format::json_lines) {
     return Error(ErrorCode::invalid_argument,
                  fmt::format("it is no JSON, so there is no list `{}` in it; leave out --records", options_.decode.records->text()));
@@ -126,38 +139,72 @@ Result<void> RecordSource::begin() {
   return renew_decoder();
 }
 
+Result<std::string_view> RecordSource::read_front(std::size_t lines, int wait_ms) {
+  static constexpr std::size_t bytes_max = 1U << 20U;
+  const auto has_lines = [this, lines] {
+    return static_cast<std::size_t>(std::ranges::count(front_lines(input_.bytes(), lines, false), '\n')) >= lines;
+  };
+  while (!input_.at_end() && input_.bytes().size() < bytes_max && !has_lines() && input_.ready(wait_ms)) VARPULIS_CHECK(input_.fill());
+  return front_lines(input_.bytes(), lines, input_.at_end());
+}
+
 Result<void> RecordSource::guess_format() {
   options_.format = format_by_first_line_ = format_of_first_line(input_.bytes());
-  if (log_format(options_.format) || input_.bytes().starts_with('{')) return {};
-  static constexpr std::size_t bytes_max = 1U << 20U;
-  // Any number is a day of a spreadsheet, and begins no line of a log.
-  const TimeFormat* time_format = options_.decode.time_format.get();
-  if (time_format != nullptr && time_format->text() == "excel") time_format = nullptr;
-  const int wait_ms = may_be_log(input_.bytes(), time_format) ? pause_ms : 0;
-  const auto has_lines = [this] { return static_cast<std::size_t>(std::ranges::count(input_.bytes().substr(0, bytes_max), '\n')) >= log_lines_judged; };
-  while (!input_.at_end() && input_.bytes().size() < bytes_max && !has_lines() && input_.ready(wait_ms)) VARPULIS_CHECK(input_.fill());
-  const std::string_view bytes = input_.bytes();
-  set_is_log(is_log(input_.at_end() ? bytes : bytes.substr(0, bytes.rfind('\n') + 1), time_format));
+  const CsvOptions& csv = options_.csv;
+  if (!csv.column_names.empty() && options_.format != Format::json_lines) {
+    options_.format = format_by_first_line_ = Format::csv;
+    return {};
+  }
+  if (!log_format(options_.format) && !input_.bytes().starts_with('{')) {
+    // Any number is a day of a spreadsheet, and begins no line of a log.
+    const TimeFormat* time_format = options_.decode.time_format.get();
+    if (time_format != nullptr && time_format->text() == "excel") time_format = nullptr;
+    VARPULIS_CHECK(read_front(log_lines_judged, may_be_log(input_.bytes(), time_format) ? pause_ms : 0));
+    VARPULIS_TRY(const std::string_view front, read_front(table_lines_judged, 0));
+    verdict_.is_log = is_log(front, time_format);
+    const bool has_csv_options = csv.header_line > 0 || !csv.column_types.empty() || csv.decimal != DecimalMark::open;
+    is_unstructured_ =
+        !verdict_.is_log && !has_csv_options && is_unstructured(front, options_.format, options_.decode.names_read);
+    verdict_.is_log |= is_unstructured_;
+  }
+  verdict_.is_container_log = (verdict_.is_log || options_.format == Format::lines) && is_container_log(input_.bytes());
+  use_guess();
   return {};
 }
 
-void RecordSource::set_is_log(bool is_log) {
+void RecordSource::use_guess() {
   if (format_by_first_line_ == Format::guess) return;
-  verdict_.is_log = is_log;
-  options_.format = is_log ? Format::lines : format_by_first_line_;
+  options_.format = verdict_.is_container_log ? Format::cri : verdict_.is_log ? Format::lines : format_by_first_line_;
   faults_.take_back(log_topic);
-  if (!is_log) return;
-  faults_.tell(log_topic,
-               fmt::format("{}: its lines begin with a time, so it is read as a log, each line an event with the field `line`, as --format lines "
-                           "has it; --format names another",
-                           faults_.source()),
-               Severity::note);
+  if (!verdict_.is_log || verdict_.is_container_log) return;
+  faults_.tell(
+      log_topic,
+      fmt::format("{}: {}, so it is read as a log, each line an event with the field `line`, as --format lines "
+                  "has it; --format names another",
+                  faults_.source(),
+                  is_unstructured_ ? "it has no consistent separator" : "its lines begin with a time"),
+      Severity::note);
+}
+
+void RecordSource::report_unused_options() {
+  if (is_multiline() && (!log_format(options_.format) || options_.format == Format::cri)) {
+    options_.decode.is_multiline = false;
+    const std::string_view reason = options_.format == Format::cri
+                                        ? "every line of a container log has a time"
+                                        : "the input is not read as a log. Use --format lines if it is one";
+    faults_.tell("multiline-unused",
+                 fmt::format("{}: --multiline has no effect, because {}", faults_.source(), reason));
+  }
+  if (!options_.csv.column_names.empty() && options_.format != Format::csv)
+    faults_.tell(
+        "column-names-unused",
+        fmt::format("{}: --column-names has no effect, because the input is not read as CSV", faults_.source()));
 }
 
 Result<std::unique_ptr<Decoder>> RecordSource::make_decoder(const DecodeOptions& options, Faults& faults) const {
   if (options_.format == Format::csv) return make_csv_decoder(options, options_.csv, faults);
   std::unique_ptr<Decoder> decoder;
-  if (std::unique_ptr<LogFormat> format = log_format(options_.format))
+  if (std::unique_ptr<LogFormat> format = log_format(options_.format, options.limits))
     decoder = std::make_unique<LogDecoder>(std::move(format), options, faults);
   else if (options.records) decoder = std::make_unique<JsonListDecoder>(options, *options.records, faults);
   else if (options_.format == Format::json_lines && JsonDocumentDecoder::is_document(input_.bytes()))
@@ -177,13 +224,15 @@ Result<void> RecordSource::renew_decoder() {
 Result<bool> RecordSource::look_for_times(int wait_ms) {
   if (knows_times_) [[likely]]
     return true;
+  if (is_foreign()) return Error(ErrorCode::unsupported, fmt::format("{}: {}", faults_.source(), foreign_));
   const DecodeOptions& decode = options_.decode;
   const bool may_find = decode.finds_time && decode.time_field.empty();
   const bool is_settled = verdict_.found && !verdict_.found->empty();
   if (!decode.finds_time || is_settled || (!may_find && decode.time_use.empty())) return knows_times_ = true;
   if (!sample_) {
     const auto make = [this](const DecodeOptions& options, Faults& faults) { return make_decoder(options, faults); };
-    VARPULIS_TRY(sample_, EventSample::open(decode, faults_, options_.format == Format::lines, make));
+    VARPULIS_TRY(sample_, EventSample::open(decode, faults_,
+                                            options_.format == Format::lines || options_.format == Format::cri, make));
   }
   VARPULIS_TRY(const bool is_complete, take_sample(wait_ms));
   if (!is_complete) return false;
@@ -204,7 +253,7 @@ Result<bool> RecordSource::take_sample(int wait_ms) {
   // Events that trickle in without such a pause would be held back for minutes: half a second of waiting is enough, too.
   static constexpr int step_ms = 2, waited_ms_max = 500;
   int waited_ms = 0;
-  while (!sample_->take(chunk())) {
+  while (!sample_->take(whole_chunk())) {
     if (has_paused_ && sample_->has_begun()) break;
     int silent_ms = 0;
     for (; !has_paused_ && silent_ms < pause_ms && !input_.ready(step_ms); silent_ms += step_ms) {}
@@ -243,20 +292,18 @@ Result<void> RecordSource::look_for_list() {
     if (end != nullptr) end = object().data() + size;  // the bytes may have moved
   }
   if (end == nullptr) return {};
-  std::string line(object().data(), end);
-  std::ranges::replace(line, '\n', ' ');
-  line.append(Input::padding, '\0');
-  const std::string list = only_list_of(line);
-  if (list.empty() || std::ranges::find(options_.decode.names_read, list) != options_.decode.names_read.end()) return {};
-  JsonMembers members;
-  for (const std::string_view name : {"event_type", "_event_type", "type"}) {
-    std::string type;
-    const char* const value = members.find(line.data(), name);
-    if (value == nullptr || !members.append_text(value, type)) continue;
-    if (name != "type" || std::ranges::find(options_.decode.names_read, type) != options_.decode.names_read.end()) return {};
-  }
+  document_bytes_ = static_cast<std::size_t>(end - object().data());
+  return choose_list();
+}
+
+Result<void> RecordSource::choose_list() {
+  options_.decode.records.reset();
+  faults_.take_back(records_topic);
+  if (verdict_.rules < InputVerdict::Rules::takes_lists) return {};
+  const std::string list =
+      event_list_of(input_.bytes().substr(input_.bytes().find('{'), document_bytes_), options_.decode);
+  if (list.empty()) return {};
   VARPULIS_TRY(options_.decode.records, RecordPath::parse(list));
-  found_list_ = true;
   faults_.tell(records_topic,
                fmt::format("{}: the events are taken from its list `{}`, as --records {} has it", faults_.source(), list, list),
                Severity::note);
@@ -266,8 +313,9 @@ Result<void> RecordSource::look_for_list() {
 bool RecordSource::decode_chunk(data::EpochBuilder& builder, std::size_t positions_max) {
   Chunk front = chunk();
   if (offers_ == nullptr || text_decoder_ == nullptr || builder.positions() > 0) {
-    input_.consume(decoder_->decode(front, builder, positions_max));
-    return false;
+    const std::size_t used = decoder_->decode(front, builder, positions_max);
+    input_.consume(used);
+    return front.ends_record && used > 0;
   }
   if (builder_ != &builder) {
     second_ = std::make_unique<SecondDecoder>(options_.decode, builder.projection(), *text_decoder_, faults_, *offers_);
@@ -296,15 +344,20 @@ Result<bool> RecordSource::decode(data::EpochBuilder& builder, std::size_t posit
       return true;
     }
     if (builder.positions() == 0) fill_early();
-    const bool was_half = decode_chunk(builder, positions_max);
+    const bool was_part = decode_chunk(builder, positions_max);
     if (faults_.stop()) return *faults_.stop();
     if (builder.positions() >= positions_max || builder.full()) return true;
-    if (was_half) continue;
+    if (was_part) continue;
     if (input_.at_end()) {
       if (builder.positions() == before) tell_emptiness();
       return builder.positions() > before;
     }
     if (pauses()) continue;
+    if (builder.positions() == 0 && awaits_lines() && !input_.ready(pause_ms)) {
+      silent_ms_ += pause_ms;
+      if (awaits_lines() && options_.idle_wait_ms >= 0) return true;
+      continue;
+    }
     // Do not hold back what is there while a live input pauses.
     const int wait_ms = builder.positions() > 0 ? 0 : options_.idle_wait_ms;
     if (!input_.ready(wait_ms)) return true;
@@ -319,6 +372,36 @@ void RecordSource::tell_emptiness() {
   faults_.tell(topic, fmt::format("{}: {}", faults_.source(), input_.consumed() == 0 ? "the file is empty" : "there is no event in the file"), Severity::note);
 }
 
+Chunk RecordSource::whole_chunk() const {
+  return {.bytes = input_.bytes(),
+          .is_last = input_.at_end(),
+          .has_paused = has_paused_,
+          .ends_record = silent_ms_ >= record_silence_ms,
+          .owner = &input_.owner()};
+}
+
+Chunk RecordSource::chunk() const {
+  Chunk front = whole_chunk();
+  if (!is_multiline()) return front;
+  const auto next = std::ranges::upper_bound(verdict_.record_ends, input_.consumed());
+  const std::uint64_t end = next != verdict_.record_ends.end() ? *next : known_bytes_;
+  if (end <= input_.consumed()) return front;
+  // The earlier run may have seen a last line without its line end.
+  const std::size_t line_end = front.bytes.find('\n', static_cast<std::size_t>(end - input_.consumed() - 1));
+  if (line_end == std::string_view::npos) return front;
+  return {.bytes = front.bytes.substr(0, line_end + 1),
+          .is_last = false,
+          .has_paused = true,
+          .ends_record = true,
+          .owner = front.owner};
+}
+
+void RecordSource::end_record_at(std::uint64_t offset) {
+  if (verdict_.record_ends.empty() || verdict_.record_ends.back() < offset) verdict_.record_ends.push_back(offset);
+}
+
+bool RecordSource::awaits_lines() const { return decoder_->awaits_lines() && silent_ms_ < record_silence_ms; }
+
 bool RecordSource::pauses() {
   if (has_paused_ || !decoder_->holds_back() || input_.ready(pause_ms)) return false;
   return has_paused_ = true;
@@ -326,6 +409,7 @@ bool RecordSource::pauses() {
 
 Result<void> RecordSource::fill() {
   has_paused_ = false;
+  silent_ms_ = 0;
   if (early_error_) return *early_error_;
   return input_.fill();
 }
@@ -363,15 +447,21 @@ Result<void> RecordSource::follow(std::string_view verdict) {
   has_followed_ = true;
   DecodeOptions& decode = options_.decode;
   decode.counts_like_0_1 = verdict_.rules == Rules::of_0_1;
-  if (verdict_.rules < Rules::takes_lists && found_list_) {
-    // The document was one event.
-    found_list_ = false;
-    decode.records.reset();
-    faults_.take_back(records_topic);
+  decode.has_legacy_rules = verdict_.rules < Rules::joins_lines;
+  if (decode.has_legacy_rules) foreign_ = {};
+  if (document_bytes_ > 0) VARPULIS_CHECK(choose_list());
+  if (decode.is_multiline != verdict_.is_multiline) {
+    decode.is_multiline = verdict_.is_multiline;
+    faults_.tell(
+        "multiline-resumed",
+        fmt::format(
+            "{}: the checkpoint was written {} --multiline, and this input continues to be read that way. Use a new "
+            "checkpoint directory to change it",
+            faults_.source(), verdict_.is_multiline ? "with" : "without"));
   }
   faults_.times.reads_zone_names &= verdict_.rules >= Rules::finds_times;
   faults_.times.load(verdict_.times);
-  set_is_log(verdict_.is_log);
+  use_guess();
   // Options of this run win over what an earlier one has found.
   if (verdict_.found && (!decode.finds_time || !decode.time_field.empty())) verdict_.found.emplace();
   if (verdict_.found) verdict_.found->tell_decoders(decode);
@@ -392,31 +482,43 @@ Result<bool> RecordSource::resume(std::vector<InputPlace>& places, Resumption& r
     const bool is_known = *found < places.size();
     to_pass_over_ = is_known ? places[*found].events : 0;
     if (is_known) VARPULIS_CHECK(follow(places[*found].verdict));
+    if (is_known && is_multiline() && *to_pass_over_ > 0) known_bytes_ = places[*found].bytes;
     if (is_known) places.erase(places.begin() + static_cast<std::ptrdiff_t>(*found));
     else resumption.other_inputs.push_back(name());
   }
   VARPULIS_TRY(const bool knows_times, look_for_times(options_.idle_wait_ms));
   if (!knows_times) return false;
   faults_.set_silent(true);  // the earlier run has told
+  VARPULIS_TRY(const bool is_done, skip_known());
+  if (!is_done) return false;
+  faults_.set_silent(false);
+  resumption.passed_over += passed_over_;
+  return true;
+}
+
+Result<bool> RecordSource::skip_known() {
+  // Where a multiline record ended depended on pauses of the input, so only the bytes tell what was read.
+  const bool is_by_bytes = known_bytes_ > 0;
   std::vector<Record> records;
-  while (passed_over_ < *to_pass_over_) {
+  while (is_by_bytes ? input_.consumed() < known_bytes_ : passed_over_ < *to_pass_over_) {
     static constexpr std::uint64_t records_per_scan = 1024;
     records.clear();
-    const std::uint64_t left = *to_pass_over_ - passed_over_;
-    input_.consume(decoder_->scan(chunk(), records, static_cast<std::size_t>(std::min(left, records_per_scan)), false));
+    const std::uint64_t left = is_by_bytes ? records_per_scan : *to_pass_over_ - passed_over_;
+    const std::size_t used =
+        decoder_->scan(chunk(), records, static_cast<std::size_t>(std::min(left, records_per_scan)), false);
+    input_.consume(used);
     if (faults_.stop()) return *faults_.stop();
     passed_over_ += records.size();
-    if (!records.empty()) continue;
+    if (!records.empty() || (is_by_bytes && used > 0)) continue;
     if (input_.at_end()) {
-      if (passed_over_ == 0) break;  // nothing but a header
+      if (passed_over_ == 0) return true;  // nothing but a header
       return input_is_shorter(name(), *to_pass_over_, passed_over_);
     }
     if (pauses()) continue;
     if (!input_.ready(options_.idle_wait_ms)) return false;
     VARPULIS_CHECK(fill());
   }
-  faults_.set_silent(false);
-  resumption.passed_over += passed_over_;
+  passed_over_ = *to_pass_over_;
   return true;
 }
 
@@ -429,9 +531,12 @@ Error input_is_shorter(const std::string& name, std::uint64_t taken, std::uint64
 Result<void> RecordSource::scan(std::vector<Record>& records, std::size_t records_max, bool times_only) {
   VARPULIS_CHECK(look_for_times(-1));
   for (;;) {
-    input_.consume(decoder_->scan(chunk(), records, records_max, times_only));
+    const Chunk front = chunk();
+    const std::size_t used = decoder_->scan(front, records, records_max, times_only);
+    input_.consume(used);
     if (faults_.stop()) return *faults_.stop();
-    if (!records.empty() || input_.at_end()) return {};
+    if (!records.empty() || front.is_last) return {};
+    if (front.ends_record && used > 0) continue;
     if (!pauses()) VARPULIS_CHECK(fill());
   }
 }

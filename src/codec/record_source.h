@@ -35,6 +35,12 @@ class RecordSource {
   [[nodiscard]] Result<std::optional<std::size_t>> recognise(const std::vector<InputPlace>& places);
   /// Goes on by what an earlier run judged; to be called before any record is taken.
   [[nodiscard]] Result<void> follow(std::string_view verdict);
+  /// Whether lines are joined into records that may have ended early in an earlier run.
+  [[nodiscard]] bool is_multiline() const { return options_.decode.is_multiline; }
+  /// Makes a multiline record end at this offset, as it did in an earlier run, and stores that in the verdict.
+  void end_record_at(std::uint64_t offset);
+  /// Whether the input has a format that is not supported, unless follow() finds that an earlier release has read it.
+  [[nodiscard]] bool is_foreign() const { return !foreign_.empty(); }
   /// Whether sorting reverses the events of equal times, where the times of the input take these steps.
   [[nodiscard]] bool turns_round(StepCounts steps) const;
   void set_turned(bool is_turned) { verdict_.is_turned = is_turned; }
@@ -52,8 +58,11 @@ class RecordSource {
   RecordSource(const ReaderOptions& options, std::unique_ptr<ByteSource> source);
   [[nodiscard]] Result<void> begin();
   [[nodiscard]] Result<void> guess_format();
-  /// Has no effect where the format was not guessed from the content.
-  void set_is_log(bool is_log);
+  /// Reads what is available of the first lines, waiting up to `wait_ms` for each part.
+  [[nodiscard]] Result<std::string_view> read_front(std::size_t lines, int wait_ms);
+  /// Sets the format by the verdict. Has no effect where the format was not guessed from the content.
+  void use_guess();
+  void report_unused_options();
   [[nodiscard]] Result<std::unique_ptr<Decoder>> make_decoder(const DecodeOptions& options, Faults& faults) const;
   /// By the options and the verdict as they are now; before any record is taken.
   [[nodiscard]] Result<void> renew_decoder();
@@ -62,9 +71,16 @@ class RecordSource {
   [[nodiscard]] Result<bool> take_sample(int wait_ms);
   /// Whether the input is one JSON object with a list of events in it, and the program does not read that as it is.
   [[nodiscard]] Result<void> look_for_list();
-  [[nodiscard]] Chunk chunk() const {
-    return {.bytes = input_.bytes(), .is_last = input_.at_end(), .has_paused = has_paused_, .owner = &input_.owner()};
-  }
+  /// Decides that for the document at the front, by the current options.
+  [[nodiscard]] Result<void> choose_list();
+  /// All bytes at hand.
+  [[nodiscard]] Chunk whole_chunk() const;
+  /// The same up to the next end of a record that an earlier run has set.
+  [[nodiscard]] Chunk chunk() const;
+  /// Whether the decoder holds a record that a second of silence would end.
+  [[nodiscard]] bool awaits_lines() const;
+  /// Skips the events or bytes that an earlier run has read. False: a live input pauses before that is done.
+  [[nodiscard]] Result<bool> skip_known();
   /// Whether the decoder waits for more to judge by, and nothing comes for a while: then it is to go by what there is.
   [[nodiscard]] bool pauses();
   /// A file in which nothing was, as a failed export leaves it.
@@ -72,7 +88,7 @@ class RecordSource {
   [[nodiscard]] Result<void> fill();
   /// Before an epoch begins with so little that it cannot be shared.
   void fill_early();
-  /// Decodes what is at hand, or the first half of it. True: it was a half.
+  /// Decodes what is at hand, or the first part of it. True: it was a part.
   [[nodiscard]] bool decode_chunk(data::EpochBuilder& builder, std::size_t positions_max);
 
   ReaderOptions options_;
@@ -89,7 +105,11 @@ class RecordSource {
   std::optional<std::uint64_t> to_pass_over_;  // known once the input is recognised
   std::uint64_t passed_over_ = 0;
   bool has_paused_ = false;   // since the last fill()
-  bool found_list_ = false;   // by look_for_list()
+  int silent_ms_ = 0;         // likewise, while the decoder awaits lines
+  std::size_t document_bytes_ = 0;  // of the only JSON object of the input, if it may hold a list of events
+  bool is_unstructured_ = false;    // a log because it is nothing else
+  std::string_view foreign_;        // foreign_text()
+  std::uint64_t known_bytes_ = 0;   // that an earlier run has consumed
   bool knows_times_ = false;  // look_for_times() is done
   bool has_followed_ = false;
   std::optional<Error> early_error_;  // of fill_early(): the records before it come first

@@ -1,5 +1,7 @@
 #include "codec/second_decoder.h"
 
+#include <algorithm>
+
 namespace varpulis::codec {
 namespace {
 
@@ -47,6 +49,7 @@ std::size_t SecondDecoder::begin(const Chunk& chunk, std::size_t positions_max) 
   faults_->times = times_;
   faults_->counts = {};
   faults_->untimed = 0;
+  faults_->types = {};
   decoder_->go_on_from(first_, begins_at_);
   builder_.resume(0, EventTime::min());
   // A few lines left over would begin an epoch for the reader alone.
@@ -88,10 +91,16 @@ void SecondDecoder::end(std::size_t used, std::size_t events) {
 
 bool SecondDecoder::is_as_if_first() {
   const ReadCounts& counts = faults_->counts;
-  const bool is_plain = counts.bad_records + counts.texts_cut + counts.arrays_cut + counts.fields_dropped + counts.values_too_deep + counts.times_unread == 0;
+  const bool is_plain = counts.bad_records + counts.texts_cut + counts.arrays_cut + counts.fields_dropped +
+                            counts.values_too_deep + counts.times_unread + counts.times_ambiguous +
+                            counts.times_nonexistent + counts.values_not_finite ==
+                        0;
+  // Type overrides are merged by take(); any other finding needs its line number.
+  const auto is_of_types = [](const Finding& finding) { return finding.topic.starts_with("type-"); };
   const bool is_untimed = faults_->untimed == counts.events && faults_->times.last == EventTime::min();
-  return builder_.positions() > 0 && is_plain && (faults_->untimed == 0 || is_untimed) && !faults_->is_halted() && faults_->findings().empty() &&
-         decoder_->reads_alike() && first_.reads_alike() && tell_the_same(times_, faults_of_first_.times) && tell_the_same(times_, faults_->times);
+  return builder_.positions() > 0 && is_plain && (faults_->untimed == 0 || is_untimed) && !faults_->is_halted() &&
+         std::ranges::all_of(faults_->findings(), is_of_types) && decoder_->reads_alike() && first_.reads_alike() &&
+         tell_the_same(times_, faults_of_first_.times) && tell_the_same(times_, faults_->times);
 }
 
 std::size_t SecondDecoder::take(data::EpochBuilder& builder) {
@@ -108,6 +117,7 @@ std::size_t SecondDecoder::take(data::EpochBuilder& builder) {
   InputTimes& times = faults_of_first_.times;
   faults_of_first_.counts.events += faults_->counts.events;
   faults_of_first_.untimed += faults_->untimed;
+  faults_of_first_.types.add(faults_->types);
   if (faults_->untimed == 0) {
     faults_of_first_.counts.times_back += faults_->counts.times_back + (first_time < times.last ? 1U : 0U);
     faults_of_first_.counts.times_forward += faults_->counts.times_forward - (first_time > times.last ? 0U : 1U);

@@ -306,6 +306,7 @@ std::size_t TextDecoder::decode(const Chunk& chunk, data::EpochBuilder& builder,
     }
     builder.end_event(type, time);
     ++faults_.counts.events;
+    if (options_.is_event_type_explicit && event == Event::evt) faults_.types.add(options_.event_type, type.name(), {});
     const std::size_t size = bytes_consumed_ - line_offset_;
     if (text_.data() != line.begin) continue;
     const std::string_view whole_line(chunk.bytes.data() + used - size, size);
@@ -350,6 +351,7 @@ void TextDecoder::decode_record(const Record& record, const std::shared_ptr<cons
     faults_.bad(record.line, record.offset, is_json ? json_.error() : evt_.error(), record.body);
     return;
   }
+  if (options_.is_event_type_explicit && !is_json) faults_.types.add(options_.event_type, evt_.type()->name(), {});
   builder.end_event(is_json ? *json_.type() : *evt_.type(), record.time);
   ++faults_.counts.events;
 }

@@ -50,6 +50,7 @@ Result<void> Table::read_csv(std::string text) {
   codec::ReaderOptions options{.path = {}, .text = std::move(text), .format = codec::Format::csv};
   options.decode.event_type = "row";
   options.decode.finds_time = false;
+  options.csv.always_has_header = true;  // lookups refer to its columns by name
   VARPULIS_TRY(const std::unique_ptr<codec::EventReader> reader, codec::open_reader(options));
   const data::Projection everything = data::Projection::all();
   data::EpochBuilder builder(everything);

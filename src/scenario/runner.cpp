@@ -1,10 +1,12 @@
 #include "scenario/runner.h"
 
+#include "codec/csv_column_names.h"
+#include "codec/format_guess.h"
 #include "codec/ordering.h"
 #include "engine/compile.h"
 #include "engine/loss_report.h"
-#include "scenario/compare.h"
 #include "live/input_declarations.h"
+#include "scenario/compare.h"
 #include "scenario/literal.h"
 #include "scenario/program_run.h"
 #include "vpl/format.h"
@@ -81,13 +83,24 @@ Result<codec::ReaderOptions> reader_options(const ScenarioFile& file, const Sect
   options.records = section.option("records");
   const std::string format = section.option("format"), name = section.option("file"),
                     unit = section.option("time-unit");
-  const bool is_csv = format == "csv" || (format.empty() && name.ends_with(".csv"));
-  const bool is_json = format == "jsonl" || (format.empty() && (name.ends_with(".jsonl") || name.ends_with(".json")));
-  if (!format.empty() && format != "evt" && !is_csv && !is_json) {
+  options.csv.column_names = codec::split_column_names(section.option("column-names"));
+  options.decode.is_multiline = section.has_option("multiline");
+  const std::string type_field = section.option("type-field");
+  if (!type_field.empty() && type_field != "auto" && type_field != "none") {
     return Error(ErrorCode::invalid_data,
-                 fmt::format("{}:{}: format is one of evt, jsonl, csv, found '{}'", file.path, section.line, format));
+                 fmt::format("{}:{}: type-field is auto or none, found '{}'", file.path, section.line, type_field));
   }
-  options.format = is_csv ? codec::Format::csv : is_json ? codec::Format::json_lines : codec::Format::evt;
+  options.decode.ignores_type_members = type_field == "none";
+  options.format = name.ends_with(".csv")                                ? codec::Format::csv
+                   : name.ends_with(".jsonl") || name.ends_with(".json") ? codec::Format::json_lines
+                                                                         : codec::Format::evt;
+  if (!format.empty()) options.format = codec::format_named(format).value_or(codec::Format::guess);
+  if (options.format == codec::Format::guess) {
+    return Error(
+        ErrorCode::invalid_data,
+        fmt::format("{}:{}: format is one of evt, jsonl, csv, lines, syslog, logfmt, cef, clf, cri, found '{}'",
+                    file.path, section.line, format));
+  }
   if (unit == "s") options.decode.time_unit = codec::TimeUnit::seconds;
   else if (unit == "ms") options.decode.time_unit = codec::TimeUnit::milliseconds;
   else if (unit == "us") options.decode.time_unit = codec::TimeUnit::microseconds;
@@ -201,7 +214,9 @@ class ScenarioRun {
       VARPULIS_TRY(whole.text, text_of(*input));
       if (!input->option("file").empty()) whole.line = 0;
       std::vector<Segment> segments = {Segment{.text = whole.text, .then = Segment::Then::end, .clock = {}}};
-      if (options.format != codec::Format::csv) { VARPULIS_TRY(segments, split_input(file_, whole)); }
+      if (options.format == codec::Format::evt || options.format == codec::Format::json_lines) {
+        VARPULIS_TRY(segments, split_input(file_, whole));
+      }
       options.decode.finds_time = segments.size() == 1;  // each part would be judged by itself
       for (const Segment& segment : segments) {
         options.text = segment.text;

@@ -14,7 +14,9 @@ struct SectionKind {
 const std::vector<SectionKind>& section_kinds() {
   static const std::vector<SectionKind> kinds = {
       {"program", {}, {"file"}},
-      {"input", {"arrival-order"}, {"file", "format", "type", "time-field", "time-unit", "time-zone", "records"}},
+      {"input",
+       {"arrival-order", "multiline"},
+       {"file", "format", "type", "type-field", "column-names", "time-field", "time-unit", "time-zone", "records"}},
       {"expect", {"unordered"}, {}},
       {"expect-error", {}, {}},
       {"expect-warning", {}, {}},

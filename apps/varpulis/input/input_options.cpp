@@ -2,6 +2,9 @@
 
 #include <chrono>
 
+#include "codec/csv_column_names.h"
+#include "codec/format_guess.h"
+
 namespace varpulis::app {
 
 std::vector<Option> input_options(std::string_view format_name) {
@@ -11,20 +14,30 @@ std::vector<Option> input_options(std::string_view format_name) {
        .value_name = "FORMAT",
        .default_value = "guess",
        .summary = "Format of the events; guessed from the name, else from the content",
-       .choices = {"guess", "evt", "jsonl", "csv", "lines", "syslog", "logfmt", "cef", "clf"}},
+       .choices = {"guess", "evt", "jsonl", "csv", "lines", "syslog", "logfmt", "cef", "clf", "cri"}},
       {.name = "event-type",
        .kind = ValueKind::text,
        .value_name = "NAME",
        .summary = "Type of records that name none (CSV rows, JSON objects without event_type)"},
+      {.name = "type-field",
+       .kind = ValueKind::choice,
+       .value_name = "MODE",
+       .default_value = "auto",
+       .summary = "Whether event_type, type and EventID set the type of a record; with none they are ordinary fields, "
+                  "and all records have the "
+                  "type of --event-type",
+       .choices = {"auto", "none"}},
       {.name = "time-field",
        .kind = ValueKind::text,
        .value_name = "FIELD",
-       .summary = "What holds the event time: a field, a path (payload.ts_ms), or two fields (Date,Time); without it timestamp, else the field whose "
+       .summary = "What holds the event time: a field, a path (payload.ts_ms), or two fields (Date,Time); without it "
+                  "timestamp, else the field whose "
                   "values are times in order; none looks for no such field"},
       {.name = "time-format",
        .kind = ValueKind::text,
        .value_name = "FORMAT",
-       .summary = "How times are written, as for strptime: '%d/%m/%Y %H:%M:%S', %f for a fraction of a second; excel for the days of spreadsheets"},
+       .summary = "How times are written, as for strptime: '%d/%m/%Y %H:%M:%S', %f for a fraction of a second; excel "
+                  "for the days of spreadsheets"},
       {.name = "time-zone",
        .kind = ValueKind::text,
        .value_name = "ZONE",
@@ -38,13 +51,20 @@ std::vector<Option> input_options(std::string_view format_name) {
       {.name = "records",
        .kind = ValueKind::text,
        .value_name = "PATH",
-       .summary = "The list in a JSON document whose elements are the events: Records[], or resourceLogs[].scopeLogs[].logRecords[]; the fields "
+       .summary = "The list in a JSON document whose elements are the events: Records[], or "
+                  "resourceLogs[].scopeLogs[].logRecords[]; the fields "
                   "around it are in _parent"},
       {.name = "columns",
        .kind = ValueKind::text,
        .value_name = "NAME:TYPE,...",
-       .summary = "Types of CSV columns: int, float, str, bool or timestamp; others follow the declared event, else the "
-                  "first 1,000 rows"},
+       .summary =
+           "Types of CSV columns: int, float, str, bool or timestamp; others follow the declared event, else the "
+           "first 1,000 rows"},
+      {.name = "column-names",
+       .kind = ValueKind::text,
+       .value_name = "NAME,...",
+       .summary = "Names of the columns of a CSV without a header. Default: the fields of the declared event, else "
+                  "column1, column2, ..."},
       {.name = "decimal",
        .kind = ValueKind::choice,
        .value_name = "MARK",
@@ -56,17 +76,21 @@ std::vector<Option> input_options(std::string_view format_name) {
        .value_name = "N",
        .summary = "The line of a CSV that names the columns; found by itself where lines stand above the table",
        .minimum = 1},
+      {.name = "multiline",
+       .summary = "Append log lines without a time, such as stack traces, to the record before them"},
       {.name = "encoding",
        .kind = ValueKind::text,
        .value_name = "NAME",
-       .summary = "Encoding of the input, such as windows-1252 or shift_jis; without it UTF-8 and UTF-16 are told apart, and "
-                  "what is neither is read as Windows-1252"},
+       .summary =
+           "Encoding of the input, such as windows-1252 or shift_jis; without it UTF-8 and UTF-16 are told apart, and "
+           "what is neither is read as Windows-1252"},
       {.name = "dead-letter",
        .kind = ValueKind::file,
        .value_name = "FILE",
        .default_value = "varpulis-dlq.jsonl",
-       .summary = "Append bad records to this file, as JSON Lines with line, cause and text; made when the first one comes. "
-                  "none: only count them"},
+       .summary =
+           "Append bad records to this file, as JSON Lines with line, cause and text; made when the first one comes. "
+           "none: only count them"},
       {.name = "strict",
        .summary = "Stop at the first record that is bad or misread; otherwise they are counted, and the first is told"},
   };
@@ -104,16 +128,13 @@ codec::ReaderOptions reader_options(const Invocation& invocation, const std::str
   codec::ReaderOptions options;
   options.csv.column_types = column_types(invocation.text("columns"));
   options.path = path;
-  const std::string format = invocation.text(format_name), unit = invocation.text("time-unit");
-  if (format == "evt") options.format = codec::Format::evt;
-  if (format == "jsonl") options.format = codec::Format::json_lines;
-  if (format == "csv") options.format = codec::Format::csv;
-  if (format == "lines") options.format = codec::Format::lines;
-  if (format == "syslog") options.format = codec::Format::syslog;
-  if (format == "logfmt") options.format = codec::Format::logfmt;
-  if (format == "cef") options.format = codec::Format::cef;
-  if (format == "clf") options.format = codec::Format::clf;
+  options.format = codec::format_named(invocation.text(format_name)).value_or(codec::Format::guess);
+  const std::string unit = invocation.text("time-unit");
   options.decode.event_type = invocation.text("event-type");
+  options.decode.is_event_type_explicit = !options.decode.event_type.empty();
+  options.decode.ignores_type_members = invocation.text("type-field") == "none";
+  options.decode.is_multiline = invocation.has("multiline");
+  options.csv.column_names = codec::split_column_names(invocation.text("column-names"));
   options.times = {{.event = {},
                     .field = invocation.text("time-field"),
                     .format = invocation.text("time-format"),

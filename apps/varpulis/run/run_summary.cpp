@@ -33,7 +33,10 @@ std::string summary_text(const RunSummary& summary) {
   line(summary.read.arrays_cut, "arrays longer than the limit, cut");
   line(summary.read.fields_dropped, "fields beyond the limit, dropped");
   line(summary.read.values_too_deep, "values nested deeper than the limit, now null");
+  line(summary.read.values_not_finite, "NaN and infinite values, now null");
   line(summary.read.times_unread, "events whose time could not be read");
+  line(summary.read.times_ambiguous, "local times in an hour that daylight saving repeats");
+  line(summary.read.times_nonexistent, "local times in an hour that daylight saving skips");
   if (summary.could_be_sorted && summary.read.times_back > 0) {
     out += fmt::format("  {} earlier than the one before: windows and patterns take events as they come. --order time sorts them "
                        "first; for live input there is .watermark(out_of_order: ...), with the longest delay\n",
@@ -53,6 +56,12 @@ std::string summary_json(const RunSummary& summary, const engine::Statistics& st
       R"("cells_unfit": {}, "times_unread": {}, "times_back": {})",
       read.bad_records, read.texts_cut, read.arrays_cut, read.fields_dropped, read.values_too_deep, read.cells_unfit,
       read.times_unread, read.times_back);
+  const auto add_if_nonzero = [&out](std::string_view name, std::uint64_t count) {
+    if (count > 0) out += fmt::format(R"(, "{}": {})", name, count);
+  };
+  add_if_nonzero("times_ambiguous", read.times_ambiguous);
+  add_if_nonzero("times_nonexistent", read.times_nonexistent);
+  add_if_nonzero("values_not_finite", read.values_not_finite);
   if (summary.resumed_after > 0)
     out += fmt::format(R"(, "resumed_after": {}, "passed_over": {})", summary.resumed_after, summary.passed_over);
   if (!summary.dead_letter_file.empty()) {

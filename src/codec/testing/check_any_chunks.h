@@ -6,11 +6,12 @@
 
 namespace varpulis::codec::testing {
 
-inline void check_any_chunks(std::string text, Format format) {
+inline void check_any_chunks(std::string text, Format format, bool is_multiline = false) {
   const auto read = [&](std::size_t chunk_bytes, std::size_t positions_max) {
     ReaderOptions options = text_options(text);
     options.path = "fuzz";
     options.format = format;
+    options.decode.is_multiline = is_multiline;
     options.chunk_bytes = chunk_bytes;
     options.decode.limits.line_bytes_max = 4096;
     BadRecordLog log;
@@ -25,6 +26,7 @@ inline void check_any_chunks(std::string text, Format format) {
   ReaderOptions options = text_options(text);
   options.path = "fuzz";
   options.format = format;
+  options.decode.is_multiline = is_multiline;
   auto plain = open_reader(options);
   auto ordered = open_ordered_reader(options);
   VARPULIS_ASSERT(plain.ok() == ordered.ok() || !ordered.ok());
