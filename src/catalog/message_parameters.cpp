@@ -8,12 +8,23 @@ namespace {
 constexpr ConnectorParameter parameter(std::string_view name, ParameterKind kind, std::string_view summary) { return {.name = name, .kind = kind, .in_to = false, .summary = summary}; }
 
 constexpr ConnectorParameter parameters[] = {
-    parameter("format", ParameterKind::text, "How messages are written: json (without it), json-nested, csv, lines, raw, syslog, logfmt, cef, clf or msgpack."),
-    parameter("columns", ParameterKind::names, "Of csv: the names of the columns, a list or a header line; without it each message begins with one. Rows have these fields, also `event_type` and `timestamp`."),
+    parameter("format", ParameterKind::text,
+              "How messages are written: json (without it), json-nested, csv, lines, raw, syslog, logfmt, cef, clf, "
+              "cri or msgpack."),
+    parameter("columns", ParameterKind::names,
+              "Of csv: the names of the columns, a list or a header line; without it each message begins with one. "
+              "Rows have these fields, also `event_type` and `timestamp`."),
     parameter("decimal", ParameterKind::text, "Of csv: point (without it) or comma."),
+    parameter("records", ParameterKind::text,
+              "For JSON and MessagePack: the list in each message whose elements are the events, such as Records[]."),
+    parameter(
+        "multiline", ParameterKind::boolean,
+        "For logs: append lines without a time, such as stack traces, to the record before them. Default: false."),
     parameter("encoding", ParameterKind::text, "The characters of messages, such as latin1; UTF-8 without it."),
-    parameter("time_field", ParameterKind::text, "The field with the time of an event, a path to it, or two fields with a comma between."),
-    parameter("time_format", ParameterKind::text, "How times are written, such as %d/%m/%Y %H:%M; without it the usual ways are known."),
+    parameter("time_field", ParameterKind::text,
+              "The field with the time of an event, a path to it, or two fields with a comma between."),
+    parameter("time_format", ParameterKind::text,
+              "How times are written, such as %d/%m/%Y %H:%M; without it the usual ways are known."),
     parameter("time_zone", ParameterKind::text, "Of times that name none, such as Europe/Copenhagen; UTC without it."),
 };
 
@@ -36,7 +47,7 @@ bool is_message_parameter(const ConnectorParameter& parameter) {
 
 std::string_view words_of_message_parameter(std::string_view name) {
   if (name == "decimal") return "point comma";
-  return name == "format" ? "json json-nested csv lines raw syslog logfmt cef clf msgpack" : "";
+  return name == "format" ? "json json-nested csv lines raw syslog logfmt cef clf cri msgpack" : "";
 }
 
 }  // namespace varpulis::catalog

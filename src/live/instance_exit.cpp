@@ -58,7 +58,10 @@ std::optional<std::int64_t> Instance::Exit::full_until() const {
 std::optional<std::int64_t> Instance::Exit::looks_at() const {
   const std::optional<std::int64_t> ports = instance_.ports_ ? instance_.ports_->looks_at() : std::nullopt;
   const std::optional<std::int64_t> receipts = instance_.receipts_ ? instance_.receipts_->looks_at() : std::nullopt;
-  return ports && (!receipts || *ports < *receipts) ? ports : receipts;
+  const std::optional<std::int64_t> input = instance_.intake_ ? instance_.intake_->looks_at() : std::nullopt;
+  const std::int64_t first =
+      std::min({ports.value_or(INT64_MAX), receipts.value_or(INT64_MAX), input.value_or(INT64_MAX)});
+  return first == INT64_MAX ? std::nullopt : std::optional(first);
 }
 
 Result<bool> Instance::Exit::secure(std::uint64_t position) {

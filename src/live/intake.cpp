@@ -175,6 +175,7 @@ std::size_t Intake::type_named(const std::string& name, const MessageReadingPtr&
   if (known != types_.end()) return static_cast<std::size_t>(known - types_.begin());
   codec::DecodeOptions own = reading ? reading->decoding : decoding_;
   own.event_type = name;
+  own.is_event_type_explicit = false;
   types_.push_back(std::make_unique<Type>(name, reading, options_, std::move(own)));
   return types_.size() - 1;
 }
@@ -227,6 +228,7 @@ Result<bool> Intake::read(data::EpochBuilder& builder, std::size_t positions_max
   bool was_alone = false;
   guests_.parts.clear();
   // While it goes to the disk, what has come there is read.
+  if (has_started_ && !open_records_.empty()) note_silence(false);
   if (has_started_) VARPULIS_CHECK(take_waiting());
   while (builder.positions() < positions_max && !builder.full()) {
     const bool is_alone = is_taken_alone(lines_.empty() ? number_ + 1 : lines_.front().number);
@@ -247,7 +249,10 @@ Result<bool> Intake::read(data::EpochBuilder& builder, std::size_t positions_max
     if (options_.is_replay) return false;
     if (!has_started_) VARPULIS_CHECK(begin_new_messages());
     VARPULIS_TRY(const Waiting waiting, wait());
-    if (waiting == Waiting::has_ended) return false;
+    if (waiting == Waiting::has_ended) {
+      if (open_records_.empty()) return false;
+      note_silence(true);
+    }
     if (waiting == Waiting::nothing) break;
     VARPULIS_CHECK(take_waiting());
   }
@@ -289,8 +294,11 @@ Result<bool> Intake::replay(data::EpochBuilder& builder) {
     return true;
   }
   if (options_.until && MessageBatchView::of(entry->kind, entry->bytes).arrival > *options_.until) return false;
+  // A checkpoint behind all lines of an entry has the open records as that entry has left them.
+  const OpenRecords restored = left == 0U ? open_records_ : OpenRecords();
   open_batch(entry->kind, std::string(entry->bytes), number_);
   if (!left) return true;
+  if (*left == 0) open_records_ = restored;
   std::uint64_t lines = 0;
   for (const Lines& each : lines_) lines += lines_in(each.text);
   for (std::uint64_t to_pass = lines - std::min(lines, *left); to_pass > 0;) {
@@ -378,6 +386,7 @@ Result<void> Intake::decode(data::EpochBuilder& builder, std::size_t positions_m
   } else if (is_alone && is_left_out(record)) {
     leave_out(type, text);
   } else {
+    type.decoding.has_legacy_rules = lines.has_legacy_rules;
     type.faults.times.arrival = lines.time;
     type.faults.times.not_after = EventTime{lines.arrival.ns + ahead_max};
     if (type.reading) type.faults.times.written_before = lines.arrival;  // texts without a year are of the last one

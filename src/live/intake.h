@@ -22,6 +22,7 @@
 #include "live/arrival_clock.h"
 #include "live/message_batch.h"
 #include "live/message_reading.h"
+#include "live/open_records.h"
 #include "live/receipts.h"
 #include "live/taken_keys.h"
 #include "plan/plan.h"
@@ -117,6 +118,9 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   [[nodiscard]] const Guests& guests() const { return guests_; }
   /// For a driver that has dealt with them, and whose next step may do without read().
   void forget_guest_parts() { guests_.parts.clear(); }
+
+  /// When read() must be called although nothing has arrived, as Clock::now() has it; none: not needed.
+  [[nodiscard]] std::optional<std::int64_t> looks_at() const;
 
   /// The run ends its input here: for the recording.
   [[nodiscard]] Result<void> note_end();
@@ -226,6 +230,26 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
     std::uint64_t guest = 0;   // the last number of their take(); 0: they came another way, or in an earlier run
     std::uint64_t following = 0;  // guests of that take() that are not in here
     Repeats repeats = {};         // of their batch; where all are, there is no text
+    bool has_legacy_rules = false;                             // of their batch
+    std::shared_ptr<const OpenRecords> open_before = nullptr;  // when their batch was opened; null: none
+  };
+  /// The lines of one batch, in one text. Neighbours of one origin, type and time are read together.
+  struct BatchLines {
+    struct Piece {
+      Origin* origin;
+      Type* type;
+      std::int64_t time;
+      std::size_t begin;
+    };
+    std::vector<Piece> pieces;
+    std::string text;
+
+    /// The text, for lines with these properties to be appended.
+    [[nodiscard]] std::string& of(Origin* origin, Type* type, std::int64_t time) {
+      if (pieces.empty() || pieces.back().type != type || pieces.back().time != time || pieces.back().origin != origin)
+        pieces.push_back({.origin = origin, .type = type, .time = time, .begin = text.size()});
+      return text;
+    }
   };
 
   Intake(Clock& clock, Options options);
@@ -266,6 +290,12 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   [[nodiscard]] Result<void> record_tick(EventTime clock);
   void add_lines(Type& type, std::string lines, EventTime time, EventTime arrival);
   Repeats open_batch(std::uint8_t kind, std::string bytes, std::uint64_t number);
+  [[nodiscard]] Origin* origin_named(std::string_view connector) const;
+  [[nodiscard]] std::shared_ptr<const OpenRecords> copy_of_open_records() const;
+  [[nodiscard]] OpenRecords::Close closing_into(BatchLines& lines);
+  void join_lines(Type& type, const OpenRecords::Key& key, std::string_view payload,
+                  const OpenRecords::Record& of_message, BatchLines& lines);
+  void note_silence(bool has_ended);
   [[nodiscard]] std::unique_ptr<codec::BadRecords> with_origins(codec::BadRecords& to);
   [[nodiscard]] std::string origin_of(const Lines& lines, std::string_view record);
   [[nodiscard]] std::string members_of(const catalog::SourceMessage& message) const;
@@ -310,6 +340,9 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   SourcePlaces source_places_;
   std::optional<std::vector<codec::InputPlace>> before_first_;  // message that the journal does not have
   bool has_seen_end_ = false;
+  OpenRecords open_records_;                  // after all batches that were opened
+  std::optional<std::int64_t> silent_since_;  // as arrivals: the sources have been able to deliver since then
+  bool is_silence_queued_ = false;            // its batch was not opened yet
   /// How far origin_of() has looked through a batch.
   struct Search {
     std::shared_ptr<const MessageBatch> batch;

@@ -116,6 +116,10 @@ Result<bool> Intake::open_kept(data::EpochBuilder* builder) {
     const std::size_t lines_before = lines_.size();
     kept_bytes_ -= kept.batch.bytes.size();
     const Repeats repeats = open_batch(kept.batch.kind, std::move(kept.batch.bytes), kept.number);
+    if (kept.batch.is_silence) {
+      is_silence_queued_ = false;
+      continue;
+    }
     if (origins_[kept.batch.origin]->type == nullptr) mark_guests(kept.batch, kept.number, lines_before, repeats);
     origins_[kept.batch.origin]->opened = kept.batch.last;
     safe[kept.batch.origin] = {.message = kept.batch.last, .call = kept.batch.call};
@@ -129,7 +133,9 @@ void Intake::mark_guests(const MessageBatch& batch, std::uint64_t number, std::s
                          const Repeats& repeats) {
   if (repeats.events > 0) {
     if (lines_.size() == lines_before)
-      lines_.push_back({.type = types_[origins_[batch.origin]->types.front()].get(), .number = number});
+      lines_.push_back({.type = types_[origins_[batch.origin]->types.front()].get(),
+                        .number = number,
+                        .open_before = copy_of_open_records()});
     lines_[lines_before].repeats = repeats;
   }
   for (std::size_t i = lines_before; i < lines_.size(); ++i) {
@@ -163,7 +169,7 @@ Result<void> Intake::note_end() { return record(end_entry, {}); }
 
 Result<bool> Intake::note_tick(EventTime clock) {
   // Messages on their way may say that it was not silent.
-  if (!batches_.empty() || !kept_.empty()) return false;
+  if (!batches_.empty() || !kept_.empty() || open_records_.has_event()) return false;
   // A replay has the ticks of then, and no others.
   if (options_.is_replay) return false;
   if (!keeps()) {

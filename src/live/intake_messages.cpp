@@ -44,6 +44,12 @@ std::string Intake::members_of(const catalog::SourceMessage& message) const {
   return members;
 }
 
+Intake::Origin* Intake::origin_named(std::string_view connector) const {
+  const auto origin = std::ranges::find(
+      origins_, connector, [](const std::unique_ptr<Origin>& each) -> std::string_view { return each->connector; });
+  return origin == origins_.end() ? nullptr : origin->get();
+}
+
 Intake::Repeats Intake::open_batch(std::uint8_t kind, std::string bytes, std::uint64_t number) {
   const auto whole = std::make_shared<const MessageBatch>(MessageBatch{.kind = kind, .bytes = std::move(bytes)});
   MessageBatchView batch = MessageBatchView::of(kind, whole->bytes);
@@ -55,7 +61,7 @@ Intake::Repeats Intake::open_batch(std::uint8_t kind, std::string bytes, std::ui
   if (batch.connector.empty()) {
     if (lines_.empty()) keys_.forget_old();
     verdict = keys_.take(batch.place, number);
-  } else {
+  } else if (batch.connector != silence_connector) {
     source_places_[{std::string(batch.connector), std::string(batch.part)}] = batch.place;
   }
   Repeats repeats{.events = 0, .is_conflict = verdict.is_conflict};
@@ -63,19 +69,14 @@ Intake::Repeats Intake::open_batch(std::uint8_t kind, std::string bytes, std::ui
     return verdict.is_repeated || verdict.is_conflict ||
            (repeats.events < verdict.repeated.size() && verdict.repeated[repeats.events] == at);
   };
-  const auto origin =
-      std::ranges::find(origins_, batch.connector,
-                        [](const std::unique_ptr<Origin>& each) -> std::string_view { return each->connector; });
+  Origin* const origin = origin_named(batch.connector);
+  const std::shared_ptr<const OpenRecords> open_before = copy_of_open_records();
+  BatchLines lines;
+  lines.text.reserve(whole->bytes.size() + codec::Input::padding);
+  if (batch.connector == silence_connector)
+    open_records_.close_silent(batch.place == final_silence_place ? INT64_MAX : batch.arrival, closing_into(lines));
+  if (!types_.empty()) types_.front()->decoding.has_legacy_rules = batch.has_legacy_rules;  // for names_type()
   catalog::SourceMessage message;
-  // Neighbours of one type and time are read together. All are in one text.
-  struct Piece {
-    Type* type;
-    std::int64_t time;
-    std::size_t begin;
-  };
-  std::vector<Piece> pieces;
-  std::string lines;
-  lines.reserve(whole->bytes.size() + codec::Input::padding);
   // Messages that follow each other mostly have one topic.
   std::string_view topic;
   std::span<const std::size_t> of_topic;
@@ -84,35 +85,44 @@ Intake::Repeats Intake::open_batch(std::uint8_t kind, std::string bytes, std::ui
       ++repeats.events;
       continue;
     }
-    if (origin == origins_.end()) {
+    if (origin == nullptr) {
       ++strangers_;
       continue;
     }
     // Nothing was written after it came, whatever a clock elsewhere says.
     const std::int64_t time =
         message.time == catalog::SourceMessage::no_time ? batch.arrival : std::min(message.time, batch.arrival);
-    if (of_topic.empty() || message.topic != topic) of_topic = types_of_topic(**origin, topic = message.topic);
+    if (of_topic.empty() || message.topic != topic) of_topic = types_of_topic(*origin, topic = message.topic);
     bool is_first = true;
     for (const std::size_t each : types_among(of_topic, message.payload)) {
       Type* const type = types_[each].get();
-      if (pieces.empty() || pieces.back().type != type || pieces.back().time != time)
-        pieces.push_back({.type = type, .time = time, .begin = lines.size()});
-      type->reader.append(lines, message.payload, members_of(message), std::exchange(is_first, false));
+      const bool is_alone = std::exchange(is_first, false);
+      if (type->reading && type->reading->joins_lines()) {
+        join_lines(
+            *type, {.type = type->key(), .connector = origin->connector, .topic = std::string(topic)}, message.payload,
+            {.text = {}, .members = members_of(message), .time = time, .arrival = batch.arrival, .is_alone = is_alone},
+            lines);
+      } else {
+        type->reader.append(lines.of(origin, type, time), message.payload, members_of(message), is_alone);
+      }
     }
   }
-  const std::size_t size = lines.size();
-  const std::shared_ptr<const std::string> kept = padded(std::move(lines));
+  const std::vector<BatchLines::Piece>& pieces = lines.pieces;
+  const std::size_t size = lines.text.size();
+  const std::shared_ptr<const std::string> kept = padded(std::move(lines.text));
   for (std::size_t i = 0; i < pieces.size(); ++i) {
     const std::size_t begin = pieces[i].begin, end = i + 1 < pieces.size() ? pieces[i + 1].begin : size;
     if (begin == end) continue;
-    lines_.push_back({.origin = origin->get(),
+    lines_.push_back({.origin = pieces[i].origin,
                       .type = pieces[i].type,
                       .owner = kept,
                       .batch = bad_records_ || notes_origins_ ? whole : nullptr,
                       .text = std::string_view(*kept).substr(begin, end - begin),
                       .time = EventTime{pieces[i].time},
                       .arrival = EventTime{batch.arrival},
-                      .number = number});
+                      .number = number,
+                      .has_legacy_rules = batch.has_legacy_rules,
+                      .open_before = open_before});
   }
   return repeats;
 }
@@ -146,7 +156,7 @@ std::span<const std::size_t> Intake::types_among(std::span<const std::size_t> of
 
 bool Intake::names_type(Type& type, std::string_view payload) {
   const std::string* const json = type.reader.json_of(payload);
-  if (json == nullptr) return false;
+  if (json == nullptr || type.decoding.ignores_type_members) return false;
   std::string line;
   append_message(line, *json, {});
   const std::shared_ptr<const std::string> kept = padded(std::move(line));

@@ -13,6 +13,9 @@ constexpr std::string_view journal_place = "journal", unkept_place = "journal, n
 /// The keys of the requests that were handed over.
 constexpr std::string_view keys_place = "keys";
 
+/// Records that wait for further lines: before the entry of the journal if lines of it are left, else after it.
+constexpr std::string_view open_records_place = "open records";
+
 /// Lines among the verdicts on types, in the place of the journal: when the last message came, and the first entry with
 /// answers of lookups that are still needed.
 constexpr std::string_view arrival_line = "\tarrival ", answers_line = "\tanswers ";
@@ -73,6 +76,8 @@ Result<bool> Intake::resume(const std::vector<codec::InputPlace>& places, codec:
       add_lines(*types_[type_of_key(std::string(front))], place.verdict, EventTime{time}, EventTime{std::max(time, static_cast<std::int64_t>(place.events))});
     } else if (front == keys_place) {
       VARPULIS_CHECK(keys_.load(place.verdict));
+    } else if (front == open_records_place) {
+      VARPULIS_CHECK(open_records_.load(place.verdict));
     } else if (front == repairs_place) {
       repairs = place.events;
     } else {
@@ -123,6 +128,9 @@ std::vector<codec::InputPlace> Intake::places() const {
   }
   if (std::string keys = keys_.save(number); !keys.empty())
     places.push_back({.front = std::string(keys_place), .verdict = std::move(keys)});
+  const OpenRecords* const open = journalled == lines_.end() ? &open_records_ : journalled->open_before.get();
+  if (open != nullptr && !open->empty())
+    places.push_back({.front = std::string(open_records_place), .verdict = open->save()});
   if (options_.repairs > 0) places.push_back({.front = std::string(repairs_place), .events = options_.repairs, .verdict = {}});
   return places;
 }

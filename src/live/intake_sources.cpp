@@ -44,6 +44,7 @@ Result<void> Intake::start() {
     return std::move(started).error().during(fmt::format("opening the connector {}", origin->connector));
   }
   sources_run_ = true;
+  silent_since_.reset();
   return {};
 }
 
@@ -92,7 +93,7 @@ void Intake::close_sources() {
   };
   const MutexLock lock(mutex_);
   std::erase_if(waiting_, [&](const MessageBatch& batch) VARPULIS_REQUIRES(mutex_) {
-    if (!comes_again(*origins_[batch.origin])) return false;
+    if (batch.is_silence || !comes_again(*origins_[batch.origin])) return false;
     waiting_bytes_ -= batch.bytes.size();
     catalog::SourceMessage message;
     for (MessageBatchView rest = MessageBatchView::of(batch.kind, batch.bytes); rest.next(message);)
@@ -145,7 +146,8 @@ Result<bool> Intake::keep_all() {
 void Intake::confirm_kept() {
   std::vector<Safe> safe(origins_.size());
   for (const Kept& kept : kept_) {
-    if (!kept.tick) safe[kept.batch.origin] = {.message = kept.batch.last, .call = kept.batch.call};
+    if (!kept.tick && !kept.batch.is_silence)
+      safe[kept.batch.origin] = {.message = kept.batch.last, .call = kept.batch.call};
   }
   for (std::size_t i = 0; i < origins_.size(); ++i) origins_[i]->confirm(safe[i]);
 }

@@ -2,11 +2,14 @@
 
 #include <gtest/gtest.h>
 
+#include <numeric>
+
 #include "engine/compile.h"
 #include "functions/register.h"
 #include "journal/shared_journal.h"
 #include "journal/testing/memory_disk.h"
 #include "live/deployment.h"
+#include "live/input_declarations.h"
 #include "live/testing/clock.h"
 #include "live/testing/written.h"
 #include "ops/register.h"
@@ -113,7 +116,9 @@ struct World {
   bool run(const std::shared_ptr<const plan::Plan>& plan, int steps, Random& random) {
     const std::unique_ptr<journal::Journal> journal = journal::Journal::open(disk, "state", {.segment_bytes = 4096}).value();
     const std::unique_ptr<journal::ProgramJournal> entries = journal::SharedJournal(*journal).take(1);
-    const std::unique_ptr<Intake> intake = Intake::open(*plan, extensions(), clock, {.journal = entries.get()}).value();
+    Intake::Options options{.journal = entries.get()};
+    use_declarations(options.input, *plan);
+    const std::unique_ptr<Intake> intake = Intake::open(*plan, extensions(), clock, std::move(options)).value();
     Deployment deployment(std::make_unique<engine::Engine>(plan, engine::EngineOptions{}, outputs),
                           {.clock = &clock, .outlets = &outputs, .checkpoints = &checkpoints},
                           {.epoch_size = engine::EpochSize::fixed(3), .answers_at_once = true, .is_live = true, .checkpoint_interval = 5});
@@ -214,6 +219,125 @@ TEST(Intake, tells_types_apart_by_name_then_topic_then_subscription) {
             "B {v: 2}\n"
             "C {v: 3}\n"
             "C {v: 4}\n");
+}
+
+TEST(Intake, reads_members_beside_data_and_bare_nan) {
+  EXPECT_EQ(outputs_of("connector Bus = feed()\nstream S = T.from(Bus) .emit(v: v, site: site, topic: _topic)",
+                       {{"a", R"({"event_type": "T", "v": 5, "data": {"v": NaN}, "site": "north"})"}}),
+            "S {v: null, site: \"north\", topic: \"a\"}\n");
+}
+
+TEST(Intake, replays_the_journal_of_a_release_as_that_release_read_it) {
+  const std::shared_ptr<const plan::Plan> plan =
+      plan_of("connector Bus = feed()\nstream S = T.from(Bus) .emit(v: v, site: coalesce(site, 0))");
+  World world;
+  {
+    const std::unique_ptr<journal::Journal> journal =
+        journal::Journal::open(world.disk, "state", {.segment_bytes = 4096}).value();
+    const std::unique_ptr<journal::ProgramJournal> entries = journal::SharedJournal(*journal).take(1);
+    const catalog::SourceMessage messages[] = {
+        {.payload = R"({"v": NaN})", .topic = {}},
+        {.payload = R"({"event_type": "T", "site": 1, "data": {"v": 2}})", .topic = {}}};
+    for (const bool is_of_release : {true, false}) {
+      MessageBatch batch;
+      batch.has_legacy_rules = is_of_release;
+      batch.encode("Bus", date, {}, messages);
+      ASSERT_TRUE(entries->append(batch.kind, batch.bytes).ok());
+    }
+    ASSERT_TRUE(entries->sync().ok());
+  }
+  Random random(1);
+  ASSERT_TRUE(world.run(plan, 1000, random));
+  EXPECT_EQ(world.outputs.file, "S {v: 2, site: 0}\nS {v: null, site: 0}\nS {v: 2, site: 1}\n");
+}
+
+TEST(Intake, takes_the_records_of_a_list_in_each_message) {
+  EXPECT_EQ(
+      outputs_of(
+          "connector Bus = feed(records: \"batch.items[]\")\nstream S = T.from(Bus) .emit(v: v, from: _parent.sender)",
+          {{"a", "{\"sender\": \"x\",\n\"batch\": {\"items\": [{\"v\": 1}, 5, {\"v\": inf}]}}"}, {"a", R"({"v": 3})"}}),
+      "S {v: 1, from: \"x\"}\nS {v: null, from: \"x\"}\n");
+}
+
+TEST(Intake, joins_the_same_lines_wherever_the_program_is_killed) {
+  for (const bool is_container : {false, true}) {
+    const std::shared_ptr<const plan::Plan> plan =
+        plan_of(fmt::format("connector Bus = feed({})\nstream S = T.from(Bus) .emit(line: line)",
+                            is_container ? "format: \"cri\"" : "format: \"lines\", multiline: true"));
+    std::vector<Broker::Message> messages;
+    std::vector<std::string> expected;
+    for (int i = 0; i < 8; ++i) {
+      // The lines of two topics alternate.
+      const std::string time = fmt::format("2023-11-14T22:13:0{}Z", i);
+      for (const std::string_view part : {"first", "second", "third"}) {
+        for (const char* const topic : {"a", "b"}) {
+          const std::string prefix = is_container      ? fmt::format("{} stdout {} ", time, part == "third" ? 'F' : 'P')
+                                     : part == "first" ? time + " "
+                                                       : "";
+          messages.push_back({topic, fmt::format("{}{}{}", prefix, topic, part)});
+        }
+      }
+      for (const char* const topic : {"a", "b"})
+        expected.push_back(fmt::format("S {{line: \"{0} {1}{2}first{3}{2}second{3}{2}third\"}}\n", time,
+                                       is_container ? "stdout F " : "", topic, is_container ? "" : "\n"));
+    }
+    Random random(3);
+    for (int round = 0; round < 100; ++round) {
+      World world;
+      world.broker.messages = messages;
+      while (!world.run(plan, static_cast<int>(random.below(12)) + 1, random)) {
+        world.outputs.kill();
+        world.disk.end_process();
+      }
+      ASSERT_EQ(world.outputs.file, std::accumulate(expected.begin(), expected.end(), std::string()))
+          << "round " << round;
+    }
+  }
+}
+
+TEST(Intake, ends_a_multiline_record_after_a_second_of_silence_also_in_a_replay) {
+  const std::shared_ptr<const plan::Plan> plan =
+      plan_of("connector Bus = feed(format: \"lines\", multiline: true)\nstream S = T.from(Bus) .emit(line: line)");
+  World world;
+  world.broker.messages = {{"a", "2023-11-14T22:13:00Z failed"}, {"a", " at one"}, {"a", " late"}, {"a", "unsent"}};
+  const std::unique_ptr<journal::Journal> journal =
+      journal::Journal::open(world.disk, "state", {.segment_bytes = 4096}).value();
+  const std::unique_ptr<journal::ProgramJournal> entries = journal::SharedJournal(*journal).take(1);
+  data::EpochBuilder builder(plan->projection);
+  {
+    const std::unique_ptr<Intake> intake =
+        Intake::open(*plan, extensions(), world.clock, {.journal = entries.get()}).value();
+    const auto events_after = [&](std::int64_t ms, std::size_t messages) {
+      world.clock.pass(ms * ns_per_ms);
+      world.broker.give(messages);
+      for (int step = 0; step < 3; ++step) EXPECT_TRUE(intake->read(builder, 100).ok());
+      return builder.events();
+    };
+    EXPECT_EQ(events_after(0, 0), 0U);
+    EXPECT_EQ(events_after(0, 1), 0U);
+    EXPECT_EQ(events_after(900, 1), 0U);
+    EXPECT_TRUE(intake->looks_at().has_value());
+    EXPECT_EQ(events_after(900, 0), 0U);
+    EXPECT_EQ(events_after(100, 0), 1U);
+    EXPECT_FALSE(intake->looks_at().has_value());
+    EXPECT_EQ(events_after(0, 1), 2U);
+  }
+  data::EpochBuilder replayed(plan->projection);
+  const std::unique_ptr<Intake> replay =
+      Intake::open(*plan, extensions(), world.clock, {.journal = entries.get(), .is_replay = true}).value();
+  ASSERT_TRUE(replay->read(replayed, 100).ok());
+  EXPECT_EQ(replayed.events(), 2U);
+}
+
+TEST(Intake, rejects_parameters_that_do_not_apply_to_the_format) {
+  World world;
+  for (const char* const parameters : {"multiline: true", "format: \"csv\", records: \"a\""}) {
+    const auto intake =
+        Intake::open(*plan_of(fmt::format("connector Bus = feed({})\nstream S = T.from(Bus) .emit()", parameters)),
+                     extensions(), world.clock, {});
+    ASSERT_FALSE(intake.ok());
+    EXPECT_NE(intake.error().message().find("does not apply to the format"), std::string::npos);
+  }
 }
 
 TEST(Intake, says_where_messages_came_from_that_are_no_events) {

@@ -9,6 +9,7 @@ namespace {
 
 // What a message has anew, as bits.
 constexpr unsigned new_topic = 1, new_time = 2, new_members = 4;
+constexpr unsigned current_rules = 8;  // in the first message only
 
 /// Sources mostly hand over the very same topic with each message.
 bool differ(std::string_view one, std::string_view other) {
@@ -30,7 +31,7 @@ void spell(const MessageBatchView& head, std::span<const catalog::SourceMessage>
     const unsigned news = (differ(message.topic, before->topic) ? new_topic : 0) |
                           (message.time != before->time ? new_time : 0) |
                           (differ(message.members, before->members) ? new_members : 0);
-    put_number(static_cast<std::uint8_t>(news));
+    put_number(static_cast<std::uint8_t>(news | (before == &head.last && !head.has_legacy_rules ? current_rules : 0)));
     if ((news & new_topic) != 0) put_text(message.topic);
     if ((news & new_time) != 0) put_number(message.time);
     if ((news & new_members) != 0) put_text(message.members);
@@ -60,8 +61,12 @@ inline std::string_view get_text(std::string_view& from) {
 }  // namespace
 
 void MessageBatch::encode(std::string_view connector, std::int64_t arrival, const catalog::SourcePlace& place, std::span<const catalog::SourceMessage> messages) {
-  const MessageBatchView head{
-      .connector = connector, .part = place.part, .place = place.text, .arrival = arrival, .messages = {}};
+  const MessageBatchView head{.connector = connector,
+                              .part = place.part,
+                              .place = place.text,
+                              .arrival = arrival,
+                              .messages = {},
+                              .has_legacy_rules = has_legacy_rules};
   std::size_t size = 0;
   spell(head, messages, [&size](const void* /*piece*/, std::size_t piece_size) { size += piece_size; });
   kind = messages_entry;
@@ -83,6 +88,8 @@ MessageBatchView MessageBatchView::of(std::uint8_t kind, std::string_view bytes)
   view.part = get_text(bytes);
   view.place = get_text(bytes);
   view.messages = bytes;
+  view.has_legacy_rules =
+      !bytes.empty() && (kind != messages_entry || (static_cast<unsigned char>(bytes.front()) & current_rules) == 0);
   return view;
 }
 

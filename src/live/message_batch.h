@@ -27,9 +27,14 @@ enum EntryKind : std::uint8_t {
   return kind == messages_entry || kind == plain_messages_entry || kind == described_messages_entry;
 }
 
+/// In place of a connector, in a batch without messages: no line had continued the open records (open_records.h) until its arrival. With
+/// this place, the sources have ended.
+inline constexpr std::string_view silence_connector = "(silence)", final_silence_place = "end";
+
 /// Messages that a source handed over at once, in the form in which the journal keeps them: arrival (8 bytes),
 /// connector, part and place. Then for each message a byte that says which of topic, time (8 bytes) and members differ
 /// from those of the message before, these, and the payload. A text has its size in front of it (4 bytes).
+/// A further bit in that byte of the first message is unset in batches of releases that had DecodeOptions::has_legacy_rules.
 struct MessageBatch {
   std::size_t origin = 0;       // in the intake
   std::uint64_t last = 0;       // number of its last message, for the source
@@ -37,6 +42,9 @@ struct MessageBatch {
   std::string bytes;
   std::uint64_t following = 0;  // messages of the same call of Intake::take(), in the next batches
   std::uint64_t call = 0;       // its number among the batches of its origin
+
+  bool has_legacy_rules = false;  // for encode()
+  bool is_silence = false;        // see silence_connector; it has no origin
 
   /// Sets `kind` and `bytes`.
   void encode(std::string_view connector, std::int64_t arrival, const catalog::SourcePlace& place, std::span<const catalog::SourceMessage> messages);
@@ -50,6 +58,7 @@ struct MessageBatchView {
   std::string_view messages;
   std::uint8_t kind = messages_entry;
   catalog::SourceMessage last = {};  // that was taken
+  bool has_legacy_rules = false;     // by which the run that journaled it has read it
 
   /// `kind`: one that has messages.
   [[nodiscard]] static MessageBatchView of(std::uint8_t kind, std::string_view bytes);

@@ -4,6 +4,7 @@
 
 #include "codec/encoding.h"
 #include "codec/message_pack.h"
+#include "codec/padding.h"
 #include "codec/record_source.h"
 #include "codec/utf8.h"
 #include "data/fingerprint.h"
@@ -46,18 +47,10 @@ Result<std::string> in_utf8(std::string_view text, const std::string& encoding) 
 
 Error wrong(const catalog::ConnectorSettings& settings, std::string_view why) { return Error(ErrorCode::invalid_argument, fmt::format("the connector {}: {}", settings.connector, why)); }
 
-void append_bad(std::string& lines, std::string_view cause, std::string_view raw) {
-  lines += MessageReader::bad_mark;
-  data::append_on_one_line(lines, cause);
-  lines += MessageReader::bad_mark;
-  data::append_on_one_line(lines, raw);
-  lines += '\n';
-}
-
 /// A text in the field `value`, whatever it looks like.
 void append_raw(std::string& lines, std::string_view payload, std::string_view members, bool is_alone) {
   if (!codec::is_utf8(payload)) {
-    if (is_alone) append_bad(lines, "not valid UTF-8", payload);
+    if (is_alone) MessageReader::append_bad(lines, "not valid UTF-8", payload);
     return;
   }
   lines += fmt::format("{{{}{}\"value\": ", members, members.empty() ? "" : ", ");
@@ -68,9 +61,11 @@ void append_raw(std::string& lines, std::string_view payload, std::string_view m
 /// Records as lines of the form in which they name their type.
 class Lines final : public codec::MessageRecords {
  public:
-  Lines(std::string& lines, std::string_view type, std::string_view members, bool is_alone) : lines_(lines), type_(type), members_(members), is_alone_(is_alone) {}
+  Lines(std::string& lines, std::string_view type, std::string_view members, bool is_alone, bool ignores_types)
+      : lines_(lines), type_(type), members_(members), is_alone_(is_alone), ignores_types_(ignores_types) {}
 
   void event(std::string_view type, std::string_view time, std::string_view fields) override {
+    if (ignores_types_) type = {};
     if (!type.empty() && !is_alone_) return;
     lines_ += R"({"event_type": )";
     data::append_json_text(lines_, type.empty() ? type_ : type);
@@ -85,14 +80,59 @@ class Lines final : public codec::MessageRecords {
     lines_ += "}}\n";
   }
   void bad(std::string_view cause, std::string_view raw) override {
-    if (is_alone_) append_bad(lines_, cause, raw);
+    if (is_alone_) MessageReader::append_bad(lines_, cause, raw);
   }
 
  private:
   std::string& lines_;
   std::string_view type_, members_;
-  bool is_alone_;
+  bool is_alone_, ignores_types_;
 };
+
+/// What RecordLists finds in a document, in its order.
+struct FoundRecords final : codec::RecordLists::Receiver {
+  struct Part {
+    std::string_view text;
+    std::string around;
+    std::string cause;  // empty: it is a record
+  };
+  void add_record(std::string_view object, const std::string& around) override {
+    parts.push_back({.text = object, .around = around, .cause = {}});
+  }
+  bool add_bad(std::string_view part, std::string_view cause) override {
+    parts.push_back({.text = part, .around = {}, .cause = std::string(cause)});
+    return true;
+  }
+  std::vector<Part> parts;
+};
+
+bool has_type_member(const char* object) {
+  codec::JsonMembers members;
+  return std::ranges::any_of(std::initializer_list<std::string_view>{"event_type", "_event_type", "type"},
+                             [&](std::string_view name) { return members.member(object, name) != nullptr; });
+}
+
+/// Sets what depends on `records` and `multiline`.
+Result<void> use_record_parameters(const catalog::ConnectorSettings& subscription, MessageReading& reading) {
+  const bool is_json = reading.format == "json" || reading.format == "json-nested" || reading.format == "msgpack";
+  reading.words.is_multiline = text_of(subscription, "multiline") == "true";
+  if (reading.words.is_multiline &&
+      (is_json || reading.format == "csv" || reading.format == "raw" || reading.format == "cri"))
+    return wrong(
+        subscription,
+        fmt::format("`multiline` does not apply to the format {}. Set `format` to lines, syslog, logfmt, cef or clf",
+                    reading.format));
+  const std::string records = text_of(subscription, "records");
+  if (records.empty()) return {};
+  if (!is_json)
+    return wrong(subscription,
+                 fmt::format("`records` does not apply to the format {}. It needs json, json-nested or msgpack",
+                             reading.format));
+  Result<codec::RecordPath> path = codec::RecordPath::parse(records);
+  if (!path) return wrong(subscription, path.error().message());
+  reading.records = std::move(*path);
+  return {};
+}
 
 }  // namespace
 
@@ -104,9 +144,12 @@ Result<std::shared_ptr<const MessageReading>> MessageReading::of(const catalog::
     data::append_bytes(given, usual_format);
     reading->format = usual_format;
   }
-  for (const std::string_view name : {"format", "columns", "decimal", "encoding", "time_field", "time_format", "time_zone"}) {
+  for (const std::string_view name :
+       {"format", "columns", "decimal", "encoding", "time_field", "time_format", "time_zone", "records", "multiline"}) {
     const data::Value* const value = subscription.find(name);
-    if (value == nullptr || (name == "format" && data::display(*value) == "json")) continue;
+    if (value == nullptr || (name == "format" && data::display(*value) == "json") ||
+        (name == "multiline" && data::display(*value) == "false"))
+      continue;
     data::append_bytes(given, name);
     data::append_bytes(given, data::display(*value));
   }
@@ -114,6 +157,7 @@ Result<std::shared_ptr<const MessageReading>> MessageReading::of(const catalog::
   reading->mark = fmt::format("{}", data::fingerprint(given));
   if (std::string format = text_of(subscription, "format"); !format.empty()) reading->format = std::move(format);
   reading->words = {.format = reading->format, .columns = columns_of(subscription), .decimal = text_of(subscription, "decimal") == "comma" ? ',' : '.'};
+  VARPULIS_CHECK(use_record_parameters(subscription, *reading));
   static constexpr std::string_view own[] = {"json", "json-nested", "msgpack", "raw"};
   if (std::ranges::find(own, reading->format) == std::end(own)) {
     if (const auto known = codec::make_message_format(reading->words, nullptr); !known) return wrong(subscription, known.error().message());
@@ -133,6 +177,9 @@ Result<std::shared_ptr<const MessageReading>> MessageReading::of(const catalog::
   if (!decoding) return wrong(subscription, decoding.error().message());
   reading->decoding = std::move(*decoding);
   reading->decoding.is_utf8 = true;
+  reading->ignores_types = reading->decoding.ignores_type_members;
+  // Other formats reach the decoder in envelopes of our own.
+  if (reading->format != "json" && reading->format != "msgpack") reading->decoding.ignores_type_members = false;
   return std::shared_ptr<const MessageReading>(std::move(reading));
 }
 
@@ -142,37 +189,79 @@ MessageReader::MessageReader(MessageReadingPtr reading, std::string type, const 
   const auto declared = std::ranges::find(decoding.declared, type_, &codec::DeclaredFields::event);
   Result<std::unique_ptr<codec::MessageFormat>> format = codec::make_message_format(reading_->words, declared == decoding.declared.end() ? nullptr : &*declared);
   if (format) format_ = std::move(*format);
+  if (reading_->records)
+    lists_.emplace(*reading_->records, codec::RecordLists::Options{.reads_parent = decoding.reads_parent});
+}
+
+void MessageReader::append_bad(std::string& lines, std::string_view cause, std::string_view raw) {
+  lines += bad_mark;
+  data::append_on_one_line(lines, cause);
+  lines += bad_mark;
+  data::append_on_one_line(lines, raw);
+  lines += '\n';
 }
 
 void MessageReader::append(std::string& lines, std::string_view payload, std::string_view members, bool is_alone) {
   if (!reading_) return append_message(lines, payload, members);
-  if (reading_->encoding.empty()) return append_text(lines, payload, members, is_alone);
+  append_text(lines, converted(payload), members, is_alone);
+}
+
+std::string_view MessageReader::converted(std::string_view payload) {
+  if (reading_->encoding.empty()) return payload;
   Result<std::string> text = in_utf8(payload, reading_->encoding);
   text_ = text ? std::move(*text) : std::string();
-  append_text(lines, text_, members, is_alone);
+  return text_;
 }
 
 void MessageReader::append_text(std::string& lines, std::string_view payload, std::string_view members, bool is_alone) {
+  if (!reading_) return append_message(lines, payload, members);
   if (format_) {
-    Lines events(lines, type_, members, is_alone);
+    Lines events(lines, type_, members, is_alone, reading_->ignores_types);
     return format_->read(payload, events);
   }
   if (reading_->format == "raw") return append_raw(lines, payload, members, is_alone);
-  if (reading_->format == "json-nested") return append_nested_message(lines, payload, type_, members);
-  if (reading_->format == "json") return append_message(lines, payload, members);
-  const std::string* const json = json_of(payload);
-  if (json != nullptr) append_message(lines, *json, members);
-  else if (is_alone) append_bad(lines, "not MessagePack", payload);
+  if (reading_->format == "msgpack") {
+    if (!unpack(payload)) return is_alone ? append_bad(lines, "not MessagePack", payload) : void();
+    payload = json_;
+  }
+  if (lists_) append_records(lines, payload, members, is_alone);
+  else append_json(lines, payload, members);
+}
+
+void MessageReader::append_json(std::string& lines, std::string_view json, std::string_view members) const {
+  if (reading_->format == "json-nested") append_nested_message(lines, json, type_, members);
+  else append_message(lines, json, members);
+}
+
+void MessageReader::append_records(std::string& lines, std::string_view json, std::string_view members, bool is_alone) {
+  std::string documents;  // a line each
+  append_message(documents, json, {});
+  const std::size_t size = documents.size();
+  codec::pad(documents);
+  FoundRecords found;
+  for (std::string_view rest(documents.data(), size); !rest.empty(); rest.remove_prefix(rest.find('\n') + 1))
+    lists_->collect(rest.substr(0, rest.find('\n')), found);
+  for (const FoundRecords::Part& part : found.parts) {
+    if (!part.cause.empty()) {
+      if (is_alone) append_bad(lines, part.cause, part.text);
+    } else if (is_alone || reading_->ignores_types || !has_type_member(part.text.data())) {
+      append_json(lines,
+                  reading_->decoding.reads_parent ? codec::with_parent(part.text, part.around) : std::string(part.text),
+                  members);
+    }
+  }
+}
+
+bool MessageReader::unpack(std::string_view payload) {
+  json_.clear();
+  return codec::append_json_of_message_pack(json_, payload) && payload.empty();
 }
 
 const std::string* MessageReader::json_of(std::string_view payload) {
-  json_.clear();
-  if (format_) return nullptr;
-  if (!reading_ || reading_->format != "msgpack") {
-    json_ = payload;
-    return &json_;
-  }
-  return codec::append_json_of_message_pack(json_, payload) && payload.empty() ? &json_ : nullptr;
+  if (format_ || lists_) return nullptr;
+  if (reading_ && reading_->format == "msgpack") return unpack(payload) ? &json_ : nullptr;
+  json_ = payload;
+  return &json_;
 }
 
 MessageReader::BadRecord MessageReader::read_bad_record(std::string_view line) {

@@ -1,23 +1,30 @@
 #pragma once
 // How the messages of a `.from` are written, as its parameters say, and what events are in them.
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "catalog/lookup.h"
 #include "codec/message_format.h"
 #include "codec/reader.h"
+#include "codec/record_lists.h"
 
 namespace varpulis::live {
 
-/// The parameters `format`, `columns`, `decimal`, `encoding`, `time_field`, `time_format` and `time_zone`.
+/// The parameters `format`, `columns`, `decimal`, `records`, `multiline`, `encoding`, `time_field`, `time_format` and `time_zone`.
 struct MessageReading {
   /// Null: none is given, so messages are JSON. `input` says what counts for all, `usual_format` how messages are written where no parameter says it. Errors: an unknown value.
   [[nodiscard]] static Result<std::shared_ptr<const MessageReading>> of(const catalog::ConnectorSettings& subscription, const codec::ReaderOptions& input,
                                                                               std::string_view usual_format = {});
 
+  /// Whether a record may span several messages (open_records.h).
+  [[nodiscard]] bool joins_lines() const { return words.is_multiline || format == "cri"; }
+
   std::string format = "json";  // json, json-nested, msgpack, raw, or one of codec::MessageFormat
   codec::MessageFormatWords words;
+  std::optional<codec::RecordPath> records;
+  bool ignores_types = false;  // that messages name
   std::string encoding;
   codec::DecodeOptions decoding;
   std::string mark;  // tells it from others in checkpoints; no line feed, no blank
@@ -35,19 +42,33 @@ class MessageReader {
   };
   [[nodiscard]] static BadRecord read_bad_record(std::string_view line);
 
+  static void append_bad(std::string& lines, std::string_view cause, std::string_view raw);
+
   /// `reading` may be null: JSON. `decoding` outlives the reader.
   MessageReader(MessageReadingPtr reading, std::string type, const codec::DecodeOptions& decoding);
   /// `members` come first in each event. Where `is_alone` is false, events that name their type are left to another reader.
   void append(std::string& lines, std::string_view payload, std::string_view members, bool is_alone);
+  /// The payload in UTF-8; valid until the next call.
+  [[nodiscard]] std::string_view converted(std::string_view payload);
+  /// As append(), for what converted() has returned.
+  void append_text(std::string& lines, std::string_view payload, std::string_view members, bool is_alone);
+  /// Whether a line of a multiline log begins a record.
+  [[nodiscard]] bool begins_record(std::string_view line) {
+    return format_->begins_record(line, reading_->decoding.time_format.get());
+  }
   /// The payload as JSON, where it can name its type; null: it is none.
   [[nodiscard]] const std::string* json_of(std::string_view payload);
 
  private:
-  void append_text(std::string& lines, std::string_view payload, std::string_view members, bool is_alone);
+  /// Leaves MessagePack in json_. False: the payload is not MessagePack.
+  [[nodiscard]] bool unpack(std::string_view payload);
+  void append_json(std::string& lines, std::string_view json, std::string_view members) const;
+  void append_records(std::string& lines, std::string_view json, std::string_view members, bool is_alone);
 
   MessageReadingPtr reading_;
   std::string type_;
   std::unique_ptr<codec::MessageFormat> format_;  // null: JSON in some form
+  std::optional<codec::RecordLists> lists_;
   std::string text_, json_;
 };
 

@@ -11,6 +11,10 @@ struct RequestKeys {
   /// A program remembers so many keys of requests, and as many ids of events.
   static constexpr std::size_t remembered = 100'000;
 
+  /// In the text of an event, what follows this character is not compared with an earlier attempt: the members beside `fields`, which
+  /// may differ between attempts.
+  static constexpr char content_end = '\n';
+
   struct EventId {
     std::size_t event = 0;  // its place in the request
     std::string_view id;

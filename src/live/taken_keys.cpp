@@ -23,6 +23,13 @@ TakenKeys::Hash key_hash(std::string_view text, std::uint64_t seed) {
   return {.low = hash.low64, .high = hash.high64};
 }
 
+std::uint64_t content_hash(std::string_view event, std::uint64_t seed) {
+  const std::size_t end = event.find(RequestKeys::content_end);
+  if (end == std::string_view::npos) return XXH3_64bits_withSeed(event.data(), event.size(), seed);
+  const std::string content = std::string(event.substr(0, end)) + '}';  // as stored keys have it
+  return XXH3_64bits_withSeed(content.data(), content.size(), seed);
+}
+
 template <typename Plain>
 void append_plain(std::string& to, const Plain& value) {
   to.append(reinterpret_cast<const char*>(&value), sizeof value);
@@ -40,7 +47,7 @@ bool take_plain(std::string_view& from, Plain& value) {
 
 KeyWriter::KeyWriter(const RequestKeys& keys, std::span<const std::string_view> events) : keys_(keys), events_(events) {
   if (keys.request.empty()) return;
-  for (const std::string_view event : events) content_ = XXH3_64bits_withSeed(event.data(), event.size(), content_);
+  for (const std::string_view event : events) content_ = content_hash(event, content_);
 }
 
 std::string KeyWriter::next(std::size_t count) {
@@ -53,7 +60,7 @@ std::string KeyWriter::next(std::size_t count) {
   for (; id_ < keys_.events.size() && keys_.events[id_].event < event_ + count; ++id_) {
     const auto& [event, id] = keys_.events[id_];
     // With its content: an id that a client gives to different events must not cost one of them.
-    const std::uint64_t content = XXH3_64bits(events_[event].data(), events_[event].size());
+    const std::uint64_t content = content_hash(events_[event], 0);
     append_plain(bytes, StoredKey{.hash = key_hash(id, content), .content = 0, .place = event - event_});
   }
   ++entries_;

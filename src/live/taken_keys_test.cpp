@@ -30,6 +30,14 @@ TEST(TakenKeys, take_the_rest_of_a_request_of_which_a_crash_has_left_the_beginni
   for (const std::size_t count : {2U, 1U, 1U}) EXPECT_TRUE(taken.take(longer.next(count), 4).is_conflict);
 }
 
+TEST(TakenKeys, ignore_the_members_beside_the_fields_of_an_event) {
+  const auto entry = [](std::string_view event) {
+    return KeyWriter({.request = "key", .events = {{.event = 0, .id = "7"}}}, {&event, 1}).next(1);
+  };
+  EXPECT_EQ(entry("{\"data\": {\"a\": 1}\n,\"attempt\":2}"), entry(R"({"data": {"a": 1}})"));
+  EXPECT_NE(entry("{\"data\": {\"a\": 2}\n,\"attempt\":2}"), entry(R"({"data": {"a": 1}})"));
+}
+
 TEST(TakenKeys, remember_the_newest_ones) {
   TakenKeys taken(3);
   EXPECT_THAT(taken.take(entry_with_ids({"a", "b", "a", "c", "d"}), 1).repeated, ElementsAre(2));

@@ -87,6 +87,7 @@ Result<Copied> copy(journal::ProgramJournal& from, journal::ProgramJournal& to, 
       }
       if (names != nullptr) {
         live::MessageBatch masked;
+        masked.has_legacy_rules = batch.has_legacy_rules;
         masked.encode(batch.connector, batch.arrival, {.part = std::string(batch.part), .text = std::string(batch.place)}, messages);
         kind = masked.kind;
         bytes = std::move(masked.bytes);

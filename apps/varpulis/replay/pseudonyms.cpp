@@ -30,7 +30,11 @@ std::string json_of(const data::Value& value) {
 /// Copies JSON but for the values of masked fields.
 class Pseudonyms::Rewriter {
  public:
-  Rewriter(Pseudonyms& names, const std::string& text) : names_(names), scanner_(limits_, counts_), copied_(text.data()) { scanner_.at = text.data(); }
+  Rewriter(Pseudonyms& names, const std::string& text)
+      : names_(names), scanner_(limits_, counts_), copied_(text.data()) {
+    scanner_.at = text.data();
+    scanner_.accepts_not_finite = true;
+  }
 
   /// False: it is no JSON.
   bool run(std::string& to) {
@@ -56,6 +60,7 @@ class Pseudonyms::Rewriter {
     copy_to(scanner_.at);
     data::Value found;
     if (!scanner_.value(found, 1)) return false;
+    if (found.kind() == data::Kind::null) return true;  // copied as it is written, which may be NaN
     out_ += json_of(names_.stand_in(found, field));
     copied_ = scanner_.at;
     return true;
