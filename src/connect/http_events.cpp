@@ -24,7 +24,10 @@ std::vector<std::string_view> lines_of(std::string_view text) {
 /// Reads objects until the text ends.
 class ObjectReader {
  public:
-  explicit ObjectReader(const char* begin) : scanner_(limits_, counts_) { scanner_.at = begin; }
+  explicit ObjectReader(const char* begin) : scanner_(limits_, counts_) {
+    scanner_.at = begin;
+    scanner_.accepts_not_finite = true;  // the decoder of events counts them
+  }
 
   Result<std::vector<std::string_view>> read(const char* end) {
     for (scanner_.skip_space(); scanner_.at < end; scanner_.skip_space()) {

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <cstring>
+#include <utility>
 
+#include "codec/json_special.h"
 #include "codec/known_layouts.h"
 #include "codec/padding.h"
 #include "codec/utf8.h"
@@ -31,6 +33,7 @@ bool take_apart(JsonCursor& cursor, EventParts& parts) {
     else if (name == "fields" && value.starts_with('{')) parts.fields = value;
     else if (name == "timestamp") parts.time = value;
     else if (name == "id") parts.id = value;
+    else parts.has_others = true;
   });
   parts.whole = {begin, cursor.at()};
   return is_object;
@@ -51,8 +54,8 @@ class ListWriter {
     if (parts.fields.empty()) return list.events.push_back(parts.whole);
     if (!parts.id.empty() && parts.id != "null") list.ids.push_back({.event = list.events.size(), .id = parts.id});
     if (!list.rewritten) {
-      // An event grows by three bytes at most, and had more than 24.
-      list.rewritten = std::make_unique_for_overwrite<char[]>(body_bytes_ + body_bytes_ / 8);
+      // An event grows by four bytes at most, and had more than 24.
+      list.rewritten = std::make_unique_for_overwrite<char[]>(body_bytes_ + body_bytes_ / 4);
       at_ = list.rewritten.get();
     }
     const char* const begin = at_;
@@ -64,6 +67,12 @@ class ListWriter {
     }
     put(R"(, "data": )");
     put(parts.fields);
+    if (!parts.id.empty() || parts.has_others) *at_++ = live::RequestKeys::content_end;
+    if (!parts.id.empty()) {
+      put(R"(,"id":)");
+      put(parts.id);
+    }
+    if (parts.has_others) put_others(parts.whole);
     put("}");
     list.events.emplace_back(begin, at_);
   }
@@ -72,6 +81,21 @@ class ListWriter {
 
  private:
   void put(std::string_view text) { at_ = std::ranges::copy(text, at_).out; }
+
+  /// The members beside `fields`, except those that would change the type, the time or the fields of the event.
+  void put_others(std::string_view object) {
+    JsonCursor cursor(object);
+    const char* behind = object.data();  // the previous member
+    [[maybe_unused]] const bool is_object = cursor.members([&](std::string_view name, std::string_view value) {
+      const char* const end = value.data() + value.size();
+      const char* const begin = std::find(std::exchange(behind, end), end, '"');
+      const codec::Special special = codec::classify(name);
+      if (name == "fields" || name == "id" || codec::is_envelope_member(special) || codec::rank_of(special) >= 0)
+        return;
+      put(",");
+      put({begin, end});
+    });
+  }
 
   std::size_t body_bytes_;
   char* at_ = nullptr;

@@ -19,7 +19,14 @@ std::string many(std::string body, bool fast_paths = true) { return text_of(even
 
 TEST(EventJson, puts_fields_into_data_and_leaves_flat_events_as_they_are) {
   EXPECT_EQ(one(R"({"fields":{"a":1},"note":2,"timestamp":5,"event_type":"T"})"),
-            R"({"event_type": "T", "timestamp": 5, "data": {"a":1}}|)");
+            R"({"event_type": "T", "timestamp": 5, "data": {"a":1})"
+            "\n"
+            R"(,"note":2}|)");
+  EXPECT_EQ(
+      one(R"({"id":7,"@timestamp":1,"data":{},"_event_type":"U","event_type":"T","fields":{"a":NaN} , "b" : [-inf]})"),
+      R"({"event_type": "T", "data": {"a":NaN})"
+      "\n"
+      R"(,"id":7,"b" : [-inf]}|)");
   EXPECT_EQ(one(R"({"event_type":"","fields":{}})"), R"({"event_type": "", "data": {}}|)");
   EXPECT_EQ(one("{\"event_type\": \"T\",\n\"fields\": 5}\n"), R"({"event_type": "T", "fields": 5}|)");
 }

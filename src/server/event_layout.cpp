@@ -34,7 +34,10 @@ std::optional<EventLayout> EventLayout::of(std::string_view object) {
   };
   const bool is_learnt = cursor.object([&](std::string_view name) {
     if (name == "id") return add(Role::id);
-    if (name != "fields") return add(name == "event_type" ? Role::type : name == "timestamp" ? Role::time : Role::none);
+    if (name == "event_type") return add(Role::type);
+    if (name == "timestamp") return add(Role::time);
+    layout.has_others_ |= name != "fields";
+    if (name != "fields") return add(Role::none);
     layout.fields_begin_ = here();
     if (!cursor.object([&](std::string_view /*field*/) { return add(Role::none); })) return false;
     layout.fields_end_ = here();
@@ -66,6 +69,7 @@ bool EventLayout::take_apart(const char* begin, const char* end, JsonCursor& cur
   }
   if (!pass(behind_, values_.size())) return false;
   parts.whole = {begin, at};
+  parts.has_others = has_others_;
   parts.fields = {fields_begin, fields_end};
   return true;
 }

@@ -14,6 +14,7 @@ struct EventParts {
   std::string_view whole;
   std::string_view type, time, fields;  // the values of `event_type`, `timestamp` and `fields`, if that is an object
   std::string_view id;
+  bool has_others = false;  // further members, at the level of `fields`
 };
 
 class EventLayout {
@@ -39,6 +40,7 @@ class EventLayout {
   std::vector<Value> values_;
   codec::ExpectedBytes behind_;
   Place fields_begin_, fields_end_;
+  bool has_others_ = false;
 };
 
 }  // namespace varpulis::server

@@ -12,7 +12,10 @@ namespace varpulis::server {
 class JsonCursor {
  public:
   /// At the beginning of that part of the text.
-  explicit JsonCursor(std::string_view part = {}) : scanner_(limits_, counts_) { scanner_.at = part.data(); }
+  explicit JsonCursor(std::string_view part = {}) : scanner_(limits_, counts_) {
+    scanner_.at = part.data();
+    scanner_.accepts_not_finite = true;  // the decoder of events counts them
+  }
   JsonCursor(const JsonCursor&) = delete;
   JsonCursor& operator=(const JsonCursor&) = delete;
 
@@ -57,6 +60,8 @@ class JsonCursor {
     return true;
   }
 
+  /// Whether a bare NaN or infinity was among the values so far.
+  [[nodiscard]] bool has_passed_not_finite() const { return scanner_.not_finite_count() > 0; }
   [[nodiscard]] const char* at() const { return scanner_.at; }
   void go_to(const char* at) { scanner_.at = at; }
   /// Whether only blanks are left before `end`.

@@ -38,6 +38,25 @@ std::optional<SocketEvent> event_of_fields(std::string_view type, std::span<Fiel
   return event;
 }
 
+/// A document cannot hold NaN or an infinity, so a message with one is passed on as it is written. None: it is another message.
+std::optional<SocketEvent> event_with_not_finite(std::string_view message) {
+  std::string padded(message);
+  std::ranges::replace(padded, '\n', ' ');
+  codec::pad(padded);
+  JsonCursor cursor(padded);
+  std::string_view kind, type, fields;
+  const bool is_object = cursor.members([&](std::string_view name, std::string_view value) {
+    if (name == "type") kind = value;
+    if (name == "event_type") type = value;
+    if (name == "data") fields = value;
+  });
+  if (!is_object || !cursor.is_at(padded.data() + message.size()) || !cursor.has_passed_not_finite())
+    return std::nullopt;
+  if (kind != R"("inject_event")" || !type.starts_with('"') || !fields.starts_with('{')) return std::nullopt;
+  return SocketEvent{.type = std::string(type),
+                     .text = fmt::format(R"({{"event_type": {}, "data": {}}})", type, fields)};
+}
+
 }  // namespace
 
 Result<SocketEvent> socket_event_of(const Body& message) {
@@ -50,7 +69,7 @@ Result<SocketEvent> socket_event_of(const Body& message) {
 }
 
 std::optional<SocketEvent> plain_socket_event(std::string_view message) {
-  if (message.find('\\') != std::string_view::npos) return std::nullopt;
+  if (message.find('\\') != std::string_view::npos) return event_with_not_finite(message);
   std::string padded;
   padded.reserve(message.size() + 1 + codec::Input::padding);
   codec::pad(padded.append(message));
@@ -70,7 +89,8 @@ std::optional<SocketEvent> plain_socket_event(std::string_view message) {
     std::string_view other;
     return read_plain(name == "type" ? kind : name == "event_type" ? type : other);
   });
-  if (!is_plain || !cursor.is_at(padded.data() + message.size())) return std::nullopt;
+  if (!is_plain) return event_with_not_finite(message);
+  if (!cursor.is_at(padded.data() + message.size())) return std::nullopt;
   if (kind != R"("inject_event")" || !type.starts_with('"')) return std::nullopt;
   return event_of_fields(type, std::span(fields).first(count), message.size());
 }

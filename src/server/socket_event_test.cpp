@@ -18,6 +18,15 @@ TEST(SocketEvent, is_the_same_with_and_without_a_document) {
   }
 }
 
+TEST(SocketEvent, passes_bare_nan_on_to_the_decoder) {
+  for (const std::string_view fields : {R"({"a":NaN})", R"({"a":[-Infinity]})", R"({"a":inf,"b":"\n"})"}) {
+    EXPECT_EQ(plain_socket_event(fmt::format(R"({{"type": "inject_event", "event_type": "T", "data": {}}})", fields))
+                  .value_or(SocketEvent())
+                  .text,
+              fmt::format(R"({{"event_type": "T", "data": {}}})", fields));
+  }
+}
+
 TEST(SocketEvent, needs_a_document_for_all_that_is_not_plain) {
   for (const std::string_view fields :
        {R"({"a": {"c": 1, "b": 2}})", R"({"a": 1, "a": 2})", R"({"\u0061": 1})", R"({"a": -0})", R"({"a": 1e999})",

@@ -71,6 +71,16 @@ class Pipelined(Program):
         self.assertEqual([row["fields"] for row in api.inject(program, "T", v=1000)], [{"first": 999, "last": 1000}])
 
 
+class Envelopes(Program):
+    def test_members_beside_fields_are_readable_and_bare_nan_is_null(self) -> None:
+        api = Api(self)
+        program = api.deploy("stream Named = T .emit(v: v, site: site, id: id)\nstream Whole = U .emit()")
+        events = [{"event_type": "T", "id": "a", "site": "north", "v": 0, "fields": {"v": float("nan")}},
+                  {"event_type": "U", "id": "b", "site": "north", "fields": {"v": 1}}]
+        answers = pipelined(api, [post(program, event) for event in events])
+        self.assertEqual([row["fields"] for _, answer in answers for row in answer["output_events"]], [{"v": None, "site": "north", "id": "a"}, {"v": 1}])
+
+
 class Others(Program):
     def test_a_program_that_turns_slow_holds_up_no_other_request(self) -> None:
         api = Api(self)
