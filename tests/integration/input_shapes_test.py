@@ -4,6 +4,7 @@ import pathlib
 
 from connectors import Run, wait_until
 from program import Program, Row, main
+from stored_test import STORED, unpack
 
 TRACE = "2026-03-02 09:00:00 ERROR failed\nKeyError: 'id'\n  at load (store.js:10:15)"
 
@@ -69,6 +70,13 @@ class Connectors(Program):
         with log.open("a") as more:
             more.write('2026-03-02T09:00:02Z stdout F  full"}\n')
         self.assertEqual(self.rows(self.begin('format: "cri"', "msg: msg"), 2), [{"msg": "other"}, {"msg": "disk full"}])
+
+    def test_a_stored_checkpoint_with_a_partial_line_resumes(self) -> None:
+        (example,) = STORED.glob("*/open-records.tar.gz")
+        unpack(example, self.folder.name)
+        with pathlib.Path(self.path("in")).open("a") as more:
+            more.write('2026-03-02T09:00:02Z stdout F  full"}\n')
+        self.assertEqual(self.rows(Run(self, "--state-dir", "state"), 2), [{"msg": "other"}, {"msg": "disk full"}])
 
     def test_records_names_the_list_of_events(self) -> None:
         self.path("in", '{"sender": "a", "data": [{"v": 1}, {"v": NaN}]}\n')
