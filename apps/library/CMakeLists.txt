@@ -25,6 +25,9 @@ target_link_libraries(varpulis_embedded PUBLIC
   $<INSTALL_INTERFACE:varpulis_libraries>
   $<BUILD_INTERFACE:external::re2> $<BUILD_INTERFACE:external::zlib> $<BUILD_INTERFACE:external::zstd>
   $<$<BOOL:${VARPULIS_CONNECTIONS}>:$<BUILD_INTERFACE:external::openssl>>)
+if(VARPULIS_TESTS)
+  varpulis_test(varpulis_embedded_test SOURCES handlers_test.cpp DEPS embedded)
+endif()
 if(NOT PROJECT_IS_TOP_LEVEL)  # what another project takes in is not installed with it
   return()
 endif()

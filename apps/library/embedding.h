@@ -23,11 +23,15 @@ class HandlerSink : public engine::OutputSink {
   void output(const data::Rows& rows, std::size_t begin, std::size_t count) override;
   void print(std::string_view line) override;
   void log(catalog::LogLevel level, std::string_view stream, std::string_view line) override;
+  void alert_origin(const catalog::AlertOrigin& origin) override { next_severity_ = origin.severity; }
   void alert(std::string_view stream, std::string_view message, std::string_view webhook) override;
   void warning(std::string_view stream, std::string_view message) override;
   void write(std::size_t /*sink*/, const data::Rows& /*rows*/, std::size_t /*begin*/, std::size_t /*count*/) override {}
 
   Handlers handlers;
+
+ private:
+  catalog::AlertSeverity next_severity_;
 };
 
 }  // namespace varpulis

@@ -111,6 +111,7 @@ void HandlerSink::log(catalog::LogLevel level, std::string_view stream, std::str
 
 void HandlerSink::alert(std::string_view stream, std::string_view message, std::string_view /*webhook*/) {
   if (handlers.print) handlers.print(fmt::format("ALERT [{}] {}", stream, message));
+  if (handlers.alert) handlers.alert(stream, message, next_severity_.text());
 }
 
 void HandlerSink::warning(std::string_view stream, std::string_view message) {

@@ -97,6 +97,8 @@ struct Handlers {
   std::function<void(const Event&)> output;
   std::function<void(std::string_view line)> print;                                  // `.print`, `.log` and `.alert` lines
   std::function<void(std::string_view stream, std::string_view message)> warning;  // once per stream and cause
+  /// Each alert of `.alert`, after its line for `print`. `severity`: the argument, else the row's field, else "medium".
+  std::function<void(std::string_view stream, std::string_view message, std::string_view severity)> alert = nullptr;
 };
 
 struct EngineOptions {

@@ -69,7 +69,7 @@ class Run final : engine::OutputSink, runtime::StageObserver {
   void join_messages();
 
   void output(const data::Rows& rows, std::size_t begin, std::size_t count) override;
-  void alert_origin(std::uint64_t root, EventTime time) override { next_message_ = {root, time}; }
+  void alert_origin(const catalog::AlertOrigin& origin) override { next_message_ = {origin.root, origin.time}; }
   void alert(std::string_view stream, std::string_view message, std::string_view webhook) override;
   void warning(std::string_view stream, std::string_view message) override;
   void match(const catalog::MatchRecord& record) override { origins_.add(record); }

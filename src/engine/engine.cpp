@@ -38,13 +38,16 @@ struct Engine::Implementation final : runtime::EffectSink {
   [[nodiscard]] static bool looks_on(const EngineOptions& options) { return options.stage_observer != nullptr || options.pattern_observer != nullptr; }
   [[nodiscard]] std::string_view name(std::uint32_t stage) const { return plan->stages[stage].name; }
 
-  void output(std::uint32_t, const data::Rows& rows, std::size_t begin, std::size_t count) override {
+  void output(std::uint32_t stage, const data::Rows& rows, std::size_t begin, std::size_t count) override {
     given_out += count;
     handed_out.outputs += count;
+    sink.rows_origin(rows.types ? std::string_view() : name(stage));
     sink.output(rows, begin, count);
   }
-  void write(std::uint32_t, std::size_t to, const data::Rows& rows, std::size_t begin, std::size_t count) override {
+  void write(std::uint32_t stage, std::size_t to, const data::Rows& rows, std::size_t begin,
+             std::size_t count) override {
     given_out += count;
+    sink.rows_origin(name(stage));
     sink.write(to, rows, begin, count);
   }
   void print(std::uint32_t, std::string_view line) override {
@@ -55,9 +58,10 @@ struct Engine::Implementation final : runtime::EffectSink {
     ++given_out;
     sink.log(level, name(stage), line);
   }
-  void alert(std::uint32_t stage, std::uint64_t root, EventTime time, std::string_view message, std::string_view webhook) override {
+  void alert_origin(const catalog::AlertOrigin& origin) override { sink.alert_origin(origin); }
+  void alert(std::uint32_t stage, std::uint64_t /*root*/, EventTime /*time*/, std::string_view message,
+             std::string_view webhook) override {
     ++given_out;
-    sink.alert_origin(root, time);
     sink.alert(name(stage), message, webhook);
   }
   void warning(std::uint32_t stage, std::string_view message) override {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "catalog/alert.h"
 #include "catalog/effects.h"
 #include "catalog/pattern_observer.h"
 #include "data/epoch_builder.h"
@@ -34,8 +35,11 @@ class OutputSink {
   virtual void print(std::string_view line) = 0;
   virtual void log(catalog::LogLevel level, std::string_view stream, std::string_view line) = 0;
   virtual void alert(std::string_view stream, std::string_view message, std::string_view webhook) = 0;
-  /// Before each alert: the origin (data::Rows::root) and the time of the row that it is about.
-  virtual void alert_origin(std::uint64_t /*root*/, EventTime /*time*/) {}
+  /// Before each alert: the row that it is about, and its severity.
+  virtual void alert_origin(const catalog::AlertOrigin& /*origin*/) {}
+  /// Before each output() and write(): the stream that the rows leave. Empty for the outputs of several streams at once, none of which
+  /// alerts or writes. Only the engine's own sink receives it; wrappers do not forward it.
+  virtual void rows_origin(std::string_view /*stream*/) {}
   /// Something the author should know, once per stream and topic.
   virtual void warning(std::string_view stream, std::string_view message) = 0;
   /// Rows for the sink of `.to(connector, ...)`: plan::Plan::sinks[sink].

@@ -8,8 +8,21 @@ namespace varpulis::hosting {
 namespace {
 
 void add_result(Finding& finding, const data::Rows& rows, std::size_t row) {
-  if (finding.results.size() < Finding::parts_max) finding.results.push_back(ShownEvent::of(rows, row));
-  else ++finding.left_out;
+  if (finding.results.size() == Finding::parts_max) {
+    ++finding.left_out;
+    return;
+  }
+  finding.level.add_result(finding.results.emplace_back(ShownEvent::of(rows, row)).fields);
+}
+
+/// A fork may contain any operator.
+bool may_alert_after_rows(const plan::Stage& stage) {
+  bool has_rows = false;
+  for (const catalog::BoundOperator& each : stage.operators) {
+    if (each.name == "fork" || (has_rows && each.name == "alert")) return true;
+    has_rows = has_rows || each.name == "emit" || each.name == "to";
+  }
+  return false;
 }
 
 /// Under its own name, or by `.emit as`.
@@ -36,6 +49,7 @@ void AlertCollector::use(std::shared_ptr<const plan::Plan> plan) {
   matches_.clear();
   match_order_.clear();
   forgotten_ = {};
+  may_alert_after_rows_ = std::ranges::any_of(plan_->stages, &may_alert_after_rows);
   for (const plan::Stage& stage : plan_->stages) {
     for (const catalog::BoundOperator& each : stage.operators) {
       if (const catalog::PatternPtr pattern = each.spec->pattern())
@@ -85,41 +99,62 @@ std::optional<ShownEvent> AlertCollector::input_at(std::uint64_t root) const {
   return row == numbers.end() ? std::nullopt : std::optional(ShownEvent::of(rows, *row));
 }
 
-void AlertCollector::alert(std::string_view stream, std::uint64_t root, EventTime time, std::string_view message) {
+void AlertCollector::alert(std::string_view stream, const catalog::AlertOrigin& origin, std::string_view message) {
+  const std::uint64_t root = origin.root;
   forgotten_.take(root);
   Finding* about = find(root, stream);
-  if (about == nullptr) about = add({.stream = std::string(stream), .root = root, .time = time});
+  if (about == nullptr) about = add({.stream = std::string(stream), .root = root, .time = origin.time});
   if (about == nullptr) return;
+  about->level.add_alert(origin.severity);
   if (!about->match && !about->event) about->event = input_at(root);
   if (about->messages.size() < Finding::parts_max) about->messages.emplace_back(message);
   else ++about->left_out;
 }
 
 void AlertCollector::output(const data::Rows& rows, std::size_t begin, std::size_t count) {
-  if (by_root_.empty() && matches_.empty()) return;
-  for (std::size_t row = begin; row < begin + count; ++row) {
-    if (Finding* const about = find(rows.root(row), rows.type_of(row))) add_result(*about, rows, row);
-    else if (forgotten_.take(rows.root(row))) ++missed_;
-  }
+  take(rows, begin, begin + count, std::nullopt);
 }
 
 void AlertCollector::write(std::size_t sink, const data::Rows& rows, std::size_t begin, std::size_t count) {
-  if (by_root_.empty() && matches_.empty()) return;
-  // The address of a webhook may be a secret.
-  const std::string& connector = plan_->sinks[sink].connector;
-  const std::string_view name = connector.empty() ? std::string_view("webhook") : connector;
-  for (std::size_t row = begin; row < begin + count; ++row) {
-    // Rows that `.alert` sends have a type of their own, and name their stream in a field.
-    const std::string stream = plan_->sinks[sink].for_alerts
-                                   ? data::display(*ShownEvent::of(rows, row).fields.find("stream"))
-                                   : std::string(rows.type_of(row));
-    if (Finding* const about = find(rows.root(row), stream)) add_told(*about, name);
+  take(rows, begin, begin + count, sink);
+}
+
+void AlertCollector::take(const data::Rows& rows, std::size_t begin, std::size_t end, std::optional<std::size_t> sink) {
+  const auto keep = [&](std::size_t from, std::size_t to) {
+    if (may_alert_after_rows_ && from < to)
+      unclaimed_.push_back({.rows = rows, .begin = from, .end = to, .sink = sink});
+  };
+  const bool may_belong = !by_root_.empty() || !matches_.empty();
+  for (std::size_t row = begin; may_belong && row < end; ++row) {
+    if (attach(rows, row, sink)) keep(std::exchange(begin, row + 1), row);
     else if (forgotten_.take(rows.root(row))) ++missed_;
   }
+  keep(begin, end);
+}
+
+bool AlertCollector::attach(const data::Rows& rows, std::size_t row, std::optional<std::size_t> sink) {
+  // Rows that `.alert` sends have a type of their own, and name their stream in a field.
+  Finding* const about = sink && plan_->sinks[*sink].for_alerts
+                             ? find(rows.root(row), data::display(*ShownEvent::of(rows, row).fields.find("stream")))
+                             : find(rows.root(row), rows.type_of(row));
+  if (about == nullptr) return false;
+  if (sink) {
+    // The address of a webhook may be a secret.
+    const std::string& connector = plan_->sinks[*sink].connector;
+    add_told(*about, connector.empty() ? std::string_view("webhook") : connector);
+  } else {
+    add_result(*about, rows, row);
+  }
+  return true;
 }
 
 void AlertCollector::end_epoch(bool may_be_repeated) {
   epoch_ = nullptr;
+  for (const Unclaimed& each : std::exchange(unclaimed_, {})) {
+    for (std::size_t row = each.begin; row < each.end && !by_root_.empty(); ++row) {
+      if (by_root_.contains(each.rows.root(row))) attach(each.rows, row, each.sink);
+    }
+  }
   for (; match_order_.size() > waiting_max; match_order_.pop_front()) {
     matches_.erase(match_order_.front());
     forgotten_.add(match_order_.front());

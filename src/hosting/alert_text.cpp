@@ -1,7 +1,6 @@
 #include "hosting/alert_text.h"
 
 #include <algorithm>
-#include <array>
 
 #include "catalog/pattern_forms.h"
 #include "catalog/unknown_position.h"
@@ -30,28 +29,6 @@ std::string step_json(std::string_view alias, std::string_view type, std::string
                      repeats);
 }
 
-/// By the field `severity` of its results: the highest one.
-std::string_view severity_of(const Finding& finding) {
-  using Spelling = std::pair<std::string_view, std::string_view>;
-  constexpr std::array<Spelling, 8> levels{{{"critical", "critical"},
-                                            {"high", "high"},
-                                            {"medium", "medium"},
-                                            {"warning", "medium"},
-                                            {"low", "low"},
-                                            {"info", "info"},
-                                            {"information", "info"},
-                                            {"informational", "info"}}};
-  for (const auto& [spelling, level] : levels) {
-    for (const ShownEvent& result : finding.results) {
-      const data::Value* const given = result.fields.find("severity");
-      if (given != nullptr && given->kind() == data::Kind::text &&
-          std::ranges::equal(given->as_text(), spelling, {}, &small_letter))
-        return level;
-    }
-  }
-  return "medium";
-}
-
 std::string key_of(const Finding& finding, std::string_view key_field) {
   if (finding.match)
     return finding.match->partition.is_missing() ? std::string() : data::display(finding.match->partition);
@@ -64,7 +41,7 @@ std::string summary_of(const Finding& finding) {
   const std::size_t events = finding.match   ? finding.match->events.size() + finding.match->left_out
                              : finding.event ? 1
                                              : 0;
-  std::string text = fmt::format(R"({{"severity": "{}", "event_count": {})", severity_of(finding), events);
+  std::string text = fmt::format(R"({{"severity": "{}", "event_count": {})", finding.level.name(), events);
   if (!finding.messages.empty()) {
     const std::string& message = finding.messages.front();
     std::size_t end = std::min(message.size(), listed_bytes_max);

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "catalog/alert.h"
 #include "catalog/match_record.h"
 #include "hosting/alerts.h"
 #include "hosting/event_text.h"
@@ -23,6 +24,7 @@ struct Finding {
   std::vector<std::string> messages = {};
   std::vector<std::string> told = {};  // connectors
   std::uint64_t left_out = 0;          // results and messages
+  catalog::SeverityLevel level = {};
 };
 
 /// The members `pattern`, `within_ms` and `steps` of a match. `described` is what its operator says of itself.

@@ -52,17 +52,14 @@ void Program::Sink::end_epoch(const engine::HandedOut& /*so_far*/) {
   program_.alerts_->end_epoch(intake == nullptr || !intake->has_started());
 }
 
-void Program::Sink::alert_origin(std::uint64_t root, EventTime time) {
-  alert_root_ = root;
-  alert_time_ = time;
-}
-
 void Program::Sink::alert(std::string_view stream, std::string_view message, std::string_view /*webhook*/) {
-  if (program_.alerts_) program_.alerts_->alert(stream, alert_root_, alert_time_, message);
+  if (program_.alerts_) program_.alerts_->alert(stream, next_alert_, message);
   Results alert{.kind = Results::Kind::alert, .text = "{\"stream\": "};
   data::append_json_text(alert.text, stream);
-  alert.text += fmt::format(R"(, "timestamp": "{}", "message": )", format_time(alert_time_));
+  alert.text += fmt::format(R"(, "timestamp": "{}", "message": )", format_time(next_alert_.time));
   data::append_json_text(alert.text, message);
+  alert.text += ", \"severity\": ";
+  data::append_json_text(alert.text, next_alert_.severity.text());
   alert.text += "}\n";
   program_.give(std::move(alert));
 }

@@ -20,7 +20,7 @@ class Program::Sink final : public engine::OutputSink {
   void output(const data::Rows& rows, std::size_t begin, std::size_t count) override;
   void print(std::string_view line) override { program_.tell(line); }
   void log(catalog::LogLevel level, std::string_view stream, std::string_view line) override;
-  void alert_origin(std::uint64_t root, EventTime time) override;
+  void alert_origin(const catalog::AlertOrigin& origin) override { next_alert_ = origin; }
   void alert(std::string_view stream, std::string_view message, std::string_view webhook) override;
   void warning(std::string_view stream, std::string_view message) override;
   void write(std::size_t sink, const data::Rows& rows, std::size_t begin, std::size_t count) override;
@@ -41,8 +41,7 @@ class Program::Sink final : public engine::OutputSink {
   Program& program_;
   std::unique_ptr<codec::OutputWriter> writer_ = codec::make_nested_json_writer();
   std::vector<Piece> pieces_;
-  std::uint64_t alert_root_ = 0;
-  EventTime alert_time_;
+  catalog::AlertOrigin next_alert_;
 };
 
 }  // namespace varpulis::hosting

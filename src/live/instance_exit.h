@@ -18,7 +18,7 @@ class Instance::Exit final : public engine::OutputSink, public Outlets {
   void alert(std::string_view stream, std::string_view message, std::string_view webhook) override {
     results().alert(stream, message, webhook);
   }
-  void alert_origin(std::uint64_t root, EventTime time) override { results().alert_origin(root, time); }
+  void alert_origin(const catalog::AlertOrigin& origin) override { results().alert_origin(origin); }
   void warning(std::string_view stream, std::string_view message) override { results().warning(stream, message); }
   void match(const catalog::MatchRecord& record) override { results().match(record); }
   void write(std::size_t sink, const data::Rows& rows, std::size_t begin, std::size_t count) override;

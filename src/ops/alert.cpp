@@ -1,6 +1,7 @@
-// .alert(webhook: url, to: connector, message: template): says a line for every event, sends it on if it is told where to, and passes the event on.
+// .alert(webhook: url, to: connector, message: template, severity: e): says a line for every event, sends it on if it is told where to, and passes the event on.
 // Nothing here waits for an alert: what is sent is a row of type `alert`, and the driver that takes the engine's
 // effects sees to the rest.
+#include "catalog/alert.h"
 #include "data/column_builder.h"
 #include "data/text.h"
 #include "ops/rows/derived_rows.h"
@@ -12,10 +13,16 @@ namespace {
 
 using namespace catalog;
 
+struct AlertSink {
+  std::size_t index = 0;
+  bool gets_severity = true;
+};
+
 struct AlertPlan {
   std::optional<FieldTemplate> message;  // at most one of the messages; without any, or where the computed one has no value, all fields are shown
   ExpressionPtr computed;
-  std::vector<std::size_t> sinks;  // that alerts are sent to
+  ExpressionPtr severity;          // null: the row's field decides
+  std::vector<AlertSink> sinks;    // that alerts are sent to
   std::string receiver;            // what the line says of them: the webhook's address, or the connector's name
   std::string stream;
   std::string description;
@@ -30,6 +37,7 @@ class Alert final : public Operator {
       messages = evaluate(*plan_->computed, rows, context);
       report_missing(*plan_->computed, *messages, rows, context, Counter::field_without_value, "message of .alert");
     }
+    const data::Rows rated = plan_->severity ? with_argument(rows, context) : rows;
     data::ColumnBuilder sent;
     for (std::size_t i = 0; i < rows.size(); ++i) {
       std::string message;
@@ -42,22 +50,48 @@ class Alert final : public Operator {
         if (!has_message) append_readable_fields(readable, rows, i);
         sent.text(i, has_message ? message : readable);
       }
-      context.effects.alert(rows, i, std::move(message), plan_->receiver);
+      context.effects.alert(rated, i, std::move(message), plan_->receiver);
     }
-    if (!plan_->sinks.empty() && !rows.empty()) send(rows, sent.finish(rows.size()), context);
+    if (!plan_->sinks.empty() && !rows.empty()) send(rated, sent.finish(rows.size()), context);
     out.emit(rows);
   }
 
  private:
-  void send(const data::Rows& rows, data::ColumnPtr texts, OperatorContext& context) const {
-    static const auto schema = std::make_shared<const data::Schema>(std::vector<std::string>{"text", "stream"});
+  /// The same rows, with only the two columns that AlertSeverity::of() reads.
+  [[nodiscard]] data::Rows with_argument(const data::Rows& rows, OperatorContext& context) const {
+    static const auto schema = std::make_shared<const data::Schema>(
+        std::vector{std::string(severity_argument_column), std::string(severity_field)});
+    data::ColumnPtr arguments = evaluate(*plan_->severity, rows, context);
+    report_missing(*plan_->severity, *arguments, rows, context, Counter::field_without_value, "severity of .alert");
+    data::ColumnBuilder fields;
+    if (const data::Column* const column = rows.batch->find(severity_field)) {
+      for (std::size_t i = 0; i < rows.size(); ++i) fields.value(i, column->value(rows.row(i)));
+    }
+    return with_columns(rows, schema, {std::move(arguments), fields.finish(rows.size())});
+  }
+
+  void send(const data::Rows& rows, const data::ColumnPtr& texts, OperatorContext& context) const {
+    static const auto without_severity =
+        std::make_shared<const data::Schema>(std::vector<std::string>{"text", "stream"});
     static const auto type = std::make_shared<const std::string>("alert");
+    const data::ColumnPtr streams = data::repeat(data::Value::text(plan_->stream), rows.size());
+    data::ColumnBuilder builder;
+    for (std::size_t i = 0; i < rows.size(); ++i) builder.text(i, AlertSeverity::of(rows, i).text());
+    const data::ColumnPtr severities = builder.finish(rows.size());
+    for (const AlertSink& sink : plan_->sinks) {
+      data::Rows alerts = sink.gets_severity ? with_columns(rows, sent_alert_schema(), {texts, streams, severities})
+                                             : with_columns(rows, without_severity, {texts, streams});
+      context.effects.write(sink.index, with_type(std::move(alerts), type));
+    }
+  }
+
+  [[nodiscard]] static data::Rows with_columns(const data::Rows& rows, data::SchemaPtr schema,
+                                               std::vector<data::ColumnPtr> columns) {
     auto batch = std::make_shared<data::Batch>();
-    batch->schema = schema;
+    batch->schema = std::move(schema);
     batch->rows = static_cast<std::uint32_t>(rows.size());
-    batch->columns = {std::move(texts), data::repeat(data::Value::text(plan_->stream), rows.size())};
-    const data::Rows alerts = with_type(with_events(rows, std::move(batch)), type);
-    for (const std::size_t sink : plan_->sinks) context.effects.write(sink, alerts);
+    batch->columns = std::move(columns);
+    return with_events(rows, std::move(batch));
   }
 
   std::shared_ptr<const AlertPlan> plan_;
@@ -70,6 +104,8 @@ class AlertSpec final : public OperatorSpec {
   [[nodiscard]] std::string describe() const override { return plan_->description; }
   void collect_fields(FieldUse& use) const override {
     plan_->message ? plan_->message->collect_fields(use) : static_cast<void>(use.everything = true);  // a message may lack its value
+    if (plan_->severity) plan_->severity->collect_fields(use);
+    use.fields.emplace(severity_field);
   }
   [[nodiscard]] StateScope state_scope() const override { return StateScope::nothing(); }
 
@@ -78,18 +114,27 @@ class AlertSpec final : public OperatorSpec {
 };
 
 OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
-  AlertPlan plan{.message = {}, .computed = {}, .sinks = {}, .receiver = {}, .stream = call.stream, .description = {}};
+  AlertPlan plan{.message = {},
+                 .computed = {},
+                 .severity = {},
+                 .sinks = {},
+                 .receiver = {},
+                 .stream = call.stream,
+                 .description = {}};
   std::vector<std::string> arguments;
   for (const BoundArgument& argument : call.arguments) arguments.push_back(argument.name == "to" ? fmt::format("to: {}", argument.bare_name) : describe_argument(argument));
   plan.description = fmt::format("alert({})", fmt::join(arguments, ", "));
+  if (const BoundArgument* const severity = call.find("severity")) plan.severity = severity->expression;
   if (const BoundArgument* const to = call.find("to")) {
-    plan.sinks.push_back(to->sink);
+    // An existing table may have no column for the severity, so it gets one only on request.
+    const bool has_fixed_columns = to->constant.is_true();
+    plan.sinks.push_back({.index = to->sink, .gets_severity = !has_fixed_columns || plan.severity != nullptr});
     plan.receiver = to->bare_name;
   }
   if (const BoundArgument* const webhook = call.find("webhook")) {
     plan.receiver = webhook->constant.as_text();
     if (!webhook->bare_name.empty()) {
-      plan.sinks.push_back(webhook->sink);
+      plan.sinks.push_back({.index = webhook->sink});
     } else {
       diagnostics.warning("W121", webhook->at, "this is no address of a web server, so the alert is only printed").help = "write the whole address: \"https://...\"";
     }
@@ -114,16 +159,28 @@ OperatorDescriptor alert_operator() {
                       .kind = ParameterKind::connector,
                       .required = false,
                       .named = true,
-                      .summary = "A declared connector that gets the alert, such as one of type email, slack or syslog. Parameters for it may stand beside it."},
+                      .summary = "A declared connector that gets the alert, such as one of type email, slack or "
+                                 "syslog. Parameters for it may stand beside it."},
                      {.name = "message",
                       .kind = ParameterKind::text,
                       .required = false,
                       .named = true,
-                      .summary = "A text in which `{name}` and `{a.f}` stand for fields, or f\"...\" with any expressions; without it, all fields."}},
+                      .summary = "A text in which `{name}` and `{a.f}` stand for fields, or f\"...\" with any "
+                                 "expressions; without it, all fields."},
+                     {.name = "severity",
+                      .kind = ParameterKind::expression,
+                      .required = false,
+                      .named = true,
+                      .summary = "The severity: \"critical\", \"high\", \"medium\", \"low\" or \"info\", or an "
+                                 "expression. Default: the field `severity` of the row, "
+                                 "whether `.emit` comes before or after `.alert`, else \"medium\"."}},
       .summary = "Raises an alert for every event and passes the event on.",
-      .details = "A place that names no field of the event stays as written. `run` prints the line `ALERT [<stream>] <message>` and sends the alert: a web server "
-                 "gets `{\"event_type\": \"alert\", \"timestamp\": ..., \"text\": <message>, \"stream\": <stream>}`. The program does not wait for it; what does not "
-                 "arrive is sent again. `simulate` sends nothing.",
+      .details =
+          "A place that names no field of the event stays as written. `run` prints the line `ALERT [<stream>] "
+          "<message>` and sends the alert: a web server "
+          "gets `{\"event_type\": \"alert\", \"timestamp\": ..., \"text\": <message>, \"stream\": <stream>, "
+          "\"severity\": <severity>}`. The program does not wait for it; what does not "
+          "arrive is sent again. `simulate` sends nothing.",
       .example = "stream Hot = Reading .where(celsius > 90) .alert(message: \"{unit} is at {celsius} °C\")",
       .example_input = R"(
           @0s Reading {unit: "P1", celsius: 85}

@@ -20,20 +20,6 @@ bool is_later(const FindingPtr& a, const FindingPtr& b) { return std::make_pair(
 
 }  // namespace
 
-int Finding::severity() const {
-  constexpr std::array<std::pair<std::string_view, int>, 8> levels{
-      {{"critical", 4}, {"high", 3}, {"medium", 2}, {"warning", 2}, {"low", 1}, {"info", 0}, {"informational", 0}, {"information", 0}}};
-  int most = -1;
-  for (const FoundOutput& output : outputs) {
-    const data::Value* const given = output.fields.find("severity");
-    if (given == nullptr || given->kind() != data::Kind::text) continue;
-    for (const auto& [name, level] : levels) {
-      if (std::ranges::equal(given->as_text(), name, {}, [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; })) most = std::max(most, level);
-    }
-  }
-  return most < 0 ? 2 : most;
-}
-
 AlertLog::AlertLog(const plan::Plan& plan, engine::OutputSink& next, runtime::StageObserver* observer) : next_(next), observer_(observer) { use(plan); }
 
 void AlertLog::use(const plan::Plan& plan) {
@@ -87,6 +73,7 @@ void AlertLog::output(const data::Rows& rows, std::size_t begin, std::size_t cou
       tables_.add(rows, i, 1);
     } else if (of->outputs.size() < Finding::outputs_max) {
       of->outputs.push_back({.type = std::string(rows.type_of(i)), .time = rows.time(i), .fields = data::row_as_map(*rows.batch, rows.row(i))});
+      of->level.add_result(of->outputs.back().fields);
     } else {
       ++of->more;
     }
@@ -94,15 +81,22 @@ void AlertLog::output(const data::Rows& rows, std::size_t begin, std::size_t cou
   next_.output(rows, begin, count);
 }
 
-void AlertLog::alert_origin(std::uint64_t root, EventTime time) {
-  alert_root_ = root;
-  alert_time_ = time;
-  next_.alert_origin(root, time);
+void AlertLog::alert_origin(const catalog::AlertOrigin& origin) {
+  next_alert_ = origin;
+  next_.alert_origin(origin);
 }
 
 void AlertLog::alert(std::string_view stream, std::string_view message, std::string_view webhook) {
-  FindingPtr about = find(alert_root_, stream);
-  if (!about) about = add({.stream = std::string(stream), .time = alert_time_, .match = nullptr, .outputs = {}, .messages = {}, .held_back_by = {}, .root = alert_root_});
+  FindingPtr about = find(next_alert_.root, stream);
+  if (!about)
+    about = add({.stream = std::string(stream),
+                 .time = next_alert_.time,
+                 .match = nullptr,
+                 .outputs = {},
+                 .messages = {},
+                 .held_back_by = {},
+                 .root = next_alert_.root});
+  about->level.add_alert(next_alert_.severity);
   if (about->messages.size() < Finding::messages_max) about->messages.emplace_back(message);
   else ++about->more;
   next_.alert(stream, message, webhook);

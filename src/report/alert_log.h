@@ -7,6 +7,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "catalog/alert.h"
 #include "catalog/match_record.h"
 #include "engine/engine.h"
 #include "report/output_tables.h"
@@ -26,11 +27,12 @@ struct Finding {
   std::string held_back_by;    // what stopped the match: "`where(count(again) >= 2)` of SshBruteForce"; empty: nothing did
   std::uint64_t root = 0;      // data::Rows::root of what stems from it
   std::uint64_t number = 0;    // in the order in which they came
+  catalog::SeverityLevel level = {};
 
   /// Whether the user is to be told of it.
   [[nodiscard]] bool is_alert() const { return !outputs.empty() || !messages.empty(); }
-  /// By the field `severity` of an output: 4 critical, 3 high, 2 medium or none, 1 low, 0 information.
-  [[nodiscard]] int severity() const;
+  /// 4 critical, 3 high, 2 medium or none, 1 low, 0 information.
+  [[nodiscard]] int severity() const { return level.rank(); }
 };
 using FindingPtr = std::shared_ptr<Finding>;
 
@@ -65,7 +67,7 @@ class AlertLog final : public engine::OutputSink, public runtime::StageObserver 
   void print(std::string_view line) override { next_.print(line); }
   void log(catalog::LogLevel level, std::string_view stream, std::string_view line) override { next_.log(level, stream, line); }
   void alert(std::string_view stream, std::string_view message, std::string_view webhook) override;
-  void alert_origin(std::uint64_t root, EventTime time) override;
+  void alert_origin(const catalog::AlertOrigin& origin) override;
   void warning(std::string_view stream, std::string_view message) override { next_.warning(stream, message); }
   void write(std::size_t sink, const data::Rows& rows, std::size_t begin, std::size_t count) override { next_.write(sink, rows, begin, count); }
   void match(const catalog::MatchRecord& record) override;
@@ -101,8 +103,7 @@ class AlertLog final : public engine::OutputSink, public runtime::StageObserver 
   OutputTables tables_;
   std::uint64_t alerts_dropped_ = 0, held_back_dropped_ = 0, absorbed_dropped_ = 0;
   std::uint64_t numbers_ = 0;
-  std::uint64_t alert_root_ = 0;
-  EventTime alert_time_;
+  catalog::AlertOrigin next_alert_;
 };
 
 }  // namespace varpulis::report

@@ -21,7 +21,6 @@ namespace {
 constexpr std::size_t open_max = 10;  // alerts that are shown with their events at once; others open at a touch
 constexpr std::size_t value_characters_max = 80;
 constexpr std::size_t told_fields_max = 6;
-constexpr std::array<std::string_view, 5> severity_names{"info", "low", "medium", "high", "critical"};
 
 std::string plural(std::uint64_t count, std::string_view one, std::string_view many) { return fmt::format("{} {}", grouped(count), count == 1 ? one : many); }
 
@@ -133,8 +132,8 @@ std::string markup(const Card& card) {
 
 Card card_of(const Finding& finding, const AlertPageFacts& facts) {
   Card card{.style = finding.is_alert() ? fmt::format("level{}", finding.severity()) : "held", .time = date_markup(finding.time), .mark = {}, .title = sentence(finding), .body = {}};
-  if (text_field(finding, "severity") != nullptr) {
-    card.mark = fmt::format(" <span class=\"badge\">{}</span>", severity_names[static_cast<std::size_t>(finding.severity())]);
+  if (!finding.level.is_default() || text_field(finding, "severity") != nullptr) {
+    card.mark = fmt::format(" <span class=\"badge\">{}</span>", finding.level.name());
   }
   if (!finding.held_back_by.empty() && !finding.is_alert()) {
     card.body += fmt::format("<p>It gave no output: held back by {}.</p>\n", escaped(finding.held_back_by));

@@ -15,7 +15,7 @@ class Recorder final : public engine::OutputSink {
   void print(std::string_view line) override;
   void log(catalog::LogLevel level, std::string_view stream, std::string_view line) override;
   void alert(std::string_view stream, std::string_view message, std::string_view webhook) override;
-  void alert_origin(std::uint64_t root, EventTime time) override { next_.alert_origin(root, time); }
+  void alert_origin(const catalog::AlertOrigin& origin) override { next_.alert_origin(origin); }
   void warning(std::string_view stream, std::string_view message) override;
   void write(std::size_t sink, const data::Rows& rows, std::size_t begin, std::size_t count) override;
   void match(const catalog::MatchRecord& record) override { next_.match(record); }

@@ -26,9 +26,14 @@ void EffectBuffer::add_line(EffectKind kind, std::uint32_t stage, std::uint32_t 
                                       .text = std::move(text),
                                       .extra = std::string(extra),
                                       .level = level});
-  if (kind != EffectKind::alert || !placed) return;
-  chunks_.back().lines.back().root = rows.root(i);
-  chunks_.back().lines.back().time = rows.time(i);
+  if (kind != EffectKind::alert) return;
+  Raised& raised = chunks_.back().alerts.emplace_back();
+  if (!placed) return;
+  raised.origin = {.root = rows.root(i),
+                   .position = rows.position(i),
+                   .time = rows.time(i),
+                   .severity = catalog::AlertSeverity::of(rows, i)};
+  raised.type = rows.type.get();
 }
 
 void EffectBuffer::add_warning(const data::Rows& rows, std::size_t i, WarningTopic topic, std::string text) {
@@ -106,7 +111,12 @@ void EffectBuffer::deliver(const Chunk& chunk, std::size_t begin, std::size_t co
     switch (chunk.kind) {
       case EffectKind::print: sink.print(chunk.stage, line.text); break;
       case EffectKind::log: sink.log(chunk.stage, line.level, line.text); break;
-      case EffectKind::alert: sink.alert(chunk.stage, line.root, line.time, line.text, line.extra); break;
+      case EffectKind::alert: {
+        const catalog::AlertOrigin& origin = chunk.alerts[i].origin;
+        sink.alert_origin(origin);
+        sink.alert(chunk.stage, origin.root, origin.time, line.text, line.extra);
+        break;
+      }
       case EffectKind::match: sink.match(chunk.stage, *line.match); break;
       default:
         if (warnings.admit({.stage = chunk.stage, .op = chunk.op, .text = line.extra, .which = line.which})) sink.warning(chunk.stage, line.text);
@@ -129,6 +139,7 @@ bool EffectBuffer::in_order(const Chunk& chunk) {
 }
 
 void EffectBuffer::flush(std::uint32_t positions, EffectSink& sink, WarningDeduplicator& warnings) {
+  take_emitted_severities();
   const auto tells_matches = [](const Chunk& chunk) { return chunk.kind == EffectKind::match; };
   if (std::ranges::any_of(chunks_, tells_matches)) {
     EffectBuffer matches;

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "catalog/alert.h"
 #include "catalog/operator.h"
 #include "runtime/warning_deduplicator.h"
 
@@ -19,6 +20,8 @@ class EffectSink {
   virtual void write(std::uint32_t stage, std::size_t sink, const data::Rows& rows, std::size_t begin, std::size_t count) = 0;
   virtual void print(std::uint32_t stage, std::string_view line) = 0;
   virtual void log(std::uint32_t stage, catalog::LogLevel level, std::string_view line) = 0;
+  /// Before each alert.
+  virtual void alert_origin(const catalog::AlertOrigin& /*origin*/) {}
   /// `root` and `time` are those of the row that the alert is about.
   virtual void alert(std::uint32_t stage, std::uint64_t root, EventTime time, std::string_view message, std::string_view webhook) = 0;
   virtual void warning(std::uint32_t stage, std::string_view message) = 0;
@@ -64,10 +67,13 @@ class EffectBuffer {
     std::string extra;       // an alert's webhook, a warning's topic
     catalog::LogLevel level;
     std::int8_t which = -1;  // WarningTopic::which
-    std::uint64_t root = 0;  // of an alert's row
-    EventTime time = {};     // likewise
     std::shared_ptr<const catalog::MatchRecord> match = nullptr;
   };
+  struct Raised {
+    catalog::AlertOrigin origin;
+    const std::string* type = nullptr;  // data::Rows::type of the row; only compared
+  };
+  class EmittedRows;
   /// Effects of one kind, operator and call.
   struct Chunk {
     EffectKind kind;
@@ -75,6 +81,7 @@ class EffectBuffer {
     std::size_t sink;
     data::Rows rows;          // output, write
     std::vector<Line> lines;  // the others
+    std::vector<Raised> alerts = {};                     // alert: one for each line
     const std::vector<std::uint32_t>* stages = nullptr;  // by the rows' type
     const std::vector<catalog::ShardNotes::Turn>* turns = nullptr;  // by list; null: rows were not divided
     [[nodiscard]] bool has_rows() const { return kind == EffectKind::output || kind == EffectKind::write; }
@@ -89,6 +96,9 @@ class EffectBuffer {
   [[nodiscard]] std::uint32_t stage(Item item) const;
   [[nodiscard]] bool in_order(std::span<const Item> items) const;
   [[nodiscard]] static bool in_order(const Chunk& chunk);
+  /// An alert that precedes the `.emit` of its row takes the field `severity` from the emitted row, in its sink rows too.
+  void take_emitted_severities();
+  void update_sent_severities(std::size_t alerts);
   void flush_in_order(std::uint32_t positions, EffectSink& sink, WarningDeduplicator& warnings);
   static void deliver(const Chunk& chunk, std::size_t begin, std::size_t count, EffectSink& sink, WarningDeduplicator& warnings);
 

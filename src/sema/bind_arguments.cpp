@@ -449,6 +449,13 @@ class ArgumentBinding {
     }
     bound_.arguments[sink_argument_].sink =
         sema::bind_sink(analysis_, *sink_connector_, pipeline_.stream, bound_.arguments[sink_argument_].at, sink_arguments_, !descriptor_.traits.outputs_final);
+    // The constant of a connector argument is whether the sink has fixed columns.
+    const BoundSink& sink = analysis_.bound.sinks.back();
+    const auto is_csv = [](const auto& given) {
+      return given.first == "format" && given.second.kind() == data::Kind::text && given.second.as_text() == "csv";
+    };
+    bound_.arguments[sink_argument_].constant =
+        data::Value::boolean(sink.type == "database" || std::ranges::any_of(sink.parameters, is_csv));
   }
 
   void bind_branch(const vpl::Argument& argument, BoundArgument& result) {

@@ -192,16 +192,20 @@ const std::vector<NamedShape>& named_shapes() {
        "What `varpulis whynot --json` prints. `runs` are the attempts that came nearest; each of `changes` would alone "
        "have given a match. `events`, `went_into` and `other_runs` are numbers by name."},
       {"DifferingAlert",
-       "{event_type: text, timestamp: time, fields?: any, message?: text, "
-       "before?: {event_type: text, timestamp: time, fields?: any, message?: text}, "
+       "{event_type: text, timestamp: time, fields?: any, message?: text, severity?: text, sinks?: [SinkRow], "
+       "partial?: bool, "
+       "before?: {event_type: text, timestamp: time, fields?: any, message?: text, severity?: text, "
+       "sinks?: [SinkRow]}, "
        "values?: [{name: text, old?: any, new?: any}], "
        "cause: {changes: [{declaration: text, file: text, line: int, old: text, new: text}], proved: bool, "
        "conditions: [{condition: text, found: text}], text?: text}, "
        "timeline: [{position?: int, event_type: text, timestamp: time, step?: text, fields: any}], "
        "events_left_out?: int}",
-       "An output or a message of `.alert` that two versions of a program do not give alike. `changes` of the program "
-       "make the difference; unless `proved`, some of them do. `conditions` did not hold in the version that lacks "
-       "it."},
+       "An output, a message of `.alert` or rows for sinks that differ between two versions of a program. `changes` "
+       "of the program make the difference; unless `proved`, some of them do. `conditions` did not hold in the version "
+       "that lacks it. `partial`: only the listed effects of the row are gained or lost."},
+      {"SinkRow", "{connector: text, topic?: text, event_type: text, fields: any}",
+       "A row that `.to` or `.alert` would send. The `connector` of a webhook is its host."},
       {"PlaygroundExample", "{id: text, name: text, description: text, category: text, vpl?: text, events?: text}",
        "A program to begin with."},
       {"Event", "{event_type: text, fields?: any, timestamp?: any, id?: any}",
@@ -224,14 +228,14 @@ const std::vector<NamedShape>& named_shapes() {
        "Since the start, and at the moment: `waiting_events` were not read yet, `waiting_rows` are on their way to "
        "connectors. `refused_rows` never arrive, and `bad_records` were no "
        "events. `dead_letters` are those of both, also of earlier runs, that were not sent again or dropped since."},
-      {"Alert", "{stream: text, timestamp: time, message: text, fields?: any}",
+      {"Alert", "{stream: text, timestamp: time, message: text, severity?: text, fields?: any}",
        "What `.alert` said, with the fields of the result that it tells of, where they are known."},
       {"StoredAlert",
        R"({id: text, pipeline_id: text, pipeline: text, version: int, rule: text, timestamp: time, stored_at: time, severity: "critical" | "high" | "medium" | "low" | "info", key?: text, message?: text, fields?: any, event_count: int})",
        "What `.alert` said, or a match of which something came out. `version` is that of the pipeline, `key` the "
        "partition, "
-       "`severity` what a result has in the field of this name, or medium; `fields` are those of its first result or "
-       "its event."},
+       "`severity` the argument of `.alert`, else the field of this name in its row, else medium; `fields` are those "
+       "of its first result or its event."},
       {"PlainEvent", "{event_type: text, timestamp: time, fields: any}", "An event or a result."},
       {"ProgramOverview",
        R"({id: text, name: text, health: "failed" | "late" | "starting" | "silent" | "fine" | "paused" | "stopped", status: text, sums: Sums, numbers_of?: time, event_time?: time, )"

@@ -181,7 +181,7 @@ class Clients(Program):
 
     def test_an_editor_and_a_console_talk_over_one_socket(self) -> None:
         """The editor shows no key, as it has started the server itself."""
-        self.path("rules.vpl", 'stream High = T .where(v > 10) .alert(message: "too high") .emit(v: v)')
+        self.path("rules.vpl", 'stream High = T .where(v > 10) .alert(message: "too high", severity: "high") .emit(v: v)')
         talk = Talk(self, Api(self))
         talk.say("load_file", path="rules.vpl")
         self.assertEqual(talk.hear("load_result"), {"type": "load_result", "success": True, "streams_loaded": 1, "error": None})
@@ -190,6 +190,7 @@ class Clients(Program):
         self.assertEqual(heard["event_injected"], {"type": "event_injected", "event_type": "T", "success": True})
         self.assertEqual((heard["output_event"]["event_type"], heard["output_event"]["data"]), ("High", {"v": 20}))
         self.assertLessEqual({"id", "alert_type", "severity", "message", "timestamp", "data", "title", "source"}, set(heard["alert"]))
+        self.assertEqual(heard["alert"]["severity"], "high")
         talk.say("get_metrics")
         metrics = talk.hear("metrics")
         self.assertLessEqual({"events_processed", "output_events_emitted", "alerts_generated", "active_streams", "uptime", "memory_usage", "cpu_usage"}, set(metrics))

@@ -94,7 +94,7 @@ class Webhooks(Notify):
         with self.receiver() as server:
             said = self.run_rules(f'{HOT} .alert(webhook: "http://127.0.0.1:{server.server_port}/hook?key=secret", message: "{{machine}} is at {{value}}") .emit()')
             bodies = [json.loads(body) for _, body, _ in server.requests]
-        self.assertEqual(bodies[0], {"event_type": "alert", "timestamp": "2026-01-01T00:00:00Z", "text": "press is at 95", "stream": "Hot"})
+        self.assertEqual(bodies[0], {"event_type": "alert", "timestamp": "2026-01-01T00:00:00Z", "text": "press is at 95", "stream": "Hot", "severity": "medium"})
         self.assertEqual([body["text"] for body in bodies], ["press is at 95", "press is at 96"])
         self.assertIn("ALERT [Hot] press is at 95\n", said)
         self.assertNotIn("secret", said)
@@ -249,6 +249,15 @@ class Syslog(Notify):
             server.bind(("127.0.0.1", self.port))
             server.settimeout(30)
             self.run_rules(self.rules("udp"))
+            self.check(server.recv(10_000).decode())
+
+    def test_an_alert_has_its_severity(self) -> None:
+        self.readings(95)
+        with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as server:
+            server.bind(("127.0.0.1", self.port))
+            server.settimeout(30)
+            self.run_rules(f'connector Log = syslog(host: "127.0.0.1", port: {self.port}, transport: "udp")\n'
+                           f'{HOT} .alert(to: Log, message: "{{machine}} is hot") .emit(severity: "high")')
             self.check(server.recv(10_000).decode())
 
     def test_by_tcp(self) -> None:

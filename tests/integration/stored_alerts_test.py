@@ -12,6 +12,7 @@ from connectors import wait_until
 from machines import Machine
 from options import tries
 from program import Program, main
+from severity_test import RATED, program_of
 from tenants_test import Tenant
 
 from server import free_port
@@ -114,6 +115,21 @@ class WhatIsStored(Program):
         api.deploy('stream A = T .alert(message: "a") .emit as Page (v: v)\nstream B = T .emit as Other (v: v)')
         api.inject("rules", "T", v=1)
         self.assertEqual([each["event_type"] for each in newest(api)["results"]], ["Page"])
+
+    def test_the_severity_is_the_argument_else_the_field_of_the_row(self) -> None:
+        api = Api(self)
+        api.deploy(program_of([stream for stream, _ in RATED], 'message: "m"'))
+        send(api, event("T", 0, v=7, severity="low"))
+        self.assertEqual([each["severity"] for each in sorted(alerts(api), key=lambda each: each["rule"])], [severity for _, severity in RATED])
+
+    def test_the_order_of_emit_and_alert_does_not_change_what_is_stored(self) -> None:
+        api = Machine(self, "state")
+        alert, emit = '.alert(message: "{machine} is hot")', '.emit(machine: machine, severity: "critical") .to(Log)'
+        api.deploy(f'connector Log = file(path: "hot.jsonl")\nstream A = Reading {alert} {emit}\nstream B = Reading {emit} {alert}')
+        hot(api, "press", "oven")
+        stored = [api.call("GET", "/api/v1/alerts/" + each["id"]).json for each in alerts(api)]
+        self.assertEqual([(each["alert"]["severity"], each["alert"]["fields"], len(each["results"]), each["told"]) for each in stored],
+                         [("critical", {"machine": machine, "severity": "critical"}, 1, ["Log"]) for machine in ("oven", "oven", "press", "press")])
 
     def test_the_key_of_a_window_is_its_partition(self) -> None:
         api = Api(self)

@@ -48,7 +48,7 @@ class Runs(Served):
         done = self.ask("/trials/run", source=HOT, events=READINGS)
         self.assert_documented("/trials/run", done)
         self.assertEqual([each["fields"]["machine"] for each in done["results"]], ["press", "oven"])
-        self.assertEqual(done["alerts"][1], {"stream": "Hot", "timestamp": "1970-01-01T00:00:02Z", "message": "oven is hot"})
+        self.assertEqual(done["alerts"][1], {"stream": "Hot", "timestamp": "1970-01-01T00:00:02Z", "message": "oven is hot", "severity": "medium"})
         self.assertEqual((done["ok"], done["events"], done["truncated"]), (True, 3, False))
         self.assertEqual(done["streams"], [{"name": "Hot", "rows_in": 3, "rows_out": 2, "results": 2}])
         cut = self.ask("/trials/run", source=HOT, events=READINGS, limit=1)

@@ -12,7 +12,7 @@ namespace varpulis::app {
 struct Alert {
   EventTime time;
   std::string rule;      // default: the row's type
-  std::string severity;  // default: medium
+  std::string severity;  // catalog::AlertSeverity::text()
   std::string mitre;     // technique of the MITRE ATT&CK catalogue; default: empty
   std::string summary;   // default: empty
   std::string_view type;
@@ -21,7 +21,7 @@ struct Alert {
   std::vector<std::pair<std::string_view, data::Value>> fields;  // the others, in their order, null ones included
 };
 
-/// The i-th of these rows. The alert refers to both arguments.
-[[nodiscard]] Alert make_alert(const data::Rows& rows, std::size_t i, std::string_view file);
+/// The i-th of these rows. The alert refers to `rows` and `file`. `raised`: the severity that `.alert` specified for the row, or empty.
+[[nodiscard]] Alert make_alert(const data::Rows& rows, std::size_t i, std::string_view file, std::string raised);
 
 }  // namespace varpulis::app

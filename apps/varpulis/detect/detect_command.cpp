@@ -83,20 +83,29 @@ Command detect_command() {
       provenance_option(),
       {.name = "verbose", .letter = 'v', .summary = "Also tell which rule of which file an alert is from, and the number of alerts of each rule"},
   };
-  return {.name = "detect",
-          .summary = "Look for what many rules describe, in one pass over files of events",
-          .description =
-              "Every output of a rule is an alert. Its fields rule, severity, mitre and summary have a place of their own; without them an alert has the "
-              "name of its stream and the severity medium. Rule files do not see each other: their streams may be called alike. A file of events is "
-              "taken in the order of its times; several are merged by time, each in its own order. No connectors are opened.",
-          .examples = {{"all rules of a folder over a day", "varpulis detect -r rules/ monday.jsonl"},
-                       {"alerts for another program", "varpulis detect -r rules/ -f json monday.jsonl | jq 'select(.severity == \"high\")'"},
-                       {"in a build: these events must raise no alert", "varpulis detect -r rules/ --fail-on-alert harmless.jsonl"}},
-          .positionals = {{.name = "EVENTS", .kind = ValueKind::file, .summary = "Files of events; - is standard input", .repeated = true}},
-          .options = with_detection_options(std::move(options)),
-          .failure = "a rule file is invalid, there are no rules, a file cannot be read or, with --strict, a record is bad",
-          .found = "with --fail-on-alert, there are alerts",
-          .run = &run};
+  return {
+      .name = "detect",
+      .summary = "Look for what many rules describe, in one pass over files of events",
+      .description =
+          "Every output of a rule is an alert. Its fields rule, severity, mitre and summary have a place of their own; "
+          "without them an alert has the "
+          "name of its stream and the severity medium. The severity argument of .alert overrides the field. Rule files "
+          "do not see each other: their streams may be called alike. A file of events is "
+          "taken in the order of its times; several are merged by time, each in its own order. No connectors are "
+          "opened.",
+      .examples = {{"all rules of a folder over a day", "varpulis detect -r rules/ monday.jsonl"},
+                   {"alerts for another program",
+                    "varpulis detect -r rules/ -f json monday.jsonl | jq 'select(.severity == \"high\")'"},
+                   {"in a build: these events must raise no alert",
+                    "varpulis detect -r rules/ --fail-on-alert harmless.jsonl"}},
+      .positionals = {{.name = "EVENTS",
+                       .kind = ValueKind::file,
+                       .summary = "Files of events; - is standard input",
+                       .repeated = true}},
+      .options = with_detection_options(std::move(options)),
+      .failure = "a rule file is invalid, there are no rules, a file cannot be read or, with --strict, a record is bad",
+      .found = "with --fail-on-alert, there are alerts",
+      .run = &run};
 }
 
 }  // namespace varpulis::app

@@ -4,6 +4,7 @@
 #include <queue>
 #include <thread>
 
+#include "apps/varpulis/detect/raised_severities.h"
 #include "apps/varpulis/run/event_loop.h"
 #include "apps/varpulis/run/match_origins.h"
 #include "engine/loss_report.h"
@@ -17,16 +18,22 @@ class Detection::RuleRun final : public engine::OutputSink {
     if (options.shows_origins) origins_.emplace(*file.plan);
   }
 
+  void rows_origin(std::string_view stream) override { stream_ = stream; }
   void output(const data::Rows& rows, std::size_t begin, std::size_t count) override {
-    if (origins_) outputs_.push_back({.rows = origins_->of(rows, begin, count), .at = 0, .end = count});
-    else outputs_.push_back({.rows = rows, .at = begin, .end = begin + count});
+    if (origins_)
+      outputs_.push_back({.rows = origins_->of(rows, begin, count), .at = 0, .end = count, .stream = stream_});
+    else outputs_.push_back({.rows = rows, .at = begin, .end = begin + count, .stream = stream_});
   }
   void match(const catalog::MatchRecord& record) override {
     if (origins_) origins_->add(record);
   }
   void print(std::string_view) override { ++lines_; }
   void log(catalog::LogLevel, std::string_view, std::string_view) override { ++lines_; }
-  void alert(std::string_view, std::string_view, std::string_view) override { ++lines_; }
+  void alert_origin(const catalog::AlertOrigin& origin) override { next_alert_ = origin; }
+  void alert(std::string_view stream, std::string_view, std::string_view) override {
+    ++lines_;
+    severities_.add_alert(stream, next_alert_);
+  }
   void warning(std::string_view stream, std::string_view message) override {
     warnings_.push_back(fmt::format("{}: {}: {}", file_.path, stream, message));
   }
@@ -36,6 +43,13 @@ class Detection::RuleRun final : public engine::OutputSink {
 
   [[nodiscard]] const std::vector<std::string>& warnings() const { return warnings_; }
 
+  /// Before the first take().
+  void pair_with_alerts() {
+    if (!severities_.has_arguments()) return;
+    for (const Outputs& each : outputs_) {
+      for (std::size_t i = each.at; i < each.end; ++i) severities_.add_output(each.stream, each.rows, i);
+    }
+  }
   [[nodiscard]] bool has_next() const { return next_ < outputs_.size(); }
   /// Position and deadline of the next row.
   [[nodiscard]] std::pair<std::uint32_t, std::int64_t> place() const {
@@ -44,12 +58,15 @@ class Detection::RuleRun final : public engine::OutputSink {
   }
   [[nodiscard]] Alert take() {
     Outputs& outputs = outputs_[next_];
-    Alert alert = make_alert(outputs.rows, outputs.at, file_.path);
+    std::string raised =
+        severities_.has_arguments() ? severities_.take(outputs.stream, outputs.rows, outputs.at) : std::string();
+    Alert alert = make_alert(outputs.rows, outputs.at, file_.path, std::move(raised));
     if (++outputs.at == outputs.end) ++next_;
     return alert;
   }
   void clear() {
     outputs_.clear();
+    severities_ = {};
     next_ = 0;
   }
 
@@ -70,11 +87,15 @@ class Detection::RuleRun final : public engine::OutputSink {
   struct Outputs {
     data::Rows rows;
     std::size_t at, end;
+    std::string_view stream;  // owned by the plan
   };
   const RuleFile& file_;
   std::optional<MatchOrigins> origins_;
   std::vector<Outputs> outputs_;
   std::size_t next_ = 0;  // in outputs_
+  std::string_view stream_;  // of the next output
+  catalog::AlertOrigin next_alert_;
+  RaisedSeverities severities_;
   std::vector<std::string> warnings_;
   std::vector<std::uint64_t> unsent_;  // by sink
   std::uint64_t lines_ = 0;
@@ -103,6 +124,7 @@ class Detection::Merge final : public live::Outlets {
       const auto [position, deadline] = runs_[file]->place();
       heads.emplace(position, deadline, file);
     };
+    for (const auto& run : runs_) run->pair_with_alerts();
     for (std::size_t file = 0; file < runs_.size(); ++file) push(file);
     while (!heads.empty()) {
       const std::size_t file = std::get<std::size_t>(heads.top());

@@ -41,7 +41,7 @@ class ResultWatch final : public engine::OutputSink {
   void print(std::string_view line) override { next_.print(line); }
   void log(catalog::LogLevel level, std::string_view stream, std::string_view line) override { next_.log(level, stream, line); }
   void alert(std::string_view stream, std::string_view message, std::string_view webhook) override { next_.alert(stream, message, webhook); }
-  void alert_origin(std::uint64_t root, EventTime time) override { next_.alert_origin(root, time); }
+  void alert_origin(const catalog::AlertOrigin& origin) override { next_.alert_origin(origin); }
   void warning(std::string_view stream, std::string_view message) override { next_.warning(stream, message); }
   void end_epoch(const engine::HandedOut& so_far) override;
 

@@ -19,7 +19,7 @@ class ForwardingSink : public engine::OutputSink {
   void alert(std::string_view stream, std::string_view message, std::string_view webhook) override {
     next_.alert(stream, message, webhook);
   }
-  void alert_origin(std::uint64_t root, EventTime time) override { next_.alert_origin(root, time); }
+  void alert_origin(const catalog::AlertOrigin& origin) override { next_.alert_origin(origin); }
   void warning(std::string_view stream, std::string_view message) override { next_.warning(stream, message); }
   void write(std::size_t sink, const data::Rows& rows, std::size_t begin, std::size_t count) override {
     next_.write(sink, rows, begin, count);

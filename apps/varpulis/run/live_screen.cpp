@@ -49,9 +49,9 @@ void LastResult::alert(std::string_view stream, std::string_view message, std::s
   ForwardingSink::alert(stream, message, webhook);
 }
 
-void LastResult::alert_origin(std::uint64_t root, EventTime time) {
-  time_ = time;
-  ForwardingSink::alert_origin(root, time);
+void LastResult::alert_origin(const catalog::AlertOrigin& origin) {
+  time_ = origin.time;
+  ForwardingSink::alert_origin(origin);
 }
 
 std::string LiveStatus::text() {

@@ -50,7 +50,7 @@ class LastResult final : public ForwardingSink {
   using ForwardingSink::ForwardingSink;
   void output(const data::Rows& rows, std::size_t begin, std::size_t count) override;
   void alert(std::string_view stream, std::string_view message, std::string_view webhook) override;
-  void alert_origin(std::uint64_t root, EventTime time) override;
+  void alert_origin(const catalog::AlertOrigin& origin) override;
   /// `09:03:00 Hot machine: press`; empty: nothing yet.
   [[nodiscard]] const std::string& text() const { return text_; }
 

@@ -69,13 +69,16 @@ void TrialResults::output(const data::Rows& rows, std::size_t begin, std::size_t
 }
 
 void TrialResults::alert(std::string_view stream, std::string_view message, std::string_view /*webhook*/) {
-  alert_bytes_ += message.size();
+  alert_bytes_ += message.size() + next_alert_.severity.text().size();
   if (++alert_count > listed_max_ || alert_bytes_ > bytes_max) {
     is_cut = true;
     return;
   }
-  alerts.add(
-      server::JsonObject().set("stream", stream).set("timestamp", format_time(alert_time_)).set("message", message));
+  alerts.add(server::JsonObject()
+                 .set("stream", stream)
+                 .set("timestamp", format_time(next_alert_.time))
+                 .set("message", message)
+                 .set("severity", next_alert_.severity.text()));
 }
 
 void TrialResults::warning(std::string_view stream, std::string_view message) {

@@ -59,7 +59,7 @@ class TrialResults final : public engine::OutputSink {
   explicit TrialResults(std::uint64_t listed_max) : listed_max_(listed_max) {}
 
   void output(const data::Rows& rows, std::size_t begin, std::size_t count) override;
-  void alert_origin(std::uint64_t /*root*/, EventTime time) override { alert_time_ = time; }
+  void alert_origin(const catalog::AlertOrigin& origin) override { next_alert_ = origin; }
   void alert(std::string_view stream, std::string_view message, std::string_view webhook) override;
   void warning(std::string_view stream, std::string_view message) override;
   void print(std::string_view /*line*/) override {}
@@ -75,7 +75,7 @@ class TrialResults final : public engine::OutputSink {
  private:
   const std::uint64_t listed_max_;
   std::size_t alert_bytes_ = 0;
-  EventTime alert_time_;
+  catalog::AlertOrigin next_alert_;
   std::unique_ptr<codec::OutputWriter> writer_ = codec::make_nested_json_writer();
 };
 

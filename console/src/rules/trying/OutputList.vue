@@ -20,6 +20,7 @@ const shown = ref(20);
         <template v-if="output.message !== undefined">
           <Badge tone="warning">{{ t('rules.results.alert') }}</Badge>
           <span>{{ output.message }}</span>
+          <code v-if="output.severity">{{ output.severity }}</code>
         </template>
         <Fields v-else :fields="output.fields" />
       </li>
