@@ -1,6 +1,7 @@
 #include "compare/alert.h"
 
 #include <algorithm>
+#include <functional>
 
 #include "data/fingerprint.h"
 #include "data/text.h"
@@ -31,10 +32,73 @@ void append_key(std::string& bytes, const MadeRow& made) {
   for (const auto& [name, value] : made.key.entries()) data::append_bytes(bytes, printed(value));
 }
 
-data::Value field_of(const Alert& alert, std::string_view name) {
-  const data::Value* const value = alert.fields ? alert.fields->find(name) : nullptr;
-  return value == nullptr ? data::Value() : *value;
+void append_compared_fields(std::string& bytes, const data::Map& fields,
+                            const std::function<bool(std::string_view)>& is_ignored) {
+  std::vector<const data::Map::Entry*> entries;
+  for (const data::Map::Entry& entry : fields.entries()) {
+    if (!is_ignored(entry.first)) entries.push_back(&entry);
+  }
+  std::ranges::sort(entries, [](const auto* a, const auto* b) { return a->first < b->first; });
+  data::append_bytes(bytes, static_cast<std::uint64_t>(entries.size()));
+  for (const data::Map::Entry* const entry : entries) {
+    data::append_bytes(bytes, entry->first);
+    data::append_bytes(bytes, printed(entry->second));
+  }
 }
+
+/// The name under which a delivered field is ignored and reported: the `text` that `.alert` sends is its message.
+std::string_view compared_name(const Delivery& delivery, std::string_view field) {
+  return delivery.to->for_alerts && field == "text" ? "message" : field;
+}
+
+/// Calls `use(name, before, after)` for each name in either map.
+template <typename Use>
+void for_each_pair(const data::Map& before, const data::Map& after, Use use) {
+  for (const auto& [name, value] : after.entries()) {
+    const data::Value* const earlier = before.find(name);
+    use(name, earlier == nullptr ? data::Value() : *earlier, value);
+  }
+  for (const auto& [name, value] : before.entries()) {
+    if (after.find(name) == nullptr) use(name, value, data::Value());
+  }
+}
+
+class ChangedValues {
+ public:
+  explicit ChangedValues(const Ignored& ignored) : ignored_(ignored) {}
+
+  void add(std::string name, const data::Value& before, const data::Value& after) {
+    if (printed(before) != printed(after) && !is_listed(name, before, after))
+      list_.push_back({.name = std::move(name), .before = before, .after = after});
+  }
+  void add_field(const std::string& name, const data::Value& before, const data::Value& after) {
+    if (!ignored_.has(name)) add(name, before, after);
+  }
+  void add_delivery(const Delivery& before, const Delivery& after) {
+    const std::string& connector = after.to->connector;
+    add(connector + ".event_type", data::Value::text(before.type), data::Value::text(after.type));
+    for_each_pair(before.fields, after.fields,
+                  [&](const std::string& field, const data::Value& was, const data::Value& is) {
+                    const std::string_view name = compared_name(after, field);
+                    if (!ignored_.has(name) && !is_listed(name, was, is)) add(connector + "." + field, was, is);
+                  });
+    for_each_pair(before.to->encoding, after.to->encoding,
+                  [&](const std::string& name, const data::Value& was, const data::Value& is) {
+                    add(fmt::format("{} ({})", connector, name), was, is);
+                  });
+  }
+  [[nodiscard]] std::vector<ChangedValue> take() { return std::move(list_); }
+
+ private:
+  [[nodiscard]] bool is_listed(std::string_view name, const data::Value& before, const data::Value& after) const {
+    return std::ranges::any_of(list_, [&](const ChangedValue& each) {
+      return each.name == name && printed(each.before) == printed(before) && printed(each.after) == printed(after);
+    });
+  }
+
+  const Ignored& ignored_;
+  std::vector<ChangedValue> list_;
+};
 
 }  // namespace
 
@@ -46,23 +110,34 @@ bool Ignored::has(std::string_view field) const {
 std::string content_of(const Alert& alert, const Ignored& ignored) {
   std::string bytes = begun_with(alert.type, alert.fields ? "output" : "");
   if (!ignored.time) append_moment(bytes, alert.time);
-  data::append_bytes(bytes, alert.message && !ignored.has("message") ? "!" + *alert.message : "");
-  if (!alert.fields) return bytes;
-  std::vector<const data::Map::Entry*> entries;
-  for (const data::Map::Entry& entry : alert.fields->entries()) {
-    if (!ignored.has(entry.first)) entries.push_back(&entry);
-  }
-  std::ranges::sort(entries, [](const auto* a, const auto* b) { return a->first < b->first; });
-  for (const data::Map::Entry* const entry : entries) {
-    data::append_bytes(bytes, entry->first);
-    data::append_bytes(bytes, printed(entry->second));
-  }
+  data::append_bytes(bytes, std::string_view(alert.message ? "message" : ""));
+  if (alert.message && !ignored.has("message")) data::append_bytes(bytes, *alert.message);
+  if (alert.message && !ignored.has(catalog::severity_field)) data::append_bytes(bytes, alert.severity.text());
+  if (alert.fields)
+    append_compared_fields(bytes, *alert.fields, [&](std::string_view name) { return ignored.has(name); });
+  std::vector<std::string> sent;
+  sent.reserve(alert.deliveries.size());
+  for (const Delivery& each : alert.deliveries) sent.push_back(content_of(each, ignored));
+  std::ranges::sort(sent);
+  data::append_bytes(bytes, static_cast<std::uint64_t>(sent.size()));
+  for (const std::string& each : sent) bytes += each;
   return bytes;
 }
 
-std::string subject_of(const Alert& alert) {
+std::string content_of(const Delivery& delivery, const Ignored& ignored) {
+  std::string bytes = begun_with(delivery.type, delivery.to->address);
+  data::append_bytes(bytes, delivery.topic);
+  append_compared_fields(bytes, delivery.to->encoding, [](std::string_view /*name*/) { return false; });
+  append_compared_fields(bytes, delivery.fields,
+                         [&](std::string_view name) { return ignored.has(compared_name(delivery, name)); });
+  return bytes;
+}
+
+std::string subject_of(const Alert& alert) { return begun_with(alert.type, {}) + occasion_of(alert); }
+
+std::string occasion_of(const Alert& alert) {
   const MadeRow* const made = alert.origin.made.get();
-  std::string bytes = begun_with(alert.type, made == nullptr ? "events" : made->deadline ? "deadline" : "made");
+  std::string bytes = begun_with({}, made == nullptr ? "events" : made->deadline ? "deadline" : "made");
   if (made != nullptr && made->deadline) {
     append_moment(bytes, *made->deadline);
   } else {
@@ -88,23 +163,24 @@ std::string rough_subject_of(const Alert& alert) {
 }
 
 std::vector<ChangedValue> changed_values(const Alert& before, const Alert& after, const Ignored& ignored) {
-  std::vector<ChangedValue> changed;
-  const auto add = [&](const std::string& name, data::Value was, data::Value is) {
-    if (printed(was) != printed(is))
-      changed.push_back({.name = name, .before = std::move(was), .after = std::move(is)});
-  };
+  ChangedValues changed(ignored);
   const auto time = [](const Alert& of) { return data::Value::text(format_time(of.time)); };
   const auto message = [](const Alert& of) { return of.message ? data::Value::text(*of.message) : data::Value(); };
-  if (!ignored.time) add("timestamp", time(before), time(after));
-  if (!ignored.has("message")) add("message", message(before), message(after));
-  for (const Alert* const side : {&after, &before}) {
-    if (!side->fields) continue;
-    for (const auto& [name, value] : side->fields->entries()) {
-      const bool is_told = side == &before && !field_of(after, name).is_missing();
-      if (!is_told && !ignored.has(name)) add(name, field_of(before, name), field_of(after, name));
-    }
+  const auto severity = [](const Alert& of) {
+    return of.message ? data::Value::text(of.severity.text()) : data::Value();
+  };
+  if (!ignored.time) changed.add("timestamp", time(before), time(after));
+  changed.add_field("message", message(before), message(after));
+  if (before.fields && after.fields) {
+    for_each_pair(*before.fields, *after.fields,
+                  [&](const std::string& name, const data::Value& was, const data::Value& is) {
+                    changed.add_field(name, was, is);
+                  });
   }
-  return changed;
+  changed.add_field(std::string(catalog::severity_field), severity(before), severity(after));
+  for (std::size_t i = 0; i < std::min(before.deliveries.size(), after.deliveries.size()); ++i)
+    changed.add_delivery(before.deliveries[i], after.deliveries[i]);
+  return changed.take();
 }
 
 }  // namespace varpulis::compare

@@ -6,7 +6,9 @@
 #include <string>
 #include <vector>
 
+#include "catalog/alert.h"
 #include "catalog/match_record.h"
+#include "compare/destination.h"
 
 namespace varpulis::compare {
 
@@ -27,12 +29,22 @@ struct Origin {
   std::shared_ptr<const MadeRow> made;
 };
 
-/// An output, a message of `.alert`, or both where one row of a stream gives both.
+/// A row that `.to` or `.alert` sends to a sink.
+struct Delivery {
+  std::shared_ptr<const Destination> to;
+  std::string topic;  // empty: none
+  std::string type;
+  data::Map fields;
+};
+
+/// The effects of one row of a stream: any of an output, a message of `.alert`, and deliveries.
 struct Alert {
   std::string type;  // of the output; without one the stream
   EventTime time;
   std::optional<data::Map> fields;
   std::optional<std::string> message;
+  catalog::AlertSeverity severity;  // of the message
+  std::vector<Delivery> deliveries;
   Origin origin;
   /// In the input, of its event or of the events of its match; of a made row where it was made.
   std::vector<std::uint64_t> positions;
@@ -50,8 +62,12 @@ struct Ignored {
 
 /// Equal for alerts that say the same, whatever the order of their fields.
 [[nodiscard]] std::string content_of(const Alert& alert, const Ignored& ignored);
+/// Equal for deliveries of equal rows to one receiver and topic.
+[[nodiscard]] std::string content_of(const Delivery& delivery, const Ignored& ignored);
 /// Equal for alerts of one type about the same thing: one event, the same events of a match, one window of a key.
 [[nodiscard]] std::string subject_of(const Alert& alert);
+/// subject_of() without the type.
+[[nodiscard]] std::string occasion_of(const Alert& alert);
 /// The same more loosely: matches with the same first and last event, windows with the same key and last event.
 [[nodiscard]] std::string rough_subject_of(const Alert& alert);
 
@@ -60,7 +76,8 @@ struct ChangedValue {
   std::string name;
   data::Value before, after;
 };
-/// Time and message are among them, as `timestamp` and `message`.
+/// Includes `timestamp`, `message` and `severity`. Deliveries are paired in order; their values are named
+/// `Connector.field`, and are omitted where they repeat a value of the output or the message.
 [[nodiscard]] std::vector<ChangedValue> changed_values(const Alert& before, const Alert& after, const Ignored& ignored);
 
 }  // namespace varpulis::compare

@@ -90,26 +90,33 @@ class Attribution {
  private:
   Result<void> try_one(const whynot::Case& program, const std::shared_ptr<const plan::Plan>& plan, bool is_after,
                        std::size_t change, const std::vector<std::size_t>& alerts) {
-    std::unordered_map<std::string, std::set<std::string>> contents;  // that come out, by subject
+    const auto key_of = [](const Alert& effect) { return channel_of(effect) + subject_of(effect); };
+    const auto own_side = [&](const Differing& of) -> const std::optional<Alert>& {
+      return is_after ? of.after : of.before;
+    };
+    const auto sought_effects = [&](const Differing& of) { return effects_of(own_side(of).value_or(of.alert())); };
+    std::unordered_map<std::string, std::set<std::string>> contents;  // of the effects that come out, by key_of()
     for (const std::size_t i : alerts) {
-      const Differing& each = found_.difference.alerts[i];
-      const std::optional<Alert>& own = is_after ? each.after : each.before;
-      contents.try_emplace(subject_of(own ? *own : each.alert()));
+      for (const Alert& effect : sought_effects(found_.difference.alerts[i])) contents.try_emplace(key_of(effect));
     }
     VARPULIS_TRY(const std::unique_ptr<Run> run, Run::open(setup_, program, plan));
-    VARPULIS_CHECK(run_to_end(*run, [&](const std::vector<Alert>& given) {
-      for (const Alert& each : given) {
-        const auto sought = contents.find(subject_of(each));
-        if (sought != contents.end()) sought->second.insert(content_of(each, setup_.ignored));
+    while (!run->is_over()) {
+      VARPULIS_TRY(std::vector<Alert> given, run->step());
+      for (Alert& each : given) {
+        for (const Alert& effect : effects_of(std::move(each))) {
+          const auto sought = contents.find(key_of(effect));
+          if (sought != contents.end()) sought->second.insert(content_of(effect, setup_.ignored));
+        }
       }
-    }));
+    }
     for (const std::size_t i : alerts) {
       const Differing& each = found_.difference.alerts[i];
-      const std::optional<Alert>& own = is_after ? each.after : each.before;
-      const std::set<std::string>& given = contents.at(subject_of(own ? *own : each.alert()));
-      const bool differs = each.fate() == Fate::changed ? !given.contains(content_of(*own, setup_.ignored))
-                                                        : given.empty() == own.has_value();
-      if (differs) found_.explanations[i].changes.push_back(change);
+      const auto differs = [&](const Alert& effect) {
+        const std::set<std::string>& given = contents.at(key_of(effect));
+        return each.fate() == Fate::changed ? !given.contains(content_of(effect, setup_.ignored))
+                                            : given.empty() == own_side(each).has_value();
+      };
+      if (std::ranges::any_of(sought_effects(each), differs)) found_.explanations[i].changes.push_back(change);
     }
     return {};
   }

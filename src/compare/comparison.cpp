@@ -18,6 +18,16 @@ std::vector<std::string> losses_of(const std::vector<std::string>& before, const
   return lines;
 }
 
+/// A credential profile may hold the address of a connector, and is not read without opening it.
+void note_profiles(Comparison& found) {
+  for (const Change& change : found.changes) {
+    const auto names_profile = [](const Change::Side& side) { return side.text.find("profile:") != std::string::npos; };
+    if (change.is_stream || !(names_profile(change.before) || names_profile(change.after))) continue;
+    found.notes.push_back(fmt::format(
+        "the declaration of {} has changed and uses a profile; addresses in profiles were not compared", change.name));
+  }
+}
+
 Result<void> run_both(const Contender& before, const Contender& after, const Setup& setup, const RunWatcher& watcher,
                       Comparison& found) {
   VARPULIS_TRY(const std::unique_ptr<Run> earlier, Run::open(setup, before.program, before.version.plan));
@@ -38,7 +48,7 @@ Result<void> explain(const Contender& own, const Contender& other, bool is_after
   for (std::size_t i = 0; i < found.difference.alerts.size(); ++i) {
     const Differing& each = found.difference.alerts[i];
     if (each.after.has_value() != is_after) continue;
-    shown.push_back({.alert = &each.alert(), .explanation = &found.explanations[i]});
+    shown.push_back({.alert = &each.alert(), .explanation = &found.explanations[i], .is_partial = each.is_partial});
     if (each.fate() != Fate::changed) lacking.push_back(shown.back());
   }
   VARPULIS_CHECK(find_timelines(own, setup, shown));
@@ -56,6 +66,7 @@ Result<Comparison> compare_versions(const whynot::Case& before, const whynot::Ca
   Comparison found{.before = before.name, .after = after.name, .ignored = setup.ignored};
   found.changes = changes_between(version_before.written, version_after.written);
   VARPULIS_CHECK(run_both(earlier, later, setup, watcher, found));
+  note_profiles(found);
   found.explanations.resize(found.difference.alerts.size());
   VARPULIS_CHECK(attribute(earlier, later, setup, found));
   VARPULIS_CHECK(explain(earlier, later, false, setup, found));

@@ -45,7 +45,9 @@ Result<void> find_hindrances(const Contender& of, const Setup& setup, std::span<
     if (is_new) known->second = !stages_behind(*of.version.plan, known->first).empty();
     if (!known->second) continue;
     const catalog::MatchRecord* const match = each.alert->origin.match.get();
-    const bool is_followed = match != nullptr && !match->events.empty() && patterns.contains(match->stream);
+    // Both versions have the match of a partial difference.
+    const bool is_followed =
+        !each.is_partial && match != nullptr && !match->events.empty() && patterns.contains(match->stream);
     (is_followed ? by_pattern[match->stream] : others).push_back(each);
   }
   for (const auto& [stream, own] : by_pattern) {

@@ -13,12 +13,27 @@ using data::Value;
 
 Value whole_number(std::uint64_t value) { return Value::integer(static_cast<std::int64_t>(value)); }
 
+Value delivery_json(const Delivery& delivery) {
+  Map map;
+  map.set("connector", Value::text(delivery.to->connector));
+  if (!delivery.topic.empty()) map.set("topic", Value::text(delivery.topic));
+  map.set("event_type", Value::text(delivery.type));
+  map.set("fields", Value::map(delivery.fields));
+  return Value::map(std::move(map));
+}
+
 Map plain_alert(const Alert& alert) {
   Map map;
   map.set("event_type", Value::text(alert.type));
   map.set("timestamp", Value::text(format_time(alert.time)));
   if (alert.fields) map.set("fields", Value::map(*alert.fields));
-  if (alert.message) map.set("message", Value::text(*alert.message));
+  if (alert.message) {
+    map.set("message", Value::text(*alert.message));
+    map.set("severity", Value::text(alert.severity.text()));
+  }
+  Array sinks;
+  for (const Delivery& each : alert.deliveries) sinks.push_back(delivery_json(each));
+  if (!sinks.empty()) map.set("sinks", Value::array(std::move(sinks)));
   return map;
 }
 
@@ -71,6 +86,7 @@ void add_timeline(Map& to, const catalog::MatchRecord* timeline) {
 
 Map alert_json(const Differing& alert, const Ignored& ignored) {
   Map map = plain_alert(alert.alert());
+  if (alert.is_partial) map.set("partial", Value::boolean(true));
   if (alert.fate() != Fate::changed) return map;
   Array values;
   for (const ChangedValue& each : changed_values(*alert.before, *alert.after, ignored)) {

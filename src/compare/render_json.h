@@ -5,7 +5,8 @@
 
 namespace varpulis::compare {
 
-/// `{"event_type", "timestamp", "fields"?, "message"?}`; of one that has changed also `before` and `values`.
+/// `{"event_type", "timestamp", "fields"?, "message"?, "severity"?, "sinks"?, "partial"?}`; of one that has
+/// changed also `before` and `values`.
 [[nodiscard]] data::Map alert_json(const Differing& alert, const Ignored& ignored);
 /// As outputs are written.
 [[nodiscard]] std::string json_text(data::Map object);

@@ -38,6 +38,7 @@ std::string card_markup(const Comparison& comparison, std::size_t number, bool i
   const Alert& alert = differing.alert();
   std::string body = "<ul class=\"reasons\">";
   const auto add = [&](std::string_view markup) { body += fmt::format("<li>{}</li>", markup); };
+  if (differing.is_partial) add(escaped(partial_text(differing)));
   if (differing.fate() == Fate::changed) add(escaped(values_text(differing, comparison.ignored)));
   for (const std::size_t change : explanation.changes)
     add((explanation.is_proved ? "by " : "perhaps by ") + words_markup(change_text(comparison.changes[change])));

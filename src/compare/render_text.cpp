@@ -42,6 +42,7 @@ void add_alert(std::string& out, const Comparison& comparison, std::size_t numbe
   const Differing& alert = comparison.difference.alerts[number];
   const Explanation& explanation = comparison.explanations[number];
   out += alert_line(alert) + "\n";
+  add_line(out, margin, partial_text(alert));
   if (alert.fate() == Fate::changed) add_line(out, margin, values_text(alert, comparison.ignored));
   for (const std::size_t change : explanation.changes)
     add_line(out, margin, (explanation.is_proved ? "by " : "perhaps by ") + change_text(comparison.changes[change]));

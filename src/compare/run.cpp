@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include "base/digits.h"
+#include "catalog/sink.h"
 #include "catalog/unknown_position.h"
+#include "data/text.h"
 #include "engine/loss_report.h"
 
 namespace varpulis::compare {
@@ -17,6 +19,7 @@ constexpr std::size_t epoch_events_most = 1024;
 Run::Run(const Setup& setup, Parts parts)
     : setup_(setup),
       parts_(std::move(parts)),
+      destinations_(destinations_of(*parts_.plan)),
       origins_(*parts_.plan),
       epoch_size_(engine::EpochSize::for_streams(parts_.plan->stages.size())
                       .at_most(std::min(engine::epoch_events_max(*parts_.plan), epoch_events_most))) {}
@@ -66,13 +69,15 @@ Result<std::vector<Alert>> Run::step() {
     epoch_ = builder_->finish();
     if (parts_.spectator != nullptr) parts_.spectator->before(epoch_);
     engine_->feed(epoch_);
-    epoch_size_.observe(epoch_.positions, alerts_.size());
+    epoch_size_.observe(epoch_.positions, produced_.size());
   }
   is_over_ = !more;
   if (is_over_ && (!setup_.has_ended || setup_.has_ended(*parts_.reader))) engine_->finish();
-  join_messages();
-  roots_.clear();
-  return std::exchange(alerts_, {});
+  last_messages_.clear();
+  std::vector<Alert> alerts = join_effects(std::exchange(produced_, {}));
+  const auto is_untraced = [](const Alert& each) { return !each.origin.match && each.positions.empty(); };
+  if (origins_.has_forgotten()) untraced_ += static_cast<std::uint64_t>(std::ranges::count_if(alerts, is_untraced));
+  return alerts;
 }
 
 std::vector<std::string> Run::losses() const {
@@ -93,7 +98,7 @@ std::uint64_t Run::in_input(std::uint64_t position) const {
   return first_ + parts_.course->position_in_input(position + shifted_ - first_);
 }
 
-Alert Run::traced(std::string_view type, EventTime time, std::uint64_t root) {
+Alert Run::traced(std::string_view type, EventTime time, std::uint64_t root) const {
   Alert alert{.type = std::string(type), .time = time, .origin = origins_.find(root)};
   if (alert.origin.match) {
     for (const catalog::MatchRecord::Event& event : alert.origin.match->events)
@@ -102,41 +107,41 @@ Alert Run::traced(std::string_view type, EventTime time, std::uint64_t root) {
     alert.positions = {in_input(alert.origin.made->position)};
   } else if ((root & data::Keys::made_root) == 0) {
     alert.positions = {in_input(root)};
-  } else if (origins_.has_forgotten()) {
-    ++untraced_;
   }
   return alert;
 }
 
 void Run::output(const data::Rows& rows, std::size_t begin, std::size_t count) {
   for (std::size_t i = begin; i < begin + count; ++i) {
-    alerts_.push_back(traced(rows.type_of(i), rows.time(i), rows.root(i)));
-    alerts_.back().fields = data::row_as_map(*rows.batch, rows.row(i));
-    roots_.push_back(rows.root(i));
+    Alert effect = traced(rows.type_of(i), rows.time(i), rows.root(i));
+    effect.fields = data::row_as_map(*rows.batch, rows.row(i));
+    produced_.push_back({.effect = std::move(effect), .root = rows.root(i), .stream = stream_});
   }
 }
 
-void Run::alert(std::string_view stream, std::string_view message, std::string_view /*webhook*/) {
-  alerts_.push_back(traced(stream, next_message_.second, next_message_.first));
-  alerts_.back().message = message;
-  roots_.push_back(next_message_.first);
+void Run::alert(std::string_view stream, std::string_view message, std::string_view webhook) {
+  Alert effect = traced(stream, next_message_.time, next_message_.root);
+  effect.message = message;
+  effect.severity = next_message_.severity;
+  if (!webhook.empty()) last_messages_[next_message_.root] = produced_.size();
+  produced_.push_back({.effect = std::move(effect), .root = next_message_.root, .stream = stream});
 }
 
-/// A row that `.alert` tells of and that the same stream gives out is one alert.
-void Run::join_messages() {
-  if (std::ranges::none_of(alerts_, [](const Alert& each) { return each.message.has_value(); })) return;
-  std::multimap<std::pair<std::uint64_t, std::string_view>, Alert*> outputs;
-  for (std::size_t i = 0; i < alerts_.size(); ++i) {
-    if (alerts_[i].fields) outputs.emplace(std::pair(roots_[i], std::string_view(alerts_[i].type)), &alerts_[i]);
+void Run::write(std::size_t sink, const data::Rows& rows, std::size_t begin, std::size_t count) {
+  const std::shared_ptr<const Destination>& to = destinations_[sink];
+  const data::Column* const topics = rows.batch->find(catalog::topic_column);
+  for (std::size_t i = begin; i < begin + count; ++i) {
+    Delivery delivery{.to = to,
+                      .topic = topics == nullptr ? to->topic : data::display(topics->value(rows.row(i))),
+                      .type = std::string(rows.type_of(i)),
+                      .fields = data::row_as_map(*rows.batch, rows.row(i))};
+    const auto message = to->for_alerts ? last_messages_.find(rows.root(i)) : last_messages_.end();
+    if (message == last_messages_.end())
+      produced_.push_back(
+          {.effect = traced(stream_, rows.time(i), rows.root(i)), .root = rows.root(i), .stream = stream_});
+    Produced& owner = message == last_messages_.end() ? produced_.back() : produced_[message->second];
+    owner.effect.deliveries.push_back(std::move(delivery));
   }
-  for (std::size_t i = 0; i < alerts_.size(); ++i) {
-    if (alerts_[i].fields) continue;
-    const auto [output, end] = outputs.equal_range({roots_[i], alerts_[i].type});
-    if (output == end) continue;
-    output->second->message = std::exchange(alerts_[i].message, std::nullopt);
-    outputs.erase(output);
-  }
-  std::erase_if(alerts_, [](const Alert& each) { return !each.fields && !each.message; });
 }
 
 void Run::warning(std::string_view stream, std::string_view message) {

@@ -2,7 +2,9 @@
 // One pass of a program over the events, an epoch at a time, so that two can go side by side.
 #include <functional>
 #include <memory>
+#include <unordered_map>
 
+#include "compare/effects.h"
 #include "compare/origins.h"
 #include "engine/epoch_size.h"
 #include "whynot/replay.h"
@@ -64,19 +66,18 @@ class Run final : engine::OutputSink, runtime::StageObserver {
  private:
   [[nodiscard]] Result<void> start(std::string_view state);
   [[nodiscard]] Result<void> restart(Course::Restart how);
-  [[nodiscard]] Alert traced(std::string_view type, EventTime time, std::uint64_t root);
+  [[nodiscard]] Alert traced(std::string_view type, EventTime time, std::uint64_t root) const;
   [[nodiscard]] std::uint64_t in_input(std::uint64_t position) const;
-  void join_messages();
 
+  void rows_origin(std::string_view stream) override { stream_ = stream; }
   void output(const data::Rows& rows, std::size_t begin, std::size_t count) override;
-  void alert_origin(const catalog::AlertOrigin& origin) override { next_message_ = {origin.root, origin.time}; }
+  void alert_origin(const catalog::AlertOrigin& origin) override { next_message_ = origin; }
   void alert(std::string_view stream, std::string_view message, std::string_view webhook) override;
   void warning(std::string_view stream, std::string_view message) override;
   void match(const catalog::MatchRecord& record) override { origins_.add(record); }
   void print(std::string_view /*line*/) override {}
   void log(catalog::LogLevel /*level*/, std::string_view /*stream*/, std::string_view /*line*/) override {}
-  // A stream that writes to a connector also gives its rows out.
-  void write(std::size_t /*sink*/, const data::Rows& /*rows*/, std::size_t /*begin*/, std::size_t /*count*/) override {}
+  void write(std::size_t sink, const data::Rows& rows, std::size_t begin, std::size_t count) override;
 
   void stage_entered(std::string_view /*stream*/, const data::Rows& /*rows*/) override {}
   void operator_ran(std::string_view /*stream*/, std::string_view /*op*/, std::size_t /*rows_in*/,
@@ -87,6 +88,7 @@ class Run final : engine::OutputSink, runtime::StageObserver {
   const Setup& setup_;
   Parts parts_;
   const data::Projection everything_ = data::Projection::all();
+  const std::vector<std::shared_ptr<const Destination>> destinations_;  // by sink
   Origins origins_;
   engine::EpochSize epoch_size_;
   std::optional<data::EpochBuilder> builder_;
@@ -97,9 +99,10 @@ class Run final : engine::OutputSink, runtime::StageObserver {
   std::uint64_t shifted_ = 0;   // by so many the engine's positions are too small, since it has begun anew
   std::uint64_t untraced_ = 0;  // alerts whose origin was forgotten
   bool is_over_ = false;
-  std::vector<Alert> alerts_;         // of the step
-  std::vector<std::uint64_t> roots_;  // of each of them
-  std::pair<std::uint64_t, EventTime> next_message_;
+  std::vector<Produced> produced_;                                // in the step
+  std::unordered_map<std::uint64_t, std::size_t> last_messages_;  // by root: in produced_, of those that are sent
+  std::string_view stream_;                                       // of the next rows; owned by the plan
+  catalog::AlertOrigin next_message_;
   std::vector<std::string> warnings_;
 };
 

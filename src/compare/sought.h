@@ -7,6 +7,7 @@ namespace varpulis::compare {
 struct Sought {
   const Alert* alert = nullptr;
   Explanation* explanation = nullptr;
+  bool is_partial = false;  // Differing::is_partial
 };
 
 }  // namespace varpulis::compare

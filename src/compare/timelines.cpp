@@ -154,7 +154,7 @@ Result<void> find_timelines(const Contender& of, const Setup& setup, std::span<c
   const report::AddedFields added(*of.version.plan);
   EventFinder finder(*of.version.plan);
   std::deque<std::pair<Explanation*, Timeline>> timelines;
-  for (const auto& [alert, explanation] : alerts) {
+  for (const auto& [alert, explanation, is_partial] : alerts) {
     if (alert->origin.match)
       explanation->timeline = std::make_shared<const catalog::MatchRecord>(added.shown(*alert->origin.match));
     else finder.add(*alert, timelines.emplace_back(explanation, Timeline(*alert)).second);

@@ -16,6 +16,11 @@ std::string value_text(const data::Value& value) {
   return value.kind() == data::Kind::text ? fmt::format("\"{}\"", value.as_text()) : data::display(value);
 }
 
+std::string receiver_text(const Delivery& delivery) {
+  return delivery.topic.empty() ? delivery.to->connector
+                                : fmt::format("{} (topic \"{}\")", delivery.to->connector, delivery.topic);
+}
+
 /// Of two long texts, from the word before the one in which they begin to differ.
 std::size_t common_start(std::string_view a, std::string_view b) {
   if (std::max(a.size(), b.size()) <= change_characters_max) return 0;
@@ -38,8 +43,27 @@ std::string summary_text(const Comparison& comparison) {
 }
 
 std::string alert_text(const Alert& alert) {
-  const std::string fields = alert.fields ? report::fields_text(*alert.fields) : std::string();
-  return alert.message.value_or("") + (alert.message && !fields.empty() ? "  " : "") + fields;
+  std::string text;
+  const auto add = [&](const std::string& part) { text.append(text.empty() || part.empty() ? "" : "  ").append(part); };
+  if (alert.message) add(*alert.message);
+  const bool shows_field = alert.fields && alert.severity.argument.empty();
+  if (!alert.severity.is_default() && !shows_field) add(fmt::format("severity: \"{}\"", alert.severity.text()));
+  if (alert.fields) add(report::fields_text(*alert.fields));
+  if (!alert.message && !alert.fields && !alert.deliveries.empty())
+    add(report::fields_text(alert.deliveries.front().fields));
+  for (const Delivery& each : alert.deliveries) add("→ " + receiver_text(each));
+  return text;
+}
+
+std::string partial_text(const Differing& alert) {
+  if (!alert.is_partial) return {};
+  const Alert& shown = alert.alert();
+  std::vector<std::string> effects;
+  if (shown.fields) effects.emplace_back("the output");
+  if (shown.message) effects.emplace_back("the alert");
+  for (const Delivery& each : shown.deliveries) effects.push_back("the delivery to " + receiver_text(each));
+  return fmt::format("{} only {}; both versions have other effects of this row", name(alert.fate()),
+                     fmt::join(effects, " and "));
 }
 
 std::string values_text(const Differing& changed, const Ignored& ignored) {

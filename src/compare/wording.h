@@ -10,8 +10,10 @@ namespace varpulis::compare {
 [[nodiscard]] std::string fates_text(const Difference& difference);
 /// "16 events · 2 gained, 1 lost, 0 changed, 5 the same"
 [[nodiscard]] std::string summary_text(const Comparison& comparison);
-/// Its message and its fields.
+/// Its message, its fields and its receivers.
 [[nodiscard]] std::string alert_text(const Alert& alert);
+/// "lost only the delivery to Archive; ..."; empty: the difference is not partial.
+[[nodiscard]] std::string partial_text(const Differing& alert);
 /// `celsius: 91 → 91.5  unit: (none) → "C"`
 [[nodiscard]] std::string values_text(const Differing& changed, const Ignored& ignored);
 /// "`.within(2m)` → `.within(5m)`", "added `.limit(1)`"; long texts are cut.

@@ -95,6 +95,142 @@ class Alerts(Compared):
                     self.assertEqual([len(each["timeline"]) for each in gained], [each["fields"]["n"] for each in gained])
 
 
+class Effects(Compared):
+    SINKS = 'connector Cold = file(path: "cold.jsonl")\nconnector Warm = file(path: "warm.jsonl")\nconnector Bus = mqtt(host: "localhost", password: "old-secret")\n'
+    ALERT = '.alert(message: "{machine} is hot")'
+    PRESS, OVEN = {"machine": "press", "celsius": 95}, {"machine": "oven", "celsius": 99}
+
+    def hot(self, before: str = "", after: str = "") -> str:
+        """Two of the readings reach the operators before and after `.emit`."""
+        return self.SINKS + HOT.replace(".emit", f"{before} .emit").rstrip() + f" {after}\n"
+
+    def counts(self, old: str, new: str, *options: str) -> list[int]:
+        found = self.compare(old, new, READINGS, *options)
+        self.run_program("compare", "old.vpl", "new.vpl", "events.evt", "--fail-on", "lost", *options, code=3 if found["lost"] else 0)
+        return [len(found[fate]) for fate in FATES]
+
+    def test_a_deleted_alert_is_lost_and_a_new_one_is_gained(self) -> None:
+        for old in (self.hot(self.ALERT), self.hot(after=self.ALERT)):
+            self.assertEqual(self.counts(self.hot(), old), [2, 0, 0])
+            self.assertEqual(self.counts(old, self.hot()), [0, 2, 0])
+            self.assertEqual(self.counts(old, self.hot(), "--ignore", "message,severity"), [0, 2, 0])
+            lost = self.compare(old, self.hot(), READINGS)["lost"][0]
+            self.assertEqual((lost["message"], lost["severity"], lost["partial"], "fields" in lost), ("press is hot", "medium", True, False))
+            self.assertEqual((changes_of(lost), positions_of(lost)), ([(self.ALERT, "")], [0]))
+
+    def test_a_deleted_output_is_lost_although_its_alert_remains(self) -> None:
+        new = f"stream Hot = Reading .where(celsius > 90) {self.ALERT}\n"
+        self.assertEqual([each.get("fields") for each in self.compare(self.hot(self.ALERT), new, READINGS)["lost"]], [self.PRESS, self.OVEN])
+
+    def test_of_two_alerts_the_deleted_one_is_lost(self) -> None:
+        second = ' .alert(message: "second")'
+        found = self.compare(self.hot(self.ALERT + second), self.hot(second), READINGS)
+        self.assertEqual([[each["message"] for each in found[fate]] for fate in FATES], [[], ["press is hot", "oven is hot"], []])
+
+    def test_the_order_of_alert_emit_and_sinks_is_no_difference(self) -> None:
+        self.assertEqual(self.counts(self.hot(self.ALERT, ".to(Cold) .to(Warm)"), self.hot(after=f".to(Warm) {self.ALERT} .to(Cold)")), [0, 0, 0])
+
+    def test_another_message_or_severity_is_one_change(self) -> None:
+        old = self.hot('.alert(to: Cold, message: "hot", severity: "low")')
+        for new, name, values in ((old.replace('"hot"', '"burns"'), "message", ("hot", "burns")), (old.replace("low", "high"), "severity", ("low", "high"))):
+            self.assertEqual(self.counts(old, new), [0, 0, 2])
+            changed = self.compare(old, new, READINGS)["changed"][0]
+            self.assertEqual((changed["fields"], changed["values"]), (self.PRESS, [{"name": name, "old": values[0], "new": values[1]}]))
+            self.assertEqual(self.counts(old, new, "--ignore", name), [0, 0, 0])
+
+    def test_the_receiver_of_an_alert(self) -> None:
+        hook = 'webhook: "https://desk.example/first-hook", '
+        old = self.hot(f'.alert({hook}message: "hot")')
+        for receiver, counts in (("", [0, 2, 0]), ("to: Cold, ", [2, 2, 0]), (hook.replace("first", "second"), [2, 2, 0]), (hook + "to: Cold, ", [2, 0, 0])):
+            with self.subTest(receiver):
+                self.assertEqual(self.counts(old, old.replace(hook, receiver)), counts)
+        self.assertEqual(self.compare(old, old.replace(hook, ""), READINGS)["lost"][0]["sinks"],
+                         [{"connector": "desk.example", "event_type": "alert", "fields": {"text": "hot", "stream": "Hot", "severity": "medium"}}])
+
+    def test_rows_that_a_sink_no_longer_receives_are_lost(self) -> None:
+        old = self.hot(after=".to(Cold)")
+        self.assertEqual(self.counts(old, self.hot()), [0, 2, 0])
+        self.assertEqual(self.counts(self.hot(after=".to(Cold) .to(Cold)"), old), [0, 2, 0])
+        lost = self.only("lost", self.compare(old, self.hot(after=".where(celsius > 96) .to(Cold)"), READINGS))
+        self.assertEqual(lost["sinks"], [{"connector": "Cold", "event_type": "Hot", "fields": self.PRESS}])
+        self.assertEqual(lost["cause"]["conditions"], [{"condition": "celsius > 96", "found": "95 is 1 below 96"}])
+
+    def test_a_row_with_all_its_effects_is_one_alert(self) -> None:
+        for stream in (f"{self.ALERT} .emit(m: machine) .to(Cold) .to(Warm)", ".to(Cold) .to(Warm)", ".emit as Page (m: machine) .to(Cold) .to(Warm)"):
+            with self.subTest(stream):
+                old = f"{self.SINKS}stream Hot = Reading .where(celsius > 90) {stream}\n"
+                lost = self.only("lost", self.compare(old, old.replace("90", "96"), READINGS))
+                self.assertEqual(([each["connector"] for each in lost["sinks"]], "fields" in lost, "partial" in lost), (["Cold", "Warm"], True, False))
+
+    def test_a_redirection_is_lost_and_gained(self) -> None:
+        old = self.hot(after='.to(Cold) .to(Bus, topic: "press")')
+        for was, now, counts in ((".to(Cold)", ".to(Warm)", [2, 2, 0]), ("cold.jsonl", "other.jsonl", [2, 2, 0]), ("localhost", "elsewhere", [2, 2, 0]),
+                                 ('"press"', '"other"', [2, 2, 0]), ('"press"', "machine", [1, 1, 0]),
+                                 ("old-secret", "new-secret", [0, 0, 0]), ('"press"', '"press", qos: 0', [0, 0, 0]),
+                                 ('"cold.jsonl"', '"cold.jsonl", format: "csv"', [0, 0, 2])):
+            with self.subTest(now):
+                self.assertEqual(self.counts(old, old.replace(was, now)), counts)
+        found = self.compare(old, old.replace('"press"', "machine"), READINGS)
+        self.assertEqual([found[fate][0]["sinks"] for fate in ("lost", "gained")],
+                         [[{"connector": "Bus", "topic": topic, "event_type": "Hot", "fields": self.OVEN}] for topic in ("press", "oven")])
+
+    def test_other_values_for_a_sink_are_a_change(self) -> None:
+        old = self.hot(after=".select(c: celsius) .to(Cold)")
+        self.assertEqual(self.compare(old, old.replace("c: celsius", "c: celsius + 1"), READINGS)["changed"][0]["values"], [{"name": "Cold.c", "old": 95, "new": 96}])
+
+    def test_a_sink_that_another_stream_feeds_loses_nothing(self) -> None:
+        self.assertEqual(self.compare(self.hot(after=".to(Cold)"), self.hot() + "stream Out = Hot .to(Cold)\n", READINGS)["lost"], [])
+
+    def test_sinks_of_matches_and_windows(self) -> None:
+        for stream in (PAID.rstrip(), "stream Two = Order .window(2) .aggregate(n: count()) .emit(n: n)"):
+            lost = self.only("lost", self.compare(f"{self.SINKS}{stream} .to(Cold)", self.SINKS + stream, ORDERS))
+            self.assertEqual((len(lost["timeline"]), "text" in lost["cause"]), (2, False))
+
+    def test_each_lost_effect_names_its_own_change(self) -> None:
+        found = self.compare(self.hot(self.ALERT, ".to(Cold)"), self.hot(self.ALERT.replace("is hot", "burns")), READINGS)
+        self.assertEqual(changes_of(found["lost"][0]), [(".to(Cold)", "")])
+        self.assertEqual([old for old, _ in changes_of(found["changed"][0])], [self.ALERT])
+
+    def test_text_and_page_name_what_is_lost(self) -> None:
+        files = self.files(self.hot(self.ALERT, '.to(Bus, topic: "hot")'), self.hot(), READINGS)
+        text = self.run_program("compare", *files, "--html", "page.html", code=3).stdout
+        page = "".join(xml.etree.ElementTree.parse(self.path("page.html")).getroot().itertext())
+        for shown in (text, page):
+            self.assertIn('press is hot  → Bus (topic "hot")', shown)
+            self.assertIn('lost only the alert and the delivery to Bus (topic "hot")', shown)
+        self.assertIn("0 gained, 2 lost, 0 changed, 2 the same", text)
+
+    def test_a_changed_profile_is_reported_as_not_compared(self) -> None:
+        old = self.hot(after='.to(Bus, topic: "hot")').replace('password: "old-secret"', 'profile: "east"')
+        self.assertIn("addresses in profiles were not compared", self.run_program("compare", *self.files(old, old.replace("east", "west"), READINGS)).stderr)
+
+    def test_sink_rows_differ_as_the_files_of_two_runs_do(self) -> None:
+        def written(program: str) -> collections.Counter[str]:
+            for name in ("cold.jsonl", "warm.jsonl"):
+                pathlib.Path(self.path(name)).unlink(missing_ok=True)
+            self.run_program("run", program, "events.evt")
+            return collections.Counter(json.dumps([name, json.loads(line)], sort_keys=True) for name in ("Cold", "Warm")
+                                       for line in pathlib.Path(self.path(f"{name.lower()}.jsonl")).read_text().splitlines())
+
+        def sent(alerts: list[Row]) -> collections.Counter[str]:
+            return collections.Counter(json.dumps([sink["connector"], {"event_type": sink["event_type"], "timestamp": each["timestamp"]} | sink["fields"]], sort_keys=True)
+                                       for each in alerts for sink in each.get("sinks", []))
+
+        for seed in range(3):
+            with self.subTest(seed=seed):
+                chance = random.Random(seed)
+                ends = ("", ".to(Cold)", ".to(Warm) .to(Cold)", '.alert(to: Warm, message: "m")', ".limit(20) .to(Warm)")
+                old, new = (self.SINKS + "stream Each = B .emit(v: v) .to(Cold) .to(Warm)\n" + "".join(
+                    f"stream S{i} = {form.format(chance.randint(3, 4), 5, chance.randint(0, 1))} {chance.choice(ends)}\n"
+                    for i, form in enumerate(AgainstTwoRuns.FORMS)) for _ in range(2))
+                events = "".join(f"@{i // 2}s {chance.choice('AB')} {{k: {chance.randrange(3)}, v: {chance.randrange(10)}}}\n" for i in range(400))
+                found = self.compare(old, new, events)
+                before, after = written("old.vpl"), written("new.vpl")
+                added, removed = sent(found["gained"] + found["changed"]), sent(found["lost"] + [each["before"] for each in found["changed"]])
+                self.assertNotEqual(before, after)
+                self.assertEqual((added - removed, removed - added), (after - before, before - after))
+
+
 class Causes(Compared):
     def test_a_step_that_does_not_take_its_event(self) -> None:
         gained = self.only("gained", self.compare(PAID, PAID.replace("> 10", "> 5"), ORDERS))

@@ -139,6 +139,13 @@ class Questions(Served):
         self.assertIn("old_source", self.ask("/trials/compare", 400, old_source="stream S =", source=HOT, events="")["error"])
         self.assertIn("parse error", self.ask("/trials/compare", 400, old_source=HOT, source="stream S =", events="")["error"])
 
+    def test_a_comparison_includes_alerts_and_sinks(self) -> None:
+        old = 'connector Out = console()\n' + HOT.rstrip() + " .to(Out)\n"
+        done = self.ask("/trials/compare", old_source=old, source=HOT.replace('.alert(message: "{machine} is hot")', ""), events=READINGS)
+        self.assert_documented("/trials/compare", done)
+        self.assertEqual([(each["message"], each["sinks"][0]["connector"], each["partial"]) for each in done["lost"]],
+                         [("press is hot", "Out", True), ("oven is hot", "Out", True)])
+
     def test_questions_that_are_wrong(self) -> None:
         question = {"source": GUESSED, "events": ATTEMPTS, "rule": "Guessed"}
         for wrong, words in (({"rule": "Other"}, "it has Guessed"), ({"where": "user =="}, "condition"), ({"around": "noon"}, "`around`"),

@@ -76,7 +76,9 @@ Command compare_command() {
       .name = "compare",
       .summary = "Tell which alerts a changed program would have gained, lost and changed",
       .description =
-          "Both versions run over the same events. Each alert that differs comes with its events, the change of the "
+          "Both versions run over the same events. Their outputs, the alerts of .alert and the rows for each sink are "
+          "compared; a removed or redirected .alert or .to counts as lost. "
+          "Each alert that differs comes with its events, the change of the "
           "program that made the difference, and the condition that kept it from coming in the other version. "
           "Nothing is sent anywhere.",
       .examples =

@@ -30,11 +30,12 @@ std::vector<std::string> ignored_fields(const Invocation& invocation) {
 }  // namespace
 
 std::vector<Option> with_comparison_options(std::vector<Option> own) {
-  own.push_back({.name = "ignore",
-                 .kind = ValueKind::text,
-                 .value_name = "FIELDS",
-                 .summary = "Fields of alerts that may differ, as in id,score; message is that of .alert",
-                 .repeated = true});
+  own.push_back(
+      {.name = "ignore",
+       .kind = ValueKind::text,
+       .value_name = "FIELDS",
+       .summary = "Fields of alerts that may differ, as in id,score; message and severity include those of .alert",
+       .repeated = true});
   own.push_back({.name = "order",
                  .kind = ValueKind::choice,
                  .value_name = "ORDER",

@@ -17,9 +17,16 @@ const shown = (value: unknown) => (value === undefined ? '–' : textOf(value));
       <Moment :time="alert.timestamp" class="muted" />
       <strong>{{ alert.event_type }}</strong>
       <span v-if="alert.message !== undefined">{{ alert.message }}</span>
+      <code v-if="alert.severity">{{ alert.severity }}</code>
       <Fields v-if="alert.fields" :fields="alert.fields" />
     </div>
-    <p v-for="value in alert.values" :key="value.name">
+    <div v-for="(sink, index) in alert.sinks" :key="index" class="row">
+      <span>{{ t('rules.comparison.sink', { connector: sink.connector }) }}</span>
+      <code v-if="sink.topic">{{ sink.topic }}</code>
+      <Fields :fields="sink.fields" />
+    </div>
+    <p v-if="alert.partial" class="muted">{{ t('rules.comparison.partial') }}</p>
+    <p v-for="(value, index) in alert.values" :key="index">
       {{ value.name }}: {{ shown(value.old) }} → {{ shown(value.new) }}
     </p>
     <p v-for="(change, index) in alert.cause.changes" :key="index" class="muted">
