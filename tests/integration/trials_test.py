@@ -48,7 +48,7 @@ class Runs(Served):
         done = self.ask("/trials/run", source=HOT, events=READINGS)
         self.assert_documented("/trials/run", done)
         self.assertEqual([each["fields"]["machine"] for each in done["results"]], ["press", "oven"])
-        self.assertEqual(done["alerts"][1], {"stream": "Hot", "timestamp": "1970-01-01T00:00:02Z", "message": "oven is hot"})
+        self.assertEqual(done["alerts"][1], {"stream": "Hot", "timestamp": "1970-01-01T00:00:02Z", "message": "oven is hot", "severity": "medium"})
         self.assertEqual((done["ok"], done["events"], done["truncated"]), (True, 3, False))
         self.assertEqual(done["streams"], [{"name": "Hot", "rows_in": 3, "rows_out": 2, "results": 2}])
         cut = self.ask("/trials/run", source=HOT, events=READINGS, limit=1)
@@ -138,6 +138,13 @@ class Questions(Served):
         self.assertEqual((cut["gained"], cut["gained_count"], cut["same_count"], cut["events"]), ([], 1, 0, 3))
         self.assertIn("old_source", self.ask("/trials/compare", 400, old_source="stream S =", source=HOT, events="")["error"])
         self.assertIn("parse error", self.ask("/trials/compare", 400, old_source=HOT, source="stream S =", events="")["error"])
+
+    def test_a_comparison_includes_alerts_and_sinks(self) -> None:
+        old = 'connector Out = console()\n' + HOT.rstrip() + " .to(Out)\n"
+        done = self.ask("/trials/compare", old_source=old, source=HOT.replace('.alert(message: "{machine} is hot")', ""), events=READINGS)
+        self.assert_documented("/trials/compare", done)
+        self.assertEqual([(each["message"], each["sinks"][0]["connector"], each["partial"]) for each in done["lost"]],
+                         [("press is hot", "Out", True), ("oven is hot", "Out", True)])
 
     def test_questions_that_are_wrong(self) -> None:
         question = {"source": GUESSED, "events": ATTEMPTS, "rule": "Guessed"}
