@@ -15,6 +15,12 @@
     (modify-syntax-entry ?\" "\"" table)
     table))
 
+(defconst vpl-mode-propertize
+  (syntax-propertize-rules
+   ("\\\\" (0 (let ((start (save-match-data (save-excursion (nth 8 (syntax-ppss (match-beginning 0)))))))
+                (when (and start (eq (char-before start) ?r)) (string-to-syntax "."))))))
+  "Makes a backslash in a raw string an ordinary character.")
+
 (defconst vpl-mode-words
   `((,(rx line-start (* space) (group (or "stream" "event" "type" "fn" "let" "var" "const" "connector" "context" "pattern" "config" "import")) (+ space)
           (group (+ (any word))))
@@ -50,7 +56,7 @@
 ;;;###autoload
 (define-derived-mode vpl-mode prog-mode "VPL"
   "Major mode for programs of Varpulis."
-  (setq-local comment-start "# " comment-start-skip "#+ *")
+  (setq-local comment-start "# " comment-start-skip "#+ *" syntax-propertize-function vpl-mode-propertize)
   (if (and (fboundp 'treesit-ready-p) (treesit-ready-p 'varpulis t))
       (progn
         (treesit-parser-create 'varpulis)

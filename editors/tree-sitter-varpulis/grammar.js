@@ -194,12 +194,13 @@ module.exports = grammar({
     placeholder: ($) => $._placeholder,
     integer: () => /[0-9]+/,
     float: () => /[0-9]+\.[0-9]+([eE][+-]?[0-9]+)?/,
-    duration: () => /[0-9]+(ns|us|ms|s|m|h|d)/,
+    duration: () => /[0-9]+(ns|us|ms|s|mo|m|h|d|w|y)/,
     timestamp: () => /@[0-9]{4}-[0-9]{2}-[0-9]{2}(T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-][0-9]{2}:[0-9]{2})?)?/,
     boolean: ($) => choice(word($, 'true'), word($, 'false')),
     null: ($) => word($, 'null'),
 
-    string: ($) => seq('"', repeat(choice($._text, $.escape_sequence)), token.immediate('"')),
+    string: ($) => choice(seq('"', repeat(choice($._text, $.escape_sequence)), token.immediate('"')), $._raw_string),
+    _raw_string: () => /r"[^"\n]*"/,
     _text: () => token.immediate(prec(1, /[^"\\]+/)),
     escape_sequence: () => token.immediate(prec(1, /\\(.|\n)/)),
 

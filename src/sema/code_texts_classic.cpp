@@ -107,7 +107,7 @@ constexpr CodeDescription texts[] = {
      "A condition is true or false. Numbers and strings are never true by themselves in VPL, so nothing would pass.",
      "stream S = T .where(1) .emit()", "stream S = T .where(x == 1) .emit()"},
     {"E061", "duration expected",
-     "A length of time needs a unit: ns, us, ms, s, m, h or d, written directly after the number.",
+     "A length of time needs a unit: ns, us, ms, s, m, h, d or w, written directly after the number.",
      "stream S = T as a -> T as b .within(30) .emit(x: a.x)", "stream S = T as a -> T as b .within(30s) .emit(x: a.x)"},
     {"E070", "unknown aggregate function",
      "An item of `.aggregate` is made of aggregate functions: count, sum, avg, min, max, last and others.",

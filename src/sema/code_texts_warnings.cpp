@@ -42,7 +42,8 @@ constexpr CodeDescription texts[] = {
      "connector Bus = mqtt(url: \"tcp://broker\", qos: \"one\")\nstream S = T .emit() .to(Bus)",
      "connector Bus = mqtt(url: \"tcp://broker\", qos: 1)\nstream S = T .emit() .to(Bus)"},
     {"W088", "property of a profile that nobody reads",
-     "Connectors of this type have no parameter of that name. Perhaps it is misspelt, and the connector is opened without it.",
+     "Connectors of this type have no parameter of that name. Perhaps it is misspelt, and the connector is opened "
+     "without it.",
      "", ""},
     {"W100", "route left out",
      "Events that a function emits as T also go to streams that read T. Here that would lead back to the emitting "
@@ -58,7 +59,8 @@ constexpr CodeDescription texts[] = {
      "var total = 0\nfn add(x: int) -> int:\n    total := total + x\n    return total\nstream S = T .emit(y: add(x))",
      "var total = 0\nfn add(x: int) -> int:\n    var sum = total + x\n    return sum\nstream S = T .emit(y: add(x))"},
     {"W102", "counts over all keys",
-     "`.limit`, `.distinct` and `.first` are not affected by `.partition_by`. `per: key` counts for each key.",
+     "`.limit`, `.distinct` and `.first` are not affected by `.partition_by`. `per: key` counts for each key.\n"
+     "For the largest results of each window, write `.aggregate(...) .top(3, by: n desc)`.",
      "stream S = T .partition_by(zone) .limit(3) .emit()", "stream S = T .limit(3, per: zone) .emit()"},
     {"W103", "unreachable operator", "An operator before this one lets nothing pass.", "stream S = T .limit(0) .emit()",
      "stream S = T .limit(10) .emit()"},
@@ -78,7 +80,8 @@ constexpr CodeDescription texts[] = {
      "the memory.\nThe time of a single step (`.step_within`) does not: it says which events fit, and ends nothing.",
      "stream S = A as a -> B as b .emit(x: a.x)", "stream S = A as a -> B as b .within(5m) .emit(x: a.x)"},
     {"W107", "absence over all keys",
-     "Without a partition any event of the type counts as the missing one, whichever device or user it belongs to. A condition that "
+     "Without a partition any event of the type counts as the missing one, whichever device or user it belongs to. A "
+     "condition that "
      "compares it with an\nearlier step, such as `NOT Stop where unit == s.unit`, says whose event is meant as well.",
      "pattern Silent = SEQ(Start as s, NOT Stop) within 5m\nstream S = Silent .emit(x: s.x)",
      "pattern Silent = SEQ(Start as s, NOT Stop) within 5m partition by unit\nstream S = Silent .emit(x: s.x)"},
@@ -115,12 +118,14 @@ constexpr CodeDescription texts[] = {
      "stream S = T .alert(webhook: \"desk\", message: \"{a} is high\") .emit()",
      "stream S = T .alert(webhook: \"http://desk.example/alerts\", message: \"{a} is high\") .emit()"},
     {"W130", "allowed lateness without a watermark",
-     "Events are late when they are older than the watermark. Without `.watermark` the order of arrival is the authority, "
+     "Events are late when they are older than the watermark. Without `.watermark` the order of arrival is the "
+     "authority, "
      "and nothing is late.",
      "stream S = T .allowed_lateness(10s) .emit()",
      "stream S = T .watermark(out_of_order: 5s) .allowed_lateness(10s) .emit()"},
     {"W131", "alignment under a watermark",
-     "Windows of time under `.watermark` begin at multiples of their slide from the epoch, so that arrival order does not "
+     "Windows of time under `.watermark` begin at multiples of their slide from the epoch, so that arrival order does "
+     "not "
      "matter. `align` says nothing more.",
      "stream S = T .watermark(out_of_order: 5s) .window(1m, align: true) .aggregate(n: count()) .emit(n: n)",
      "stream S = T .watermark(out_of_order: 5s) .window(1m) .aggregate(n: count()) .emit(n: n)"},
@@ -129,8 +134,10 @@ constexpr CodeDescription texts[] = {
      "stream S = join(A, B) .on(A.id == B.id) .window(100) .emit(x: A.x)",
      "stream S = join(A, B) .on(A.id == B.id) .window(30s) .emit(x: A.x)"},
     {"W150", "state that grows with every new key",
-     "The operator keeps something for each key and never gives it up: a window of so many events waits for them, and a "
-     "counter goes on counting. That is fine\nwhile there are few keys, such as machines or shops. Windows of time give "
+     "The operator keeps something for each key and never gives it up: a window of so many events waits for them, and "
+     "a "
+     "counter goes on counting. That is fine\nwhile there are few keys, such as machines or shops. Windows of time "
+     "give "
      "up a key when its window is closed. Reported by `check` only.",
      "stream S = T .partition_by(unit) .window(100) .aggregate(mean: avg(x)) .emit()",
      "stream S = T .partition_by(unit) .window(5m) .aggregate(mean: avg(x)) .emit()"},
@@ -140,35 +147,46 @@ constexpr CodeDescription texts[] = {
      "stream S = T .partition_by(request_id) .window(100) .aggregate(mean: avg(x)) .emit()",
      "stream S = T .partition_by(request_id) .window(5m) .aggregate(mean: avg(x)) .emit()"},
     {"W152", "condition that can never hold",
-     "The parts of the condition, joined by `and`, exclude each other, or one of them is never true. No event ever passes, or fits the "
+     "The parts of the condition, joined by `and`, exclude each other, or one of them is never true. No event ever "
+     "passes, or fits the "
      "step of a pattern.",
      "stream S = A as a -> B where v > 10 and v < 5 as b .within(5m) .emit(x: a.x)",
      "stream S = A as a -> B where v > 5 and v < 10 as b .within(5m) .emit(x: a.x)"},
     {"W153", "step that can never follow",
-     "A negation rules out every event that would fit the step: it is looked at first. One before the step bars the way to it, one by `.not` "
+     "A negation rules out every event that would fit the step: it is looked at first. One before the step bars the "
+     "way to it, one by `.not` "
      "ends the match.",
      "pattern P = SEQ(A as a, NOT B, B as b) within 5m\nstream S = P .emit(x: a.x)",
      "pattern P = SEQ(A as a, NOT B where v > 9, B as b) within 5m\nstream S = P .emit(x: a.x)"},
     {"W154", "matches that double with each event",
-     "Every non-empty choice of the repeated step's events is a match of its own: n events give 2^n - 1. Enumeration stops after "
+     "Every non-empty choice of the repeated step's events is a match of its own: n events give 2^n - 1. Enumeration "
+     "stops after "
      "10,000 results\nof one completion, which is counted and marked.",
      "stream S = A as a -> all B as b -> C as c .within(5m) .subsets() .emit(x: a.x)",
      "stream S = A as a -> all B as b -> C as c .within(5m) .emit(x: a.x, n: count(b))"},
     {"W160", "`.concurrent` without effect",
-     "Rows can be divided among workers where everything that the stream, and those connected with it, keep between rows is kept for each "
-     "value of one field of the\ninput, or where nothing is kept. `varpulis explain` shows what is divided and what stands against it.",
+     "Rows can be divided among workers where everything that the stream, and those connected with it, keep between "
+     "rows is kept for each "
+     "value of one field of the\ninput, or where nothing is kept. `varpulis explain` shows what is divided and what "
+     "stands against it.",
      "", ""},
     {"W170", "declared field hides a top-level name",
-     "A bare name is, in this order: a local; a field that the event's declaration lists or an earlier operator has made; a top-level const, let\n"
-     "or var; any other field. Here an event declares a field of the name that the program gives to a value of its own.",
-     "const limit = 1000\nevent Order:\n    amount: float\n    limit: float\nstream Large = Order .where(amount > limit) .emit(amount: amount)",
-     "const largest = 1000\nevent Order:\n    amount: float\n    limit: float\nstream Large = Order .where(amount > largest) .emit(amount: amount)"},
+     "A bare name is, in this order: a local; a field that the event's declaration lists or an earlier operator has "
+     "made; a top-level const, let\n"
+     "or var; any other field. Here an event declares a field of the name that the program gives to a value of its "
+     "own.",
+     "const limit = 1000\nevent Order:\n    amount: float\n    limit: float\nstream Large = Order .where(amount > "
+     "limit) .emit(amount: amount)",
+     "const largest = 1000\nevent Order:\n    amount: float\n    limit: float\nstream Large = Order .where(amount > "
+     "largest) .emit(amount: amount)"},
     {"W175", "program that gives nothing out",
-     "A stream keeps its events to itself and to the streams that read it. What is to be seen leaves the program by `.emit()`, `.to(Connector)`, "
+     "A stream keeps its events to itself and to the streams that read it. What is to be seen leaves the program by "
+     "`.emit()`, `.to(Connector)`, "
      "`.print()`, `.log()` or `.alert()`.",
      "", ""},
     {"W176", "count of a condition",
-     "`count(x)` counts the events in which x has a value, and a condition has one also where it is false. `count_if(condition)` counts those "
+     "`count(x)` counts the events in which x has a value, and a condition has one also where it is false. "
+     "`count_if(condition)` counts those "
      "for which it is true.",
      "stream S = Request .window(1m) .aggregate(errors: count(status >= 500)) .emit()",
      "stream S = Request .window(1m) .aggregate(errors: count_if(status >= 500)) .emit()"},
@@ -177,31 +195,48 @@ constexpr CodeDescription texts[] = {
      "stream S = Check .partition_by(device) .partition_by(item) .window(1m) .aggregate(n: count()) .emit()",
      "stream S = Check .partition_by(device, item) .window(1m) .aggregate(n: count()) .emit()"},
     {"W193", "join without `.window`",
-     "A join keeps events for a time, and later ones find no partner among those that have gone. Without `.window`, `before` and `after` that time is\n"
+     "A join keeps events for a time, and later ones find no partner among those that have gone. Without `.window`, "
+     "`before` and `after` that time is\n"
      "one minute.",
-     "stream S = join(A, B) .on(A.id == B.id) .emit(x: A.x)", "stream S = join(A, B) .on(A.id == B.id) .window(1m) .emit(x: A.x)"},
+     "stream S = join(A, B) .on(A.id == B.id) .emit(x: A.x)",
+     "stream S = join(A, B) .on(A.id == B.id) .window(1m) .emit(x: A.x)"},
     {"W203", "events that come before an absence is known",
-     "That an event stayed away is known when time has passed for the types of that stream, so when a later event of them comes. What the pattern waits\n"
-     "for next may have come before: it is passed over, and a later one is taken. Under `.watermark` events wait for their turn in time.",
-     "stream Quiet = T as t -> NOT X .partition_by(k) .within(5s)\nstream S = Quiet as q -> C as c .within(1m) .emit(x: c.x)",
-     "stream Quiet = T as t -> NOT X .partition_by(k) .within(5s)\nstream S = Quiet as q -> C as c .within(1m) .watermark(out_of_order: 10s) .emit(x: c.x)"},
+     "That an event stayed away is known when time has passed for the types of that stream, so when a later event of "
+     "them comes. What the pattern waits\n"
+     "for next may have come before: it is passed over, and a later one is taken. Under `.watermark` events wait for "
+     "their turn in time.",
+     "stream Quiet = T as t -> NOT X .partition_by(k) .within(5s)\nstream S = Quiet as q -> C as c .within(1m) "
+     ".emit(x: c.x)",
+     "stream Quiet = T as t -> NOT X .partition_by(k) .within(5s)\nstream S = Quiet as q -> C as c .within(1m) "
+     ".watermark(out_of_order: 10s) .emit(x: c.x)"},
     {"W208", "setting of a lookup without effect",
      "A table in a file is held in memory: answers need not be remembered, and nobody waits for them.",
      "stream S = T .enrich(file(\"customers.csv\"), key: id, fields: [name], cache_ttl: 1m) .emit()",
      "stream S = T .enrich(file(\"customers.csv\"), key: id, fields: [name]) .emit()"},
     {"W220", "`.skip` without effect",
-     "`.skip` says which other unfinished matches a match ends, whether or not a later `.where` lets it pass. Where there are no others it changes\n"
-     "nothing. A repeated step begins anew when its own condition refuses an event, which then is the first of the next match.",
+     "`.skip` says which other unfinished matches a match ends, whether or not a later `.where` lets it pass. Where "
+     "there are no others it changes\n"
+     "nothing. A repeated step begins anew when its own condition refuses an event, which then is the first of the "
+     "next match.",
      "stream S = all Sale as s .within(1h) .where(sum(s.n) > 10) .skip(past_last) .emit(total: sum(s.n))",
-     "stream S = all Sale where not (sum(s.n) > 10) as s .within(1h) .each() .where(sum(s.n) > 10) .emit(total: sum(s.n))"},
+     "stream S = all Sale where not (sum(s.n) > 10) as s .within(1h) .each() .where(sum(s.n) > 10) .emit(total: "
+     "sum(s.n))"},
     {"W221", "topic named after the stream",
-     "A note, not a mistake: a `kafka` connector without `topic` sends rows to the topic that has the name of their stream. Renaming the stream\n"
+     "A note, not a mistake: a `kafka` connector without `topic` sends rows to the topic that has the name of their "
+     "stream. Renaming the stream\n"
      "changes the topic.",
      "connector Log = kafka(brokers: \"localhost:9092\")\nstream Large = Order .to(Log)",
      "connector Log = kafka(brokers: \"localhost:9092\")\nstream Large = Order .to(Log, topic: \"large-orders\")"},
     {"W222", "braces in a plain text",
-     "Only a text with `f` before its quotes fills in what stands in braces, and the message of `.alert`. Any other comes out as it is written.",
+     "Only a text with `f` before its quotes fills in what stands in braces, and the message of `.alert`. Any other "
+     "comes out as it is written.",
      "stream S = Reading .emit(text: \"{machine} is hot\")", "stream S = Reading .emit(text: f\"{machine} is hot\")"},
+    {"W223", "escape in a path or a regular expression",
+     "In an ordinary string, \\t is a tab, \\n a line feed and \\r a carriage return, so \"c:\\temp\" does not match "
+     "that directory.\n"
+     "A raw string, r\"...\", has no escapes. In an ordinary string, double each backslash.",
+     R"(stream S = Process .where(path == "c:\temp\new.exe") .emit())",
+     R"(stream S = Process .where(path == r"c:\temp\new.exe") .emit())"},
 };
 
 }  // namespace

@@ -63,6 +63,7 @@ class Search {
         depth += is_opening(kind(end)) ? 1 : is_closing(kind(end)) ? -1 : 0;
       }
       std::string_view name = is_named ? word(i) : std::string_view();
+      if (name.starts_with("r\"")) name.remove_prefix(1);
       if (name.starts_with('"')) name = name.substr(1, name.size() - 2);
       value(type, name, first, end);
       i = kind(end) == Kind::comma ? end + 1 : std::max(end, i + 1);
@@ -80,12 +81,12 @@ class Search {
     }
     // The strings as one, and where each of its bytes stands in the program.
     std::string whole;
-    std::vector<std::uint32_t> from;
+    std::vector<SecretPlace> from;
     for (const Token& token : tokens) append_content(token, whole, from);
     for (const catalog::SecretPart& part : catalog::secret_parts(type, parameter, whole)) {
       for (std::size_t i = part.begin; i < part.end;) {
-        SecretPlace place{.begin = from[i], .end = behind(from[i])};
-        for (++i; i < part.end && from[i] == place.end; ++i) place.end = behind(from[i]);
+        SecretPlace place = from[i];
+        for (++i; i < part.end && from[i].begin == place.end; ++i) place.end = from[i].end;
         places_.push_back(place);
       }
     }
@@ -94,15 +95,16 @@ class Search {
   /// Behind the character that begins there, which may be written as `\n`.
   [[nodiscard]] std::uint32_t behind(std::uint32_t at) const { return at + (text_[at] == '\\' && at + 1 < text_.size() ? 2 : 1); }
 
-  void append_content(const Token& token, std::string& whole, std::vector<std::uint32_t>& from) const {
+  void append_content(const Token& token, std::string& whole, std::vector<SecretPlace>& from) const {
     if (token.kind != Kind::text && token.kind != Kind::formatted_text) return;
-    std::uint32_t at = token.begin + (token.kind == Kind::text ? 1 : 2), end = token.end;
+    const bool is_raw = text_[token.begin] == 'r';
+    std::uint32_t at = token.begin + (token.kind == Kind::text && !is_raw ? 1 : 2), end = token.end;
     if (end > at && text_[end - 1] == '"') --end;  // else the string is not closed
-    for (; at < end; at = behind(at)) {
-      const bool is_escaped = text_[at] == '\\' && at + 1 < end;
+    for (; at < end; at = from.back().end) {
+      const bool is_escaped = !is_raw && text_[at] == '\\' && at + 1 < end;
       const char next = is_escaped ? text_[at + 1] : text_[at];
       whole += is_escaped && next == 'n' ? '\n' : is_escaped && next == 't' ? '\t' : is_escaped && next == 'r' ? '\r' : next;
-      from.push_back(at);
+      from.push_back({.begin = at, .end = is_raw ? at + 1 : behind(at)});
     }
   }
 

@@ -10,6 +10,11 @@ namespace {
 
 std::string shown(std::string_view program) { return without_secrets(program, testing::full_catalog()); }
 
+TEST(Secrets, are_found_in_raw_strings) {
+  EXPECT_EQ(shown(R"(connector M = mqtt(url: r"mqtt://me:a\b\@h", password: r"x\"))"),
+            R"(connector M = mqtt(url: r"mqtt://me:***@h", password: r"***"))");
+}
+
 TEST(Secrets, are_parts_of_values) {
   const auto shown_value = [](std::string_view parameter, std::string_view value) { return catalog::without_secrets(nullptr, parameter, value); };
   EXPECT_EQ(shown_value("password", "geheim"), "***");

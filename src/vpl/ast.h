@@ -29,10 +29,18 @@ struct NullLiteral {};
 struct BoolLiteral { bool value = false; };
 struct IntegerLiteral { std::int64_t value = 0; };
 struct FloatLiteral { double value = 0; std::string text; };            // text as written, for the formatter
-struct TextLiteral { std::string value; };                             // escapes decoded
+struct TextLiteral {
+  std::string value;
+  bool raw = false;
+};  // escapes decoded; raw: written r"..."
 struct TextPart;
 struct FormattedText { std::vector<TextPart> parts; };                 // f"{machine} is at {temp}"
-struct DurationLiteral { std::uint64_t ns = 0; std::string text; };    // text: "90s"
+struct DurationLiteral {
+  std::uint64_t ns = 0;      // nominal if `months` is set: a month has no fixed length
+  std::string text;          // "90s"
+  std::uint32_t months = 0;  // of `3mo` and `1y`, which occur only as a whole argument of an operator
+  [[nodiscard]] bool in_weeks() const { return text.ends_with('w'); }
+};
 struct TimestampLiteral { std::int64_t ns = 0; std::string text; };    // text: "@2024-02-29T12:00:00Z"
 struct NameExpression { std::string name; };
 struct ArrayLiteral { std::vector<Expression> elements; };
@@ -73,7 +81,12 @@ struct Expression {
 
 /// A text, escapes decoded, and the value that follows it; null at the end.
 struct TextPart { std::string text; ExpressionPtr value; };
-struct MapEntry { Name key; bool quoted = false; Expression value; };
+struct MapEntry {
+  Name key;
+  bool quoted = false;
+  Expression value;
+  bool raw = false;
+};
 
 // ---- Arguments and pipelines ---------------------------------------------------------------------------------------
 
@@ -170,8 +183,19 @@ struct Field { Name name; Type type; SourceSpan at; };
 struct ContextDeclaration { Name name; std::vector<Argument> arguments; };          // context edge (cores: [0, 1])
 struct ConnectorDeclaration { Name name, type; std::vector<Argument> parameters; };
 struct ConfigDeclaration { Name name; std::vector<Argument> entries; bool deprecated_form = false; };
-struct ImportStatement { std::string path; SourceSpan path_at; std::optional<Name> as; };
-struct ImportFunction { Name name; std::vector<Field> parameters; std::optional<Type> result; std::string path; };
+struct ImportStatement {
+  std::string path;
+  SourceSpan path_at;
+  std::optional<Name> as;
+  bool raw = false;
+};
+struct ImportFunction {
+  Name name;
+  std::vector<Field> parameters;
+  std::optional<Type> result;
+  std::string path;
+  bool raw = false;
+};
 struct EventDeclaration {
   Name name;
   std::optional<Name> extends;

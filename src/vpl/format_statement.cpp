@@ -60,11 +60,12 @@ std::string Printer::simple_statement(const Statement& statement, std::size_t in
            (context->arguments.empty() ? "" : " (" + text(context->arguments, indent) + ")");
   }
   if (const auto* import = std::get_if<ImportStatement>(&node)) {
-    return "import " + vpl::quoted(import->path) + (import->as ? " as " + import->as->text : "");
+    return "import " + string_literal(import->path, import->raw) + (import->as ? " as " + import->as->text : "");
   }
   if (const auto* import = std::get_if<ImportFunction>(&node)) {
     return "import fn " + import->name.text + "(" + text(import->parameters) + ")" +
-           (import->result ? " -> " + text(*import->result) : "") + " from " + vpl::quoted(import->path);
+           (import->result ? " -> " + text(*import->result) : "") + " from " +
+           string_literal(import->path, import->raw);
   }
   if (const auto* type = std::get_if<TypeDeclaration>(&node))
     return "type " + type->name.text + " = " + text(*type->alias);

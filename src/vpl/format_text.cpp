@@ -60,7 +60,7 @@ void Printer::append(std::string& out, const Expression& expression, std::size_t
     void operator()(const BoolLiteral& literal) const { out += literal.value ? "true" : "false"; }
     void operator()(const IntegerLiteral& literal) const { out += fmt::format("{}", literal.value); }
     void operator()(const FloatLiteral& literal) const { out += literal.text; }
-    void operator()(const TextLiteral& literal) const { out += vpl::quoted(literal.value); }
+    void operator()(const TextLiteral& literal) const { out += string_literal(literal.value, literal.raw); }
     void operator()(const FormattedText& literal) const {
       out += "f\"";
       for (const TextPart& part : literal.parts) {
@@ -91,7 +91,7 @@ void Printer::append(std::string& out, const Expression& expression, std::size_t
       out += '{';
       for (const MapEntry& entry : map.entries) {
         if (&entry != map.entries.data()) out += ", ";
-        out += entry.quoted ? vpl::quoted(entry.key.text) : entry.key.text;
+        out += entry.quoted ? string_literal(entry.key.text, entry.raw) : entry.key.text;
         out += ": ";
         printer.append(out, entry.value, indent);
       }

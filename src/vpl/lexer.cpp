@@ -151,6 +151,8 @@ class Lexer {
     } else if (starts("f\"")) {
       const std::size_t end = formatted_text_end(text_, at_);
       end == std::string_view::npos ? unterminated(at_, TokenKind::formatted_text) : push(TokenKind::formatted_text, at_, end);
+    } else if (starts("r\"")) {
+      raw_string();
     } else if (name_start(c) || static_cast<unsigned char>(c) >= 0x80) {
       const std::size_t end = at_ + plain_name_length(text_.substr(at_));
       if (end == at_ || (end < text_.size() && static_cast<unsigned char>(text_[end]) >= 0x80)) return no_letters();
@@ -243,6 +245,15 @@ class Lexer {
       }
       return push(TokenKind::duration, begin, i);
     }
+    if (!floating && unit_months(suffix)) {
+      if (!months_value(text_.substr(begin, i - begin))) {
+        report(
+            syntax::number_range, begin, i,
+            fmt::format("expected at most {} months, found `{}`", months_max, clipped(text_.substr(begin, i - begin))))
+            .help = "a calendar window covers at most 100 years";
+      }
+      return push(TokenKind::duration, begin, i);
+    }
     malformed_number(begin, integer_end, number_end, i, floating);
   }
 
@@ -261,7 +272,8 @@ class Lexer {
     if (const std::string_view unit = unit_meant(suffix); !unit.empty()) {
       kind = TokenKind::duration;
       if (!floating) {
-        error.help = fmt::format("the units are ns, us, ms, s, m, h and d: write `{}{}`", clipped(number), unit);
+        error.help =
+            fmt::format("the units are ns, us, ms, s, m, h, d, w, mo and y: write `{}{}`", clipped(number), unit);
         fix(error, number_end, end, std::string(unit), fmt::format("replace by `{}`", unit));
       } else {
         error.help = "a duration is a whole number and a unit: write 1500ms instead of 1.5s";
@@ -301,6 +313,15 @@ class Lexer {
       return unterminated(token.begin);
     }
     unterminated(begin);
+  }
+
+  void raw_string() {
+    const std::size_t close = std::min(text_.find_first_of("\"\n", at_ + 2), text_.size());
+    if (close < text_.size() && text_[close] == '"') return push(TokenKind::text, at_, close + 1);
+    report(syntax::unterminated_string, at_, close,
+           "expected `\"` at the end of the raw string, found the end of the line")
+        .help = "close the string with `\"`; a raw string cannot contain a quote or a line break";
+    push(TokenKind::text, at_, close);
   }
 
   /// The string that begins here ends with its line.

@@ -50,6 +50,17 @@ TEST(Lexer, keeps_comments) {
   EXPECT_EQ(lexed("\"# no comment /* \" // comment").result.comments.size(), 1U);
 }
 
+TEST(Lexer, reads_raw_strings_and_calendar_units) {
+  EXPECT_EQ(text_value(R"(r"c:\temp\\new\")"), R"(c:\temp\\new\)");
+  EXPECT_EQ(raw_text_end(R"(r"a\" b")", 0), 5U);
+  EXPECT_EQ(raw_text_end(R"(or"a")", 1), std::string_view::npos);
+  EXPECT_EQ(raw_text_end("r\"a\nb\"", 0), std::string_view::npos);
+  EXPECT_EQ(duration_value("2w"), duration_value("14d"));
+  EXPECT_EQ(duration_value("1mo"), std::nullopt);
+  EXPECT_EQ(months_value("100y"), 1200U);
+  EXPECT_EQ(months_value("1201mo"), std::nullopt);
+}
+
 TEST(Lexer, decodes_strings) {
   EXPECT_EQ(text_value(R"("a\"b\\c\nd\te\rf\qg\")"), "a\"b\\c\nd\te\rf\\qg\\");
   EXPECT_EQ(text_value("\"two\nlines\""), "two\nlines");

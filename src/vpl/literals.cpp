@@ -1,5 +1,6 @@
 #include "vpl/literals.h"
 
+#include <cctype>
 #include <charconv>
 
 #include "base/time.h"
@@ -36,7 +37,23 @@ std::optional<std::uint64_t> unit_ns(std::string_view unit) {
   if (unit == "m") return ns(ns_per_minute);
   if (unit == "h") return ns(ns_per_hour);
   if (unit == "d") return ns(ns_per_day);
+  if (unit == "w") return ns(7 * ns_per_day);
   return std::nullopt;
+}
+
+std::optional<std::uint32_t> unit_months(std::string_view unit) {
+  if (unit == "mo") return 1;
+  if (unit == "y") return 12;
+  return std::nullopt;
+}
+
+std::optional<std::uint32_t> months_value(std::string_view text) {
+  std::uint32_t count = 0;
+  const auto result = std::from_chars(text.data(), text.data() + text.size(), count);
+  if (result.ec != std::errc()) return std::nullopt;
+  const auto unit = unit_months(text.substr(static_cast<std::size_t>(result.ptr - text.data())));
+  if (!unit || count > months_max / *unit) return std::nullopt;
+  return count * *unit;
 }
 
 std::string_view unit_meant(std::string_view word) {
@@ -71,9 +88,15 @@ std::string_view unit_meant(std::string_view word) {
                                            {"day", "d"},
                                            {"days", "d"},
                                            {"D", "d"},
+                                           {"week", "w"},
+                                           {"weeks", "w"},
+                                           {"month", "mo"},
+                                           {"months", "mo"},
+                                           {"year", "y"},
+                                           {"years", "y"},
                                            {"Ms", "ms"},
                                            {"MS", "ms"}};
-  if (unit_ns(word)) return word;
+  if (unit_ns(word) || unit_months(word)) return word;
   for (const Spelling& spelling : spellings) {
     if (spelling.word == word) return spelling.unit;
   }
@@ -99,6 +122,8 @@ std::optional<std::int64_t> timestamp_value(std::string_view text) {
 std::string text_value(std::string_view text) {
   std::string value;
   value.reserve(text.size());
+  const bool raw = text.starts_with('r');
+  if (raw) text.remove_prefix(1);
   const std::string_view content = text.substr(1, text.size() < 2 ? 0 : text.size() - 2);
   for (std::size_t i = 0; i < content.size();) {
     const std::size_t length = utf8_length(content.substr(i));
@@ -107,7 +132,7 @@ std::string text_value(std::string_view text) {
       ++i;
       continue;
     }
-    if (content[i] == '\\' && i + 1 < content.size()) {
+    if (!raw && content[i] == '\\' && i + 1 < content.size()) {
       static constexpr std::string_view escapes = "\"\\ntr", decoded = "\"\\\n\t\r";
       const std::size_t which = escapes.find(content[i + 1]);
       if (which != std::string_view::npos) {
@@ -122,12 +147,23 @@ std::string text_value(std::string_view text) {
   return value;
 }
 
+std::size_t raw_text_end(std::string_view text, std::size_t begin) {
+  if (text[begin] != 'r' || text.substr(begin + 1, 1) != "\"") return std::string_view::npos;
+  const auto before = static_cast<unsigned char>(begin == 0 ? ' ' : text[begin - 1]);
+  if (std::isalnum(before) != 0 || before == '_') return std::string_view::npos;  // the last letter of a name
+  const std::size_t close = text.find_first_of("\"\n", begin + 2);
+  return close != std::string_view::npos && text[close] == '"' ? close + 1 : std::string_view::npos;
+}
+
 std::size_t formatted_text_end(std::string_view text, std::size_t begin) {
   std::size_t depth = 0;
   bool in_string = false;  // of an expression
   for (std::size_t i = begin + 2; i < text.size() && text[i] != '\n'; ++i) {
     const char c = text[i];
-    if (c == '\\') {
+    const std::size_t raw_end = depth > 0 && !in_string ? raw_text_end(text, i) : std::string_view::npos;
+    if (raw_end != std::string_view::npos) {
+      i = raw_end - 1;
+    } else if (c == '\\') {
       ++i;
     } else if (depth == 0 && (c == '{' || c == '}') && i + 1 < text.size() && text[i + 1] == c) {
       ++i;  // a brace that stands for itself
@@ -156,6 +192,10 @@ std::string quoted(std::string_view value) {
     }
   }
   return text + "\"";
+}
+
+std::string string_literal(std::string_view value, bool raw) {
+  return raw ? "r\"" + std::string(value) + '"' : vpl::quoted(value);
 }
 
 std::size_t utf8_length(std::string_view text) {

@@ -2,6 +2,7 @@
 
 #include <charconv>
 
+#include "vpl/literals.h"
 #include "vpl/parser.h"
 #include "vpl/syntax_codes.h"
 
@@ -120,7 +121,11 @@ std::optional<LoopText> find_loop(std::string_view text, std::size_t from) {
     }
     const char c = text[i];
     line_start = c == '\n';
-    if (c == '"') {
+    const std::size_t prefixed_end =
+        c == 'f' && text.substr(i + 1, 1) == "\"" ? formatted_text_end(text, i) : raw_text_end(text, i);
+    if (prefixed_end != std::string_view::npos) {
+      i = prefixed_end;
+    } else if (c == '"') {
       for (++i; i < text.size() && text[i] != '"'; ++i) {
         if (text[i] == '\\') ++i;
       }

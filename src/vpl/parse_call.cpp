@@ -19,7 +19,8 @@ Call Parser::call() {
   }
   if (at(Kind::left_paren)) {
     close_before_operator(call.name.text);
-    call.arguments = arguments(true, options_.takes_condition && options_.takes_condition(call.name.text));
+    call.arguments = arguments(true, options_.takes_condition && options_.takes_condition(call.name.text),
+                               !options_.takes_months || options_.takes_months(call.name.text));
   } else {
     Diagnostic& missing = unexpected(fmt::format("`(` after `.{}`", call.name.text));
     if (missing.help.empty())
@@ -63,9 +64,13 @@ void Parser::close_before_operator(std::string_view name) {
   tokens_.insert(tokens_.begin() + static_cast<std::ptrdiff_t>(place), missing);
 }
 
-std::vector<Argument> Parser::arguments(bool pipeline, bool of_conditions) {
+std::vector<Argument> Parser::arguments(bool pipeline, bool of_conditions, bool takes_months) {
   std::vector<Argument> arguments;
-  list(Kind::right_paren, [&] { arguments.push_back(argument(pipeline, of_conditions)); });
+  list(Kind::right_paren, [&] {
+    const std::size_t value = at(Kind::name) && at(Kind::colon, 1) ? 2 : 0;
+    if (takes_months && (at(Kind::comma, value + 1) || at(Kind::right_paren, value + 1))) months_token_ = index(value);
+    arguments.push_back(argument(pipeline, of_conditions));
+  });
   return arguments;
 }
 

@@ -70,7 +70,7 @@ ConfigDeclaration Parser::config_declaration() {
 Statement::Node Parser::import_statement() {
   advance();
   if (at(Kind::text)) {
-    ImportStatement import{.path = text_value(text(token())), .path_at = span(token())};
+    ImportStatement import{.path = string_value(), .path_at = span(token()), .as = {}, .raw = at_raw_string()};
     advance();
     if (at_word("as") && !token().first_on_line) {
       advance();
@@ -86,7 +86,8 @@ Statement::Node Parser::import_statement() {
   if (!accept_word("from")) {
     unexpected("`from` and the path of the module");
   } else if (at(Kind::text)) {
-    import.path = text_value(text(token()));
+    import.path = string_value();
+    import.raw = at_raw_string();
     advance();
   } else {
     unexpected("the path of the module, a string");

@@ -1,8 +1,10 @@
 // Operands: literals, names, brackets, conditionals and lambdas.
+#include "base/time.h"
 #include "vpl/lexer.h"
 #include "vpl/literals.h"
 #include "vpl/parser_state.h"
 #include "vpl/syntax_codes.h"
+#include "vpl/unintended_escape.h"
 
 namespace varpulis::vpl {
 
@@ -17,9 +19,9 @@ Expression Parser::primary() {
   switch (kind()) {
     case Kind::integer:
     case Kind::floating:
-    case Kind::duration:
     case Kind::timestamp:
     case Kind::text: return literal();
+    case Kind::duration: return duration_literal();
     case Kind::formatted_text: return formatted_text();
     case Kind::left_paren: return parenthesized();
     case Kind::left_bracket: return array();
@@ -49,20 +51,70 @@ Expression Parser::literal() {
   const std::size_t first = position_;
   const std::string_view written = text(token());
   const Kind literal_kind = kind();
+  TextLiteral string;
+  if (literal_kind == Kind::text) string = {.value = string_value(), .raw = at_raw_string()};
   advance();
   switch (literal_kind) {
     case Kind::integer: return make(IntegerLiteral{.value = integer_value(written).value_or(0)}, first, 0);
     case Kind::floating:
       return make(FloatLiteral{.value = float_value(written).value_or(0), .text = std::string(written)}, first, 0);
-    case Kind::duration:
-      return make(DurationLiteral{.ns = duration_value(written).value_or(0), .text = std::string(written)}, first, 0);
     case Kind::timestamp:
       return make(TimestampLiteral{.ns = timestamp_value(written).value_or(0), .text = std::string(written)}, first, 0);
-    case Kind::text: return make(TextLiteral{.value = text_value(written)}, first, 0);
+    case Kind::text: return make(std::move(string), first, 0);
     default: break;
   }
   if (written == "null") return make(NullLiteral{}, first, 0);
   return make(BoolLiteral{.value = written == "true"}, first, 0);
+}
+
+Expression Parser::duration_literal() {
+  const std::size_t first = position_;
+  const std::string_view written = text(token());
+  DurationLiteral duration{.ns = duration_value(written).value_or(0),
+                           .text = std::string(written),
+                           .months = months_value(written).value_or(0)};
+  if (duration.months > 0) {
+    // Later checks see a plausible length, so that a misplaced month is reported once.
+    duration.ns = std::uint64_t{duration.months} * 30 * ns_per_day;
+    if (months_token_ != first) {
+      errors_
+          .report(syntax::misplaced_months, token().begin, token().end,
+                  fmt::format("expected a duration of fixed length, found `{}`", written))
+          .help = fmt::format(
+          "months and years vary in length and only define calendar windows: `.window({}, align: true)`; elsewhere use "
+          "days, such as `{}d`",
+          written, duration.months / 12 * 365 + duration.months % 12 * 30);
+    }
+  }
+  advance();
+  return make(std::move(duration), first, 0);
+}
+
+std::string Parser::string_value() {
+  const std::string_view written = text(token());
+  if (written.size() > 2 && written.starts_with('"')) check_escapes(written.substr(1, written.size() - 2));
+  return text_value(written);
+}
+
+void Parser::check_escapes(std::string_view content) {
+  if (!options_.warns_of_escapes) return;
+  const std::optional<UnintendedEscape> escape = unintended_escape(content);
+  if (!escape) return;
+  const std::string_view meaning = escape->letter == 't'   ? "a tab"
+                                   : escape->letter == 'n' ? "a line feed"
+                                                           : "a carriage return";
+  Diagnostic& warning = errors_.warn(syntax::unintended_escape, token().begin, token().end,
+                                     fmt::format("`\\{}` is {} in this string, which looks like {}", escape->letter,
+                                                 meaning, escape->in_path ? "a Windows path" : "a regular expression"));
+  // Without its first characters, which name a server in `\\host\share`.
+  const bool has_other_escapes =
+      content.find("\\\\", 1) != std::string_view::npos || content.find_first_of("\"\n") != std::string_view::npos;
+  if (!at(Kind::text) || has_other_escapes) {
+    warning.help = fmt::format("double the backslash: `\\\\{}`", escape->letter);
+    return;
+  }
+  warning.help = "write a raw string, `r\"...\"`, which has no escapes, or double each backslash";
+  errors_.fix(warning, token().begin, token().begin, "r", "make it a raw string");
 }
 
 Expression Parser::formatted_text() {
@@ -74,6 +126,7 @@ Expression Parser::formatted_text() {
   if (!nest.ok) return too_deep_expression(first);
   FormattedText result;
   std::string written;
+  std::string outline;  // the parts as written, with a letter for each value
   std::size_t height = 0;
   for (std::size_t i = begin; i < end; ++i) {
     const char c = text_[i];
@@ -86,12 +139,15 @@ Expression Parser::formatted_text() {
     } else if (c == '{') {
       std::size_t depth = 1, close = i + 1;
       for (bool in_string = false; close < end; ++close) {
-        if (text_[close] == '\\') ++close;
+        const std::size_t raw_end = in_string ? std::string_view::npos : raw_text_end(text_, close);
+        if (raw_end != std::string_view::npos) close = raw_end - 1;
+        else if (text_[close] == '\\') ++close;
         else if (text_[close] == '"') in_string = !in_string;
         else if (!in_string && text_[close] == '{') ++depth;
         else if (!in_string && text_[close] == '}' && --depth == 0) break;
       }
       close = std::min(close, end);
+      outline += written + 'X';
       result.parts.push_back({.text = text_value('"' + std::exchange(written, {}) + '"'), .value = value_in_text(i + 1, close)});
       height = std::max(height, height_);
       i = close;
@@ -99,6 +155,7 @@ Expression Parser::formatted_text() {
       written += c;
     }
   }
+  check_escapes(outline + written);
   if (!written.empty() || result.parts.empty()) result.parts.push_back({.text = text_value('"' + written + '"'), .value = nullptr});
   advance();
   return make(std::move(result), first, height + 1);
@@ -108,6 +165,10 @@ ExpressionPtr Parser::value_in_text(std::size_t begin, std::size_t end) {
   // Outside of brackets and strings a colon has no place in an expression; what follows it is no text of this language.
   std::size_t depth = 0, colon = begin;
   for (bool in_string = false; colon < end; ++colon) {
+    if (const std::size_t raw_end = in_string ? std::string_view::npos : raw_text_end(text_, colon); raw_end <= end) {
+      colon = raw_end - 1;
+      continue;
+    }
     const char c = text_[colon];
     if (c == '"') in_string = !in_string;
     if (in_string) continue;
@@ -172,7 +233,8 @@ Expression Parser::map() {
     MapEntry entry;
     if (at(Kind::text)) {
       entry.quoted = true;
-      entry.key = {.text = text_value(text(token())), .at = span(token())};
+      entry.raw = at_raw_string();
+      entry.key = {.text = string_value(), .at = span(token())};
       advance();
     } else {
       entry.key = expect_name("a key (a name or a string)");

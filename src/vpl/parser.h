@@ -20,6 +20,10 @@ struct ParserOptions {
   std::function<bool(std::string_view)> is_operator;
   /// True for stream operators that take a condition: in `.where(a = 1)` a comparison is meant, in `.emit(a = 1)` a name.
   std::function<bool(std::string_view)> takes_condition = nullptr;
+  /// True for stream operators whose arguments may be months or years (`3mo`, `1y`). Null: for all of them.
+  std::function<bool(std::string_view)> takes_months = nullptr;
+  /// Warn of `\t`, `\n` and `\r` in strings that look like a Windows path or a regular expression.
+  bool warns_of_escapes = false;
 };
 
 /// Parses one file. Syntax errors (codes E1xx, see the reference of diagnostics) are added to `diagnostics`; the tree holds everything

@@ -202,7 +202,7 @@ class Parser {
 
   // ---- calls and arguments (parse_call.cpp)
   Call call();
-  std::vector<Argument> arguments(bool pipeline, bool of_conditions = false);
+  std::vector<Argument> arguments(bool pipeline, bool of_conditions = false, bool takes_months = false);
   Argument argument(bool pipeline, bool is_condition = false);
   void close_before_operator(std::string_view name);
 
@@ -216,6 +216,12 @@ class Parser {
   Expression postfix_rest(Expression operand, std::size_t first);
   Expression primary();
   Expression literal();
+  Expression duration_literal();
+  /// The value of the current token, which is a string.
+  std::string string_value();
+  [[nodiscard]] bool at_raw_string() const { return text(token()).starts_with('r'); }
+  /// `content`: of the current token, as written between its quotes.
+  void check_escapes(std::string_view content);
   Expression formatted_text();
   /// What stands in the braces of a formatted text, at [begin, end).
   ExpressionPtr value_in_text(std::size_t begin, std::size_t end);
@@ -268,6 +274,7 @@ class Parser {
   Mode mode_;
   bool panicking_ = false;
   bool in_text_ = false;     // between the braces of a formatted text
+  std::optional<std::size_t> months_token_;  // the token that may be a number of months or years
   Diagnostic silent_;  // takes what is said about an error that is not reported
 };
 

@@ -47,7 +47,9 @@ inline constexpr std::string_view missing_type = "E130";
 inline constexpr std::string_view loop_range = "E131";
 inline constexpr std::string_view loop_passes = "E132";
 inline constexpr std::string_view loop_size = "E133";
+inline constexpr std::string_view misplaced_months = "E134";
 inline constexpr std::string_view too_many_errors = "E149";
+inline constexpr std::string_view unintended_escape = "W223";  // explained with the other warnings
 
 }  // namespace syntax
 
@@ -68,7 +70,7 @@ inline constexpr SyntaxCode syntax_codes[] = {
      "Corrected: .where(id == 99999999999999999999.0)"},
     {"E103", "malformed number",
      "A number is decimal: 12, or 1.5, or 1.5e-3. A duration is a whole number and, without a space, one of the units\n"
-     "ns us ms s m h d. A name cannot follow at once.\n"
+     "ns us ms s m h d w, or mo and y for calendar windows. A name cannot follow at once.\n"
      "Wrong:     .window(5min)\n"
      "Corrected: .window(5m)"},
     {"E104", "space between number and unit",
@@ -223,6 +225,11 @@ inline constexpr SyntaxCode syntax_codes[] = {
      "Compile-time loops expand to at most 16 MB of text in all.\n"
      "Wrong:     for a in 1..=9999: with a body of 5 KB\n"
      "Corrected: one stream with .partition_by(a)"},
+    {"E134", "months or years used as a duration",
+     "Months and years vary in length. They can only be the whole `size`, `sliding` or `offset` of an aligned "
+     "`.window`.\n"
+     "Wrong:     .within(1mo)\n"
+     "Corrected: .within(30d)"},
     {"E149", "too many errors",
      "Only the first 1,000 syntax errors of a file are shown.\n"
      "Wrong:     a file that is no VPL program\n"

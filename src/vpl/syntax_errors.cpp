@@ -17,6 +17,13 @@ Diagnostic& SyntaxErrors::report(std::string_view code, std::uint32_t begin, std
   return diagnostics_.error(std::string(code), at, std::move(message));
 }
 
+Diagnostic& SyntaxErrors::warn(std::string_view code, std::uint32_t begin, std::uint32_t end, std::string message) {
+  const SourceSpan at = span(begin, end);
+  surplus_ = {};
+  if (full_ || !warned_.emplace(code, at.begin, at.end).second) return surplus_;
+  return diagnostics_.warning(std::string(code), at, std::move(message));
+}
+
 void SyntaxErrors::fix(Diagnostic& to, std::uint32_t begin, std::uint32_t end, std::string replacement,
                        std::string title, Applicability applicability) const {
   if (!map_.verbatim(begin, end)) return;

@@ -20,6 +20,8 @@ class SyntaxErrors {
 
   /// The result is valid until the next report; what is added to a repeated or surplus report is dropped.
   Diagnostic& report(std::string_view code, std::uint32_t begin, std::uint32_t end, std::string message);
+  /// The same for a warning, which does not count towards the limit.
+  Diagnostic& warn(std::string_view code, std::uint32_t begin, std::uint32_t end, std::string message);
 
   [[nodiscard]] SourceSpan span(std::uint32_t begin, std::uint32_t end) const {
     return map_.original(file_, begin, end);
@@ -33,7 +35,7 @@ class SyntaxErrors {
   Diagnostics& diagnostics_;
   const OffsetMap& map_;
   std::uint32_t file_;
-  std::set<std::tuple<std::string_view, std::uint32_t, std::uint32_t>> seen_;
+  std::set<std::tuple<std::string_view, std::uint32_t, std::uint32_t>> seen_, warned_;
   Diagnostic surplus_;
   bool full_ = false;
 };

@@ -13,7 +13,7 @@ enum class TokenKind : std::uint8_t {
   floating,
   duration,
   timestamp,
-  text,
+  text,            // "..." and r"..."
   formatted_text,  // f"..."
   left_paren,
   right_paren,

@@ -261,6 +261,11 @@ struct ExpressionVisitor {
     });
   }
   Builder operator()(const DurationLiteral& literal) const {
+    // The calendar unit decides where windows begin, so it is part of the meaning and of the hash of a rule.
+    if (literal.months > 0)
+      return Builder("duration", at).scalar("months", std::uint64_t{literal.months}).text("text", literal.text);
+    if (literal.in_weeks())
+      return Builder("duration", at).scalar("ns", literal.ns).scalar("in_weeks", true).text("text", literal.text);
     return Builder("duration", at).scalar("ns", literal.ns).text("text", literal.text);
   }
   Builder operator()(const TimestampLiteral& literal) const {

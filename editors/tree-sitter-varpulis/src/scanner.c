@@ -205,6 +205,9 @@ static Token read_token(Reader *reader) {
     if (strcmp(text, "f") == 0 && take(lexer, '"')) {
       skip_text(lexer);
       token.kind = TEXT;
+    } else if (strcmp(text, "r") == 0 && take(lexer, '"')) {
+      while (!lexer->eof(lexer) && now(lexer) != '\n' && !take(lexer, '"')) advance(lexer);
+      token.kind = TEXT;
     }
     return token;
   }
@@ -399,7 +402,8 @@ static bool scan_word(Scanner *scanner, Reader *reader, const bool *valid, bool 
   const bool may_end = valid[END_OF_STATEMENT] && !valid[ERROR_SENTINEL] && !scanner->goes_on;
   char text[text_max];
   const enum Symbol word = read_name(lexer, reader->in_loop, !may_end, text);
-  if (strcmp(text, "f") == 0 && now(lexer) == '"') return may_end && found(lexer, END_OF_STATEMENT);
+  const bool is_prefix = strcmp(text, "f") == 0 || strcmp(text, "r") == 0;
+  if (is_prefix && now(lexer) == '"') return may_end && found(lexer, END_OF_STATEMENT);
   if (may_end) {
     scanner->goes_on = find_meaning(reader, valid, word, first_on_line);
     return found(lexer, scanner->goes_on ? GO_ON : END_OF_STATEMENT);

@@ -52,6 +52,13 @@ fn twice(x: int) -> int:
   }
 });
 
+test('a raw string has no escapes, and calendar units are durations', async () => {
+  const found = await scopes('source.varpulis', 'stream S = T .where(dir == r"c:\\temp\\") .window(3mo, offset: 1w)');
+  assert.ok(found.get('r"c:\\temp\\"')?.startsWith('string.quoted.raw'));
+  assert.ok(found.get('3mo')?.startsWith('constant.numeric.duration'));
+  assert.ok(found.get('1w')?.startsWith('constant.numeric.duration'));
+});
+
 test('a scenario holds a program', async () => {
   const found = await scopes('source.varpulis-scenario', '# title\n--- program\nstream Hot = Reading\n--- input\n@0s  Reading {celsius: 93}');
   assert.ok(found.get('stream')?.startsWith('keyword.declaration'));

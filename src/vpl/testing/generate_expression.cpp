@@ -12,7 +12,7 @@ void Generator::literal() {
     case 2:
       token(one_in(4) ? pick({"f\"{order} at {total_1 + 1} \\\"{{}}\\\"\"", "f\"\"", "f\"{a.name}{[1, 2]}\"", "f\"{b[\"x y\"]}%\""}) : std::string_view(string_literal()));
       break;
-    case 3: token(pick({"5m", "90s", "100ms", "2h", "1d", "3us", "0ns"})); break;
+    case 3: token(pick({"5m", "90s", "100ms", "2h", "1d", "3us", "0ns", "2w"})); break;
     case 4:
       token(pick({"@2024-02-29", "@2024-02-29T12:00:00", "@2024-02-29T12:00:00Z", "@1969-07-20T20:17:40-05:30"}));
       break;

@@ -112,6 +112,7 @@ std::string Generator::type_name() {
 }
 
 std::string Generator::string_literal() {
+  if (one_in(6)) return std::string(pick({R"(r"")", R"(r"c:\temp\")", R"(r"\d+ # {z}")"}));
   return "\"" +
          std::string(pick({"", "x", "a b", "it's", "\\\"q\\\"", "\\n\\t", "back\\\\", "\\d+", "# no comment",
                            "/* no */", "{z}", "{name}", "\xC3\xA4", in_loop_ ? "one" : "two\nlines"})) +

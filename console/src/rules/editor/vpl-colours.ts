@@ -22,10 +22,11 @@ export const tokens: languages.IMonarchLanguage = {
     root: [
       [/(#|\/\/).*$/, 'comment'],
       [/\/\*/, 'comment', '@comment'],
+      [/r"[^"]*"?/, 'string'],
       [/f?"([^"\\]|\\.)*"?/, 'string'],
       [/`[^`]*`/, 'identifier'],
       [/\.\s*[\p{L}_][\p{L}\p{N}_]*(?=\s*\()/u, 'function'],
-      [/[@]\d[\w:.+-]*|\d+(\.\d+([eE][+-]?\d+)?)?(ns|us|ms|s|m|h|d)?/, 'number'],
+      [/[@]\d[\w:.+-]*|\d+(\.\d+([eE][+-]?\d+)?)?(ns|us|ms|s|mo|m|h|d|w|y)?/, 'number'],
       [/\p{Lu}[\p{L}\p{N}_]*/u, { cases: { '@keywords': 'keyword', '@default': 'type' } }],
       [/[\p{L}_][\p{L}\p{N}_]*/u, { cases: { '@keywords': 'keyword', '@default': 'identifier' } }],
       [/->|=>/, 'keyword'],
