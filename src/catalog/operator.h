@@ -11,6 +11,7 @@
 #include "base/diagnostic.h"
 #include "base/result.h"
 #include "catalog/aggregate.h"
+#include "catalog/aligned_windows.h"
 #include "catalog/conjunct.h"
 #include "catalog/effects.h"
 #include "catalog/evaluation.h"
@@ -267,6 +268,11 @@ class OperatorSpec {
   [[nodiscard]] virtual bool may_accept_unmerged_inputs() const { return false; }
   /// True: its results depend on the order of rows, so under `.watermark` it gets them in (timestamp, arrival) order.
   [[nodiscard]] virtual bool needs_order() const { return false; }
+  /// Of a `.window` with `align: true`; else null.
+  [[nodiscard]] virtual const AlignedWindows* aligned_windows() const { return nullptr; }
+  /// True for a window that emits empty results, or all keys as one list. It is fused with its aggregate even without fast paths, and its rows are not
+  /// reordered under `.watermark`.
+  [[nodiscard]] virtual bool closes_keys_together() const { return false; }
 
   // Rewrites, in this order, by which an operator takes part in what stands around it. Null: nothing changes.
   /// A setting writes itself into the stream's settings and says true: it is no operator of its own then.
@@ -334,6 +340,8 @@ struct BoundArgument {
   bool descending = false;                   // `e desc`, of operators that order
   std::size_t sink = 0;                      // connector (of a sink): index in the program's sinks, for Effects::write
   std::shared_ptr<const BoundLookup> lookup;  // connector (of `.enrich`)
+  std::uint32_t months = 0;                   // `3mo`, `1y`; `constant` is then only a nominal duration
+  bool in_weeks = false;                      // of a parameter that takes months: the duration is written in weeks
 };
 
 /// A call of an operator after binding.

@@ -7,10 +7,11 @@
 #include <string_view>
 #include <vector>
 
+#include "base/source_span.h"
+#include "catalog/aligned_windows.h"
 #include "catalog/conjunct.h"
 #include "catalog/evaluation.h"
 #include "catalog/forecast.h"
-#include "base/source_span.h"
 
 namespace varpulis::catalog {
 
@@ -131,6 +132,8 @@ struct TrendWindow {
   enum class Kind : std::uint8_t { time, count, session };
   Kind kind = Kind::time;
   std::uint64_t size = 0;  // ns; of `count`, events of steps; of `session`, the pause after which it has ended
+  std::optional<AlignedWindows> aligned =
+      std::nullopt;  // of `time`: windows lie on this grid instead, and `size` is nominal
 };
 
 /// What `.trend_aggregate` says, with the window that stands in its stream.

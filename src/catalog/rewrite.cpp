@@ -21,10 +21,13 @@ std::vector<BoundOperator> partition(std::vector<BoundOperator> operators, const
   return rest;
 }
 
-std::vector<BoundOperator> fuse(std::vector<BoundOperator> operators) {
+namespace {
+
+/// `only_required`: leaves apart what gives the same results without fusion.
+std::vector<BoundOperator> fuse_neighbours(std::vector<BoundOperator> operators, bool only_required) {
   std::vector<BoundOperator> fused;
   for (BoundOperator& each : operators) {
-    if (!fused.empty()) {
+    if (!fused.empty() && (!only_required || fused.back().spec->closes_keys_together())) {
       if (OperatorSpecPtr both = fused.back().spec->fused_with(*each.spec)) {
         fused.back().spec = std::move(both);
         continue;
@@ -35,25 +38,30 @@ std::vector<BoundOperator> fuse(std::vector<BoundOperator> operators) {
   return fused;
 }
 
-namespace {
-
 void apply_event_time(std::vector<BoundOperator>& operators, const EventTimeSettings& event_time) {
   for (BoundOperator& each : operators) {
     if (OperatorSpecPtr changed = each.spec->in_event_time(event_time)) each.spec = std::move(changed);
   }
-  const auto first = std::ranges::find_if(operators, [](const BoundOperator& each) { return each.spec->needs_order(); });
-  if (first == operators.end()) return;
+  const auto first = std::ranges::find_if(operators, [](const BoundOperator& each) {
+    return each.spec->needs_order() || each.spec->closes_keys_together();
+  });
+  if (first == operators.end() || !first->spec->needs_order()) return;
   const SourceSpan at = first->at;
   operators.insert(first, {.name = "watermark", .spec = event_time.reorder, .at = at});
 }
 
 }  // namespace
 
+std::vector<BoundOperator> fuse(std::vector<BoundOperator> operators) {
+  return fuse_neighbours(std::move(operators), false);
+}
+
 std::vector<BoundOperator> rewrite(std::vector<BoundOperator> operators, StreamSettings& settings, bool fast_paths) {
   std::erase_if(operators, [&](const BoundOperator& each) { return each.spec->configure(settings); });
   operators = partition(std::move(operators), nullptr);
   if (settings.event_time) apply_event_time(operators, *settings.event_time);
-  if (fast_paths) return fuse(std::move(operators));
+  operators = fuse_neighbours(std::move(operators), !fast_paths);
+  if (fast_paths) return operators;
   for (BoundOperator& each : operators) {
     if (OperatorSpecPtr general = each.spec->without_fast_paths()) each.spec = std::move(general);
   }

@@ -11,7 +11,7 @@ namespace varpulis::catalog {
 [[nodiscard]] std::vector<BoundOperator> fuse(std::vector<BoundOperator> operators);
 /// Lets the operators of a stream take part in what stands around them: settings leave the pipeline and go to `settings`, partitions wrap
 /// the operators behind them, `.watermark` turns windows to event time and puts rows in order before the first operator that needs it,
-/// and neighbours that can run as one are fused. Without `fast_paths` none are, and each takes the general way.
+/// and neighbours that can run as one are fused. Without `fast_paths` only those are that must be, and each takes the general way.
 [[nodiscard]] std::vector<BoundOperator> rewrite(std::vector<BoundOperator> operators, StreamSettings& settings, bool fast_paths = true);
 
 }  // namespace varpulis::catalog

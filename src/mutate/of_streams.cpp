@@ -20,6 +20,7 @@ constexpr auto forgettable = std::to_array<std::pair<std::string_view, Mistake>>
     {"limit", Mistake::operation},
     {"first", Mistake::operation},
     {"order_by", Mistake::operation},
+    {"top", Mistake::operation},
     {"strict", Mistake::operation},
     {"stnm", Mistake::operation},
     {"stam", Mistake::operation},
@@ -93,7 +94,8 @@ void mutate_argument(const vpl::Call& call, std::size_t index, Edits& edits) {
   const std::string& op = call.name.text;
   const std::string_view name = argument.name ? argument.name->text : std::string_view();
   const bool is_key = op == "partition_by" || ((op == "throttle" || op == "distinct") && name == "per");
-  const bool is_setting = (op == "window" && (name == "zone" || name == "sliding" || name == "early")) ||
+  const bool is_setting = (op == "window" && (name == "zone" || name == "sliding" || name == "early" ||
+                                              name == "offset" || name == "empty")) ||
                           (op == "distinct" && name == "within") || (op == "on" && name == "pairs");
   if (call.arguments.size() > 1 && (is_key || is_setting))
     edits.remove_item(is_key ? Mistake::key : Mistake::operation, places_of(call.arguments), index, call.at);

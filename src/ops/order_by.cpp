@@ -1,12 +1,11 @@
 // .order_by(e [desc], ...): sorts each current list. Stateless; the list is all that it looks at.
-#include <cmath>
 #include <numeric>
 
 #include "data/amount.h"
-#include "data/compare.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/rows/evaluate.h"
 #include "ops/rows/misnamed_field.h"
+#include "ops/rows/sort_order.h"
 
 namespace varpulis::ops {
 namespace {
@@ -17,56 +16,6 @@ struct SortKey {
   ExpressionPtr expression;
   bool descending = false;
   std::string direction;  // as it is written: " desc", ", desc"
-};
-
-/// Values of one class have an order among themselves; those of the last class have none, not even with each other.
-enum class OrderClass : std::uint8_t { numbers, texts, timestamps, durations, unordered };
-constexpr std::size_t ordered_classes = 4;
-
-OrderClass class_of(const data::Column& column, std::size_t row) {
-  if (column.is_absent(row)) return OrderClass::unordered;
-  switch (column.kind) {
-    case data::ColumnKind::number: {
-      const bool is_nan = !column.is_integer(row) && std::isnan(column.as_reals()[row]);
-      return is_nan ? OrderClass::unordered : OrderClass::numbers;
-    }
-    case data::ColumnKind::text: return OrderClass::texts;
-    case data::ColumnKind::timestamp: return OrderClass::timestamps;
-    case data::ColumnKind::duration: return OrderClass::durations;
-    case data::ColumnKind::boolean: return OrderClass::unordered;
-    case data::ColumnKind::dynamic: break;
-  }
-  const data::Value& value = column.values[row];
-  switch (value.kind()) {
-    case data::Kind::integer: return OrderClass::numbers;
-    case data::Kind::real: return std::isnan(value.as_real()) ? OrderClass::unordered : OrderClass::numbers;
-    case data::Kind::text: return OrderClass::texts;
-    case data::Kind::timestamp: return OrderClass::timestamps;
-    case data::Kind::duration: return OrderClass::durations;
-    default: return OrderClass::unordered;
-  }
-}
-
-/// `a < b` for two rows of one ordered class.
-class Before {
- public:
-  explicit Before(const data::Column& column) : column_(column) {}
-  bool operator()(std::uint32_t a, std::uint32_t b) const {
-    switch (column_.kind) {
-      case data::ColumnKind::number:
-        if (column_.numbers == data::Numbers::integers) return column_.as_integers()[a] < column_.as_integers()[b];
-        if (column_.numbers == data::Numbers::reals) return column_.as_reals()[a] < column_.as_reals()[b];
-        break;
-      case data::ColumnKind::text: return column_.texts[a].view() < column_.texts[b].view();
-      case data::ColumnKind::timestamp: return column_.as_integers()[a] < column_.as_integers()[b];
-      case data::ColumnKind::duration: return column_.words[a] < column_.words[b];
-      default: break;
-    }
-    return data::order(column_.value(a), column_.value(b)) < 0;
-  }
-
- private:
-  const data::Column& column_;
 };
 
 class OrderBy final : public Operator {
@@ -102,12 +51,12 @@ class OrderBy final : public Operator {
       members_[c].clear();
     }
     for (std::uint32_t place = 0; place < order.size(); ++place) {
-      const OrderClass of = class_of(column, order[place]);
+      const OrderClass of = order_class(column, order[place]);
       if (of == OrderClass::unordered) continue;
       places_[static_cast<std::size_t>(of)].push_back(place);
       members_[static_cast<std::size_t>(of)].push_back(order[place]);
     }
-    const Before before(column);
+    const SortsBefore before(column);
     for (std::size_t c = 0; c < ordered_classes; ++c) {
       std::vector<std::uint32_t>& members = members_[c];
       if (descending) std::stable_sort(members.begin(), members.end(), [&](auto a, auto b) { return before(b, a); });

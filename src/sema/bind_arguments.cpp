@@ -8,6 +8,7 @@
 #include "sema/other_words.h"
 #include "sema/pipeline.h"
 #include "sema/remedies.h"
+#include "sema/window_arguments.h"
 
 namespace varpulis::sema {
 namespace {
@@ -80,6 +81,7 @@ class ArgumentBinding {
       found.help = fmt::format("for example: {}", descriptor_.example);
     }
     if (sink_connector_ != nullptr) bind_sink();
+    if (descriptor_.name == "window") add_window_context(analysis_, pipeline_, call_, bound_);
     pipeline_.scope.absent_field = {};
     return analysis_.errors == errors;
   }
@@ -103,7 +105,9 @@ class ArgumentBinding {
 
   /// `.order_by(ms, desc)` is `.order_by(ms desc)`, unless events are known to have a field `desc`.
   bool is_direction(const vpl::Argument& argument) {
-    const std::string* const bare = argument.value && !argument.name && descriptor_.name == "order_by" ? bare_name(*argument.value) : nullptr;
+    const bool sorts = descriptor_.name == "order_by" ||
+                       (descriptor_.name == "top" && !bound_.arguments.empty() && bound_.arguments.back().name == "by");
+    const std::string* const bare = argument.value && !argument.name && sorts ? bare_name(*argument.value) : nullptr;
     if (bare == nullptr || (*bare != "desc" && *bare != "asc") || bound_.arguments.empty() || pipeline_.shape.find(*bare) != nullptr) return false;
     BoundArgument& key = bound_.arguments.back();
     key.descending = *bare == "desc";
@@ -304,6 +308,7 @@ class ArgumentBinding {
           return true;
         }
         result.constant = constant_value(analysis_, value);
+        if (!bind_calendar_unit(analysis_, parameter, value, result)) return false;
         if (!result.constant.is_missing() && fits(parameter.kind, result.constant)) {
           if (parameter.names_file && !place_file(parameter, value.at, result.constant)) return false;
           result.expression = expr::literal(result.constant);

@@ -132,6 +132,7 @@ class TrendBinding {
 
   void bind_window(const vpl::Call& call) {
     using WindowKind = catalog::TrendWindow::Kind;
+    if (asks_for_alignment(call) && bind_aligned_window(call)) return;
     const bool is_alone = call.arguments.size() == 1 && call.arguments[0].value;
     const data::Value size = is_alone ? constant_value(analysis_, *call.arguments[0].value) : data::Value();
     const std::string_view name = is_alone && call.arguments[0].name ? std::string_view(call.arguments[0].name->text) : "size";
@@ -146,6 +147,35 @@ class TrendBinding {
     }
     analysis_.error(code::operator_argument, call.at, "the window of `.trend_aggregate` is a length of time, a number of events, or a session").help =
         "give it the time or the number of events that one result covers, or `session:` and the pause that ends one; for a horizon that moves with each event write `.within(...)` instead";
+  }
+
+  static bool asks_for_alignment(const vpl::Call& call) {
+    return std::ranges::any_of(call.arguments, [](const vpl::Argument& each) {
+      static constexpr auto names = std::to_array<std::string_view>({"align", "zone", "offset", "empty", "retain"});
+      const auto* duration = each.value ? std::get_if<vpl::DurationLiteral>(&each.value->node) : nullptr;
+      return (duration != nullptr && duration->months > 0) ||
+             (each.name && std::ranges::find(names, each.name->text) != names.end());
+    });
+  }
+
+  /// `.window` checks its own arguments. False: they are valid, but not for trends.
+  bool bind_aligned_window(const vpl::Call& call) {
+    const catalog::OperatorDescriptor* const window = analysis_.catalog.find_operator("window");
+    if (window == nullptr) return false;
+    Pipeline pipeline = pipeline_;
+    catalog::BoundCall bound{.name = "window", .at = call.at};
+    if (!bind_arguments(analysis_, pipeline, *window, call, bound)) return true;
+    const catalog::OperatorSpecPtr spec = window->bind(bound, analysis_.diagnostics);
+    if (spec == nullptr) {
+      ++analysis_.errors;
+      return true;
+    }
+    const catalog::AlignedWindows* const aligned = spec->aligned_windows();
+    if (aligned == nullptr || bound.find("sliding") != nullptr || bound.find("early") != nullptr) return false;
+    trends_->window = {.kind = catalog::TrendWindow::Kind::time,
+                       .size = bound.find("size")->constant.as_duration(),
+                       .aligned = *aligned};
+    return true;
   }
 
   // ---- Functions ----

@@ -160,7 +160,7 @@ void check_settings(Analysis& analysis, const vpl::StreamDeclaration& stream) {
       continue;
     }
     for (const vpl::Call* call : before) {
-      static constexpr std::array<std::string_view, 6> refused{"window",   "aggregate", "process",
+      static constexpr std::array<std::string_view, 7> refused{"window",   "aggregate", "process", "top",
                                                                "order_by", "collect",   "on"};
       if (std::ranges::find(refused, call->name.text) != refused.end()) {
         analysis

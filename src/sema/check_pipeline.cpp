@@ -1,6 +1,7 @@
 #include "sema/check_pipeline.h"
 
 #include "sema/aggregated_rows.h"
+#include "sema/check_top.h"
 #include "sema/lower_expression.h"
 #include "sema/window_rows.h"
 
@@ -13,6 +14,11 @@ const vpl::Argument* first_argument(const vpl::Call& call) {
 
 bool is_one_of(std::string_view name, std::initializer_list<std::string_view> names) {
   return std::ranges::find(names, name) != names.end();
+}
+
+/// The duration that is the whole argument; null if it is something else.
+const vpl::DurationLiteral* duration_argument(const vpl::Argument& argument) {
+  return argument.value ? std::get_if<vpl::DurationLiteral>(&argument.value->node) : nullptr;
 }
 
 class PipelineCheck {
@@ -35,6 +41,8 @@ class PipelineCheck {
     check_partition(call);
     check_reach(call);
     check_concurrent(call);
+    check_join_window(call);
+    if (call.name.text == "top") check_top(analysis_, facts_, seen_, call);
     for (const vpl::Argument& argument : call.arguments) check_branch(argument.branch);
     seen_.push_back(&call);
   }
@@ -179,6 +187,22 @@ class PipelineCheck {
     found.labels.push_back({.at = earlier("partition_by")->name.at, .message = "does not affect it"});
     found.help = call.name.text == "first" ? "write `.limit(1, per: key)` to count for each key"
                                            : "add `per: key` to count for each key";
+    if (call.name.text != "distinct" && earlier("top") == nullptr && window_ranked_across_keys(seen_) != nullptr)
+      found.help =
+          "to rank the keys of each window, write `.top(n, by: x desc)` instead of `.order_by` and `.limit`\n" +
+          found.help;
+  }
+
+  void check_join_window(const vpl::Call& call) {
+    if (!facts_.is_join || call.name.text != "window") return;
+    for (const vpl::Argument& argument : call.arguments) {
+      const vpl::DurationLiteral* const duration = duration_argument(argument);
+      if (duration == nullptr || duration->months == 0) continue;
+      analysis_
+          .error(code::operator_argument, argument.at,
+                 fmt::format("the window of a join must have a fixed length, found `{}`", duration->text))
+          .help = "months and years vary in length; use days, such as `30d`";
+    }
   }
 
   void check_reach(const vpl::Call& call) {
@@ -236,8 +260,13 @@ class PipelineCheck {
   void check_alignment() {
     const vpl::Call* window = earlier("window");
     if (window == nullptr || earlier("watermark") == nullptr) return;
-    // A grid of a time zone has to say so.
-    if (std::ranges::any_of(window->arguments, [](const vpl::Argument& each) { return each.name && each.name->text == "zone"; })) return;
+    // These grids are not counted from the epoch, and the windows of trends are aligned on request only.
+    const auto has_own_grid = [](const vpl::Argument& each) {
+      const vpl::DurationLiteral* const duration = duration_argument(each);
+      return (each.name && is_one_of(each.name->text, {"zone", "offset"})) ||
+             (duration != nullptr && (duration->months > 0 || duration->in_weeks()));
+    };
+    if (std::ranges::any_of(window->arguments, has_own_grid) || earlier("trend_aggregate") != nullptr) return;
     for (const vpl::Argument& argument : window->arguments) {
       if (!argument.name || argument.name->text != "align") continue;
       Diagnostic& found = analysis_.warning(code::alignment_under_watermark, argument.name->at,

@@ -103,7 +103,6 @@ constexpr Word operators[] = {
     {"take", "write `.limit(n)` for the first n rows"},
     {"then", "write `A as a -> B as b`"},
     {"followed_by", "write `A as a -> B as b`"},
-    {"top", "write `.order_by(x desc) .limit(n)` for the first n rows"},
     {"tumbling", "write `.window(...)`, with the time that one result covers"},
     {"unique", "write `.distinct(key)`"},
 };

@@ -65,7 +65,7 @@ class AggregatedWindows final : public StoredWindows {
 
   [[nodiscard]] bool folds() const override { return !overlapping_; }
   void fold(std::uint32_t slot, KeyRows& key, std::uint32_t end) override {
-    key.folded_last = key.rows[end - 1].time;
+    key.folded_last = key.time_before(end);
     key.folded = true;
     for (std::uint32_t i = key.head; i < end; ++i) {
       added_.push_back(key.rows[i].id);
@@ -75,12 +75,13 @@ class AggregatedWindows final : public StoredWindows {
   }
 
   [[nodiscard]] bool tells_span() const override { return fold_.plan().tells_span; }
-  void close(std::uint32_t slot, KeyRows& key, const WindowExtent& extent, bool last, const WindowEnds& ends, const Firing& firing,
-             OperatorContext& context) override {
+  void close(std::uint32_t slot, KeyRows& key, const ClosingWindow& window, const Firing& firing) override {
+    const WindowExtent& extent = window.extent;
     if (tells_span()) {
-      start_.push_back(ends.start);
-      end_.push_back(ends.end);
+      start_.push_back(window.ends.start);
+      end_.push_back(window.ends.end);
     }
+    if (window.is_empty) stamps_.empty.push_back(static_cast<std::uint32_t>(slots_.size()));
     std::uint32_t evictions = 0;
     if (key.fed > key.head && (key.stale || key.fed <= extent.begin)) {
       step(slot, WindowStep::clear);
@@ -97,17 +98,17 @@ class AggregatedWindows final : public StoredWindows {
       if (i + 1 < extent.end) step(slot, WindowStep::add);
     }
     const bool joins = key.fed < extent.end;
-    const bool clears = last || extent.next == extent.end;
+    const bool clears = window.last || extent.next == extent.end;
     step(slot, static_cast<std::uint8_t>((joins ? WindowStep::add : 0) | WindowStep::emit | (clears ? WindowStep::clear : 0)), evictions);
     key.fed = extent.end;
     slots_.push_back(slot);
     stamps_.position.push_back(firing.position);
-    stamps_.time.push_back(key.time_before(extent.end));
-    stamps_.list.push_back(context.next_list++);
+    stamps_.time.push_back(window.is_empty ? window.ends.start : key.time_before(extent.end));
+    stamps_.list.push_back(window.list);
     stamps_.deadline.push_back(firing.deadline.ns);
     stamps_.flags.push_back(firing.inferred ? data::Keys::inferred : std::uint8_t{0});
     key.folded = false;
-    drop(key, last ? key.end() : clears ? extent.next : extent.begin);
+    drop(key, window.last ? key.end() : clears ? extent.next : extent.begin);
   }
 
   void flush(const WindowKeys& keys, std::span<const data::Value> spelled, OperatorContext& context, Emitter& out) override {
@@ -121,7 +122,8 @@ class AggregatedWindows final : public StoredWindows {
         joining[a] = store_.gather(schema_->name(a), added_);
         if (overlapping_ && fold_.wants_evicted(a)) leaving[a] = store_.gather(schema_->name(a), evicted_);
       }
-      if (!fold_.plan().hides_partition()) stamps_.key = spelled.empty() ? keys.keys_of(slots_) : column_of(spelled);
+      if (!fold_.plan().hides_partition() || !stamps_.empty.empty())
+        stamps_.key = spelled.empty() ? keys.keys_of(slots_) : column_of(spelled);
       if (tells_span()) stamps_.span = {.start = time_column(std::exchange(start_, {})), .end = time_column(std::exchange(end_, {}))};
       fold_.run(script_, joining, leaving, std::move(stamps_), context, out);
       script_ = {};
@@ -174,11 +176,10 @@ class ReleasedWindows final : public StoredWindows {
     store_.add(rows, indices_, ids);
   }
 
-  void close(std::uint32_t, KeyRows& key, const WindowExtent& extent, bool last, const WindowEnds& ends, const Firing& firing,
-             OperatorContext& context) override {
-    for (std::uint32_t i = extent.begin; i < extent.end; ++i) released_.push_back(key.rows[i].id);
-    stamps_.push_back({.rows_end = released_.size(), .list = context.next_list++, .firing = firing, .ends = ends});
-    drop(key, last ? key.end() : extent.next);
+  void close(std::uint32_t, KeyRows& key, const ClosingWindow& window, const Firing& firing) override {
+    for (std::uint32_t i = window.extent.begin; i < window.extent.end; ++i) released_.push_back(key.rows[i].id);
+    stamps_.push_back({.rows_end = released_.size(), .list = window.list, .firing = firing, .ends = window.ends});
+    drop(key, window.last ? key.end() : window.extent.next);
   }
 
   void flush(const WindowKeys&, std::span<const data::Value>, OperatorContext& context, Emitter& out) override {

@@ -9,6 +9,15 @@
 
 namespace varpulis::ops {
 
+/// One window of one key that comes out.
+struct ClosingWindow {
+  WindowExtent extent;
+  WindowEnds ends;         // if ClosedWindows::tells_span() or `is_empty`
+  std::uint32_t list = 0;  // the current list of its rows
+  bool last = false;       // the key has no later window
+  bool is_empty = false;   // it has no rows; only with aggregates
+};
+
 class ClosedWindows {
  public:
   ClosedWindows() = default;
@@ -24,9 +33,8 @@ class ClosedWindows {
   [[nodiscard]] virtual bool folds() const { return false; }
   /// Rows of the next window before `end` go to the aggregates ahead of time: none comes before them any more.
   virtual void fold(std::uint32_t slot, KeyRows& key, std::uint32_t end) = 0;
-  /// The rows `extent` of a key are the window that comes out; rows that no later window needs are dropped from `key`, all if `last`.
-  virtual void close(std::uint32_t slot, KeyRows& key, const WindowExtent& extent, bool last, const WindowEnds& ends,
-                     const catalog::Firing& firing, catalog::OperatorContext& context) = 0;
+  /// Rows that no later window needs are dropped from `key`.
+  virtual void close(std::uint32_t slot, KeyRows& key, const ClosingWindow& window, const catalog::Firing& firing) = 0;
   /// True: close() is told when windows begin and end.
   [[nodiscard]] virtual bool tells_span() const = 0;
   /// Passes on what came of the windows closed since the last call. `spelled`: the key of each of them, where keys() do not say how it is

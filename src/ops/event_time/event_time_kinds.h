@@ -50,6 +50,7 @@ struct UtcGrid {
 template <typename Grid>
 struct GridWindows {
   static constexpr bool inclusive = true;
+  static constexpr bool has_grid = true;
   Grid grid;
 
   [[nodiscard]] std::int64_t end_after(std::int64_t time) const { return grid.end_after(time); }
@@ -95,11 +96,19 @@ struct GridWindows {
     key.deadline = end_after(std::max(key.first, before));
     if (key.deadline == before) key.deadline = KeyRows::no_deadline;  // the end of time
   }
+  /// After close() of the window that ended at `closed_end`: the one that follows it is next, even if the key has no rows in it.
+  void keep_open(KeyRows& key, std::int64_t closed_end) const {
+    const std::int64_t end = end_after(closed_end);
+    if (end <= closed_end || end >= key.deadline) return;
+    key.deadline = end;
+    key.first = end;  // after the windows that have rows
+  }
 };
 
 /// Rows belong together as long as no pause between them is longer than the gap.
 struct SessionWindows {
   static constexpr bool inclusive = false;
+  static constexpr bool has_grid = false;
   std::uint64_t gap = 1;
 
   [[nodiscard]] bool near(std::int64_t earlier, std::int64_t later) const { return later_by(earlier, gap) >= later; }

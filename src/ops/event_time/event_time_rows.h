@@ -27,7 +27,10 @@ struct KeyRows {
   std::int64_t folded_last = 0; // if `folded`: timestamp of the last row folded
   bool folded = false;          // the next window has rows that went to the aggregates ahead of time and are no longer here
   bool touched = false;         // rows came in this call
+  std::uint32_t empty_windows = 0;  // emitted since the last window with rows; only with `empty: true`
 
+  /// No window waits, not even an empty one.
+  [[nodiscard]] bool is_idle() const { return empty() && deadline == no_deadline; }
   [[nodiscard]] bool empty() const { return head == rows.size() && !folded; }
   [[nodiscard]] std::uint32_t end() const { return static_cast<std::uint32_t>(rows.size()); }
   /// The first row, from `from` on, whose timestamp is not below `time`.
@@ -37,7 +40,10 @@ struct KeyRows {
   }
 
   /// The timestamp of the row before `place`, which may be folded.
-  [[nodiscard]] std::int64_t time_before(std::uint32_t place) const { return place > head ? rows[place - 1].time : folded_last; }
+  [[nodiscard]] std::int64_t time_before(std::uint32_t place) const {
+    if (place <= head) return folded_last;
+    return folded ? std::max(folded_last, rows[place - 1].time) : rows[place - 1].time;
+  }
 
   /// Its place.
   std::uint32_t insert(const KeptRow& row) {

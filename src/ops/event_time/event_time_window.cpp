@@ -1,5 +1,6 @@
 // Windows of time under `.watermark`. A row belongs to windows by its own timestamp, whenever it comes; a window comes out when the
-// watermark passes its end, in the order (end, first timestamp, text of the key).
+// watermark passes its end, in the order (end, first timestamp, text of the key). Without `.watermark`, stream time takes its place for aligned
+// windows that slide, are ranked or have empty results.
 #include "ops/event_time/event_time_window.h"
 #include "catalog/late_observer.h"
 
@@ -9,18 +10,54 @@
 #include "ops/event_time/due_windows.h"
 #include "ops/event_time/row_spellings.h"
 #include "ops/rows/time_merge.h"
+#include "ops/windows/empty_windows.h"
 
 namespace varpulis::ops {
 namespace {
 
 using namespace catalog;
 
+struct EventTimeWindowPlan {
+  EventTimeWindow window;
+  bool under_watermark = false;
+  bool in_order =
+      false;  // under `.watermark` without allowed lateness: no row is admitted that is older than the watermark
+  bool tells_span = false;  // the rows of a window say when it began and ended
+  std::string holds;
+  std::optional<PartitionKey> partition;
+
+  [[nodiscard]] std::string describe() const {
+    return fmt::format("window({}) in event time{}{}", window.windows.text, window.is_ranked ? " for ranking" : "",
+                       partition ? fmt::format(" by {}", partition->key->text()) : "");
+  }
+};
+
+/// Passes rows on and keeps the last of them.
+class ObservedResults final : public Emitter {
+ public:
+  explicit ObservedResults(Emitter& out) : out_(out) {}
+  void emit(data::Rows rows) override {
+    last_ = rows;
+    out_.emit(std::move(rows));
+  }
+  [[nodiscard]] const data::Rows& last() const { return last_; }
+
+ private:
+  Emitter& out_;
+  data::Rows last_;
+};
+
 template <typename Kind>
 class EventTimeWindows final : public Operator {
  public:
-  /// `in_order`: no row is admitted that is older than the watermark.
-  EventTimeWindows(Kind kind, const std::optional<PartitionKey>& partition, std::unique_ptr<ClosedWindows> closed, bool in_order)
-      : kind_(kind), keys_(partition), closed_(std::move(closed)), folds_(in_order && closed_->folds()) {}
+  EventTimeWindows(Kind kind, const EventTimeWindowPlan& plan, std::unique_ptr<ClosedWindows> closed)
+      : kind_(kind),
+        keys_(plan.partition),
+        closed_(std::move(closed)),
+        empty_(plan.window.windows.empty),
+        is_ranked_(plan.window.is_ranked),
+        by_arrival_(plan.window.closes_keys_together() && !plan.under_watermark),
+        folds_((plan.in_order || by_arrival_) && closed_->folds()) {}
 
   void process(const data::Rows& rows, OperatorContext& context, Emitter& out) override {
     watermark_ = context.time.ns;
@@ -32,6 +69,10 @@ class EventTimeWindows final : public Operator {
   void advance(TimeSteps steps, const data::Rows& rows, OperatorContext& context, Emitter& out) override {
     Arrival arrival;
     if (!rows.empty()) arrival = take(rows, context);
+    if (by_arrival_) {
+      advance_by_arrival(steps, rows, arrival, context);
+      return complete(rows, context, out);
+    }
     for_each_position(
         steps, rows.size(), [&](std::uint32_t i) { return rows.position(i); }, [&](const TimeStep& step) { pass(step, context); },
         [&](std::uint32_t i) { arrive(arrival, i); });
@@ -49,7 +90,11 @@ class EventTimeWindows final : public Operator {
   }
 
   void fire(const Firing& firing, OperatorContext& context, Emitter& out) override {
-    if (front() != nullptr) close_front(firing, context);
+    if (const DueWindows::Entry* const next = front()) {
+      const std::int64_t end = next->deadline;
+      close_front(firing, context);
+      while (is_ranked_ && is_due_by(end)) close_front(firing, context);
+    }
     complete({}, context, out);
   }
 
@@ -57,14 +102,21 @@ class EventTimeWindows final : public Operator {
     const auto last = [this](std::uint32_t slot) {
       if (windows_[slot].deadline == KeyRows::no_deadline) return EventTime::max().ns;
       const WindowExtent extent = kind_.extent(windows_[slot]);
-      return windows_[slot].time_before(extent.end);
+      return has_no_rows(windows_[slot], extent) ? kind_.ends(windows_[slot], extent).start
+                                                 : windows_[slot].time_before(extent.end);
     };
     return {held_.smallest(static_cast<std::uint32_t>(windows_.size()), last)};
   }
 
   void finish(OperatorContext& context, Emitter& out) override {
     const Firing at_end{.position = std::max<std::uint32_t>(context.epoch.positions, 1) - 1, .deadline = EventTime::max(), .inferred = false};
+    // Empty windows continue only as far as some key has events.
+    empty_until_ = EventTime::min().ns;
+    for (const KeyRows& key : windows_) {
+      if (!key.empty()) empty_until_ = std::max(empty_until_, key.time_before(key.end()));
+    }
     while (front() != nullptr) close_front(at_end, context);
+    empty_until_ = EventTime::max().ns;
     complete({}, context, out);
   }
 
@@ -81,12 +133,13 @@ class EventTimeWindows final : public Operator {
     const bool spelled = keys_.spellings_differ();
     to.put(watermark_);
     to.put(inferred_);
+    if (closes_keys_together()) to.put(closed_until_);
     std::uint64_t open = 0;
-    for (const KeyRows& key : windows_) open += key.empty() ? 0U : 1U;
+    for (const KeyRows& key : windows_) open += key.is_idle() ? 0U : 1U;
     to.put(open);
     for (std::uint32_t slot = 0; slot < windows_.size(); ++slot) {
       const KeyRows& key = windows_[slot];
-      if (key.empty()) continue;
+      if (key.is_idle()) continue;
       to.put(std::uint64_t{slot});
       to.put(std::uint64_t{key.rows.size() - key.head});
       for (std::uint32_t i = key.head; i < key.end(); ++i) {
@@ -100,6 +153,7 @@ class EventTimeWindows final : public Operator {
       to.put(key.first);
       to.put(key.folded);
       to.put(key.folded_last);
+      if (empty_.retained > 0) to.put(std::uint64_t{key.empty_windows});
       if (spelled) to.put(spellings_.of_folded(slot, keys_.key(slot)));
     }
   }
@@ -113,6 +167,7 @@ class EventTimeWindows final : public Operator {
     VARPULIS_CHECK(closed_->load(from));
     VARPULIS_CHECK(from.get(watermark_));
     VARPULIS_CHECK(from.get(inferred_));
+    if (closes_keys_together()) VARPULIS_CHECK(from.get(closed_until_));
     std::uint64_t open = 0;
     VARPULIS_CHECK(from.get(open));
     windows_.resize(keys_.slot_end());
@@ -126,6 +181,43 @@ class EventTimeWindows final : public Operator {
     const std::uint32_t* slot = nullptr;  // null: all in slot 0
     const data::Rows* rows = nullptr;
   };
+
+  [[nodiscard]] bool closes_keys_together() const { return is_ranked_ || empty_.retained > 0; }
+  [[nodiscard]] bool has_no_rows(const KeyRows& key, const WindowExtent& extent) const {
+    return empty_.retained > 0 && !key.folded && extent.begin == extent.end;
+  }
+  [[nodiscard]] bool is_due_by(std::int64_t time) {
+    if (due_.empty() || due_.earliest() > time) return false;
+    const DueWindows::Entry* const next = front();
+    return next != nullptr && next->deadline <= time;
+  }
+
+  /// A row may open a window whose end stream time has passed; it comes out at the next position.
+  void advance_by_arrival(TimeSteps steps, const data::Rows& rows, const Arrival& arrival, OperatorContext& context) {
+    for_each_position(
+        steps, rows.size(), [&](std::uint32_t i) { return rows.position(i); }, context.epoch.positions,
+        context.end_of_input,
+        [&](const TimeStep& step) {
+          watermark_ = step.time.ns;
+          inferred_ = step.inferred;
+        },
+        [&] { return is_due_by(watermark_); },
+        [&](std::uint32_t position) {
+          pass({.position = position, .time = {watermark_}, .inferred = inferred_}, context);
+        },
+        [&](std::uint32_t i) { arrive(arrival, i); });
+  }
+
+  /// The time up to which the windows of a key are complete.
+  [[nodiscard]] std::int64_t complete_until(const KeyRows& key, std::int64_t time) const {
+    if (!by_arrival_) return watermark_;
+    if constexpr (Kind::has_grid) {
+      // The aggregates may hold rows of the key's next window already, so no earlier one can open.
+      if (folds_ && time < key.first && key.deadline != KeyRows::no_deadline)
+        return std::max(closed_until_, kind_.start_of(key.deadline));
+    }
+    return closed_until_;
+  }
 
   Arrival take(const data::Rows& rows, OperatorContext& context) {
     ids_.clear();
@@ -142,19 +234,22 @@ class EventTimeWindows final : public Operator {
     const std::uint32_t slot = arrival.slot == nullptr ? 0 : arrival.slot[i];
     const std::int64_t time = arrival.rows->time(i).ns;
     KeyRows& key = windows_[slot];
-    const RowPlace place = kind_.place(key, time, watermark_);
+    const std::int64_t until = complete_until(key, time);
+    const RowPlace place = kind_.place(key, time, until);
     if (place != RowPlace::open) {
       if (place == RowPlace::late) late_.emplace_back(i, EventTime{watermark_});
       closed_->forget(ids_[i]);
-      if (key.empty()) idle_.push_back(slot);
+      if (key.is_idle()) idle_.push_back(slot);
       return;
     }
+    // Aggregates see rows in the order of arrival here, wherever an epoch ends.
+    if (folds_ && by_arrival_ && key.head < key.end() && time < key.rows.back().time) fold(slot);
     if (folds_ && !key.touched) {
       key.touched = true;
       touched_.push_back(slot);
     }
     const std::uint32_t at = key.insert({.time = time, .id = ids_[i]});
-    if (!kind_.joined(key, at, watermark_)) return;
+    if (!kind_.joined(key, at, until)) return;
     held_.hold(slot, time);
     wait(slot);
   }
@@ -183,23 +278,47 @@ class EventTimeWindows final : public Operator {
     due_.pop();
     KeyRows& key = windows_[slot];
     const WindowExtent extent = kind_.extent(key);
+    ClosingWindow window{.extent = extent, .ends = {}, .is_empty = has_no_rows(key, extent)};
+    if (closed_->tells_span() || window.is_empty) window.ends = kind_.ends(key, extent);
+    if (window.is_empty && window.ends.start > empty_until_) {
+      key.deadline = KeyRows::no_deadline;
+      idle_.push_back(slot);
+      return;
+    }
+    const std::int64_t end = key.deadline;
+    if (!is_ranked_ || results_ == 0 || end != closed_until_) list_ = context.next_list++;
+    window.list = list_;
+    closed_until_ = end;
+    key.empty_windows = window.is_empty ? key.empty_windows + 1 : 0;
+    const bool is_retained = key.empty_windows < empty_.retained;
+    if (window.is_empty && !is_retained) expired_.push_back(results_);
+    ++results_;
     if (keys_.spellings_differ()) {
       spelled_.push_back(spelling(slot));
-      spellings_.folded(slot, keys_.key(slot), keys_.key(slot));
+      spellings_.folded(slot, is_retained ? spelled_.back() : keys_.key(slot), keys_.key(slot));
     }
-    const WindowEnds ends = closed_->tells_span() ? kind_.ends(key, extent) : WindowEnds();
     kind_.close(key, extent);
-    const bool last = key.deadline == KeyRows::no_deadline;
-    closed_->close(slot, key, extent, last, ends, firing, context);
-    if (last) idle_.push_back(slot);
+    if constexpr (Kind::has_grid) {
+      if (is_retained) kind_.keep_open(key, end);
+    }
+    window.last = key.deadline == KeyRows::no_deadline;
+    closed_->close(slot, key, window, firing);
+    if (window.last) idle_.push_back(slot);
     else wait(slot);
   }
 
   /// What the windows closed in this call gave goes on; keys without rows are forgotten.
   void complete(const data::Rows& rows, OperatorContext& context, Emitter& out) {
-    for (const std::uint32_t slot : touched_) fold(slot);
+    for (const std::uint32_t slot : touched_) {
+      windows_[slot].touched = false;
+      fold(slot);
+    }
     touched_.clear();
-    closed_->flush(keys_, spelled_, context, out);
+    ObservedResults results(out);
+    closed_->flush(keys_, spelled_, context, expired_.empty() ? out : results);
+    report_expired_keys(empty_, results.last(), expired_, context.effects);
+    expired_.clear();
+    results_ = 0;
     spelled_.clear();
     if (!late_.empty()) {
       data::Bitmap late(rows.size(), false);
@@ -212,7 +331,7 @@ class EventTimeWindows final : public Operator {
       late_.clear();
     }
     for (const std::uint32_t slot : idle_) {
-      if (!windows_[slot].empty()) continue;
+      if (!windows_[slot].is_idle()) continue;
       keys_.forget(slot);
       windows_[slot] = KeyRows();
     }
@@ -222,20 +341,19 @@ class EventTimeWindows final : public Operator {
   /// The rows of the next window that the watermark has reached are complete.
   void fold(std::uint32_t slot) {
     KeyRows& key = windows_[slot];
-    key.touched = false;
     if (key.head == key.end()) return;
     const std::uint32_t window_end = kind_.extent(key).end;
     std::uint32_t end = key.head;
-    while (end < window_end && key.rows[end].time <= watermark_) ++end;
+    while (end < window_end && (by_arrival_ || key.rows[end].time <= watermark_)) ++end;
     if (end == key.head) return;
     if (keys_.spellings_differ() && !key.folded) spellings_.folded(slot, spelling(slot), keys_.key(slot));
     closed_->fold(slot, key, end);
   }
 
-  /// The key of a slot as the first row of its next window has it.
+  /// The key of a slot as the first row of its next window has it; of an empty window, as the one before had it.
   [[nodiscard]] data::Value spelling(std::uint32_t slot) const {
     const KeyRows& key = windows_[slot];
-    if (key.folded) return spellings_.of_folded(slot, keys_.key(slot));
+    if (key.folded || has_no_rows(key, kind_.extent(key))) return spellings_.of_folded(slot, keys_.key(slot));
     return spellings_.of_row(key.rows[kind_.extent(key).begin].id, keys_.key(slot));
   }
 
@@ -276,12 +394,18 @@ class EventTimeWindows final : public Operator {
     VARPULIS_CHECK(from.get(key.first));
     VARPULIS_CHECK(from.get(key.folded));
     VARPULIS_CHECK(from.get(key.folded_last));
+    if (empty_.retained > 0) {
+      std::uint64_t empty_windows = 0;
+      VARPULIS_CHECK(from.get(empty_windows));
+      key.empty_windows = static_cast<std::uint32_t>(std::min<std::uint64_t>(empty_windows, empty_.retained));
+    }
     if (keys_.spellings_differ()) {
       data::Value spelling;
       VARPULIS_CHECK(from.get(spelling));
       spellings_.folded(static_cast<std::uint32_t>(slot), spelling, keys_.key(static_cast<std::uint32_t>(slot)));
     }
-    if ((count == 0 && !key.folded) || fed > count || split > count) return Error(ErrorCode::invalid_data, "the snapshot has a window that cannot be");
+    if ((count == 0 && !key.folded && empty_.retained == 0) || fed > count || split > count)
+      return Error(ErrorCode::invalid_data, "the snapshot has a window that cannot be");
     key.fed = static_cast<std::uint32_t>(fed);
     key.stale = key.stale || closed_->has_missed(key);
     key.split = static_cast<std::uint32_t>(split);
@@ -299,25 +423,21 @@ class EventTimeWindows final : public Operator {
   std::int64_t watermark_ = EventTime::min().ns;
   bool inferred_ = false;
   std::uint64_t serial_ = 0;
+  std::int64_t closed_until_ = EventTime::min().ns;  // the end of the last window that came out
+  EmptyWindows empty_;
+  bool is_ranked_;
+  bool by_arrival_;  // keys close together without a watermark: a row is late only if its window has come out
   bool folds_;
   // Of one call:
+  std::int64_t empty_until_ = EventTime::max().ns;  // empty windows that begin later give no result
+  std::uint32_t results_ = 0;                       // windows closed
+  std::uint32_t list_ = 0;                          // of the last of them
+  std::vector<std::uint32_t> expired_;              // those that were the last empty window of their key
   std::vector<std::uint32_t> touched_;  // slots that rows came to
   std::vector<std::uint32_t> ids_;   // of the rows that arrived
   std::vector<std::pair<std::uint32_t, EventTime>> late_;  // their numbers, and the watermark when they came
   std::vector<std::uint32_t> idle_;  // slots that may be free now
   std::vector<data::Value> spelled_; // once spellings differ: the key of each window closed
-};
-
-struct EventTimeWindowPlan {
-  EventTimeWindow window;
-  bool in_order = true;  // without allowed lateness
-  bool tells_span = false;  // the rows of a window say when it began and ended
-  std::string text, holds;
-  std::optional<PartitionKey> partition;
-
-  [[nodiscard]] std::string describe() const {
-    return fmt::format("window({}) in event time{}", text, partition ? fmt::format(" by {}", partition->key->text()) : "");
-  }
 };
 
 class EventTimeWindowSpec final : public OperatorSpec {
@@ -330,15 +450,17 @@ class EventTimeWindowSpec final : public OperatorSpec {
   [[nodiscard]] std::unique_ptr<Operator> make() const override {
     const EventTimeWindow& window = plan_->window;
     const bool is_session = window.gap > 0;
-    const bool overlapping = !is_session && window.slide < window.size;
+    const bool overlapping = !is_session && grid().slide < grid().size;
     std::unique_ptr<ClosedWindows> closed = aggregate_ ? aggregated_windows(aggregate_, *roots_, overlapping) : released_windows(plan_->tells_span);
-    if (is_session) {
-      return std::make_unique<EventTimeWindows<SessionWindows>>(SessionWindows{.gap = window.gap}, plan_->partition, std::move(closed), plan_->in_order);
+    if (is_session)
+      return std::make_unique<EventTimeWindows<SessionWindows>>(SessionWindows{.gap = window.gap}, *plan_,
+                                                                std::move(closed));
+    if (!grid().is_from_epoch()) {
+      return std::make_unique<EventTimeWindows<GridWindows<LocalGrid>>>(
+          GridWindows<LocalGrid>{.grid = LocalGrid(grid())}, *plan_, std::move(closed));
     }
-    if (window.zone != nullptr) {
-      return std::make_unique<EventTimeWindows<GridWindows<LocalGrid>>>(GridWindows<LocalGrid>{.grid = local_grid()}, plan_->partition, std::move(closed), plan_->in_order);
-    }
-    return std::make_unique<EventTimeWindows<GridWindows<UtcGrid>>>(GridWindows<UtcGrid>{.grid = grid()}, plan_->partition, std::move(closed), plan_->in_order);
+    return std::make_unique<EventTimeWindows<GridWindows<UtcGrid>>>(GridWindows<UtcGrid>{.grid = utc_grid()}, *plan_,
+                                                                    std::move(closed));
   }
   [[nodiscard]] std::string describe() const override {
     return aggregate_ ? fmt::format("{} {}", plan_->describe(), aggregate_->describe()) : plan_->describe();
@@ -355,6 +477,7 @@ class EventTimeWindowSpec final : public OperatorSpec {
   }
   [[nodiscard]] OperatorSpecPtr in_event_time(const EventTimeSettings& settings) const override {
     auto plan = std::make_shared<EventTimeWindowPlan>(*plan_);
+    plan->under_watermark = true;
     plan->in_order = settings.allowed_lateness == 0;
     return std::make_shared<EventTimeWindowSpec>(std::move(plan));
   }
@@ -370,9 +493,12 @@ class EventTimeWindowSpec final : public OperatorSpec {
   }
   [[nodiscard]] bool needs_time() const override { return true; }
   [[nodiscard]] bool holds_rows() const override { return true; }
+  [[nodiscard]] const AlignedWindows* aligned_windows() const override { return plan_->window.aligned(); }
+  [[nodiscard]] bool closes_keys_together() const override { return plan_->window.closes_keys_together(); }
   [[nodiscard]] EventTime earliest_deadline(EventTime row) const override {
-    if (plan_->window.zone != nullptr) return {local_grid().end_after(row.ns)};
-    return plan_->window.gap > 0 ? EventTime{later_by(row.ns, plan_->window.gap)} : EventTime{grid().end_after(row.ns)};
+    if (!grid().is_from_epoch()) return {LocalGrid(grid()).end_after(row.ns)};
+    return plan_->window.gap > 0 ? EventTime{later_by(row.ns, plan_->window.gap)}
+                                 : EventTime{utc_grid().end_after(row.ns)};
   }
   [[nodiscard]] OperatorSpecPtr fused_with(const OperatorSpec& next) const override {
     const auto* aggregate = dynamic_cast<const AggregateSpec*>(&next);
@@ -381,20 +507,16 @@ class EventTimeWindowSpec final : public OperatorSpec {
     const bool same_key = grouping ? plan_->partition && plan_->partition->key == grouping->key : !plan_->partition;
     return same_key ? std::make_shared<EventTimeWindowSpec>(plan_, *aggregate) : nullptr;
   }
-  /// Of the aggregates behind it: call by call (ops/windows/window_fold.h).
-  [[nodiscard]] std::uint32_t state_version() const override { return 2; }
+  /// Of the aggregates behind it: call by call (ops/windows/window_fold.h). Version 3 adds the last end and the empty windows of each key.
+  [[nodiscard]] std::uint32_t state_version() const override { return closes_keys_together() ? 3 : 2; }
   [[nodiscard]] std::string state_bound() const override {
     return fmt::format("{} and of the out-of-order bound{}", plan_->holds,
                        plan_->partition ? fmt::format(" for each value of {}", plan_->partition->key->text()) : "");
   }
 
  private:
-  [[nodiscard]] UtcGrid grid() const {
-    constexpr std::uint64_t longest = std::uint64_t{1} << 62U;
-    return {.size = static_cast<std::int64_t>(std::min(plan_->window.size, longest)),
-            .slide = static_cast<std::int64_t>(std::min(plan_->window.slide, longest))};
-  }
-  [[nodiscard]] LocalGrid local_grid() const { return {*plan_->window.zone, grid().size, grid().slide}; }
+  [[nodiscard]] const WindowGrid& grid() const { return plan_->window.windows.grid; }
+  [[nodiscard]] UtcGrid utc_grid() const { return {.size = grid().size, .slide = grid().slide}; }
 
   std::shared_ptr<const EventTimeWindowPlan> plan_;
   std::shared_ptr<const AggregatePlan> aggregate_;
@@ -403,10 +525,10 @@ class EventTimeWindowSpec final : public OperatorSpec {
 
 }  // namespace
 
-OperatorSpecPtr event_time_window(const EventTimeWindow& window, bool in_order, std::string text, std::string holds,
+OperatorSpecPtr event_time_window(const EventTimeWindow& window, std::string holds,
                                   std::optional<PartitionKey> partition) {
   auto plan = std::make_shared<EventTimeWindowPlan>(
-      EventTimeWindowPlan{.window = window, .in_order = in_order, .text = std::move(text), .holds = std::move(holds), .partition = std::move(partition)});
+      EventTimeWindowPlan{.window = window, .holds = std::move(holds), .partition = std::move(partition)});
   return std::make_shared<EventTimeWindowSpec>(std::move(plan));
 }
 

@@ -5,16 +5,20 @@
 
 namespace varpulis::ops {
 
-/// What a window of time is under `.watermark`: a grid counted from the epoch (tumbling: size = slide), or sessions.
+/// What a window of time is under `.watermark`: a grid (tumbling: size = slide), or sessions.
 struct EventTimeWindow {
-  std::uint64_t size = 0, slide = 0;  // ns
-  const TimeZone* zone = nullptr;     // whose clocks make the grid; null: UTC
-  std::uint64_t gap = 0;              // ns; sessions: not 0
+  catalog::AlignedWindows windows;  // of sessions, only the text
+  std::uint64_t gap = 0;            // ns; sessions: not 0
+  bool is_aligned = false;          // the grid also applies without `.watermark`
+  bool is_ranked = false;           // the results of all keys for one window are one list, for `.top`
+
+  [[nodiscard]] const catalog::AlignedWindows* aligned() const { return is_aligned ? &windows : nullptr; }
+  [[nodiscard]] bool closes_keys_together() const { return is_ranked || windows.empty.retained > 0; }
 };
 
-/// `.window(...)` of a stream under `.watermark`, or aligned windows that slide; `text` is how it is written. Fuses with an `.aggregate` behind it.
-/// `in_order`: nothing is admitted that is older than the watermark, so that rows need not be kept once it has reached them.
-[[nodiscard]] catalog::OperatorSpecPtr event_time_window(const EventTimeWindow& window, bool in_order, std::string text, std::string holds,
+/// Windows in which rows belong by their own timestamps: those under `.watermark` (after in_event_time()), and aligned ones that slide, are ranked or
+/// have empty results. Fuses with an `.aggregate` behind it.
+[[nodiscard]] catalog::OperatorSpecPtr event_time_window(const EventTimeWindow& window, std::string holds,
                                                          std::optional<catalog::PartitionKey> partition);
 
 }  // namespace varpulis::ops

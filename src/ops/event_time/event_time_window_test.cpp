@@ -17,9 +17,21 @@ using testing::number;
 using testing::run_timed;
 using testing::TimedEvent;
 
+struct WindowSizes {
+  std::uint64_t size = 0, slide = 0, gap = 0;
+};
+
+catalog::OperatorSpecPtr under_watermark(const WindowSizes& sizes, std::uint64_t allowed_lateness,
+                                         std::optional<catalog::PartitionKey> partition) {
+  const auto units = [](std::uint64_t ns) { return static_cast<std::int64_t>(std::min(ns, std::uint64_t{1} << 62U)); };
+  const EventTimeWindow window{.windows = {.grid = {.size = units(sizes.size), .slide = units(sizes.slide)}},
+                               .gap = sizes.gap};
+  return event_time_window(window, "", std::move(partition))->in_event_time({.allowed_lateness = allowed_lateness});
+}
+
 /// A window of rows {k, v}, partitioned by k, released as lists.
-catalog::OperatorSpecPtr released(const EventTimeWindow& window) {
-  return event_time_window(window, false, "", "", catalog::PartitionKey{.key = testing::field("k"), .field = "k"});
+catalog::OperatorSpecPtr released(const WindowSizes& window) {
+  return under_watermark(window, 100, catalog::PartitionKey{.key = testing::field("k"), .field = "k"});
 }
 
 /// Rows whose arrival is disturbed by up to `bound`.
@@ -58,7 +70,7 @@ struct Window {
 };
 
 /// Lines as run_timed() writes them, without position and deadline: the windows of all rows, in the order in which they come out.
-std::vector<std::string> all_windows(std::vector<TimedEvent> events, const EventTimeWindow& window) {
+std::vector<std::string> all_windows(std::vector<TimedEvent> events, const WindowSizes& window) {
   std::ranges::stable_sort(events, {}, &TimedEvent::time);
   std::vector<Window> windows;
   std::map<std::string, std::vector<TimedEvent>> keys;
@@ -102,7 +114,7 @@ TEST(EventTimeWindow, arrival_order_within_the_bound_changes_nothing) {
   for (int round = 0; round < 40; ++round) {
     const auto bound = static_cast<std::int64_t>(random() % 20);
     const std::uint64_t size = random() % 25 + 1;
-    EventTimeWindow window;
+    WindowSizes window;
     switch (round % 4) {
       case 0: window = {.size = size, .slide = size}; break;
       case 1: window = {.size = size, .slide = random() % size + 1}; break;
@@ -127,17 +139,19 @@ TEST(EventTimeWindow, admits_late_rows_only_to_open_windows) {
 
 TEST(EventTimeWindow, ends_before_the_epoch_lie_on_the_grid) {
   const auto at = [](std::int64_t time) { return TimedEvent{time, map({{"v", number(time)}})}; };
-  EXPECT_EQ(run_timed(*event_time_window({.size = 10, .slide = 10}, true, "", "", std::nullopt), {at(-11), at(-10), at(-1), at(0)}, 0),
-            (std::vector<std::string>{"1 -10 -11 {\"v\": Int(-11)}", "3 0 -10 {\"v\": Int(-10)} | -1 {\"v\": Int(-1)}",
-                                      "end - 0 {\"v\": Int(0)}"}));
+  EXPECT_EQ(
+      run_timed(*under_watermark({.size = 10, .slide = 10}, 0, std::nullopt), {at(-11), at(-10), at(-1), at(0)}, 0),
+      (std::vector<std::string>{"1 -10 -11 {\"v\": Int(-11)}", "3 0 -10 {\"v\": Int(-10)} | -1 {\"v\": Int(-1)}",
+                                "end - 0 {\"v\": Int(0)}"}));
 }
 
 TEST(EventTimeWindow, survives_the_ends_of_time) {
   const auto at = [](std::int64_t time) { return TimedEvent{time, map({{"v", number(1)}})}; };
   const std::int64_t last = EventTime::max().ns, first = EventTime::min().ns + 100;
-  for (const EventTimeWindow& window : {EventTimeWindow{.size = 10, .slide = 3}, EventTimeWindow{.size = std::uint64_t{1} << 63U, .slide = std::uint64_t{1} << 63U},
-                                        EventTimeWindow{.gap = std::uint64_t{1} << 63U}}) {
-    const auto spec = event_time_window(window, true, "", "", std::nullopt);
+  for (const WindowSizes& window : {WindowSizes{.size = 10, .slide = 3},
+                                    WindowSizes{.size = std::uint64_t{1} << 63U, .slide = std::uint64_t{1} << 63U},
+                                    WindowSizes{.gap = std::uint64_t{1} << 63U}}) {
+    const auto spec = under_watermark(window, 0, std::nullopt);
     const std::vector<std::string> lines = run_timed(*spec, {at(first), at(last - 1)}, {.out_of_order = 0, .batch = 2});
     EXPECT_FALSE(lines.empty());
     EXPECT_LT(lines.size(), 10U);

@@ -27,7 +27,7 @@ std::string window_text(const TrendWindow& window) {
     case TrendWindow::Kind::session: return "session: " + data::described_duration(window.size);
     case TrendWindow::Kind::time: break;
   }
-  return data::described_duration(window.size);
+  return window.aligned ? window.aligned->text : data::described_duration(window.size);
 }
 
 class TrendSpec final : public OperatorSpec {
@@ -58,6 +58,7 @@ class TrendSpec final : public OperatorSpec {
   [[nodiscard]] bool holds_rows() const override { return has_timed_window(); }
   /// Under a bound every result depends on the stream time at its row, so that no row may run ahead of it.
   [[nodiscard]] EventTime earliest_deadline(EventTime time) const override {
+    if (const AlignedWindows* windows = aligned()) return {LocalGrid(windows->grid).end_after(time.ns)};
     if (has_timed_window()) return {later_by(time.ns, pattern_->trends->window->size)};
     return pattern_->within ? time : EventTime::max();
   }
@@ -78,6 +79,7 @@ class TrendSpec final : public OperatorSpec {
     const std::string what = is_running && !pattern_->within ? "a total for each step" : "totals of events";
     const auto bound = [&] {
       using Kind = TrendWindow::Kind;
+      if (aligned() != nullptr) return std::string(" of one window");
       if (plan->has_window(Kind::time)) return " of " + data::described_duration(plan->window()->size);
       if (plan->has_window(Kind::count)) return fmt::format(" of {} events", plan->window()->size);
       if (plan->has_window(Kind::session)) return " of events without a pause of " + data::described_duration(plan->window()->size);
@@ -89,8 +91,16 @@ class TrendSpec final : public OperatorSpec {
   [[nodiscard]] ExpressionPtr grows_with() const override {
     return pattern_->within || pattern_->trends->window ? nullptr : pattern_->partition;
   }
+  /// Version 2 adds the empty windows of each partition.
+  [[nodiscard]] std::uint32_t state_version() const override {
+    return aligned() != nullptr && aligned()->empty.retained > 0 ? 2 : 1;
+  }
 
  private:
+  [[nodiscard]] const AlignedWindows* aligned() const {
+    const std::optional<TrendWindow>& window = pattern_->trends->window;
+    return window && window->aligned ? &*window->aligned : nullptr;
+  }
   /// Windows of some events end with an event, the others when time has come.
   [[nodiscard]] bool has_timed_window() const { return pattern_->trends->window && pattern_->trends->window->kind != TrendWindow::Kind::count; }
   /// As the pattern is now: what is known of its siblings comes last.
@@ -142,20 +152,30 @@ OperatorDescriptor trend_aggregate_operator() {
       .name = "trend_aggregate",
       .topic = OperatorTopic::patterns,
       .summary = "Aggregates over all matches of a pattern with a repeated step, without listing them.",
-      .details = "A trend is any way to take events for the steps, in order: events may be passed over. Functions: count_trends(), "
-                 "count_events(a) or count_events() of all steps, sum_trends(a.f), avg_trends(a.f), min_trends(a.f), max_trends(a.f); a bare "
-                 "field means that of every step. Each event that completes a trend gives a result over all trends of live events, those "
-                 "of the last `.within`; with `.window(d)`, `.window(n)` or `.window(session: d)` there is one result at its end. Result: the functions, `stream`, and the "
-                 "fields of the partition's key, which may also be written as those of a step: `a.symbol`.",
-      .example = "stream Rises = Start as s -> all Tick.increasing(price) as t .within(1m)"
-                 " .trend_aggregate(rises: count_trends()) .emit(rises: rises)",
+      .details =
+          "A trend is any way to take events for the steps, in order: events may be passed over. Functions: "
+          "count_trends(), "
+          "count_events(a) or count_events() of all steps, sum_trends(a.f), avg_trends(a.f), min_trends(a.f), "
+          "max_trends(a.f); a bare "
+          "field means that of every step. Each event that completes a trend gives a result over all trends of live "
+          "events, those "
+          "of the last `.within`; with `.window(d)`, `.window(n)` or `.window(session: d)` there is one result at its "
+          "end; a window of time also accepts `align`, `zone`, `offset` and `empty`. Result: the functions, `stream`, "
+          "and the "
+          "fields of the partition's key, which may also be written as those of a step: `a.symbol`.",
+      .example =
+          "stream Rises = Start as s -> all Tick.increasing(price) as t .within(1m)"
+          " .trend_aggregate(rises: count_trends()) .emit(rises: rises)",
       .example_input = R"(
           @0s Start {}
           @1s Tick {price: 5}
           @2s Tick {price: 7}
           @3s Tick {price: 6}
       )",
-      .traits = {.open_arguments = true, .open_kind = ParameterKind::expression, .needs_pattern = true, .stateful = true},
+      .traits = {.open_arguments = true,
+                 .open_kind = ParameterKind::expression,
+                 .needs_pattern = true,
+                 .stateful = true},
       .bind = &bind,
   };
 }

@@ -9,6 +9,7 @@
 #include "ops/rows/evaluate.h"
 #include "ops/rows/passed_over.h"
 #include "ops/rows/time_merge.h"
+#include "ops/windows/empty_windows.h"
 
 namespace varpulis::ops {
 
@@ -66,6 +67,7 @@ void TrendOperator::advance_rows(catalog::TimeSteps steps, const Rows& rows, Ope
 /// Without partition and with rows in order there is one window at a time, and no row is past it before time is.
 bool TrendOperator::has_one_window(const Rows& rows) {
   if (!plan_->has_window(catalog::TrendWindow::Kind::time) || plan_->description().partition || plan_->match->event_time || is_due()) return false;
+  if (windows_.empty().retained > 0) return false;
   return rows.empty() || (events_.times[0] >= time_ && std::is_sorted(events_.times, events_.times + rows.size()));
 }
 
@@ -245,9 +247,10 @@ void TrendOperator::take_run(std::uint32_t end) {
 void TrendOperator::join_window(std::uint32_t event, std::uint32_t partition) {
   const std::int64_t time = events_.times[event];
   if (windows_.extend(partition, time)) return;
-  if (windows_.is_open(partition)) {
+  while (windows_.is_open(partition)) {
     take_run(event);
     close_window(partition, TrendCause::row(*rows_, event));
+    if (windows_.extend(partition, time)) return;  // the window that `empty: true` has opened
   }
   if (events_.partition_column) spelled_[partition] = events_.partition_column->value(event);
   // Under `.watermark` the order of arrival shows nowhere.
@@ -263,6 +266,8 @@ void TrendOperator::close_window(std::uint32_t partition, const TrendCause& caus
   results_.add(cause, last, trends_->total(partition), kinds_.of(partition, time_), spelled_[partition]);
   trends_->forget(partition);
   kinds_.forget(partition);
+  if (windows_.empty().retained > 0 && !windows_.open_next(partition))
+    expired_.push_back(static_cast<std::uint32_t>(results_.size() - 1));
   if (!is_queued_[partition]) {
     is_queued_[partition] = true;
     closed_.push_back(partition);
@@ -300,9 +305,12 @@ void TrendOperator::fire(const catalog::Firing& firing, OperatorContext& context
 EventTime TrendOperator::output_time_lower_bound() { return {windows_.output_time_lower_bound()}; }
 
 void TrendOperator::finish(OperatorContext& context, catalog::Emitter& out) {
+  // Empty windows continue only as far as some key has events.
+  const std::int64_t empty_until = windows_.empty().retained > 0 ? windows_.last_event_time() : EventTime::max().ns;
   while (windows_.next() != nullptr) {
     const std::uint32_t partition = windows_.next()->partition;
-    close_window(partition, {});
+    if (windows_.of(partition).last > empty_until) windows_.close(partition);
+    else close_window(partition, {});
   }
   end({}, context, out);
 }
@@ -330,6 +338,8 @@ void TrendOperator::hand_on(OperatorContext& context, catalog::Emitter& out) {
     context.effects.warn_once(results, marked, "rounded",
                               "there are more trends than an int can say: from here on their number is a float, which is rounded, and the result is marked");
   }
+  report_expired_keys(windows_.empty(), results, expired_, context.effects);
+  expired_.clear();
   out.emit(std::move(results));
 }
 
@@ -386,6 +396,7 @@ void TrendOperator::save(state::SnapshotWriter& to) const {
       to.put(window.first);
       to.put(window.text);
       to.put(window.events);
+      if (windows_.empty().retained > 0) to.put(window.empty_before);
     }
     trends_->save(partition, to);
     kinds_.save(partition, to);
@@ -419,6 +430,7 @@ Result<void> TrendOperator::load(state::SnapshotReader& from) {
       VARPULIS_CHECK(from.get(window.first));
       VARPULIS_CHECK(from.get(window.text));
       VARPULIS_CHECK(from.get(window.events));
+      if (windows_.empty().retained > 0) VARPULIS_CHECK(from.get(window.empty_before));
       windows_.restore(partition, std::move(window));
     }
     VARPULIS_CHECK(trends_->load(partition, from));

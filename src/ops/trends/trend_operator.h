@@ -64,6 +64,7 @@ class TrendOperator final : public catalog::Operator {
   std::vector<bool> is_queued_;              // by partition, in idle_ or closed_
   std::vector<std::uint32_t> closed_;        // partitions that may have no window
   // Of the epoch.
+  std::vector<std::uint32_t> expired_;  // results that are the last empty window of their key
   data::Buffer<std::uint32_t> partitions_;
   std::uint32_t taken_ = 0;  // events before this one are in their trends; of programs with windows
   std::vector<data::Buffer<double>> values_;

@@ -30,6 +30,7 @@ class TrendResults {
   /// Of a plan that takes_bursts(), window by window.
   void add(std::span<const trend::WindowEnd> ends);
   [[nodiscard]] bool empty() const { return !keys_ || keys_->position.empty(); }
+  [[nodiscard]] std::size_t size() const { return keys_ ? keys_->position.size() : 0; }
   /// Numbers of trends that were rounded since the last call.
   [[nodiscard]] std::uint64_t take_rounded() { return std::exchange(rounded_, 0); }
   /// The results so far as rows; none are left.

@@ -1,4 +1,6 @@
 #pragma once
+#include <algorithm>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -6,10 +8,11 @@
 #include "catalog/operator.h"
 #include "data/held_times.h"
 #include "ops/rows/saturated_time.h"
+#include "ops/windows/local_grid.h"
 
 namespace varpulis::ops {
 
-/// The windows of the partitions of `.trend_aggregate` in a stream with `.window(...)`: one for each partition, from its first event on.
+/// The windows of the partitions of `.trend_aggregate` in a stream with `.window(...)`: one for each partition, from its first event on or on a grid.
 class TrendWindows {
  public:
   using Kind = catalog::TrendWindow::Kind;
@@ -21,6 +24,7 @@ class TrendWindows {
     std::uint64_t events = 0;  // in it, where they are counted
     bool is_open = false;
     std::int64_t due_end = 0;  // its end in due_
+    std::uint64_t empty_before = 0;  // consecutive empty windows that precede it; only with `empty: true`
   };
   /// A window in the order in which they close.
   struct Due {
@@ -30,7 +34,34 @@ class TrendWindows {
     friend auto operator<=>(const Due&, const Due&) = default;
   };
 
-  explicit TrendWindows(const std::optional<catalog::TrendWindow>& window) : window_(window.value_or(catalog::TrendWindow())) {}
+  explicit TrendWindows(const std::optional<catalog::TrendWindow>& window)
+      : window_(window.value_or(catalog::TrendWindow())) {
+    if (window_.aligned) grid_.emplace(window_.aligned->grid);
+  }
+
+  [[nodiscard]] catalog::EmptyWindows empty() const {
+    return window_.aligned ? window_.aligned->empty : catalog::EmptyWindows();
+  }
+  /// With `empty: true`, opens the window that follows the partition's closed one. False: the key has expired instead.
+  bool open_next(std::uint32_t partition) {
+    Open next = open_[partition];
+    next.empty_before = next.events == 0 ? next.empty_before + 1 : 0;
+    if (next.empty_before >= empty().retained) return false;
+    next.last = next.end;  // an empty result has the time at which its window begins
+    next.end = end_after(next.last);
+    next.events = 0;
+    next.is_open = true;
+    if (next.end > next.last) restore(partition, std::move(next));  // else time ends here
+    return true;
+  }
+  /// The greatest timestamp of an event in an open window.
+  [[nodiscard]] std::int64_t last_event_time() const {
+    std::int64_t last = EventTime::min().ns;
+    for (const Open& window : open_) {
+      if (window.is_open && window.events > 0) last = std::max(last, window.last);
+    }
+    return last;
+  }
 
   [[nodiscard]] Open of(std::uint32_t partition) const { return partition < open_.size() ? open_[partition] : Open(); }
   [[nodiscard]] bool is_open(std::uint32_t partition) const { return partition < open_.size() && open_[partition].is_open; }
@@ -95,9 +126,10 @@ class TrendWindows {
       case Kind::session: return later_by(later_by(time, window_.size), 1);
       case Kind::time: break;
     }
-    return later_by(time, window_.size);
+    return grid_ ? grid_->end_after(time) : later_by(time, window_.size);
   }
   catalog::TrendWindow window_;
+  std::optional<LocalGrid> grid_;
   std::vector<Open> open_;  // by partition
   std::set<Due> due_;
   data::HeldTimes held_;

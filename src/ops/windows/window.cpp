@@ -1,7 +1,5 @@
 // .window(size), .window(size, sliding: slide), .window(session: gap), with times or numbers of events: collects rows into windows. The
 // kinds of windows are policies; what comes of a window is up to the operator behind it.
-#include <array>
-
 #include "ops/windows/aggregated_window.h"
 #include "ops/windows/count_window.h"
 #include "ops/windows/released_window.h"
@@ -9,6 +7,7 @@
 #include "ops/windows/sliding_count_window.h"
 #include "ops/windows/sliding_window.h"
 #include "ops/windows/tumbling_window.h"
+#include "ops/windows/window_alignment.h"
 
 namespace varpulis::ops {
 namespace {
@@ -42,7 +41,10 @@ class WindowSpec final : public OperatorSpec {
   [[nodiscard]] bool needs_order() const override { return !plan_->event_time; }
   [[nodiscard]] OperatorSpecPtr in_event_time(const EventTimeSettings& settings) const override {
     if (!plan_->event_time) return nullptr;
-    return event_time_window(*plan_->event_time, settings.allowed_lateness == 0, plan_->text, plan_->holds, plan_->partition);
+    return event_time_window(*plan_->event_time, plan_->holds, plan_->partition)->in_event_time(settings);
+  }
+  [[nodiscard]] const AlignedWindows* aligned_windows() const override {
+    return plan_->event_time ? plan_->event_time->aligned() : nullptr;
   }
   [[nodiscard]] OperatorSpecPtr fused_with(const OperatorSpec& next) const override {
     const auto* aggregate = dynamic_cast<const AggregateSpec*>(&next);
@@ -60,20 +62,6 @@ class WindowSpec final : public OperatorSpec {
  private:
   std::shared_ptr<const WindowPlan> plan_;
 };
-
-/// A duration in the largest unit that divides it.
-std::string exact_duration(std::uint64_t ns) {
-  struct Unit {
-    std::uint64_t ns;
-    std::string_view name;
-  };
-  static constexpr std::array<Unit, 6> units{{{ns_per_day, "d"}, {ns_per_hour, "h"}, {ns_per_minute, "m"},
-                                              {ns_per_s, "s"}, {ns_per_ms, "ms"}, {ns_per_us, "us"}}};
-  for (const Unit& unit : units) {
-    if (ns % unit.ns == 0) return fmt::format("{}{}", ns / unit.ns, unit.name);
-  }
-  return fmt::format("{}ns", ns);
-}
 
 class WindowBinding {
  public:
@@ -99,8 +87,9 @@ class WindowBinding {
       const std::uint64_t gap = session->constant.as_duration();
       if (gap == 0) error(*session, "the pause that ends a session must be longer than 0");
       plan_.policy = session_window(gap, early_);
-      plan_.event_time = EventTimeWindow{.gap = gap};
       plan_.text = "session: " + exact_duration(gap) + early_text();
+      plan_.event_time = EventTimeWindow{.windows = {.grid = {}, .empty = {}, .text = plan_.text}, .gap = gap};
+      refuse_grid_arguments("sessions");
       plan_.holds = "rows without a pause of " + exact_duration(gap);
     } else if (size == nullptr) {
       diagnostics_.error("E154", call_.at, "`.window` needs a size, or `session:`").help =
@@ -110,9 +99,7 @@ class WindowBinding {
       bind_size(*size, slide, align, early);
     }
     if (failed_) return nullptr;
-    if (aligned_slides_) {
-      return event_time_window(*plan_.event_time, false, std::move(plan_.text), std::move(plan_.holds), std::nullopt);
-    }
+    if (!plan_.policy) return event_time_window(*plan_.event_time, std::move(plan_.holds), std::nullopt);
     return std::make_shared<WindowSpec>(std::make_shared<const WindowPlan>(std::move(plan_)));
   }
 
@@ -149,20 +136,10 @@ class WindowBinding {
       error(*early, "`early` gives results of windows of time that do not slide");
       return;
     }
-    const std::string aligned_text = !is_aligned ? "" : zone_ == nullptr ? ", align: true" : fmt::format(", align: true, zone: \"{}\"", zone_->name());
-    if (by_time && slide_argument == nullptr) {
-      plan_.policy = zone_ == nullptr ? tumbling_window(size.as_duration(), is_aligned, early_)
-                                      : tumbling_window(LocalGrid(*zone_, extent_ns(size), extent_ns(size)), early_);
-      plan_.text = exact_duration(size.as_duration()) + aligned_text + early_text();
-      plan_.holds = "rows of " + exact_duration(size.as_duration());
-      plan_.event_time = EventTimeWindow{.size = size.as_duration(), .slide = size.as_duration(), .zone = zone_};
-    } else if (by_time) {
-      plan_.policy = sliding_window(size.as_duration(), slide.as_duration());
-      plan_.text = fmt::format("{}, sliding: {}{}", exact_duration(size.as_duration()), exact_duration(slide.as_duration()), aligned_text);
-      plan_.holds = "rows of " + exact_duration(size.as_duration());
-      plan_.event_time = EventTimeWindow{.size = size.as_duration(), .slide = slide.as_duration(), .zone = zone_};
-      aligned_slides_ = is_aligned;
+    if (by_time) {
+      bind_time(size_argument, slide_argument, is_aligned);
     } else {
+      refuse_grid_arguments("windows that count events");
       const auto rows = static_cast<std::uint64_t>(size.as_integer());
       plan_.holds = fmt::format("{} row{}", rows, rows == 1 ? "" : "s");
       plan_.text = fmt::format("{}", rows);
@@ -175,9 +152,38 @@ class WindowBinding {
     }
   }
 
-  /// At most 2^62 ns, some 146 years.
-  static std::int64_t extent_ns(const data::Value& duration) {
-    return static_cast<std::int64_t>(std::min(duration.as_duration(), std::uint64_t{1} << 62U));
+  /// Leaves the plan without a policy where all keys share one grid even without `.watermark`.
+  void bind_time(const BoundArgument& size, const BoundArgument* slide, bool is_aligned) {
+    std::optional<AlignedWindows> windows = bind_alignment(call_, zone_, diagnostics_);
+    if (!windows) {
+      failed_ = true;
+      return;
+    }
+    windows->text += early_text();
+    plan_.text = windows->text;
+    plan_.holds = "rows of " + extent_text(size);
+    plan_.event_time =
+        EventTimeWindow{.windows = *windows, .is_aligned = is_aligned, .is_ranked = call_.find("ranked") != nullptr};
+    if (plan_.event_time->closes_keys_together() || (is_aligned && slide != nullptr)) return;
+    const std::uint64_t size_ns = size.constant.as_duration();
+    if (slide != nullptr) plan_.policy = sliding_window(size_ns, slide->constant.as_duration());
+    else if (is_aligned && !windows->grid.is_from_epoch())
+      plan_.policy = tumbling_window(LocalGrid(windows->grid), early_);
+    else plan_.policy = tumbling_window(size_ns, is_aligned, early_);
+  }
+
+  /// `windows`: a kind that has no grid.
+  void refuse_grid_arguments(std::string_view windows) {
+    for (const std::string_view name : {"offset", "empty", "retain", "ranked"}) {
+      const BoundArgument* argument = call_.find(name);
+      if (argument == nullptr) continue;
+      const std::string message =
+          name == "ranked" ? fmt::format("`.top` cannot rank across keys, because each key has its own {}", windows)
+                           : fmt::format("`{}` does not apply to {}", name, windows);
+      diagnostics_.error("E154", argument->at, message).help =
+          "use an aligned window of time, such as `.window(1m, align: true)`";
+      failed_ = true;
+    }
   }
 
   /// A positive duration or int.
@@ -207,7 +213,6 @@ class WindowBinding {
   WindowPlan plan_;
   std::uint64_t early_ = 0;
   const TimeZone* zone_ = nullptr;
-  bool aligned_slides_ = false;  // windows of the clock that overlap: what sliding windows are under `.watermark`, by stream time
   bool failed_ = false;
 };
 
@@ -219,43 +224,70 @@ OperatorDescriptor window_operator() {
   return {
       .name = "window",
       .topic = OperatorTopic::windows,
-      .parameters = {{.name = "size",
-                      .kind = ParameterKind::constant,
-                      .required = false,
-                      .summary = "A duration, or a number of events; must be constant."},
-                     {.name = "sliding",
-                      .kind = ParameterKind::constant,
-                      .required = false,
-                      .named = true,
-                      .summary = "How far the window moves on: a duration, or a number of events."},
-                     {.name = "session",
-                      .kind = ParameterKind::duration,
-                      .required = false,
-                      .named = true,
-                      .summary = "Instead of a size: the pause that ends a window."},
-                     {.name = "align",
-                      .kind = ParameterKind::boolean,
-                      .required = false,
-                      .named = true,
-                      .summary = "Start windows at multiples of the size (sliding ones: of `sliding`) instead of at the first event."},
-                     {.name = "zone",
-                      .kind = ParameterKind::text,
-                      .required = false,
-                      .named = true,
-                      .summary = "Of aligned windows: the time zone whose clocks count, such as \"Europe/Copenhagen\"; UTC without it."},
-                     {.name = "early",
-                      .kind = ParameterKind::duration,
-                      .required = false,
-                      .named = true,
-                      .summary = "Gives results of open windows as well, so far apart, marked `_early`."},
-                     {.name = "policy",
-                      .kind = ParameterKind::expression,
-                      .required = false,
-                      .named = true,
-                      .summary = "Accepted and without effect."}},
+      .parameters =
+          {{.name = "size",
+            .kind = ParameterKind::constant,
+            .required = false,
+            .summary = "A duration, or a number of events; must be constant. Aligned windows may also be calendar "
+                       "months or years: `3mo`, `1y`.",
+            .takes_months = true},
+           {.name = "sliding",
+            .kind = ParameterKind::constant,
+            .required = false,
+            .named = true,
+            .summary = "How far the window moves on: a duration, or a number of events.",
+            .takes_months = true},
+           {.name = "session",
+            .kind = ParameterKind::duration,
+            .required = false,
+            .named = true,
+            .summary = "Instead of a size: the pause that ends a window."},
+           {.name = "align",
+            .kind = ParameterKind::boolean,
+            .required = false,
+            .named = true,
+            .summary = "Start windows at multiples of the size (sliding ones: of `sliding`) instead of at the first "
+                       "event. Weeks (`1w`) begin on Monday, `7d` on Thursday."},
+           {.name = "zone",
+            .kind = ParameterKind::text,
+            .required = false,
+            .named = true,
+            .summary =
+                "Of aligned windows: the time zone whose clocks count, such as \"Europe/Copenhagen\"; UTC without it."},
+           {.name = "offset",
+            .kind = ParameterKind::duration,
+            .required = false,
+            .named = true,
+            .summary =
+                "Shifts the start of aligned windows, in local time: `offset: 6h` starts days at 06:00. Default: 0.",
+            .takes_months = true},
+           {.name = "empty",
+            .kind = ParameterKind::boolean,
+            .required = false,
+            .named = true,
+            .summary =
+                "Also emits an aggregate for each known key in an aligned window without events. Default: false."},
+           {.name = "retain",
+            .kind = ParameterKind::integer,
+            .required = false,
+            .named = true,
+            .summary =
+                "With `empty: true`, the number of consecutive empty windows after which a key expires. Default: 100."},
+           {.name = "early",
+            .kind = ParameterKind::duration,
+            .required = false,
+            .named = true,
+            .summary = "Gives results of open windows as well, so far apart, marked `_early`."},
+           {.name = "policy",
+            .kind = ParameterKind::expression,
+            .required = false,
+            .named = true,
+            .summary = "Accepted and without effect."}},
       .summary = "Collects events into windows, each of which is one list for the operators after it.",
-      .details = "`.window(5s)` is tumbling, `.window(10s, sliding: 4s)` sliding, `.window(session: 30s)` ends after a pause, "
-                 "`.window(100)` counts events. All of it by event time. After `.partition_by(e)` each key has windows of its own.",
+      .details =
+          "`.window(5s)` is tumbling, `.window(10s, sliding: 4s)` sliding, `.window(session: 30s)` ends after a pause, "
+          "`.window(100)` counts events. All of it by event time. After `.partition_by(e)` each key has windows of its "
+          "own.",
       .example = "stream Totals = Order .window(5m) .aggregate(total: sum(amount)) .emit(total: total)",
       .example_input = R"(
           @0s Order {amount: 20}

@@ -7,6 +7,7 @@
 #include "ops/rows/misnamed_field.h"
 #include "ops/rows/passed_over.h"
 #include "ops/windows/accumulated_window.h"
+#include "ops/windows/empty_windows.h"
 
 namespace varpulis::ops {
 
@@ -119,6 +120,7 @@ void WindowFold::run(const WindowScript& script, std::span<const data::ColumnPtr
     results.push_back(builder.finish(script.emitted));
     if (!order.empty()) results.back() = data::gather(*results.back(), order.data(), order.size());
   }
+  if (!stamps.empty.empty() && stamps.key) fill_key_aggregates(*plan_, *stamps.key, stamps.empty, results);
   data::Rows events = events_.make(std::move(results), std::move(keys), stamps.key, stamps.span, context);
   for (const LeftOut& each : left_out) report_left_out(*plan_, each.call, each.values, events, each.result, context);
   report_other_kinds(events, order, context);

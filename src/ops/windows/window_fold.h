@@ -16,6 +16,8 @@ struct WindowStamps {
   data::Buffer<std::uint8_t> flags;      // of Keys; may be empty: none is set
   data::ColumnPtr key;                   // partitioned plans: the value of the partition key
   WindowSpan span;                       // of plans that tell it
+  std::vector<std::uint32_t> empty =
+      {};  // the results of windows without rows, ascending; `key` is then set in partitioned plans
 };
 
 class WindowFold {

@@ -1,0 +1,103 @@
+#include "sema/window_arguments.h"
+
+#include <algorithm>
+#include <set>
+
+#include "base/time.h"
+#include "sema/bind_trend.h"
+#include "sema/window_rows.h"
+#include "vpl/tree_node.h"
+
+namespace varpulis::sema {
+namespace {
+
+/// Whether a constant is computed from a literal in weeks, directly or through variables.
+bool is_written_in_weeks(const Analysis& analysis, const vpl::Expression& value) {
+  std::vector<vpl::TreeNode> open;
+  open.push_back(vpl::tree_node(value));
+  std::set<std::string> followed;
+  while (!open.empty()) {
+    vpl::TreeNode node = std::move(open.back());
+    open.pop_back();
+    for (vpl::TreeField& field : node.fields) {
+      if (field.name == "in_weeks") return true;
+      for (vpl::TreeNode& child : field.nodes) open.push_back(std::move(child));
+      const auto* name = node.kind == "name" ? std::get_if<std::string>(&field.scalar) : nullptr;
+      if (name == nullptr || !followed.insert(*name).second) continue;
+      for (const vpl::Statement& statement : analysis.program.statements) {
+        const auto* variable = std::get_if<vpl::VariableDeclaration>(&statement.node);
+        if (variable != nullptr && variable->name.text == *name) open.push_back(vpl::tree_node(variable->value));
+      }
+    }
+  }
+  return false;
+}
+
+/// What the operators of a stream, those in branches included, say about one of its windows.
+class WindowSurroundings {
+ public:
+  WindowSurroundings(const vpl::StreamDeclaration& stream, const vpl::Call& window) : window_(&window) {
+    for (const vpl::Link& link : stream.links) {
+      if (const auto* call = std::get_if<vpl::Call>(&link)) visit(*call);
+    }
+  }
+  bool under_watermark = false;
+  bool is_ranked = false;
+  bool is_aggregated = false;  // by the next operator
+
+ private:
+  void visit(const vpl::Call& call) {
+    const std::string& name = call.name.text;
+    under_watermark = under_watermark || name == "watermark";
+    if (is_stream_setting(call)) return;
+    if (name == "top") is_ranked = is_ranked || window_ranked_across_keys(before_) == window_;
+    if (name == "trend_aggregate" || (name == "aggregate" && !before_.empty() && before_.back() == window_))
+      is_aggregated = true;
+    const std::size_t outside = before_.size();
+    for (const vpl::Argument& argument : call.arguments) {
+      for (const vpl::Call& each : argument.branch) visit(each);
+      before_.resize(outside);
+    }
+    before_.push_back(&call);
+  }
+
+  const vpl::Call* window_;
+  std::vector<const vpl::Call*> before_;
+};
+
+}  // namespace
+
+bool bind_calendar_unit(Analysis& analysis, const catalog::Parameter& parameter, const vpl::Expression& value,
+                        catalog::BoundArgument& result) {
+  const auto* literal = std::get_if<vpl::DurationLiteral>(&value.node);
+  result.months = literal == nullptr ? 0 : literal->months;
+  if (result.months > 0 && !parameter.takes_months) {
+    analysis
+        .error(code::operator_argument, value.at,
+               fmt::format("`{}` must be a duration of fixed length, found `{}`", parameter.name, literal->text))
+        .help = "months and years vary in length; use days, such as `30d`";
+    return false;
+  }
+  const bool is_whole_weeks =
+      result.constant.kind() == data::Kind::duration && result.constant.as_duration() % (7 * ns_per_day) == 0;
+  result.in_weeks = parameter.takes_months && is_whole_weeks && is_written_in_weeks(analysis, value);
+  return true;
+}
+
+void add_window_context(Analysis& analysis, const Pipeline& pipeline, const vpl::Call& window,
+                        catalog::BoundCall& bound) {
+  const auto stream = analysis.declarations.streams.find(pipeline.stream);
+  if (stream == analysis.declarations.streams.end()) return;
+  const WindowSurroundings surroundings(*stream->second, window);
+  if (const catalog::BoundArgument* empty = bound.find("empty");
+      empty != nullptr && empty->constant.is_true() && !surroundings.is_aggregated) {
+    analysis.error(code::operator_argument, empty->at, "`empty: true` needs `.aggregate` directly after `.window`")
+        .help = "an empty window has no events to pass on; put `.partition_by` and filters before `.window`";
+  }
+  // The windows of trends do not lie on a grid under `.watermark`.
+  if (surroundings.under_watermark && trend_call(*stream->second) == nullptr)
+    bound.arguments.push_back({.name = "under_watermark", .at = window.at});
+  if (surroundings.is_ranked) bound.arguments.push_back({.name = "ranked", .at = window.at});
+}
+
+}  // namespace varpulis::sema
