@@ -39,12 +39,14 @@ Result<std::vector<Alerts>> alerts_of(const plan::Plan& plan, const std::vector<
 }
 
 void AlertSink::output(std::uint32_t stage, const data::Rows& rows, std::size_t begin, std::size_t count) {
-  if (alerts_[stage] == Alerts::outputs) scorer_.add(tally_, count == rows.size() ? rows : rows.slice(begin, count));
+  if (alerts_[stage] == Alerts::outputs)
+    scorer_.add(tally_, count == rows.size() ? rows : rows.slice(begin, count), times_, stage);
 }
 
-void AlertSink::alert(std::uint32_t stage, std::uint64_t /*root*/, EventTime time, std::string_view /*message*/,
+void AlertSink::alert(std::uint32_t stage, std::uint64_t root, EventTime time, std::string_view /*message*/,
                       std::string_view /*webhook*/) {
-  if (alerts_[stage] == Alerts::lines) scorer_.add(tally_, 0, time);
+  if (alerts_[stage] == Alerts::lines)
+    scorer_.add(tally_, 0, {.time = time, .raised = times_.of_line(stage, root, time)});
 }
 
 }  // namespace varpulis::backtest

@@ -23,13 +23,15 @@ enum class Alerts : std::uint8_t {
 class AlertSink final : public runtime::EffectSink {
  public:
   /// All outlive this.
-  AlertSink(const std::vector<Alerts>& alerts, Scorer& scorer, Tally& tally)
-      : alerts_(alerts), scorer_(scorer), tally_(tally) {}
+  AlertSink(const std::vector<Alerts>& alerts, Scorer& scorer, const RaiseTimes& times, Tally& tally)
+      : alerts_(alerts), scorer_(scorer), times_(times), tally_(tally) {}
 
   void output(std::uint32_t stage, const data::Rows& rows, std::size_t begin, std::size_t count) override;
   void alert(std::uint32_t stage, std::uint64_t root, EventTime time, std::string_view message,
              std::string_view webhook) override;
-  void warning(std::uint32_t stage, std::string_view message) override { warnings_.emplace_back(stage, message); }
+  void warning(std::uint32_t stage, std::string_view message) override {
+    if (scorer_.counts_alerts()) warnings_.emplace_back(stage, message);
+  }
   void write(std::uint32_t, std::size_t, const data::Rows&, std::size_t, std::size_t) override {}
   void print(std::uint32_t, std::string_view) override {}
   void log(std::uint32_t, catalog::LogLevel, std::string_view) override {}
@@ -42,6 +44,7 @@ class AlertSink final : public runtime::EffectSink {
  private:
   const std::vector<Alerts>& alerts_;
   Scorer& scorer_;
+  const RaiseTimes& times_;
   Tally& tally_;
   std::vector<std::pair<std::uint32_t, std::string>> warnings_;
 };

@@ -17,6 +17,8 @@ namespace {
 constexpr std::size_t epoch_events = 32'768;
 /// From so many separate runs on, the user is told.
 constexpr std::size_t runs_told_min = 20;
+/// How far the clock runs on after the input, in ns, to find when the windows that were still open would close.
+constexpr std::int64_t continuation_max = 800 * ns_per_day;
 
 /// Whether the alerts of a stage may have the field, as far as its text tells.
 bool may_give(const plan::Stage& stage, const Dependence& dependence, std::string_view field) {
@@ -44,16 +46,29 @@ void remove_remarks(Question& question, const Dependence& dependence, const std:
   }
 }
 
-Result<void> divide_time(const Question& question, const codec::TimeSpan& span, Outcome& outcome) {
+/// Parses the times of the incidents, and returns the split.
+Result<EventTime> parse_question_times(Question& question, TimeNotation notation, Outcome& outcome) {
+  VARPULIS_TRY(const DateOrder order, parse_incident_times(question.incidents, notation, outcome.warnings));
+  if (!question.split) return EventTime{std::midpoint(notation.span.last.ns, notation.span.first.ns)};
+  if (notation.orders.front() == DateOrder::unknown) notation.orders = {order};
+  VARPULIS_TRY(const ParsedTimes parsed, parse_times({&*question.split, 1}, notation));
+  if (parsed.unreadable) return Error(ErrorCode::invalid_argument, unreadable_split(*question.split));
+  for (const std::string& text : parsed.warnings) outcome.warnings.push_back("--split: " + text);
+  return parsed.periods.front().first;
+}
+
+Result<void> divide_time(Question& question, const TimeNotation& notation, Outcome& outcome) {
+  const codec::TimeSpan& span = notation.span;
   const std::string times = fmt::format("from {} to {}", format_time(span.first), format_time(span.last));
   if (span.first == span.last) {
     return Error(ErrorCode::invalid_data, fmt::format("all events are of {}, so there are no halves; --time-field says "
                                                       "where their times are",
                                                       format_time(span.first)));
   }
-  const EventTime split = question.split.value_or(EventTime{std::midpoint(span.last.ns, span.first.ns)});
+  VARPULIS_TRY(const EventTime split, parse_question_times(question, notation, outcome));
   if (split <= span.first || split > span.last) {
-    return Error(ErrorCode::invalid_argument, fmt::format("--split has to lie among the events, which are {}", times));
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("--split has to lie among the events, which are {}; it is {}", times, format_time(split)));
   }
   outcome.halves = {Half{.from = span.first, .to = split}, Half{.from = split, .to = span.last}};
   std::size_t outside = 0, across = 0;
@@ -87,7 +102,34 @@ struct Pass {
   const data::Projection& projection;
 };
 
-Result<void> read_events(const Question& question, const History& history, const Pass& pass, Outcome& outcome) {
+/// The end of the input closes windows early. Where only such an alert finds an incident, the programs return to their
+/// state before the end and the clock runs on without events, until their own deadlines raise the alert.
+Result<void> await_deadlines(const Question& question, const Pass& pass, data::EpochBuilder& builder) {
+  if (!has_deadlines(*question.written)) return {};
+  std::vector<std::size_t> waiting(question.grid.size());
+  std::iota(waiting.begin(), waiting.end(), std::size_t{0});
+  const auto is_any_waiting = [&] {
+    std::erase_if(waiting, [&](std::size_t combination) { return !pass.sweep.tally(combination).awaits_deadline(); });
+    return !waiting.empty() || pass.written.tally().awaits_deadline();
+  };
+  if (!is_any_waiting()) return {};
+  VARPULIS_CHECK(pass.written.rewind());
+  VARPULIS_CHECK(pass.sweep.rewind());
+  const EventTime end = builder.clock();
+  // Later results are not about the input, except that a timer adds ticks to the windows that are open.
+  pass.scorer.continue_clock(question.written->timers.empty() ? end : EventTime::max());
+  // Doubling keeps the work of timers within twice what the answer needs.
+  for (std::int64_t pause = ns_per_minute; pause <= continuation_max && end.ns < raised_at_end.ns - pause; pause *= 2) {
+    builder.tick({end.ns + pause});
+    const data::Epoch epoch = builder.finish();
+    pass.written.feed(epoch);
+    pass.sweep.feed(epoch);
+    if (!is_any_waiting()) break;
+  }
+  return {};
+}
+
+Result<void> read_events(Question& question, const History& history, const Pass& pass, Outcome& outcome) {
   data::EpochBuilder builder(pass.projection);
   const std::size_t events_max = std::min(epoch_events, engine::epoch_events_max(*question.written));
   for (bool is_first = true;;) {
@@ -96,11 +138,13 @@ Result<void> read_events(const Question& question, const History& history, const
     if (!more && is_first) return Error(ErrorCode::invalid_data, "there are no events to try the program on");
     if (!more) break;
     if (builder.positions() == 0) continue;
-    if (std::exchange(is_first, false)) {
-      VARPULIS_CHECK(divide_time(question, history.span, outcome));
-      pass.scorer.set_split(outcome.halves[later].from);
-    }
     const data::Epoch epoch = builder.finish();
+    if (std::exchange(is_first, false)) {
+      std::vector<std::string> types = builder.types_occurred();
+      std::erase_if(types, [&](const std::string& type) { return pass.projection.find(type) == nullptr; });
+      VARPULIS_CHECK(divide_time(question, question.notation.narrowed(history.reader, types, history.span), outcome));
+      pass.scorer.begin(outcome.halves[later].from);
+    }
     const auto before = std::ranges::lower_bound(epoch.clock, outcome.halves[later].from.ns) - epoch.clock.begin();
     outcome.halves[earlier].events += static_cast<std::uint64_t>(before);
     outcome.halves[later].events += epoch.positions - static_cast<std::uint64_t>(before);
@@ -110,7 +154,7 @@ Result<void> read_events(const Question& question, const History& history, const
   pass.written.finish();
   pass.sweep.finish();
   history.types(pass.projection, builder.types_occurred());
-  return {};
+  return await_deadlines(question, pass, builder);
 }
 
 void add_warnings(const Question& question, const Pass& pass, Mask used, Outcome& outcome) {
@@ -138,6 +182,13 @@ void add_warnings(const Question& question, const Pass& pass, Mask used, Outcome
 }
 
 }  // namespace
+
+std::string unreadable_split(std::string_view text) {
+  return fmt::format(
+      "--split takes a time written like those of the events, or such as 2026-03-02 or "
+      "2026-03-02T10:00:00Z, found `{}`",
+      text);
+}
 
 Result<Outcome> run_backtest(Question question, const History& history) {
   const Grid& grid = question.grid;

@@ -16,8 +16,9 @@ struct Question {
   std::shared_ptr<const plan::Plan> written;  // the program as it is
   Grid grid;
   Incidents incidents;
-  std::vector<std::string> rules;  // the streams whose alerts count; empty: all
-  std::optional<EventTime> split;  // where the later half begins; none: in the middle of the time
+  std::vector<std::string> rules;    // the streams whose alerts count; empty: all
+  std::optional<std::string> split;  // where the later half begins, as written; none: in the middle of the time
+  TimeNotation notation;             // of the events, as far as the options and declarations say
 };
 
 struct History {
@@ -30,8 +31,11 @@ struct History {
   std::function<void(const data::Projection&, const std::vector<std::string>&)> types;
 };
 
-/// Errors: the program does not take some values or gives no alerts, the events cannot be read or take no time, no
-/// incident lies in their time, a limit is exceeded.
+/// Errors: the program does not take some values or gives no alerts, the events cannot be read or take no time, the
+/// time of an incident or of the split cannot be read, no incident lies in the time of the events, a limit is exceeded.
 [[nodiscard]] Result<Outcome> run_backtest(Question question, const History& history);
+
+/// The message for a split that is not a time.
+[[nodiscard]] std::string unreadable_split(std::string_view text);
 
 }  // namespace varpulis::backtest

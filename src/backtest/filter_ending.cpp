@@ -42,6 +42,7 @@ class FilterEnding final : public Ending {
         first_(first),
         heads_(place.heads),
         limits_(place.limits),
+        times_(place.times),
         emit_(place.stage),
         tallies_(setting.grid, 0) {
     emit_.operators = {place.stage.operators[place.emit]};
@@ -77,8 +78,8 @@ class FilterEnding final : public Ending {
     const Grid& grid = setting_.grid;
     const std::size_t base = grid.combination_of(head, heads_);
     if (terms_.empty() && limits_.mask == 0)
-      return setting_.scorer.add(tallies_.of(grid, base), with_keys(rows, epoch));
-    const AlertBits worth(setting_.scorer, rows, setting_.scorer.timelines(with_keys(rows, epoch)));
+      return setting_.scorer.add(tallies_.of(grid, base), with_keys(rows, epoch), times_, emit_.rank);
+    const AlertBits worth(setting_.scorer, rows, setting_.scorer.timelines(with_keys(rows, epoch)), times_, emit_.rank);
     for (Leaf& leaf : leaves_) leaf.is_known.assign(leaf.variants.size(), false);
     if (limits_.mask != 0) within_ = matches_within(limits_, rows);
     const Mask own = tallies_.mask & ~heads_;
@@ -136,6 +137,7 @@ class FilterEnding final : public Ending {
   const plan::Plan& first_;
   Mask heads_;
   TimeLimits limits_;
+  const RaiseTimes& times_;
   std::vector<data::Bitmap> within_;  // by variant of the limits, of the rows at hand
   plan::Stage emit_;
   std::unique_ptr<runtime::StageRunner> emit_runner_;

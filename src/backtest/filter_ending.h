@@ -20,6 +20,7 @@ struct FilterEndingPlace {
   std::size_t emit = 0;      // ... up to this plain `.emit`
   Mask heads = 0;            // what the operators before them depend on
   TimeLimits limits;         // of the pattern before them, which the ending applies
+  const RaiseTimes& times;   // outlives the ending
 };
 /// Null: the conditions cannot be taken apart.
 [[nodiscard]] Result<std::unique_ptr<Ending>> make_filter_ending(const Setting& setting,

@@ -8,24 +8,15 @@
 namespace varpulis::backtest {
 namespace {
 
-struct TimedRecord {
-  EventTime time;
-  data::Map fields;
-};
-
-Error bad_table(const codec::ReaderOptions& options, std::string_view what) {
-  return {ErrorCode::invalid_data, fmt::format("{}: {}", options.path, what)};
+Error bad_table(std::string_view path, std::string_view what) {
+  return {ErrorCode::invalid_data, fmt::format("{}: {}", path, what)};
 }
 
-/// All records, with the times that one of their columns says.
-Result<std::vector<TimedRecord>> records_by(codec::ReaderOptions options, const std::string& column) {
-  options.times.resize(1);
-  if (column == "none") options.times.front() = {};
-  options.times.front().field = column;
+Result<std::vector<data::Map>> records_of(const codec::ReaderOptions& options) {
   VARPULIS_TRY(const std::unique_ptr<codec::EventReader> reader, codec::open_reader(options));
   const data::Projection everything = data::Projection::all();
   data::EpochBuilder builder(everything);
-  std::vector<TimedRecord> records;
+  std::vector<data::Map> records;
   for (;;) {
     VARPULIS_TRY(const bool more, reader->read(builder, 4096));
     if (!more) return records;
@@ -33,10 +24,8 @@ Result<std::vector<TimedRecord>> records_by(codec::ReaderOptions options, const 
     const std::size_t before = records.size();
     records.resize(before + epoch.positions);
     for (const data::Rows& rows : epoch.types) {
-      for (std::size_t i = 0; i < rows.size(); ++i) {
-        records[before + rows.position(i)] = {.time = rows.time(i),
-                                              .fields = data::row_as_map(*rows.batch, rows.row(i))};
-      }
+      for (std::size_t i = 0; i < rows.size(); ++i)
+        records[before + rows.position(i)] = data::row_as_map(*rows.batch, rows.row(i));
     }
   }
 }
@@ -48,9 +37,9 @@ Result<std::string> take_column(const codec::ReaderOptions& options, std::vector
     return std::ranges::equal(column, name, {}, [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
   });
   if (found == columns.end()) {
-    return bad_table(options, fmt::format("there is no column `{}`; the first line names the columns, as in "
-                                          "`start,end` or `start,end,machine`",
-                                          name));
+    return bad_table(options.path, fmt::format("there is no column `{}`; the first line names the columns, as in "
+                                               "`start,end` or `start,end,machine`",
+                                               name));
   }
   std::string taken = std::move(*found);
   columns.erase(found);
@@ -64,10 +53,10 @@ std::optional<std::string> cell(const data::Map& fields, const std::string& colu
   return text.empty() ? std::nullopt : std::optional(std::move(text));
 }
 
-std::vector<std::string> columns_of(const std::vector<TimedRecord>& records) {
+std::vector<std::string> columns_of(const std::vector<data::Map>& records) {
   std::vector<std::string> columns;
-  for (const TimedRecord& record : records) {
-    for (const auto& [name, value] : record.fields.entries()) {
+  for (const data::Map& record : records) {
+    for (const auto& [name, value] : record.entries()) {
       if (std::ranges::find(columns, name) == columns.end()) columns.push_back(name);
     }
   }
@@ -84,33 +73,57 @@ void Incidents::remove_column(std::size_t column) {
 
 Result<Incidents> read_incidents(codec::ReaderOptions options) {
   options.decode.event_type = "Incident";
+  options.times = {{.event = {}, .field = "none", .format = {}, .zone = {}}};
+  // The first pass only finds the columns: a strict one would reject a column of times that mixes numbers and texts.
+  VARPULIS_TRY(std::vector<data::Map> records, records_of(options));
   options.strict = true;
-  VARPULIS_TRY(const std::vector<TimedRecord> records, records_by(options, "none"));
   if (records.empty()) {
-    return bad_table(options, "there are no incidents; below the line `start,end` each has a line with its two times");
+    VARPULIS_CHECK(records_of(options));
+    return bad_table(options.path,
+                     "there are no incidents; below the line `start,end` each has a line with its two times");
   }
-  Incidents incidents{.columns = columns_of(records), .all = {}};
+  Incidents incidents{.columns = columns_of(records), .all = {}, .path = options.path, .times = {}};
   VARPULIS_TRY(const std::string start, take_column(options, incidents.columns, "start"));
   VARPULIS_TRY(const std::string end, take_column(options, incidents.columns, "end"));
-  for (std::size_t i = 0; i < records.size(); ++i) {
-    if (cell(records[i].fields, start) && cell(records[i].fields, end)) continue;
-    return bad_table(options, fmt::format("incident {} lacks its start or its end; write both times", i + 1));
-  }
-  VARPULIS_TRY(const std::vector<TimedRecord> starts, records_by(options, start));
-  VARPULIS_TRY(const std::vector<TimedRecord> ends, records_by(options, end));
-  if (starts.size() != records.size() || ends.size() != records.size()) {
-    return bad_table(options, "some incidents have no times that can be read; write them as in 2026-03-02T10:00:00Z");
-  }
-  for (std::size_t i = 0; i < records.size(); ++i) {
-    Incident incident{.start = starts[i].time, .end = ends[i].time, .key = {}};
-    if (incident.end < incident.start) {
-      return bad_table(options, fmt::format("incident {} ends at {}, before its start at {}; correct one of the two",
-                                            i + 1, format_time(incident.end), format_time(incident.start)));
+  // Type inference would change the times: 030426 would lose its zero, and a date would become a midnight.
+  options.csv.column_types = {{start, "str"}, {end, "str"}};
+  VARPULIS_TRY(records, records_of(options));
+  for (const data::Map& record : records) {
+    Incident& incident = incidents.all.emplace_back();
+    for (const std::string& column : incidents.columns) incident.key.push_back(cell(record, column));
+    for (const std::string& column : {start, end}) {
+      std::optional<std::string> time = cell(record, column);
+      if (!time) {
+        return bad_table(options.path,
+                         fmt::format("incident {} lacks its start or its end; write both times", incidents.all.size()));
+      }
+      incidents.times.push_back(std::move(*time));
     }
-    for (const std::string& column : incidents.columns) incident.key.push_back(cell(records[i].fields, column));
-    incidents.all.push_back(std::move(incident));
   }
   return incidents;
+}
+
+Result<DateOrder> parse_incident_times(Incidents& incidents, const TimeNotation& notation,
+                                       std::vector<std::string>& warnings) {
+  VARPULIS_TRY(const ParsedTimes parsed, parse_times(incidents.times, notation));
+  if (const std::optional<std::size_t> bad = parsed.unreadable) {
+    return bad_table(incidents.path,
+                     fmt::format("cannot read the {} `{}` of incident {}. Hint: write all times like those of the "
+                                 "events, or as in 2026-03-02T10:00:00Z",
+                                 *bad % 2 == 0 ? "start" : "end", codec::excerpt(incidents.times[*bad]), *bad / 2 + 1));
+  }
+  for (std::size_t i = 0; i < incidents.all.size(); ++i) {
+    Incident& incident = incidents.all[i];
+    incident.start = parsed.periods[2 * i].first;
+    incident.end = parsed.periods[2 * i + 1].last;
+    if (incident.end >= incident.start) continue;
+    return bad_table(incidents.path,
+                     fmt::format("incident {} ends at {}, before its start at {}; correct one of the two", i + 1,
+                                 format_time(incident.end), format_time(incident.start)));
+  }
+  for (const std::string& text : parsed.warnings)
+    warnings.push_back(fmt::format("incidents in {}: {}", incidents.path, text));
+  return parsed.order;
 }
 
 }  // namespace varpulis::backtest

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "backtest/time_notation.h"
 #include "codec/reader.h"
 
 namespace varpulis::backtest {
@@ -16,13 +17,19 @@ struct Incident {
 struct Incidents {
   std::vector<std::string> columns;  // beside `start` and `end`
   std::vector<Incident> all;
+  std::string path;                // for messages
+  std::vector<std::string> times;  // as written: the start and the end of each incident
 
   void remove_column(std::size_t column);
 };
 
-/// Reads a table with the columns `start` and `end` as events are read, and more than once; `options` say how
-/// times are written. Errors: a column is missing, a record is bad, a time cannot be read, an incident ends before it
-/// starts, there is none.
+/// Reads a table with the columns `start` and `end`. The times stay texts until parse_incident_times(), because only the
+/// events show how to read them. Errors: a column or a time is missing, a record is bad, there is no incident.
 [[nodiscard]] Result<Incidents> read_incidents(codec::ReaderOptions options);
+
+/// Sets the start and the end of all incidents; an end without a time of day includes that day. Returns the date order
+/// that was used, if any. Errors: a time cannot be read, an incident ends before it starts.
+[[nodiscard]] Result<DateOrder> parse_incident_times(Incidents& incidents, const TimeNotation& notation,
+                                                     std::vector<std::string>& warnings);
 
 }  // namespace varpulis::backtest

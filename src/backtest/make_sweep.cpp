@@ -18,28 +18,43 @@ std::vector<bool> read_stages(const plan::Plan& plan, const std::vector<Alerts>&
 
 class SharedStreams final : public Sweep {
  public:
-  Result<void> build(const Setting& setting, const plan::Plan& first, const std::vector<bool>& is_read) {
-    streams_.resize(first.stages.size());
-    for (const plan::Stage& stage : first.stages) {
+  explicit SharedStreams(std::shared_ptr<const plan::Plan> first) : first_(std::move(first)), times_(*first_) {}
+
+  Result<void> build(const Setting& setting, const std::vector<bool>& is_read) {
+    streams_.resize(first_->stages.size());
+    for (const plan::Stage& stage : first_->stages) {
       if (!is_read[stage.rank] && setting.alerts[stage.rank] == Alerts::none) continue;
       if (!setting.variants.are_alike()) break;
       has_watermarks_ = has_watermarks_ || stage.settings.event_time.has_value();
-      streams_[stage.rank] = std::make_unique<SharedStream>(setting, stage, streams_, is_read[stage.rank]);
+      streams_[stage.rank] = std::make_unique<SharedStream>(setting, stage, streams_, times_, is_read[stage.rank]);
       VARPULIS_CHECK(streams_[stage.rank]->build());
     }
     return {};
   }
   void feed(const data::Epoch& epoch) override {
+    times_.begin(epoch);
     run(Phase::events, epoch);
     next_position_ = epoch.first_position + epoch.positions;
     clock_ = epoch.clock.back();
   }
   void finish() override {
+    if (has_deadlines(*first_)) {
+      for (const std::unique_ptr<SharedStream>& stream : streams_) {
+        if (stream) stream->save();
+      }
+    }
+    times_.end_input();
     data::Epoch last;
     last.first_position = next_position_;
     last.clock.push_back(clock_);
     run(Phase::last_deadlines, last);
     run(Phase::rest, last);
+  }
+  Result<void> rewind() override {
+    for (const std::unique_ptr<SharedStream>& stream : streams_) {
+      if (stream) stream->restore();
+    }
+    return {};
   }
   [[nodiscard]] Tally tally(std::size_t combination) const override {
     Tally sum;
@@ -57,6 +72,8 @@ class SharedStreams final : public Sweep {
     }
   }
 
+  std::shared_ptr<const plan::Plan> first_;  // of the first combination
+  RaiseTimes times_;
   std::vector<std::unique_ptr<SharedStream>> streams_;  // by rank; null: not needed
   bool has_watermarks_ = false;
   std::uint64_t next_position_ = 0;
@@ -91,8 +108,8 @@ Result<MadeSweep> make_sweep(const Setting& setting) {
     if (made.obstacle.empty()) made.obstacle = obstacle_of(*first, stage, watermarks);
   }
   if (made.obstacle.empty()) {
-    auto shared = std::make_unique<SharedStreams>();
-    VARPULIS_CHECK(shared->build(setting, *first, is_read));
+    auto shared = std::make_unique<SharedStreams>(first);
+    VARPULIS_CHECK(shared->build(setting, is_read));
     if (setting.variants.are_alike() && setting.conjuncts.are_alike()) {
       made.sweep = std::move(shared);
       return made;

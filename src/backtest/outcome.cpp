@@ -33,16 +33,19 @@ Scores scores_of(const Tally& tally, const Incidents& incidents, const std::arra
   for (const std::size_t half : {earlier, later}) {
     Score& score = scores[half];
     score = {.alerts = tally.alerts[half], .hits = tally.hits[half], .incidents = halves[half].incidents.size()};
-    if (tally.first_hit.empty()) continue;
-    // What happens behind the split has no say in the choice.
-    const EventTime too_late = half == earlier ? halves[later].from : EventTime::max();
+    if (tally.first_raised.empty()) continue;
     Sum waited = 0;
     for (const std::uint32_t incident : halves[half].incidents) {
-      if (tally.first_hit[incident] >= too_late) continue;
+      EventTime raised = tally.first_raised[incident];
+      if (raised == EventTime::max()) continue;
+      if (raised == raised_at_end) {
+        // Without a deadline, nothing but the end of the input would have raised it.
+        const auto continued = tally.continued.find(incident);
+        raised = continued == tally.continued.end() ? halves[later].to : continued->second;
+      }
       ++score.found;
-      const EventTime start =
-          std::min(std::max(incidents.all[incident].start, halves[earlier].from), tally.first_hit[incident]);
-      waited += static_cast<std::uint64_t>(tally.first_hit[incident].ns) - static_cast<std::uint64_t>(start.ns);
+      const EventTime start = std::min(std::max(incidents.all[incident].start, halves[earlier].from), raised);
+      waited += static_cast<std::uint64_t>(raised.ns) - static_cast<std::uint64_t>(start.ns);
     }
     if (score.found > 0) score.time_to_alert = static_cast<std::uint64_t>(waited / score.found);
   }

@@ -22,8 +22,8 @@ struct Half {
 struct Score {
   std::uint64_t alerts = 0, hits = 0;
   std::uint64_t incidents = 0, found = 0;
-  std::optional<std::uint64_t>
-      time_to_alert;  // ns from the start of an incident to its first hit: the mean of those found
+  /// In ns from the start of an incident until its first hit is raised: the mean of those found.
+  std::optional<std::uint64_t> time_to_alert;
 
   [[nodiscard]] std::optional<double> precision() const;
   [[nodiscard]] std::optional<double> recall() const;

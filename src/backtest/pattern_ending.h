@@ -38,7 +38,7 @@ class PatternEnding : public Ending {
   /// That of the rows without the key; KeyTable::none before the first of them.
   [[nodiscard]] std::uint32_t missing_key() const { return missing_key_; }
   void add_matches(const Hold& hold, std::uint32_t key, EventTime time, std::uint64_t count) const {
-    setting_.scorer.add(*hold.tally, timelines_[key], time, count);
+    setting_.scorer.add(*hold.tally, timelines_[key], {.time = time, .raised = time}, count);
   }
   [[nodiscard]] static std::uint64_t age(EventTime start, EventTime now) {
     return static_cast<std::uint64_t>(now.ns) - static_cast<std::uint64_t>(start.ns);

@@ -9,9 +9,21 @@ Tally& Tally::operator+=(const Tally& other) {
     alerts[half] += other.alerts[half];
     hits[half] += other.hits[half];
   }
-  if (first_hit.empty()) first_hit.assign(other.first_hit.size(), EventTime::max());
-  for (std::size_t i = 0; i < other.first_hit.size(); ++i) first_hit[i] = std::min(first_hit[i], other.first_hit[i]);
+  if (first_raised.empty()) first_raised.assign(other.first_raised.size(), EventTime::max());
+  for (std::size_t i = 0; i < other.first_raised.size(); ++i)
+    first_raised[i] = std::min(first_raised[i], other.first_raised[i]);
+  for (const auto& [incident, raised] : other.continued) {
+    EventTime& first = continued.try_emplace(incident, raised).first->second;
+    first = std::min(first, raised);
+  }
   return *this;
+}
+
+bool Tally::awaits_deadline() const {
+  for (std::uint32_t i = 0; i < first_raised.size(); ++i) {
+    if (first_raised[i] == raised_at_end && !continued.contains(i)) return true;
+  }
+  return false;
 }
 
 Scorer::Scorer(const Incidents& incidents)
@@ -23,7 +35,11 @@ Scorer::Scorer(const Incidents& incidents)
     for (const std::optional<std::string>& part : key) form.push_back(part.has_value());
     if (std::ranges::find(forms_, form) == forms_.end()) forms_.push_back(std::move(form));
   }
-  (void)timeline(std::vector<data::Value>(incidents.columns.size()));  // number 0
+}
+
+void Scorer::begin(EventTime split) {
+  split_ = split;
+  (void)timeline(std::vector<data::Value>(incidents_.columns.size()));  // number 0
 }
 
 Scorer::Timeline Scorer::add_timeline(const std::vector<std::uint32_t>& incidents) {
@@ -82,9 +98,10 @@ std::vector<std::uint32_t> Scorer::unmet_incidents() const {
   return unmet;
 }
 
-void Scorer::add(Tally& tally, const data::Rows& alerts) {
+void Scorer::add(Tally& tally, const data::Rows& alerts, const RaiseTimes& times, std::uint32_t stage) {
   const std::vector<Timeline> of_row = timelines(alerts);
-  for (std::size_t i = 0; i < alerts.size(); ++i) add(tally, of_row.empty() ? 0 : of_row[i], alerts.time(i));
+  for (std::size_t i = 0; i < alerts.size(); ++i)
+    add(tally, of_row.empty() ? 0 : of_row[i], {.time = alerts.time(i), .raised = times.of_row(stage, alerts, i)});
 }
 
 }  // namespace varpulis::backtest

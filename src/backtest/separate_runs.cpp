@@ -1,6 +1,9 @@
 #include "backtest/separate_runs.h"
 
+#include <algorithm>
 #include <deque>
+
+#include "state/saved_state.h"
 
 namespace varpulis::backtest {
 namespace {
@@ -22,6 +25,10 @@ class SeparateRuns final : public Sweep {
   void finish() override {
     for (ScoredRun& run : runs_) run.finish();
   }
+  Result<void> rewind() override {
+    for (ScoredRun& run : runs_) VARPULIS_CHECK(run.rewind());
+    return {};
+  }
   [[nodiscard]] Tally tally(std::size_t combination) const override {
     return runs_[setting_.grid.variant_of(combination, mask_)].tally();
   }
@@ -33,6 +40,38 @@ class SeparateRuns final : public Sweep {
 };
 
 }  // namespace
+
+ScoredRun::ScoredRun(std::shared_ptr<const plan::Plan> plan, const std::vector<Alerts>& alerts, Scorer& scorer)
+    : plan_(std::move(plan)),
+      is_observed_(std::ranges::find(alerts, Alerts::lines) != alerts.end() ||
+                   std::ranges::any_of(plan_->components, &plan::Component::stepped)),
+      times_(*plan_),
+      sink_(alerts, scorer, times_, tally_),
+      graph_(std::make_unique<runtime::Graph>(plan_, runtime::GraphOptions())) {}
+
+void ScoredRun::feed(const data::Epoch& epoch) {
+  times_.begin(epoch);
+  graph_->run(epoch, sink_, observer());
+}
+
+void ScoredRun::finish() {
+  if (has_deadlines(*plan_)) {
+    state::SavedStateWriter to([&](std::string_view bytes) { before_end_ += bytes; });
+    graph_->save(to);
+    to.finish();
+  }
+  times_.end_input();
+  graph_->finish(sink_, observer());
+}
+
+Result<void> ScoredRun::rewind() {
+  const std::string bytes = std::exchange(before_end_, {});
+  VARPULIS_TRY(const state::SavedState saved, state::SavedState::open(bytes));
+  graph_ = std::make_unique<runtime::Graph>(plan_, runtime::GraphOptions());
+  times_.rewind();
+  if (const auto loaded = graph_->load(saved); !loaded) return loaded.error();
+  return {};
+}
 
 Result<std::unique_ptr<Sweep>> make_separate_runs(const Setting& setting, Mask mask) {
   auto runs = std::make_unique<SeparateRuns>(setting, mask);

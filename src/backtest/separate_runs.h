@@ -9,18 +9,26 @@ namespace varpulis::backtest {
 class ScoredRun {
  public:
   /// `alerts` and `scorer` outlive this.
-  ScoredRun(std::shared_ptr<const plan::Plan> plan, const std::vector<Alerts>& alerts, Scorer& scorer)
-      : sink_(alerts, scorer, tally_), graph_(std::move(plan), {}) {}
+  ScoredRun(std::shared_ptr<const plan::Plan> plan, const std::vector<Alerts>& alerts, Scorer& scorer);
 
-  void feed(const data::Epoch& epoch) { graph_.run(epoch, sink_, nullptr); }
-  void finish() { graph_.finish(sink_, nullptr); }
+  // As those of Sweep.
+  void feed(const data::Epoch& epoch);
+  void finish();
+  [[nodiscard]] Result<void> rewind();
+
   [[nodiscard]] const Tally& tally() const { return tally_; }
   [[nodiscard]] const AlertSink& sink() const { return sink_; }
 
  private:
+  [[nodiscard]] runtime::StageObserver* observer() { return is_observed_ ? &times_ : nullptr; }
+
+  std::shared_ptr<const plan::Plan> plan_;
+  bool is_observed_;  // only where the times need it, because it disables fast paths
+  RaiseTimes times_;
   Tally tally_;
   AlertSink sink_;
-  runtime::Graph graph_;
+  std::unique_ptr<runtime::Graph> graph_;
+  std::string before_end_;  // the saved state of the graph
 };
 
 /// `mask`: the parameters that the alerts depend on.

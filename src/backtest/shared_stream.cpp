@@ -34,10 +34,11 @@ runtime::RawRows::List rows_of(const data::Epoch& epoch, Wanted is_wanted) {
 }  // namespace
 
 SharedStream::SharedStream(const Setting& setting, const plan::Stage& stage,
-                           const std::vector<std::unique_ptr<SharedStream>>& streams, bool is_read)
+                           const std::vector<std::unique_ptr<SharedStream>>& streams, RaiseTimes& times, bool is_read)
     : setting_(setting),
       stage_(stage),
       streams_(streams),
+      raise_times_(times),
       is_read_(is_read),
       time_(stage, runtime::GraphOptions().idle_timeout) {}
 
@@ -83,7 +84,9 @@ Result<std::size_t> SharedStream::build_ending(std::vector<Mask>& masks) {
   const Mask heads = before(first) & ~limits.mask;
   VARPULIS_TRY(
       ending_,
-      make_filter_ending(setting_, {.stage = stage_, .first = first, .emit = emit, .heads = heads, .limits = limits}));
+      make_filter_ending(
+          setting_,
+          {.stage = stage_, .first = first, .emit = emit, .heads = heads, .limits = limits, .times = raise_times_}));
   if (!ending_) return operators.size();
   if (first <= 1) masks.front() = heads;
   limits_ = std::move(limits);
@@ -146,13 +149,13 @@ data::Rows SharedStream::input_of(Node& node, const runtime::RawRows::List& raw,
     produced.set(rank, last.nodes[setting_.grid.variant_of(node.combination, last.tallies.mask)].produced);
   }
   catalog::EvaluationContext evaluation = evaluation_of(node.plan, stage_.rank, epoch);
-  return node.runner.collect_input(raw, node.plan.stages, produced, evaluation, runtime::MergeOrder::deadlines);
+  return node.runner->collect_input(raw, node.plan.stages, produced, evaluation, runtime::MergeOrder::deadlines);
 }
 
 void SharedStream::run(Phase phase, const runtime::Arrivals& arrivals) {
   const data::Epoch& epoch = arrivals.epoch;
   steps_.clear();
-  const auto needs_time = [](const Level& level) { return level.nodes.front().runner.needs_time(); };
+  const auto needs_time = [](const Level& level) { return level.nodes.front().runner->needs_time(); };
   if (phase == Phase::events && std::ranges::any_of(levels_, needs_time)) {
     const auto moves_time = [&](const std::string& type) { return std::ranges::binary_search(stage_.raw_types, type); };
     time_.observe(arrivals, rows_of(epoch, moves_time), 0, epoch.positions, steps_);
@@ -166,7 +169,7 @@ void SharedStream::run(Phase phase, const runtime::Arrivals& arrivals) {
   if (sparse_steps_ && phase == Phase::events) sparse_steps_->begin(steps_, epoch.positions);
   std::vector<std::optional<data::Rows>> fitting(step_conditions_ ? setting_.grid.variants(*step_conditions_) : 0);
   for (Node& node : levels_.front().nodes) {
-    if (phase != Phase::rest) node.runner.next_list() = 0;
+    if (phase != Phase::rest) node.runner->next_list() = 0;
     if (!step_conditions_ || raw.empty()) {
       run(node, input_of(node, raw, epoch), phase, epoch);
       continue;
@@ -181,27 +184,46 @@ void SharedStream::run(Phase phase, const runtime::Arrivals& arrivals) {
 void SharedStream::run(Node& node, data::Rows rows, Phase phase, const data::Epoch& epoch) {
   catalog::EvaluationContext evaluation = evaluation_of(node.plan, stage_.rank, epoch);
   const bool has_ended = phase != Phase::events;
+  const bool counts_lines = setting_.alerts[stage_.rank] == Alerts::lines;
   const runtime::StageCall call{.epoch = epoch,
                                 .evaluation = evaluation,
+                                .stage_observer = counts_lines ? &raise_times_ : nullptr,
                                 .time = has_ended ? time_.time() : EventTime::min(),
                                 .end_of_input = has_ended};
   const bool is_sparse = sparse_steps_ && !has_ended && node.children.empty();
   const catalog::TimeSteps steps = is_sparse ? sparse_steps_->of(rows) : steps_;
   runtime::Produced produced;
-  if (phase == Phase::rest) produced = node.runner.finish(std::move(rows), call);
-  else if (!rows.empty() || node.runner.needs_time()) produced = node.runner.advance(std::move(rows), steps, call);
-  if (runtime::EffectBuffer effects = node.runner.take_effects(); !effects.empty()) {
-    AlertSink sink(setting_.alerts, setting_.scorer, levels_[node.level].tallies.by_variant[node.variant]);
+  if (phase == Phase::rest) produced = node.runner->finish(std::move(rows), call);
+  else if (!rows.empty() || node.runner->needs_time()) produced = node.runner->advance(std::move(rows), steps, call);
+  if (runtime::EffectBuffer effects = node.runner->take_effects(); !effects.empty()) {
+    AlertSink sink(setting_.alerts, setting_.scorer, raise_times_,
+                   levels_[node.level].tallies.by_variant[node.variant]);
     if (setting_.alerts[stage_.rank] != Alerts::none) effects.flush(epoch.positions, sink, warnings_);
+    raise_times_.forget_lines();
   }
   for (Node* const child : node.children) {
-    std::uint32_t& next_list = child->runner.next_list();
-    next_list = std::max(phase == Phase::rest ? next_list : 0, node.runner.next_list());
+    std::uint32_t& next_list = child->runner->next_list();
+    next_list = std::max(phase == Phase::rest ? next_list : 0, node.runner->next_list());
     run(*child, produced.rows, phase, epoch);
   }
   if (!node.children.empty()) return;
   if (ending_ && !produced.rows.empty()) ending_->take(node.variant, produced.rows, epoch);
   if (is_read_) node.produced = std::move(produced);
+}
+
+void SharedStream::save() {
+  for (Level& level : levels_) {
+    for (Node& node : level.nodes) {
+      node.saved = std::make_unique<runtime::StageRunner>(node.segment);
+      node.saved->copy(*node.runner);
+    }
+  }
+}
+
+void SharedStream::restore() {
+  for (Level& level : levels_) {
+    for (Node& node : level.nodes) node.runner = std::move(node.saved);
+  }
 }
 
 void SharedStream::add_to(Tally& tally, std::size_t combination) const {

@@ -15,22 +15,26 @@ enum class Phase : std::uint8_t { events, last_deadlines, rest };
 
 class SharedStream {
  public:
-  /// `stage` is of the first combination. `streams` are those before it by rank, null where they are not needed; they
-  /// and the stage outlive this. `is_read`: another stream needs its rows.
+  /// `stage` is of the first combination. `streams` are those before it by rank, null where they are not needed; they,
+  /// the stage and `times` outlive this. `is_read`: another stream needs its rows.
   SharedStream(const Setting& setting, const plan::Stage& stage,
-               const std::vector<std::unique_ptr<SharedStream>>& streams, bool is_read);
+               const std::vector<std::unique_ptr<SharedStream>>& streams, RaiseTimes& times, bool is_read);
   [[nodiscard]] Result<void> build();
 
   /// After the streams that it reads.
   void run(Phase phase, const runtime::Arrivals& arrivals);
+  /// Copies the state of all operators, and returns to that copy.
+  void save();
+  void restore();
   void add_to(Tally& tally, std::size_t combination) const;
 
  private:
   struct Node {
-    Node(const plan::Plan& of, plan::Stage part) : plan(of), segment(std::move(part)), runner(segment) {}
+    Node(const plan::Plan& of, plan::Stage part)
+        : plan(of), segment(std::move(part)), runner(std::make_unique<runtime::StageRunner>(segment)) {}
     const plan::Plan& plan;
     plan::Stage segment;
-    runtime::StageRunner runner;
+    std::unique_ptr<runtime::StageRunner> runner, saved;
     std::size_t combination = 0, variant = 0, level = 0;
     std::vector<Node*> children;
     runtime::Produced produced;  // in the last level of a stream that is read
@@ -51,6 +55,7 @@ class SharedStream {
   Setting setting_;
   const plan::Stage& stage_;
   const std::vector<std::unique_ptr<SharedStream>>& streams_;
+  RaiseTimes& raise_times_;
   bool is_read_;
   std::deque<Level> levels_;
   std::unique_ptr<Ending> ending_;  // null: the levels have all operators

@@ -36,6 +36,9 @@ class Sweep {
   virtual void feed(const data::Epoch& epoch) = 0;
   /// After at least one event.
   virtual void finish() = 0;
+  /// After finish(), in a program with deadlines: returns the operators to their state before it, so that the clock can
+  /// run on. The tallies stay.
+  [[nodiscard]] virtual Result<void> rewind() = 0;
   /// What a run of the program with these values would have given.
   [[nodiscard]] virtual Tally tally(std::size_t combination) const = 0;
 };

@@ -1,10 +1,12 @@
 """Each combination of a backtest has the scores of a run of its own, with its values written into the program.
 
+When an alert is raised comes from a second run, in which a clock ticks every second, also after the last event.
 VARPULIS_SEEDS=50 tries more inputs than the one that is usual."""
 import datetime
 import itertools
 import json
 import os
+import pathlib
 import random
 import re
 from typing import Any, NamedTuple
@@ -87,11 +89,33 @@ RULES = [
     "stream A = R .where(v > limit) .emit(m: m)\nstream B = A .throttle(hold) .emit as T (m: m)\nstream C = Q .emit(m: m)",
     "stream A = R .where(v > limit)\nstream S = join(A, Q) .on(A.m == Q.m) .window(hold) .emit(m: A.m)",
     "stream S = R .fork(x: .where(v > limit) .emit(m: m), y: .where(v < low) .emit(m: m))",
+    # Alerts that are raised after their time.
+    "stream S = R .partition_by(m) .window(hold, align: true) .aggregate(m: last(m), x: max(v)) .where(x > limit) .emit(m: m)",
+    "stream S = R .where(v > low) .window(hold * 3, sliding: hold, align: true) .aggregate(c: count()) .where(c > n) .emit(c: c)",
+    "stream S = R .window(hold * 9) .where(v > limit) .emit(m: m)",
+    "stream S = R .window(hold) .aggregate(x: max(v)) .where(x > limit) .throttle(9s) .emit(x: x)",
+    "stream A = R .window(hold) .aggregate(x: max(v))\nstream S = A .window(n) .aggregate(c: count()) .emit(c: c)",
+    "stream S = R .watermark(out_of_order: 5s) .window(hold) .aggregate(x: max(v)) .where(x > limit) .emit(x: x)",
+    "stream S = R .watermark(out_of_order: 3s) .allowed_lateness(2s) .window(session: hold) .aggregate(c: count()) .emit(c: c)",
+    "stream A = R .watermark(out_of_order: 5s) .window(hold) .aggregate(x: max(v))\nstream S = A .where(x > limit) .emit(x: x)",
+    "stream S = R where v > limit as a -> R where v < limit .partition_by(m) .within(hold) .episode(gap: 6s) .emit(m: m)",
+    "stream A = R .where(v > limit)\nstream S = left_join(A, Q) .on(A.m == Q.m, unmatched: at_expiry) .window(hold) .emit(m: A.m)",
+    "stream S = R .window(hold * 9) .aggregate(c: count()) .emit(c: c)\nstream U = R where v > limit -> NOT Q .within(hold) .emit(v: 1)",
     # Each variant by itself.
+    "stream A = R .window(hold) .aggregate(x: max(v))\nstream S = A .window(15s, align: true) .aggregate(x: max(x)) .where(x > limit) .emit(x: x)",
+    "stream A = R .window(n * 4) .where(v > low)\nstream S = A .window(hold) .aggregate(c: count()) .emit(c: c)",
+    ABSENCE + " .partition_by(m) .watermark(out_of_order: 3s) .within(hold) .emit(m: a.m)",
+    THREE + " .watermark(out_of_order: hold) .within(9s) .emit(m: m)",
     "stream A = R .window(hold) .aggregate(x: max(v))\nstream S = A .where(x > limit) .window(60s) .aggregate(c: count()) .emit(c: c)",
     "stream S = R .watermark(out_of_order: hold) .window(9s) .aggregate(x: max(v)) .where(x > limit) .emit(x: x)",
     "stream S = timer(hold) .emit(m: kind)\nstream U = R .where(v > 99) .emit(m: m)",
 ]
+
+
+class Alert(NamedTuple):
+    time: float
+    key: Any
+    raised: float
 
 
 class Incident(NamedTuple):
@@ -116,18 +140,18 @@ def random_events(chance: random.Random, count: int) -> list[Row]:
     return events
 
 
-def scores(alerts: list[tuple[float, Any]], incidents: list[Incident], first: int, last: int) -> list[Row]:
+def scores(alerts: list[Alert], incidents: list[Incident], first: int, last: int) -> list[Row]:
     """As the guide says it, for the earlier and the later half."""
     split = (first + last) / 2
 
-    def hits(alert: tuple[float, Any], incident: Incident) -> bool:
-        return incident.start <= alert[0] <= incident.end and incident.key in ("", alert[1])
+    def hits(alert: Alert, incident: Incident) -> bool:
+        return incident.start <= alert.time <= incident.end and incident.key in ("", alert.key)
 
     result = []
     for is_later in (False, True):
-        own = [alert for alert in alerts if (alert[0] >= split) == is_later]
+        own = [alert for alert in alerts if (alert.time >= split) == is_later]
         begun = [each for each in incidents if (each.start >= split) == is_later and each.end >= first and each.start <= last]
-        waits = [min(times) - max(each.start, first) for each in begun if (times := [alert[0] for alert in own if hits(alert, each)])]
+        waits = [min(times) - max(each.start, first) for each in begun if (times := [alert.raised for alert in own if hits(alert, each)])]
         result.append({"alerts": len(own), "hits": sum(any(hits(alert, each) for each in incidents) for alert in own), "incidents": len(begun),
                        "found": len(waits), "time_to_alert_s": round(sum(waits) / len(waits), 4) if waits else None})
     return result
@@ -137,16 +161,31 @@ class Oracle(Program):
     def write_rules(self, rule: str, values: dict[str, str], keyword: str) -> None:
         self.path("rules.vpl", "".join(f"{keyword if name == 'low' else 'let'} {name} = {value}\n" for name, value in (WRITTEN | values).items()) + rule + "\n")
 
-    def alerts(self) -> list[tuple[float, Any]]:
-        rows = map(json.loads, self.run_program("run", "rules.vpl", "events.jsonl").stdout.splitlines())
-        return [(time if isinstance(time := row["timestamp"], int) else datetime.datetime.fromisoformat(time).timestamp(), row.get("m")) for row in rows]
+    def outputs(self, *arguments: str) -> list[tuple[str, float, Any]]:
+        rows = map(json.loads, self.run_program("run", *arguments).stdout.splitlines())
+        return [(row["event_type"], time if isinstance(time := row["timestamp"], int) else datetime.datetime.fromisoformat(time).timestamp(), row.get("m")) for row in rows]
 
-    def compare(self, rule: str, events: list[Row], chance: random.Random, samples: int) -> int:
-        """Returns the number of hits."""
+    def alerts(self, last: int, is_immediate: bool) -> list[Alert]:
+        outputs = self.outputs("rules.vpl", "events.jsonl")
+        if is_immediate:
+            return [Alert(time, key, time) for _, time, key in outputs]
+        # Events and deadlines are on whole seconds and ticks between them, so the next tick in the output dates an alert.
+        self.path("ticking.vpl", pathlib.Path(self.path("rules.vpl")).read_text() + "stream Clock = Tick .emit(tick: true)\n")
+        raised, now = {}, float(last)
+        for output in reversed(self.outputs("ticking.vpl", "ticking.jsonl", "--idle-timeout", "1ms")):
+            if output[0] == "Clock":
+                now = output[1] - 0.5
+            else:
+                raised[output] = now
+        return [Alert(output[1], output[2], raised.get(output, last)) for output in outputs]
+
+    def compare(self, rule: str, events: list[Row], chance: random.Random, samples: int, is_immediate: bool = False) -> int:
+        """Returns the number of hits. `is_immediate`: alerts are raised at their own time, which saves the run with a clock."""
         first, last = events[0]["timestamp"], events[-1]["timestamp"]
         keys = ["", "a", "a", "b"] if chance.random() < 0.7 and "emit(c:" not in rule and "emit(x:" not in rule and "emit(v:" not in rule else [""]
         starts = [chance.randint(first - 20, last + 20) for _ in range(8)]
         incidents = [Incident(start, start + chance.randint(0, (last - first) // 6), chance.choice(keys)) for start in starts]
+        incidents.append(Incident(last - 3, last, ""))  # for what the end of the input closes
         self.path("incidents.csv", "start,end,m\n" + "".join(f"{each.start},{each.end},{each.key}\n" for each in incidents))
         names = [name for name in VALUES if re.search(rf"(?<![.\w]){name}\b", rule)]
         keyword = chance.choice(["let", "const"] if "twice" in rule or "sum(" in rule else ["let", "const", "var"])
@@ -159,13 +198,15 @@ class Oracle(Program):
         for values in chance.sample(combinations, min(samples, len(combinations))):
             self.write_rules(rule, dict(zip(names, values, strict=True)), keyword)
             own = by_values[tuple(value.strip('"') for value in values)]
-            for half, expected in zip(("earlier", "later"), scores(self.alerts(), incidents, first, last), strict=True):
+            for half, expected in zip(("earlier", "later"), scores(self.alerts(last, is_immediate), incidents, first, last), strict=True):
                 got = {name: own[half][name] and round(own[half][name], 4) for name in expected}
                 self.assertEqual(got, expected, (names, values, half))
         return sum(each[half]["hits"] for each in found["combinations"] for half in ("earlier", "later"))
 
     def write_events(self, events: list[Row]) -> None:
         self.path("events.jsonl", "".join(json.dumps(event) + "\n" for event in events))
+        ticks = [{"type": "Tick", "timestamp": second + 0.5} for second in range(events[0]["timestamp"], events[-1]["timestamp"] + 1000)]
+        self.path("ticking.jsonl", "".join(json.dumps(event) + "\n" for event in sorted(events + ticks, key=lambda event: event["timestamp"])))
 
     def test_rules_of_all_kinds(self) -> None:
         for seed in range(int(os.environ.get("VARPULIS_SEEDS", "1"))):
@@ -189,7 +230,7 @@ class Oracle(Program):
                      "stream S = R .where(v > limit) .throttle(hold * 20, per: m) .emit(m: m)",
                      "stream S = R .where(v > low) .window(hold * 20) .aggregate(c: count()) .where(c > n) .emit(c: c)"):
             with self.subTest(rule):
-                self.assertGreater(self.compare(rule, events, chance, samples=2), 0)
+                self.assertGreater(self.compare(rule, events, chance, samples=2, is_immediate=".window" not in rule), 0)
 
 
 if __name__ == "__main__":

@@ -114,5 +114,91 @@ class Backtest(Program):
                 self.assertIn(cause, self.run_program(*COMMAND, code=1).stderr)
 
 
+class Times(Program):
+    """How the times of incidents and of the split are read, and when alerts are raised."""
+    HOT = "stream Hot = Reading .where(value > 90) .emit(value: value)\n"
+
+    def backtest(self, rules: str, times: list[str], incidents: str, *options: str, code: int = 0) -> "subprocess.CompletedProcess[str]":
+        """A time that ends in `!` is that of a hot reading."""
+        self.path("rules.vpl", rules)
+        self.path("Reading.csv", "timestamp,value\n" + "".join(f"{time.rstrip('!')},{95 if time.endswith('!') else 20}\n" for time in times))
+        self.path("incidents.csv", "start,end\n" + incidents + "\n")
+        return self.run_program("backtest", "rules.vpl", "Reading.csv", "--incidents", "incidents.csv", "--format", "json", *options, code=code)
+
+    def totals(self, done: "subprocess.CompletedProcess[str]") -> list[int]:
+        scores = json.loads(done.stdout)["as_written"]
+        return [scores["earlier"][name] + scores["later"][name] for name in ("alerts", "hits")]
+
+    def test_incidents_and_split_follow_the_date_order_of_the_events(self) -> None:
+        times = ["05/01/2026 08:00", "05/06/2026 08:00!", "05/20/2026 08:00", "06/07/2026 08:00"]
+        for name, rules, options in (("sampled", self.HOT, []), ("format", self.HOT, ["--time-format", "%m/%d/%Y %H:%M"]),
+                                     ("declared", 'event Reading @time(format: "%m/%d/%Y %H:%M") { value: int }\n' + self.HOT, [])):
+            for incident in ("05/06/2026 07:00,05/06/2026 09:00", "05/06/2026,05/06/2026", "05/06/2026 07:00:00,05/06/2026 09:00:00"):
+                with self.subTest(name, incident=incident):
+                    done = self.backtest(rules, times, incident, "--split", "05/10/2026", *options)
+                    self.assertEqual((self.totals(done), json.loads(done.stdout)["later"]["from"], done.stderr), ([1, 1], "2026-05-10T00:00:00Z", ""))
+
+    def test_what_the_events_do_not_settle_is_reported(self) -> None:
+        month_first, iso = ["05/01/2026 08:00", "05/06/2026 08:00!", "05/20/2026 08:00"], ["2026-05-01", "2026-05-06T08:00:00Z!", "2026-07-01"]
+        for times, incident, warning in ((month_first, "06/05/2026,13/05/2026", "dates are read day first because of `13/05/2026`"),
+                                         (iso, "06/05/2026,06/05/2026", "`06/05/2026` is ambiguous and is read day first"),
+                                         (iso, "05/06/2026,05/13/2026", "")):
+            with self.subTest(incident):
+                done = self.backtest(self.HOT, times, incident)
+                self.assertEqual(self.totals(done), [1, 1])
+                self.assertTrue(warning in done.stderr if warning else done.stderr == "", done.stderr)
+        rules = 'event Reading @time(zone: "Asia/Tokyo") { value: int }\n' + self.HOT
+        done = self.backtest(rules, iso, "2026-05-06,2026-05-06", "--time-zone", "Europe/Rome")
+        self.assertIn("is read as 2026-05-05T22:00:00Z, but could also be 2026-05-05T15:00:00Z", done.stderr)
+
+    def test_a_date_is_a_whole_day_in_the_zone_of_the_events(self) -> None:
+        # In Rome 29 March 2026 has 23 hours, and 25 October has 25.
+        times = ["2026-03-28 23:59:59!", "2026-03-29 00:00:00!", "2026-03-29 23:59:59.999!", "2026-03-30 00:00:00!", "2026-10-25 23:59:59!", "2026-10-26 00:00:00!"]
+        declared = 'event Reading @time(zone: "Europe/Rome") { value: int }\nevent Unused @time(zone: "Asia/Tokyo") { value: int }\n'
+        for rules, options in ((self.HOT, ["--time-zone", "Europe/Rome"]), (declared + self.HOT, [])):
+            for incidents in ("2026-03-29,2026-03-29\n2026-10-25,2026-10-25", "20260329,20260329\n25.10.2026,25 Oct 2026"):
+                with self.subTest(options=options, incidents=incidents):
+                    done = self.backtest(rules, times, incidents, "--split", "2026-07-01", *options)
+                    self.assertEqual((self.totals(done), json.loads(done.stdout)["later"]["from"], done.stderr), ([6, 3], "2026-06-30T22:00:00Z", ""))
+        done = self.backtest(self.HOT, times, "2026-03-28 12:00,2026-03-29 00:00", "--time-zone", "Europe/Rome", "--split", "2026-07-01T00:00:00Z")
+        self.assertEqual((self.totals(done), json.loads(done.stdout)["later"]["from"]), ([6, 2], "2026-07-01T00:00:00Z"))
+
+    def test_other_notations(self) -> None:
+        for times, incident, split, expected, options in (
+                (["100", "200!", "400"], "150,250", "300", "1970-01-01T00:05:00Z", ["--time-unit", "s"]),
+                (["010526 0800", "060526 0800!", "200526 0800"], "060526,060526", "100526 1200", "2026-05-10T12:00:00Z", ["--time-format", "%d%m%y %H%M"]),
+                (["46143.25", "46148.5!", "46160.25"], "46148,46148", "46150.5", "2026-05-08T12:00:00Z", ["--time-format", "excel"]),
+                (["2019-12-30", "2019-12-31T08:00:00Z!", "2020-01-09"], "Dec 31 07:00:00,Jan  1 09:00:00", "Jan 5 00:00:00", "2020-01-05T00:00:00Z", [])):
+            with self.subTest(incident):
+                done = self.backtest(self.HOT, times, incident, "--split", split, *options)
+                self.assertEqual((self.totals(done), json.loads(done.stdout)["later"]["from"]), ([1, 1], expected))
+        self.assertIn("found `soon`", self.backtest(self.HOT, ["1", "9"], "1,2", "--split", "soon", code=2).stderr)
+        self.assertIn("cannot read the end `soon` of incident 2", self.backtest(self.HOT, ["1", "9"], "1,2\n3,soon", code=1).stderr)
+
+    def test_the_time_to_alert_runs_until_the_window_closes(self) -> None:
+        # The next event comes long after the first window has closed, and the input ends inside the second one.
+        times = [at(0), at(2) + "!", at(3) + "!", at(25), at(40), at(42) + "!", at(43) + "!"]
+        hot = "let size = 10m\nstream S = Reading .where(value > 90) "
+        for rule, minutes in {".window(size, align: true) .aggregate(n: count()) .emit(n: n)": 9,
+                              ".window(size) .aggregate(n: count()) .emit(n: n)": 11,
+                              '.window(size) .aggregate(n: count()) .alert(message: "hot")': 11,
+                              '.window(size) .alert(message: "hot")': 11,
+                              ".window(session: size) .aggregate(n: count()) .emit(n: n)": 12,
+                              ".window(size, sliding: 5m) .aggregate(n: count()) .where(n > 1) .emit(n: n)": 6,
+                              ".window(2) .aggregate(n: count()) .emit(n: n)": 2,
+                              ".watermark(out_of_order: 2m) .window(size) .aggregate(n: count()) .emit(n: n)": 11,
+                              ".watermark(out_of_order: size / 5) .window(size) .aggregate(n: count()) .emit(n: n)": 11,
+                              ".window(size) .aggregate(n: count())\nstream T = S .window(5m, align: true) .aggregate(n: sum(n)) .emit(n: n)": 11}.items():
+            with self.subTest(rule):
+                found = json.loads(self.backtest(hot + rule + "\n", times, f"{at(1)},{at(4)}\n{at(41)},{at(44)}", "--vary", "size=10m").stdout)
+                scores = [found[which][half] for which in ("as_written", "chosen") for half in ("earlier", "later")]
+                self.assertEqual([(each["found"], each["time_to_alert_s"]) for each in scores], [(1, minutes * 60)] * 4)
+
+    def test_an_alert_of_the_later_half_does_not_shorten_an_earlier_time_to_alert(self) -> None:
+        rules = self.HOT + "stream Cool = Reading .where(value < 90) .window(30m) .aggregate(n: count()) .where(n > 1) .emit(n: n)\n"
+        done = self.backtest(rules, [at(0), at(2), at(20) + "!", at(50)], f"{at(1)},{at(45)}", "--split", at(10))
+        self.assertEqual(json.loads(done.stdout)["as_written"]["earlier"]["time_to_alert_s"], 29 * 60)
+
+
 if __name__ == "__main__":
     main()

@@ -29,22 +29,23 @@ std::vector<std::string> history_paths(const Invocation& invocation) {
   return {invocation.positionals.begin() + 1, invocation.positionals.end()};
 }
 
-/// Times are in the zone of the events', and written like theirs unless they can be read as they are.
 Result<backtest::Incidents> incidents_of(const Invocation& invocation) {
-  const codec::ReaderOptions events = reader_options(invocation, {}, events_format);
   codec::ReaderOptions options;
   options.path = invocation.text("incidents");
   VARPULIS_TRY(options.text, read_file(options.path));
   options.format =
       options.path.ends_with(".jsonl") || options.path.ends_with(".json") ? codec::Format::guess : codec::Format::csv;
-  options.decode.time_unit = events.decode.time_unit;
-  options.now = events.now;
-  options.times = events.times;
-  Result<backtest::Incidents> incidents = backtest::read_incidents(options);
-  if (incidents || !invocation.has("time-format")) return incidents;
-  options.times.front().format.clear();
-  Result<backtest::Incidents> plain = backtest::read_incidents(options);
-  return plain ? std::move(plain) : std::move(incidents);
+  return backtest::read_incidents(std::move(options));
+}
+
+backtest::TimeNotation notation_of(const Invocation& invocation, const plan::Plan& plan) {
+  codec::ReaderOptions events = reader_options(invocation, {}, events_format);
+  use_declarations(events, plan);
+  // Until the events are read, any year will do to check the syntax; 2000 has a 29 February.
+  const EventTime leap_year = event_time({.year = 2000}).value_or(EventTime());
+  return {.words = std::move(events.times),
+          .unit = events.decode.time_unit,
+          .span = {.first = leap_year, .last = leap_year}};
 }
 
 void tell_losses(const codec::EventReader& reader, const codec::DeadLetterFile* dead_letters, Session& session) {
@@ -109,10 +110,6 @@ int report_outcome(const backtest::Outcome& outcome, const Invocation& invocatio
 
 /// What can be seen to be wrong without reading anything; empty: nothing.
 std::string wrong_usage(const Invocation& invocation) {
-  if (invocation.has("split") && !parse_time(invocation.text("split"))) {
-    return fmt::format("--split takes a time such as 2026-03-02 or 2026-03-02T10:00:00Z, found `{}`",
-                       invocation.text("split"));
-  }
   std::vector<std::string> read = history_paths(invocation);
   read.push_back(invocation.positionals.front());
   read.push_back(invocation.text("incidents"));
@@ -135,6 +132,14 @@ int run_backtest(const Invocation& invocation, Session& session) {
   if (!written) return exit_failed;
   Result<backtest::Grid> grid = backtest::parse_grid(invocation.all("vary"), written->globals);
   if (!grid) return misused(session, grid.error().message());
+  backtest::TimeNotation notation = notation_of(invocation, *written);
+  std::optional<std::string> split;
+  if (invocation.has("split")) {
+    split = invocation.text("split");
+    const Result<backtest::ParsedTimes> parsed = backtest::parse_times({&*split, 1}, notation);
+    if (!parsed) return fail(session, parsed.error());
+    if (parsed->unreadable) return misused(session, backtest::unreadable_split(*split));
+  }
   Result<backtest::Incidents> incidents = incidents_of(invocation);
   if (!incidents) return fail(session, incidents.error());
   const backtest::Program program{
@@ -149,7 +154,8 @@ int run_backtest(const Invocation& invocation, Session& session) {
                                                         .grid = std::move(*grid),
                                                         .incidents = std::move(*incidents),
                                                         .rules = invocation.all("rule"),
-                                                        .split = parse_time(invocation.text("split"))},
+                                                        .split = std::move(split),
+                                                        .notation = std::move(notation)},
                                                        invocation, session);
   return outcome ? report_outcome(*outcome, invocation, session) : fail(session, outcome.error());
 }
@@ -178,8 +184,8 @@ std::vector<Option> backtest_options() {
       {.name = "split",
        .kind = ValueKind::text,
        .value_name = "TIME",
-       .summary = "Where the later half begins, such as 2026-03-02; without it in the middle between the first event "
-                  "and the last"},
+       .summary = "Where the later half begins, such as 2026-03-02, read like the times of the events; default: midway "
+                  "between the first event and the last"},
       {.name = "top",
        .kind = ValueKind::integer,
        .value_name = "N",
@@ -209,9 +215,9 @@ Command backtest_command() {
           "--vary at "
           "once. An alert inside an incident is a hit, any other a false one. Precision is the share of alerts that "
           "are "
-          "hits, recall the share of incidents that got one, and the time to alert is that from the start of an "
-          "incident to "
-          "its first hit.\n\nThe best combination is chosen on the earlier half of the time and reported on the later "
+          "hits, recall the share of incidents that got one, and the time to alert runs from the start of an "
+          "incident until its first hit is raised, which for a window is when it closes.\n\nThe best combination is "
+          "chosen on the earlier half of the time and reported on the later "
           "one, "
           "beside the program as it is written. Nothing is sent to connectors.",
       .examples = {{"the best limit and hold time",
