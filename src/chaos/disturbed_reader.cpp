@@ -1,15 +1,11 @@
 #include "chaos/disturbed_reader.h"
 
-#include <cmath>
-
-#include "data/compare.h"
-#include "data/text.h"
+#include <algorithm>
 
 namespace varpulis::chaos {
 namespace {
 
 constexpr std::size_t events_read_ahead = 1024;
-enum Purpose : std::uint64_t { for_hit = 1, for_delay, for_sender, for_clock };
 
 EventTime later_by(EventTime time, std::int64_t ns) { return {std::min(time.ns, EventTime::max().ns - ns) + ns}; }
 
@@ -27,8 +23,9 @@ void copy_event(const data::Rows& rows, std::size_t i, EventTime time, data::Epo
 
 }  // namespace
 
-DisturbedReader::DisturbedReader(std::unique_ptr<codec::EventReader> input, Disturbance disturbance)
-    : ForwardingReader(*input), input_(std::move(input)), disturbance_(std::move(disturbance)) {}
+DisturbedReader::DisturbedReader(std::unique_ptr<codec::EventReader> input, Disturbance disturbance,
+                                 std::vector<bool>* tried)
+    : ForwardingReader(*input), input_(std::move(input)), disturbance_(std::move(disturbance)), tried_(tried) {}
 
 Result<bool> DisturbedReader::read(data::EpochBuilder& builder, std::size_t positions_max) {
   while (builder.positions() < positions_max && !builder.full()) {
@@ -82,24 +79,22 @@ void DisturbedReader::take(Item item) {
   switch (disturbance_.fault) {
     case Fault::late:
       release_before(item.arrival);
-      if (is_hit(item)) {
-        const double part = lot(item.position, for_delay) / 2;
-        const auto sooner = static_cast<std::int64_t>(static_cast<double>(disturbance_.delay) * part);
-        delayed_.emplace(later_by(item.arrival, disturbance_.delay - sooner), item);
+      if (hit(item)) {
+        delayed_.emplace(later_by(item.arrival, lots_.delay(item.position)), item);
         return;
       }
       break;
     case Fault::reordered: swap_with_next(std::move(item)); return;
     case Fault::doubled:
-      if (is_hit(item)) ready_.push_back(item);
+      if (hit(item)) ready_.push_back(item);
       break;
     case Fault::lost:
-      if (is_hit(item)) return;
+      if (hit(item)) return;
       break;
     case Fault::clocks:
-      if (item.rows && is_ahead(item)) item.time = later_by(item.time, disturbance_.delay);
+      if (hit(item)) item.time = later_by(item.time, disturbance_.delay);
       break;
-    case Fault::restart: item.restarts_before = item.position > 0 && is_hit(item); break;
+    case Fault::restart: item.restarts_before = hit(item); break;
   }
   ready_.push_back(std::move(item));
 }
@@ -116,40 +111,16 @@ void DisturbedReader::swap_with_next(Item item) {
     return;
   }
   if (overtaken_) ready_.push_back(*std::exchange(overtaken_, std::nullopt));
-  if (is_hit(item)) overtaken_ = std::move(item);
+  if (hit(item)) overtaken_ = std::move(item);
   else ready_.push_back(std::move(item));
 }
 
-double DisturbedReader::lot(std::uint64_t of, std::uint64_t purpose) const {
-  const std::uint64_t bits = data::mix_hash(data::mix_hash(data::mix_hash(disturbance_.seed + 1) + purpose) + of);
-  return std::ldexp(static_cast<double>(bits >> 11U), -53);
-}
-
-bool DisturbedReader::is_hit(const Item& item) const {
-  if (!item.rows) return false;
-  // Once all lots were taken, they are drawn again.
-  const auto turns = static_cast<std::uint64_t>(std::min(std::ceil(1 / disturbance_.share), 1e9));
-  const std::uint64_t turn = disturbance_.round % turns, draw = disturbance_.round / turns;
-  const double behind = lot(item.position, for_hit + (draw << 8U)) - static_cast<double>(turn) * disturbance_.share;
-  return behind - std::floor(behind) < disturbance_.share;
-}
-
-bool DisturbedReader::is_ahead(const Item& item) {
-  const std::uint64_t pair = disturbance_.round / 2;
-  std::uint64_t number = lot(item.position, for_sender + (pair << 8U)) < 0.5 ? 0 : 1;
-  if (disturbance_.clocks != Disturbance::Clocks::two_by_lot) {
-    std::string clock(item.rows->type_of(item.row));
-    if (disturbance_.clocks == Disturbance::Clocks::by_field) {
-      const data::Column* const column = item.rows->batch->find(disturbance_.clock_field);
-      const data::Value value = column == nullptr ? data::Value() : column->value(item.rows->row(item.row));
-      clock = value.is_missing() ? std::string() : data::display(value);
-    }
-    number = clocks_.try_emplace(std::move(clock), clocks_.size()).first->second;
-    // Every second clock at first, so that two always differ; later by lot.
-    if (pair > 0) number = lot(number, for_clock + (pair << 8U)) < 0.5 ? 0 : 1;
-  }
-  // Of two rounds, the second has the other clocks ahead.
-  return (number + disturbance_.round) % 2 == 1;
+bool DisturbedReader::hit(const Item& item) {
+  if (!item.rows && disturbance_.fault != Fault::restart) return false;
+  if (!(disturbance_.fault == Fault::clocks ? lots_.is_ahead(item.position) : lots_.is_hit(item.position)))
+    return false;
+  if (tried_ != nullptr && item.position < tried_->size()) (*tried_)[item.position] = true;
+  return true;
 }
 
 }  // namespace varpulis::chaos

@@ -4,7 +4,7 @@
 #include <memory>
 #include <optional>
 
-#include "chaos/fault.h"
+#include "chaos/lots.h"
 #include "codec/forwarding_reader.h"
 #include "compare/run.h"
 
@@ -13,7 +13,9 @@ namespace varpulis::chaos {
 /// The events of a reader with a fault. Memory: the events that are on their way, and eight bytes for each that has come.
 class DisturbedReader final : public codec::ForwardingReader, public compare::Course {
  public:
-  DisturbedReader(std::unique_ptr<codec::EventReader> input, Disturbance disturbance);
+  /// Sets the positions to which it applies the fault in `tried`, which outlives it or is null.
+  DisturbedReader(std::unique_ptr<codec::EventReader> input, Disturbance disturbance,
+                  std::vector<bool>* tried = nullptr);
 
   /// Returns early where the program is to restart.
   [[nodiscard]] Result<bool> read(data::EpochBuilder& builder, std::size_t positions_max) override;
@@ -33,21 +35,20 @@ class DisturbedReader final : public codec::ForwardingReader, public compare::Co
   void take(Item item);
   void release_before(EventTime clock);
   void swap_with_next(Item item);
-  /// From 0 to below 1; another one for each `purpose`.
-  [[nodiscard]] double lot(std::uint64_t of, std::uint64_t purpose) const;
-  [[nodiscard]] bool is_hit(const Item& item) const;
-  [[nodiscard]] bool is_ahead(const Item& item);
+  /// Whether the fault applies to the item in this round; if so, it counts as tried.
+  [[nodiscard]] bool hit(const Item& item);
 
   const std::unique_ptr<codec::EventReader> input_;
   const Disturbance disturbance_;
+  const Lots lots_{disturbance_};
+  std::vector<bool>* const tried_;
   const data::Projection everything_ = data::Projection::all();
   data::EpochBuilder builder_{everything_};
   bool has_ended_ = false;
   std::deque<Item> ready_;
   std::multimap<EventTime, Item> delayed_;  // by arrival
   std::optional<Item> overtaken_;
-  std::map<std::string, std::uint64_t, std::less<>> clocks_;  // their numbers, in the order of their first events
-  std::vector<std::uint64_t> given_;                          // positions in the input
+  std::vector<std::uint64_t> given_;  // positions in the input
 };
 
 }  // namespace varpulis::chaos

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "chaos/advice.h"
+#include "chaos/lots.h"
 #include "chaos/rounds.h"
 
 namespace varpulis::chaos {
@@ -10,7 +11,7 @@ namespace {
 
 constexpr std::int64_t gaps_in_delay = 3;
 constexpr double restarts_in_round = 5;              // about; with more, no state would ever grow
-constexpr std::uint64_t events_in_rounds = 100'000;  // of all rounds together, unless that leaves fewer than rounds_min
+constexpr std::uint64_t events_in_rounds = 100'000;  // of all rounds together, unless the aim or rounds_min needs more
 constexpr std::uint64_t rounds_min = 2, rounds_max = 10;
 
 Disturbance disturbance_of(Fault fault, const Options& options, const Survey& calm) {
@@ -36,17 +37,25 @@ Result<Experiment> experiment(const whynot::Case& program, const compare::Setup&
                               const compare::RunWatcher& watcher) {
   VARPULIS_TRY(const compare::Version version, compare::Version::of(program));
   Experiment found;
-  VARPULIS_TRY(found.calm, survey({.program = program, .version = version}, setup, options.clock_field, watcher));
+  const compare::Contender calm{.program = program, .version = version};
+  Provenance provenance(calm, options.clock_field, options.seed);
+  VARPULIS_TRY(found.calm, survey(calm, setup, options.clock_field, provenance, watcher));
   if (!options.clock_field.empty() && !found.calm.has_field)
     return Error(ErrorCode::not_found,
                  fmt::format("no event has a field `{}`, by which clocks are to differ", options.clock_field));
-  const std::uint64_t affordable = events_in_rounds / std::max<std::uint64_t>(found.calm.events, 1);
-  found.rounds = options.rounds.value_or(static_cast<std::uint32_t>(std::clamp(affordable, rounds_min, rounds_max)));
+  VARPULIS_TRY(Aim traced, provenance.finish(setup));
+  const auto aim = std::make_shared<const Aim>(std::move(traced));
+  std::vector<Disturbance> disturbances;
+  std::uint64_t wanted = events_in_rounds / std::max<std::uint64_t>(found.calm.events, 1);
   for (const Fault fault : options.faults) {
-    const Rounds rounds{.program = program,
-                        .setup = setup,
-                        .disturbance = disturbance_of(fault, options, found.calm),
-                        .count = found.rounds};
+    disturbances.push_back(disturbance_of(fault, options, found.calm));
+    disturbances.back().aim = aim;
+    wanted = std::max(wanted, rounds_for_aim(disturbances.back()));
+  }
+  found.rounds = options.rounds.value_or(static_cast<std::uint32_t>(std::clamp(wanted, rounds_min, rounds_max)));
+  for (Disturbance& disturbance : disturbances) {
+    disturbance.rounds = found.rounds;
+    const Rounds rounds{.program = program, .setup = setup, .disturbance = disturbance};
     VARPULIS_TRY(Finding finding, rounds.run(version.plan));
     if (!finding.alerts.alerts.empty()) VARPULIS_CHECK(advise(rounds, version, found.calm, finding));
     found.findings.push_back(std::move(finding));

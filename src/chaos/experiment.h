@@ -4,17 +4,20 @@
 #include <string>
 #include <vector>
 
+#include "chaos/coverage.h"
 #include "chaos/fault.h"
 #include "chaos/remedies.h"
 #include "chaos/survey.h"
 
 namespace varpulis::chaos {
 
+inline constexpr std::uint32_t rounds_option_max = 1000;
+
 struct Options {
   std::vector<Fault> faults;
   double share = 0.1;                   // above 0, at most 1
   std::optional<std::int64_t> delay;    // ns, above 0; none: three usual gaps between events
-  std::optional<std::uint32_t> rounds;  // none: as many as hit every event, and fewer of many events
+  std::optional<std::uint32_t> rounds;  // none: up to 10; of many events as few as hit those that contribute to alerts
   std::uint64_t seed = 0;
   std::string clock_field;  // empty: each type has a clock; of one type there are two senders
 };
@@ -30,6 +33,7 @@ struct Advice {
 struct Finding {
   Disturbance disturbance;     // of the first round in which alerts differ
   compare::Difference alerts;  // of all rounds, each once
+  Coverage coverage;
   std::optional<Advice> advice;
   std::vector<Advice> tried;  // that do not halve the alerts of any type
 };
@@ -40,8 +44,8 @@ struct Experiment {
   std::vector<Finding> findings;  // one for each fault
 };
 
-/// Cost: two passes for each fault and round, and as many for each remedy. Errors: the program is wrong, the input
-/// cannot be read, no event has Options::clock_field.
+/// Cost: up to two passes to aim, two for each fault and round, and as many for each remedy. Errors: the program is
+/// wrong, the input cannot be read, no event has Options::clock_field.
 [[nodiscard]] Result<Experiment> experiment(const whynot::Case& program, const compare::Setup& setup,
                                             const Options& options, const compare::RunWatcher& watcher = nullptr);
 

@@ -32,6 +32,17 @@ data::Value advice_json(const std::optional<Advice>& advice) {
   return data::Value::map(std::move(map));
 }
 
+data::Value coverage_json(const Coverage& coverage) {
+  data::Map map;
+  map.set("complete", data::Value::boolean(coverage.is_complete()));
+  map.set("events", json_number(coverage.events));
+  map.set("events_tried", json_number(coverage.events_tried));
+  map.set("targets", json_number(coverage.targets));
+  map.set("targets_tried", json_number(coverage.targets_tried));
+  map.set("rounds_needed", json_number(coverage.rounds_needed));
+  return data::Value::map(std::move(map));
+}
+
 data::Value finding_json(const Finding& finding, const compare::Ignored& ignored) {
   data::Map map;
   map.set("fault", data::Value::text(name(finding.disturbance.fault)));
@@ -47,6 +58,7 @@ data::Value finding_json(const Finding& finding, const compare::Ignored& ignored
   for (const Advice& each : finding.tried) tried.push_back(data::Value::map(remedy_json(each)));
   map.set("advice", advice_json(finding.advice));
   map.set("tried", data::Value::array(std::move(tried)));
+  map.set("coverage", coverage_json(finding.coverage));
   return data::Value::map(std::move(map));
 }
 

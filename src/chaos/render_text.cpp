@@ -15,9 +15,9 @@ std::string several(std::uint64_t count, std::string_view what) {
   return fmt::format("{} {}{}", grouped(count), what, count == 1 ? "" : "s");
 }
 
-std::string depending(std::uint64_t count) {
-  return count == 0 ? "no alert depends on it"
-                    : fmt::format("{} depend{} on it", several(count, "alert"), count == 1 ? "s" : "");
+std::string depending(std::uint64_t count, const Coverage& coverage) {
+  if (count == 0) return coverage.is_complete() ? "no alert depends on it" : "no dependent alert found in this sample";
+  return fmt::format("{} depend{} on it", several(count, "alert"), count == 1 ? "s" : "");
 }
 
 std::string types_text(const compare::Difference& difference) {
@@ -38,14 +38,15 @@ std::vector<std::string> advice_lines(const Finding& finding) {
       lines.push_back((begin == 0 ? "advice: " : "   and: ") + text.substr(begin, end - begin));
       begin = end + 2;
     }
-    lines.push_back("  run with it: " + depending(advice->remaining));
+    lines.push_back("  run with it: " + depending(advice->remaining, finding.coverage));
     const auto& [gained, lost, changed] = advice->without_fault;
     if (gained + lost + changed > 0)
       lines.push_back(fmt::format("  it also changes alerts without the fault: {} gained, {} lost, {} changed",
                                   grouped(gained), grouped(lost), grouped(changed)));
   } else {
     for (const Advice& each : finding.tried)
-      lines.push_back(fmt::format("tried: {}; still {}", advice_text(each), depending(each.remaining)));
+      lines.push_back(
+          fmt::format("tried: {}; still {}", advice_text(each), depending(each.remaining, finding.coverage)));
   }
   if (!finding.advice || finding.advice->remaining > 0) lines.emplace_back(last_resort(finding.disturbance.fault));
   return lines;
@@ -54,9 +55,9 @@ std::vector<std::string> advice_lines(const Finding& finding) {
 std::vector<std::string> finding_lines(const Finding& finding, const compare::Ignored& ignored,
                                        std::size_t listed_max) {
   const std::vector<compare::Differing>& alerts = finding.alerts.alerts;
-  if (alerts.empty()) return {depending(0)};
-  std::vector<std::string> lines = {fmt::format("{} ({}): {}", depending(alerts.size()), types_text(finding.alerts),
-                                                compare::fates_text(finding.alerts))};
+  if (alerts.empty()) return {depending(0, finding.coverage)};
+  std::vector<std::string> lines = {fmt::format("{} ({}): {}", depending(alerts.size(), finding.coverage),
+                                                types_text(finding.alerts), compare::fates_text(finding.alerts))};
   for (std::size_t i = 0; i < alerts.size() && i < listed_max; ++i) {
     lines.push_back("  " + compare::alert_line(alerts[i]));
     if (alerts[i].fate() == compare::Fate::changed)
@@ -75,6 +76,7 @@ std::string render_text(const Experiment& experiment, const compare::Ignored& ig
                                 several(experiment.calm.alerts, "alert"), several(experiment.rounds, "round"));
   for (const Finding& finding : experiment.findings) {
     out += fmt::format("\n{}: {}\n", name(finding.disturbance.fault), one_line(fault_text(finding.disturbance)));
+    out += fmt::format("  coverage: {}\n", coverage_text(finding));
     for (const std::string& line : finding_lines(finding, ignored, listed_max)) out += "  " + one_line(line) + "\n";
   }
   return out;

@@ -8,10 +8,10 @@ namespace varpulis::chaos {
 namespace {
 
 Result<compare::Difference> run_round(const Rounds& rounds, const std::shared_ptr<const plan::Plan>& plan,
-                                      const Disturbance& disturbance) {
+                                      const Disturbance& disturbance, std::vector<bool>& tried) {
   VARPULIS_TRY(const std::unique_ptr<compare::Run> calm, compare::Run::open(rounds.setup, rounds.program, plan));
   VARPULIS_TRY(std::unique_ptr<codec::EventReader> input, rounds.program.open_events(*plan));
-  auto reader = std::make_unique<DisturbedReader>(std::move(input), disturbance);
+  auto reader = std::make_unique<DisturbedReader>(std::move(input), disturbance, &tried);
   DisturbedReader& disturbed = *reader;
   compare::Setup setup = rounds.setup;
   if (setup.has_ended) {
@@ -28,8 +28,9 @@ Result<Finding> Rounds::run(const std::shared_ptr<const plan::Plan>& plan) const
   Finding found{.disturbance = disturbance};
   const compare::Ignored ignored = ignored_under(disturbance.fault, setup.ignored);
   std::map<std::string, std::uint64_t> listed;  // how often, by what tells an alert from others
-  for (Disturbance own = disturbance; own.round < count; ++own.round) {
-    VARPULIS_TRY(compare::Difference difference, run_round(*this, plan, own));
+  std::vector<bool> tried(disturbance.aim->targets.size());
+  for (Disturbance own = disturbance; own.round < own.rounds; ++own.round) {
+    VARPULIS_TRY(compare::Difference difference, run_round(*this, plan, own, tried));
     if (found.alerts.alerts.empty()) found.disturbance = own;
     std::map<std::string, std::uint64_t> seen;
     for (compare::Differing& each : difference.alerts) {
@@ -43,6 +44,7 @@ Result<Finding> Rounds::run(const std::shared_ptr<const plan::Plan>& plan) const
     }
   }
   std::ranges::stable_sort(found.alerts.alerts, {}, [](const compare::Differing& each) { return each.alert().time; });
+  found.coverage = coverage_of(disturbance, tried);
   return found;
 }
 

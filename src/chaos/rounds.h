@@ -8,7 +8,6 @@ struct Rounds {
   const whynot::Case& program;
   const compare::Setup& setup;
   Disturbance disturbance;
-  std::uint32_t count = 1;
 
   /// What differs, in any round, between this plan without the fault and with it. Without advice.
   [[nodiscard]] Result<Finding> run(const std::shared_ptr<const plan::Plan>& plan) const;

@@ -36,6 +36,11 @@ std::vector<WrittenStream> streams_of(const compare::Version& version, const Sta
   return streams;
 }
 
+bool keeps_state(const catalog::BoundOperator& op) {
+  return op.spec->needs_order() || op.spec->needs_time() ||
+         op.spec->state_scope().rows != catalog::StateScope::Rows::none;
+}
+
 void add_edit(Remedy& to, whynot::Edit edit) {
   const auto is_there = [&](const whynot::Edit& each) {
     return each.at.file == edit.at.file && each.at.begin == edit.at.begin;

@@ -18,6 +18,9 @@ struct WrittenStream {
 /// In the order of the text. They point into `version`.
 [[nodiscard]] std::vector<WrittenStream> streams_of(const compare::Version& version, const Stages& stages);
 
+/// Whether what the operator does with a row depends on other rows or on time.
+[[nodiscard]] bool keeps_state(const catalog::BoundOperator& op);
+
 /// Adds it unless one begins at its place, as for the streams of a loop, which have one text.
 void add_edit(Remedy& to, whynot::Edit edit);
 /// Puts the text behind `at`.

@@ -17,9 +17,11 @@ std::int64_t distance(std::int64_t from, std::int64_t to) {
 
 class Surveyor final : public whynot::Spectator {
  public:
-  Surveyor(Survey& found, std::string_view field) : found_(found), field_(field) {}
+  Surveyor(Survey& found, std::string_view field, Provenance& provenance)
+      : found_(found), field_(field), provenance_(provenance) {}
 
   bool before(const data::Epoch& epoch) override {
+    provenance_.add(epoch);
     for (std::uint32_t i = 0; i < epoch.positions && gaps_.size() < gaps_max; ++i) {
       if (epoch.type_of_position[i] == data::Epoch::no_type) continue;
       if (clock_ && epoch.clock[i] > *clock_) gaps_.push_back(distance(*clock_, epoch.clock[i]));
@@ -43,6 +45,7 @@ class Surveyor final : public whynot::Spectator {
  private:
   Survey& found_;
   std::string_view field_;  // owned by the caller of survey()
+  Provenance& provenance_;
   std::optional<std::int64_t> clock_;
   std::vector<std::int64_t> gaps_;
 };
@@ -50,13 +53,16 @@ class Surveyor final : public whynot::Spectator {
 }  // namespace
 
 Result<Survey> survey(const compare::Contender& of, const compare::Setup& setup, std::string_view field,
-                      const compare::RunWatcher& watcher) {
+                      Provenance& provenance, const compare::RunWatcher& watcher) {
   Survey found;
-  Surveyor surveyor(found, field);
+  Surveyor surveyor(found, field, provenance);
   VARPULIS_TRY(const std::unique_ptr<compare::Run> run,
                compare::Run::open(setup, of.program, of.version.plan, &surveyor));
-  VARPULIS_CHECK(
-      compare::run_to_end(*run, [&](const std::vector<compare::Alert>& alerts) { found.alerts += alerts.size(); }));
+  const auto add_alerts = [&](const std::vector<compare::Alert>& alerts) {
+    found.alerts += alerts.size();
+    for (const compare::Alert& alert : alerts) provenance.add(alert);
+  };
+  VARPULIS_CHECK(compare::run_to_end(*run, add_alerts));
   found.events = run->events();
   found.types = run->types_occurred().size();
   found.usual_gap = surveyor.median_gap();

@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "chaos/provenance.h"
 #include "compare/comparison.h"
 
 namespace varpulis::chaos {
@@ -16,8 +17,9 @@ struct Survey {
   std::vector<std::string> losses;
 };
 
+/// `provenance` receives all epochs and alerts.
 [[nodiscard]] Result<Survey> survey(const compare::Contender& of, const compare::Setup& setup, std::string_view field,
-                                    const compare::RunWatcher& watcher);
+                                    Provenance& provenance, const compare::RunWatcher& watcher);
 
 /// The next duration, in ns, that people would write: 300ms, 5s, 15m.
 [[nodiscard]] std::int64_t round_duration(std::int64_t ns);

@@ -9,12 +9,7 @@
 namespace varpulis::chaos {
 namespace {
 
-bool keeps_something(const plan::Stage* stage) {
-  return std::ranges::any_of(stage->operators, [](const catalog::BoundOperator& each) {
-    return each.spec->needs_order() || each.spec->needs_time() ||
-           each.spec->state_scope().rows != catalog::StateScope::Rows::none;
-  });
-}
+bool keeps_something(const plan::Stage* stage) { return std::ranges::any_of(stage->operators, &keeps_state); }
 
 /// The source, or the last step.
 SourceSpan last_step_of(const vpl::StreamDeclaration& stream) {

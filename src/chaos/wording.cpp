@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/digits.h"
 #include "whynot/wording.h"
 
 namespace varpulis::chaos {
@@ -41,6 +42,30 @@ std::string advice_text(const Advice& advice) {
                         fmt::join(streams, ", "));
   }
   return text;
+}
+
+std::string coverage_text(const Finding& finding) {
+  const Coverage& coverage = finding.coverage;
+  const bool restarts = finding.disturbance.fault == Fault::restart;
+  std::string text = fmt::format("{} of {} {}", grouped(coverage.events_tried), grouped(coverage.events),
+                                 restarts ? "restart points" : "events");
+  if (coverage.targets > 0) {
+    text += fmt::format(", including {} of {} that {}", grouped(coverage.targets_tried), grouped(coverage.targets),
+                        restarts ? "affect the state behind alerts" : "contributed to alerts");
+  }
+  if (coverage.misses_clock_pairs)
+    text += fmt::format("; not all pairs of the {} clocks", grouped(finding.disturbance.aim->clocks));
+  return text;
+}
+
+std::string sampling_note(const Finding& finding) {
+  if (finding.coverage.is_complete() || !finding.alerts.alerts.empty()) return {};
+  const std::uint64_t needed = finding.coverage.rounds_needed;
+  const bool is_reachable = needed > finding.disturbance.rounds && needed <= rounds_option_max;
+  return fmt::format(
+      "{}: only a sample was tried ({}), so alerts may still depend on this fault. Hint: {}",
+      name(finding.disturbance.fault), coverage_text(finding),
+      is_reachable ? fmt::format("--rounds {} tries the rest", needed) : "more --rounds or another --seed try others");
 }
 
 std::string_view last_resort(Fault fault) {

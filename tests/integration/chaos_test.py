@@ -112,6 +112,80 @@ class AgainstRuns(Disturbed):
                     self.assertEqual(self.outputs(f"saved/{fault}.vpl", f"saved/{fault}.jsonl"), self.outputs(f"saved/{fault}.vpl", "events.evt"))
 
 
+class Aim(Disturbed):
+    """Few alerts among many events, and too few rounds to hit all events."""
+    SEEDS = ("0", "1", "2", "3")
+
+    @staticmethod
+    def events(special: dict[int, str], count: int = 1200) -> str:
+        return "".join(f"@{i}s {special.get(i, f'A {{k: {i % 7}, v: 0}}')}\n" for i in range(count))
+
+    def assert_found(self, fault: str, rules: str, events: str, targets: int | None, *options: str) -> None:
+        for seed in self.SEEDS:
+            with self.subTest(fault, rules=rules, seed=seed):
+                finding = self.chaos(fault, rules, events, "--rounds", "2", "--seed", seed, *options)
+                self.assertTrue(any(finding[each] for each in FATES), finding)
+                coverage = finding["coverage"]
+                self.assertEqual(coverage["targets_tried"], coverage["targets"])
+                if targets is not None:
+                    self.assertEqual(coverage["targets"], targets)
+
+    def test_every_fault_hits_the_events_of_a_match(self) -> None:
+        rules = "stream Pair = A where v == 1 as a -> A where v == 2 .within(2s) .emit(k: a.k)\n"
+        events = self.events({700: "A {k: 1, v: 1}", 701: "A {k: 1, v: 2}"})
+        for fault in ("late", "reordered", "doubled", "lost", "clocks", "restart"):
+            self.assert_found(fault, rules, events, 2)
+
+    def test_the_event_of_a_filter(self) -> None:
+        self.assert_found("doubled", "stream High = A .where(v > 0) .emit(k: k)\n", self.events({700: "A {k: 1, v: 1}"}), 1)
+
+    def test_the_events_of_a_window(self) -> None:
+        # The window from 700s to 714s has two events of each key, and only that of key 1 is an alert.
+        rules = "stream Sum = A .partition_by(k) .window(14s, align: true) .aggregate(v: sum(v), n: count()) .where(v > 0) .emit(k: k, n: n)\n"
+        for fault in ("lost", "restart"):
+            self.assert_found(fault, rules, self.events({701: "A {k: 1, v: 1}"}), 2)
+
+    def test_state_that_no_match_records(self) -> None:
+        events = self.events({700: "A {k: 1, v: 1}", 705: "A {k: 1, v: 1}"})
+        self.assert_found("restart", "stream Alone = A where v == 1 as a -> NOT B .within(3s) .emit(k: a.k)\n", events, 4)
+        self.assert_found("restart", "stream Once = A .where(v == 1) .throttle(1m) .emit(k: k)\n", events, 2)
+        self.assert_found("lost", "stream Rise = A .where(v == 1) .where(prev(v) == 1) .emit(k: k)\n", events, 2)
+        chain = "stream Twice = A .where(v == 1) .window(2) .aggregate(n: count())\nstream Next = Twice -> B .within(9s) .emit(n: 1)\n"
+        self.assert_found("lost", chain, self.events({700: "A {k: 1, v: 1}", 705: "A {k: 1, v: 1}", 707: "B {}"}), 3)
+
+    def test_a_frequent_alert_does_not_crowd_out_the_restarts_of_a_rare_one(self) -> None:
+        rules = ("stream Often = A .distinct(timestamp) .emit(k: k)\n"
+                 "stream Pair = A where v == 1 as a -> A where v == 2 .within(2s) .emit(k: a.k)\n")
+        finding = self.chaos("restart", rules, self.events({700: "A {k: 1, v: 1}", 701: "A {k: 1, v: 2}"}), "--rounds", "2")
+        self.assertEqual([each["event_type"] for each in finding["lost"]], ["Pair"])
+
+    def test_the_clocks_of_a_match_are_set_apart(self) -> None:
+        rules = "stream Pair = A where v == 1 as a -> A where v == 2 .within(3s) .emit(k: a.k)\n"
+        self.assert_found("clocks", rules, self.events({700: "A {k: 0, v: 1}", 702: "A {k: 2, v: 2}"}), 2, "--clock-per", "k")
+
+    def test_a_sample_is_never_an_all_clear(self) -> None:
+        files = [self.path("rules.vpl", "stream High = A .where(v > 0) .emit(k: k)\n"), self.path("events.evt", self.events({70: "A {k: 1, v: 1}"}, 300))]
+        for options, complete in ((["late", "--rounds", "2"], False), (["late"], True), (["reordered"], True), (["restart"], False),
+                                  (["clocks", "--clock-per", "k", "--rounds", "4"], False), (["clocks", "--clock-per", "k", "--rounds", "6"], True)):
+            with self.subTest(options):
+                done = self.run_program("chaos", *files, "--fail", "--fault", *options)
+                self.assertEqual(["no alert depends on it" in done.stdout, "in this sample" not in done.stdout, "only a sample" not in done.stderr], [complete] * 3)
+                coverage = json.loads(self.run_program("chaos", *files, "--format", "json", "--fault", *options).stdout)["faults"][0]["coverage"]
+                self.assertEqual(coverage["complete"], complete)
+                self.assertIn(f"coverage: {coverage['events_tried']} of {299 if options == ['restart'] else 300} ", done.stdout)
+
+    def test_the_coverage_counts_the_events_that_were_hit(self) -> None:
+        finding = self.chaos("lost", "stream All = A .emit(k: k)\n", self.events({}, 300), "--rounds", "3")
+        self.assertEqual([finding["coverage"][each] for each in ("events", "events_tried", "targets_tried", "rounds_needed")], [300, *[len(finding["lost"])] * 2, 10])
+        self.assertLess(len(finding["lost"]), 150)
+
+    def test_by_default_a_large_input_gets_the_rounds_that_its_alerts_need(self) -> None:
+        # 12,600 events alone would get 7 rounds of 10%.
+        files = [self.path("rules.vpl", "stream Count = A .window(1d) .aggregate(n: count()) .emit(n: n)\n"), self.path("events.evt", self.events({}, 12_600))]
+        report = json.loads(self.run_program("chaos", *files, "--fault", "lost", "--format", "json").stdout)
+        self.assertEqual((report["rounds"], report["faults"][0]["coverage"]["targets_tried"]), (10, 12_600))
+
+
 class Command(Disturbed):
     def test_the_seed_alone_decides(self) -> None:
         events = "".join(f"@{k}s A {{k: {k}}}\n" for k in range(200))

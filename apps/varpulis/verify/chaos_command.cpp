@@ -6,6 +6,7 @@
 #include "apps/varpulis/verify/chaos_files.h"
 #include "apps/varpulis/verify/compared_events.h"
 #include "chaos/render.h"
+#include "chaos/wording.h"
 
 namespace varpulis::app {
 namespace {
@@ -64,6 +65,10 @@ Result<bool> try_faults(const Invocation& invocation, Session& session) {
                chaos::experiment(program, events->setup(), chaos_options_of(invocation), events->teller()));
   for (const std::string& line : found.calm.losses)
     session.error.write(fmt::format("note: without faults, {}\n", session.error.shown(line)));
+  for (const chaos::Finding& finding : found.findings) {
+    if (const std::string note = chaos::sampling_note(finding); !note.empty())
+      session.error.write(fmt::format("note: {}\n", note));
+  }
   session.error.flush();
   const compare::Ignored& ignored = events->setup().ignored;
   session.out.write(invocation.text("format") == "json"
@@ -108,10 +113,10 @@ std::vector<Option> own_options_of_chaos() {
       {.name = "rounds",
        .kind = ValueKind::integer,
        .value_name = "N",
-       .summary =
-           "Runs with each fault, each of which hits other events; without it 10, and of more than 10,000 events fewer",
+       .summary = "Runs with each fault, each of which hits other events; default: 10, or above 10,000 events as few "
+                  "as hit all that contributed to alerts",
        .minimum = 1,
-       .maximum = 1000},
+       .maximum = chaos::rounds_option_max},
       {.name = "clock-per",
        .kind = ValueKind::text,
        .value_name = "FIELD",
@@ -141,7 +146,8 @@ Command chaos_command() {
   return {.name = "chaos",
           .summary = "Tell which alerts depend on late, doubled or lost events, on clocks and on restarts",
           .description =
-              "The program runs over the events as they are, and with one fault after the other. Where alerts differ, "
+              "The program runs over the events as they are, and with one fault after the other. Faults are aimed at "
+              "the events that contributed to alerts, and the report says how much was tried. Where alerts differ, "
               "operators "
               "that may help are put into the program, and it runs with the same fault again: what is advised has been "
               "run. Nothing is sent anywhere.",
