@@ -1,5 +1,7 @@
 #include "runtime/notices.h"
 
+#include <unordered_map>
+
 #include <algorithm>
 
 #include "base/name.h"
@@ -30,24 +32,27 @@ std::size_t first_with(const data::Rows& rows, std::string_view field, bool is_t
 }  // namespace
 
 Notices::Notices(const plan::Plan& plan, const RawTypes& types) {
+  std::unordered_map<std::string_view, std::uint32_t> ranks;
+  for (const plan::Stage& stage : plan.stages) ranks.emplace(stage.name, stage.rank);
   for (const std::string& type : plan.projection.types()) {
     if (types.find(type) == RawTypes::none) continue;
     for (const std::string& name : plan.projection.find(type)->fields) {
       const std::optional<Notice> notice = Notice::of(name);
-      const auto stage = notice ? std::ranges::find(plan.stages, notice->stream, &plan::Stage::name) : plan.stages.end();
-      if (stage == plan.stages.end()) continue;
+      const auto stage = notice ? ranks.find(notice->stream) : ranks.end();
+      if (stage == ranks.end()) continue;
       const std::string field = written_name(notice->field);
       const bool is_text = notice->kind == Notice::Kind::text;
-      awaited_.push_back(
-          {.type = types.find(type),
-           .stage = stage->rank,
-           .is_text = is_text,
-           .field = notice->field,
-           .message = is_text ? fmt::format("`{0}` of `{1}` is a text and is compared with a number, which is never equal: declare `{0}: float`, or write "
-                                            "`float({0})`",
-                                            field, type)
-                              : fmt::format("events of type `{1}` have a field `{0}`, but `{0}` means the top-level name of the program: the field is `{2}.{0}`",
-                                            field, type, written_name(type))});
+      awaited_.push_back({.type = types.find(type),
+                          .stage = stage->second,
+                          .is_text = is_text,
+                          .field = notice->field,
+                          .message = is_text ? fmt::format("`{0}` of `{1}` is a text and is compared with a number, "
+                                                           "which is never equal: declare `{0}: float`, or write "
+                                                           "`float({0})`",
+                                                           field, type)
+                                             : fmt::format("events of type `{1}` have a field `{0}`, but `{0}` means "
+                                                           "the top-level name of the program: the field is `{2}.{0}`",
+                                                           field, type, written_name(type))});
     }
   }
 }

@@ -1,5 +1,7 @@
 #include "sema/check_pipeline.h"
 
+#include <map>
+
 #include "sema/aggregated_rows.h"
 #include "sema/check_top.h"
 #include "sema/lower_expression.h"
@@ -45,6 +47,7 @@ class PipelineCheck {
     if (call.name.text == "top") check_top(analysis_, facts_, seen_, call);
     for (const vpl::Argument& argument : call.arguments) check_branch(argument.branch);
     seen_.push_back(&call);
+    first_named_.try_emplace(call.name.text, &call);
   }
 
   /// A branch of `.fork` goes on from what stands before the fork; the other branches and what follows do not see its operators, but for
@@ -55,15 +58,15 @@ class PipelineCheck {
     const bool aggregated = std::exchange(branch_aggregates_, false);
     for (const vpl::Call& call : branch) check(call);
     branch_aggregates_ = branch_aggregates_ || aggregated || earlier("aggregate") != nullptr;
-    seen_.resize(outside);
+    for (; seen_.size() > outside; seen_.pop_back()) {
+      if (earlier(seen_.back()->name.text) == seen_.back()) first_named_.erase(seen_.back()->name.text);
+    }
     blocker_ = blocker;
   }
 
   [[nodiscard]] const vpl::Call* earlier(std::string_view name) const {
-    for (const vpl::Call* call : seen_) {
-      if (call->name.text == name) return call;
-    }
-    return nullptr;
+    const auto found = first_named_.find(name);
+    return found == first_named_.end() ? nullptr : found->second;
   }
 
   void check_order(const vpl::Call& call) {
@@ -278,6 +281,7 @@ class PipelineCheck {
   Analysis& analysis_;
   const PipelineFacts& facts_;
   std::vector<const vpl::Call*> seen_;
+  std::map<std::string_view, const vpl::Call*> first_named_;  // among seen_
   const vpl::Call* blocker_ = nullptr;
   bool reported_reach_ = false;
   bool branch_aggregates_ = false;  // a branch of an earlier fork

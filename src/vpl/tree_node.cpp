@@ -66,41 +66,46 @@ std::string_view name(VariableKind kind) {
   return {};
 }
 
-/// Builds one node field by field.
+/// Builds one node field by field. It only moves: a copy at each level would make long chains of operators quadratic.
 class Builder {
  public:
   Builder(std::string_view kind, SourceSpan at) : node_{.kind = kind, .at = at} {}
+  Builder(Builder&&) noexcept = default;
+  Builder& operator=(Builder&&) noexcept = default;
+  Builder(const Builder&) = delete;
+  Builder& operator=(const Builder&) = delete;
+  ~Builder() = default;
 
-  Builder& scalar(std::string_view name, TreeScalar value) {
+  Builder&& scalar(std::string_view name, TreeScalar value) {
     node_.fields.push_back({.name = name, .scalar = std::move(value)});
-    return *this;
+    return std::move(*this);
   }
-  Builder& text(std::string_view name, std::string_view value) { return scalar(name, std::string(value)); }
-  Builder& flag(std::string_view name, bool value) { return value ? scalar(name, true) : *this; }
-  Builder& layout_flag(std::string_view name, bool value) {
+  Builder&& text(std::string_view name, std::string_view value) { return scalar(name, std::string(value)); }
+  Builder&& flag(std::string_view name, bool value) { return value ? scalar(name, true) : std::move(*this); }
+  Builder&& layout_flag(std::string_view name, bool value) {
     if (value) node_.fields.push_back({.name = name, .scalar = true, .layout = true});
-    return *this;
+    return std::move(*this);
   }
-  Builder& name(std::string_view field, const Name& value) { return text(field, value.text); }
-  Builder& name(std::string_view field, const std::optional<Name>& value) {
-    return value ? text(field, value->text) : *this;
+  Builder&& name(std::string_view field, const Name& value) { return text(field, value.text); }
+  Builder&& name(std::string_view field, const std::optional<Name>& value) {
+    return value ? text(field, value->text) : std::move(*this);
   }
-  Builder& node(std::string_view name, TreeNode child) {
+  Builder&& node(std::string_view name, TreeNode child) {
     TreeField field{.name = name, .kind = TreeField::Kind::node};
     field.nodes.push_back(std::move(child));
     node_.fields.push_back(std::move(field));
-    return *this;
+    return std::move(*this);
   }
-  Builder& node(std::string_view name, const ExpressionPtr& child) {
-    return child ? node(name, tree_node(*child)) : *this;
+  Builder&& node(std::string_view name, const ExpressionPtr& child) {
+    return child ? node(name, tree_node(*child)) : std::move(*this);
   }
   template <typename Item, typename Make>
-  Builder& list(std::string_view name, const std::vector<Item>& items, Make make) {
+  Builder&& list(std::string_view name, const std::vector<Item>& items, Make make) {
     TreeField field{.name = name, .kind = TreeField::Kind::list};
     field.nodes.reserve(items.size());
     for (const Item& item : items) field.nodes.push_back(make(item));
     node_.fields.push_back(std::move(field));
-    return *this;
+    return std::move(*this);
   }
   TreeNode take() { return std::move(node_); }
 

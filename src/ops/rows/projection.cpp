@@ -1,5 +1,7 @@
 #include "ops/rows/projection.h"
 
+#include <unordered_map>
+
 #include "catalog/field_hint.h"
 #include "data/column_builder.h"
 #include "ops/rows/evaluate.h"
@@ -30,11 +32,12 @@ data::Bitmap missing_rows(const data::Column& column) {
 
 Projection::Projection(std::string owner, std::vector<OutputField> fields) : owner_(std::move(owner)), fields_(std::move(fields)) {
   std::vector<std::string> names;
+  std::unordered_map<std::string_view, std::size_t> columns;
   for (const OutputField& field : fields_) {
     plain_fields_.push_back(field_named_by(*field.expression));
-    const auto known = std::ranges::find(names, field.name);
-    column_of_.push_back(static_cast<std::size_t>(known - names.begin()));
-    if (known == names.end()) names.push_back(field.name);
+    const auto [column, is_new] = columns.try_emplace(field.name, names.size());
+    column_of_.push_back(column->second);
+    if (is_new) names.push_back(field.name);
   }
   schema_ = std::make_shared<const data::Schema>(std::move(names));
 }
