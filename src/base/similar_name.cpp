@@ -44,7 +44,10 @@ Likeness likeness_of(std::string_view name, std::string_view field) {
   if (is_beginning && std::string_view(" ([").find(field[name.size()]) != std::string_view::npos) {
     return Likeness::before_unit;
   }
-  if (name.size() >= misspelt_bytes_min && is_one_slip(name, field)) return Likeness::slip;
+  // Short names differ by one letter too often, except that one omits a letter: `usr`.
+  const bool omits_letter = name.size() >= beginning_bytes_min && field.size() > name.size() && !is_beginning &&
+                            common_beginning(name, field) > 0;
+  if ((name.size() >= misspelt_bytes_min || omits_letter) && is_one_slip(name, field)) return Likeness::slip;
   return is_beginning && name.size() >= beginning_bytes_min ? Likeness::beginning : Likeness::none;
 }
 

@@ -103,13 +103,58 @@ bool read_part(char letter, TimeCursor& cursor, Parts& parts) {
   }
 }
 
+/// The letters that follow a `%`, in order.
+std::string letters_of(std::string_view parts) {
+  std::string letters;
+  for (std::size_t i = 0; i + 1 < parts.size(); ++i) {
+    if (parts[i] == '%') letters += parts[++i];
+  }
+  return letters;
+}
+
+std::string written_part(char letter, EventTime time, const CivilTime& civil, std::int64_t east_ns) {
+  static constexpr std::string_view day_names[] = {"Monday", "Tuesday",  "Wednesday", "Thursday",
+                                                   "Friday", "Saturday", "Sunday"};
+  static constexpr std::string_view month_names[] = {"January",   "February", "March",    "April",
+                                                     "May",       "June",     "July",     "August",
+                                                     "September", "October",  "November", "December"};
+  const std::int64_t east_minutes = std::abs(east_ns) / ns_per_minute;
+  switch (letter) {
+    case 'a': return std::string(day_names[civil.day_of_week - 1].substr(0, 3));
+    case 'A': return std::string(day_names[civil.day_of_week - 1]);
+    case 'b':
+    case 'h': return std::string(month_names[civil.month - 1].substr(0, 3));
+    case 'B': return std::string(month_names[civil.month - 1]);
+    case 'd': return fmt::format("{:02}", civil.day);
+    case 'e': return fmt::format("{:2}", civil.day);
+    case 'f': return fmt::format("{:06}", civil.nanosecond / 1000);
+    case 'H': return fmt::format("{:02}", civil.hour);
+    case 'I': return fmt::format("{:02}", (civil.hour + 11) % 12 + 1);
+    case 'j': {
+      static constexpr int days_before[] = {0, 31, 59, 90, 120, 151, 181, 212, 243, 273, 304, 334};
+      const bool is_leap = civil.year % 4 == 0 && (civil.year % 100 != 0 || civil.year % 400 == 0);
+      return fmt::format("{:03}", days_before[civil.month - 1] + civil.day + (is_leap && civil.month > 2 ? 1 : 0));
+    }
+    case 'm': return fmt::format("{:02}", civil.month);
+    case 'M': return fmt::format("{:02}", civil.minute);
+    case 'p': return civil.hour < 12 ? "AM" : "PM";
+    case 's': return fmt::format("{}", time.ns / ns_per_s - (time.ns % ns_per_s < 0 ? 1 : 0));
+    case 'S': return fmt::format("{:02}", civil.second);
+    case 'y': return fmt::format("{:02}", civil.year % 100);
+    case 'Y': return fmt::format("{:04}", civil.year);
+    case 'Z':
+      if (east_ns == 0) return "UTC";
+      [[fallthrough]];
+    case 'z': return fmt::format("{}{:02}{:02}", east_ns < 0 ? '-' : '+', east_minutes / 60, east_minutes % 60);
+    default: return {letter};
+  }
+}
+
 }  // namespace
 
-Result<TimeFormat> TimeFormat::compile(std::string_view format) {
+Result<TimeFormat> TimeFormat::compile_for_writing(std::string_view format) {
   TimeFormat result;
   result.text_ = format;
-  if (format == "excel") return result;
-  bool has_day = false, has_month = false;
   for (std::size_t i = 0; i < format.size(); ++i) {
     const char c = format[i];
     if (c != '%') {
@@ -131,9 +176,19 @@ Result<TimeFormat> TimeFormat::compile(std::string_view format) {
                                "strptime: %Y-%m-%d %H:%M:%S, %d.%m.%y, %I:%M %p, %b (Mar), %f (fraction), %z (zone)",
                                format, letter == '\0' ? std::string() : std::string(1, letter)));
     }
-    has_day |= std::string_view("dejsDF").find(letter) != std::string_view::npos;
-    has_month |= std::string_view("mbBhjsDF").find(letter) != std::string_view::npos;
   }
+  return result;
+}
+
+Result<TimeFormat> TimeFormat::compile(std::string_view format) {
+  VARPULIS_TRY(TimeFormat result, compile_for_writing(format));
+  if (format == "excel") {
+    result.parts_.clear();
+    return result;
+  }
+  const std::string letters = letters_of(result.parts_);
+  const bool has_day = letters.find_first_of("dejs") != std::string::npos;
+  const bool has_month = letters.find_first_of("mbBhjs") != std::string::npos;
   if (!has_day || !has_month) {
     return Error(ErrorCode::invalid_argument,
                  fmt::format("the time format `{}` has no {}; it is written like %d/%m/%Y %H:%M:%S, or excel", format,
@@ -177,22 +232,46 @@ std::optional<WrittenTime> TimeFormat::read(std::string_view text) const {
   return written;
 }
 
+std::string TimeFormat::write(EventTime time, std::int64_t east_ns) const {
+  EventTime local;
+  if (__builtin_add_overflow(time.ns, east_ns, &local.ns)) local = time;
+  const CivilTime civil = civil_time(local);
+  std::string text;
+  for (std::size_t i = 0; i < parts_.size(); ++i) {
+    if (parts_[i] == '%') text += written_part(parts_[++i], time, civil, east_ns);
+    else text += parts_[i];
+  }
+  return text;
+}
+
+DateOrder TimeFormat::order() const {
+  const std::string letters = letters_of(parts_);
+  const std::size_t day = letters.find_first_of("de"), month = letters.find('m');
+  if (day == std::string::npos || month == std::string::npos || letters.find_first_of("yY") < std::min(day, month))
+    return DateOrder::unknown;
+  return day < month ? DateOrder::day_first : DateOrder::month_first;
+}
+
 std::string usual_formats_of(std::string_view text) {
-  static constexpr std::string_view dates[] = {"%d/%m/%y", "%m/%d/%y", "%d.%m.%y", "%d-%m-%y", "%m-%d-%y", "%d-%b-%y", "%d %b %y",
-                                               "%Y-%m-%d", "%Y/%m/%d", "%d/%m/%Y", "%m/%d/%Y", "%d-%m-%Y", "%m-%d-%Y",
-                                               "%d.%m.%Y", "%d-%b-%Y", "%y%m%d", "%Y%m%d", "%d%m%Y", "%Y_%m_%d"};
+  static constexpr std::string_view dates[] = {"%d/%m/%y", "%m/%d/%y", "%d.%m.%y", "%d-%m-%y", "%m-%d-%y", "%d-%b-%y",
+                                               "%d %b %y", "%Y-%m-%d", "%Y/%m/%d", "%d/%m/%Y", "%m/%d/%Y", "%d-%m-%Y",
+                                               "%m-%d-%Y", "%d.%m.%Y", "%d-%b-%Y", "%y%m%d",   "%Y%m%d",   "%d%m%Y",
+                                               "%Y_%m_%d", "%y/%m/%d", "%y-%m-%d", "%y.%m.%d"};
   static constexpr std::string_view times[] = {"",          " %H:%M",       " %H:%M:%S", " %H:%M:%S.%f", " %H:%M:%S:%f", " %I:%M %p",
                                                " %I:%M:%S %p", " %H.%M",       " %H.%M.%S", "-%H.%M.%S",    "-%H.%M.%S.%f", "-%H:%M:%S",
                                                "_%H%M%S",      "_%H-%M-%S",    " %H%M",     " %H%M%S",      "-%H%M%S",      "%H%M",
                                                "%H%M%S",       "T%H:%M:%S:%f", "_%H:%M:%S", " %Hh%M"};
+  static constexpr int formats_max = 3;  // day, month or year first
   std::string found;
+  int fitting = 0;
   for (const std::string_view date : dates) {
     for (const std::string_view time : times) {
       const std::string format = fmt::format("{}{}", date, time);
       const auto read = TimeFormat::compile(format)->read(text);
       if (!read || !event_time_of(*read)) continue;
-      if (found.empty()) found = fmt::format("'{}'", format);
-      else return fmt::format("{} or '{}'", found, format);
+      found += fmt::format("{}'{}'", found.empty() ? "" : " or ", format);
+      if (++fitting == formats_max) return found;
+      break;
     }
   }
   return found;

@@ -15,8 +15,14 @@ class TimeFormat {
  public:
   /// Errors: a letter that is not known, a format without day.
   [[nodiscard]] static Result<TimeFormat> compile(std::string_view format);
+  /// A format for write() alone, which may omit the day. Errors: a letter that is not known.
+  [[nodiscard]] static Result<TimeFormat> compile_for_writing(std::string_view format);
   /// The whole text, with blanks around it. The result is settled: it has no open order.
   [[nodiscard]] std::optional<WrittenTime> read(std::string_view text) const;
+  /// The time as clocks show it that are `east_ns` ahead of UTC. `%f` has six digits.
+  [[nodiscard]] std::string write(EventTime time, std::int64_t east_ns) const;
+  /// Whether a numeric day precedes or follows a numeric month; unknown where the year comes first.
+  [[nodiscard]] DateOrder order() const;
   [[nodiscard]] const std::string& text() const { return text_; }
 
  private:
@@ -24,8 +30,8 @@ class TimeFormat {
   std::string parts_;  // the same without abbreviations such as %T
 };
 
-/// One of the usual formats that fits a text which read_written_time() does not understand, as `--time-format` takes it: `%d/%m/%y %H:%M`,
-/// or two with `or` between them where the order of day and month is open. Empty: none does.
+/// The usual formats that fit a text which read_written_time() does not understand, as `--time-format` takes it: `%d/%m/%y %H:%M`,
+/// with `or` between them where several do. Empty: none does.
 [[nodiscard]] std::string usual_formats_of(std::string_view text);
 
 }  // namespace varpulis

@@ -321,6 +321,17 @@ EventTime TimeZone::to_utc(EventTime local) const {
   return shifted(local, -(next == changes_.begin() ? first_offset_s_ : std::prev(next)->offset_s) * ns_per_s);
 }
 
+EventTime TimeZone::to_local(EventTime utc) const { return shifted(utc, offset_ns(utc)); }
+
+std::optional<EventTime> TimeZone::repetition_of(EventTime local) const {
+  const std::int64_t second = floor_seconds(local.ns);
+  const auto next = std::ranges::upper_bound(changes_, second, {}, &Change::local_s);
+  if (next == changes_.end() || second < next->utc_s + next->offset_s) return std::nullopt;
+  return shifted(local, -next->offset_s * ns_per_s);
+}
+
+bool TimeZone::skips(EventTime local) const { return to_local(to_utc(local)) != local; }
+
 Result<const TimeZone*> find_time_zone(std::string_view name) {
   static Mutex mutex;
   static std::map<std::string, std::unique_ptr<const TimeZone>, std::less<>> zones VARPULIS_GUARDED_BY(mutex);

@@ -1,6 +1,7 @@
 #pragma once
 // Local time in the zones of the system's data (the package tzdata), the same for everything that asks.
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -18,6 +19,12 @@ class TimeZone {
   /// The moment at which clocks show `local`, a local time written as if it were UTC. Where clocks go forward over it, the time that
   /// they show instead (02:30 is 03:30); where they show it twice, the first.
   [[nodiscard]] EventTime to_utc(EventTime local) const;
+  /// The second moment at which clocks show `local`, where they go back over it.
+  [[nodiscard]] std::optional<EventTime> repetition_of(EventTime local) const;
+  /// Whether clocks go forward over `local`.
+  [[nodiscard]] bool skips(EventTime local) const;
+  /// What clocks show at a moment, written as if it were UTC.
+  [[nodiscard]] EventTime to_local(EventTime utc) const;
   [[nodiscard]] const std::string& name() const { return name_; }
 
   /// From the contents of a file in the format TZif (RFC 8536).

@@ -77,10 +77,11 @@ class Reader {
     return month && cursor_.take(separator) && set_date(year, month, cursor_.take_number(1, 2)) && date_ends();
   }
 
-  /// `20260302`, `20260302T090000`, `20260302090000`.
+  /// `20260302`, `20260302T090000`, `20260302090000`, `20260302-09:00:00.100`.
   bool digits_alone(std::size_t digits) {
     const auto year = cursor_.take_number(4, 4), month = cursor_.take_number(2, 2), day = cursor_.take_number(2, 2);
     if (!set_date(year, month, day) || *year < 1900) return false;
+    if (digits == 8 && cursor_.take('-')) return time();  // FIX
     if (digits == 8 && cursor_.peek() != 'T') return cursor_.at_end();
     cursor_.take('T');
     const auto hour = cursor_.take_number(2, 2), minute = cursor_.take_number(2, 2);

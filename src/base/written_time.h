@@ -30,7 +30,7 @@ struct WrittenTime {
 ///    `3-2-2026`, whose order is left open; a day of the week may stand before them, a year at the end: `Mon Mar  2 09:00:00 2026`;
 ///  * then, behind `T`, a blank, a comma or a colon: `09:00`, `09:00:00`, `090000`, fractions behind `.` or `,`, `AM` or `PM`;
 ///  * then `Z`, `UTC`, `GMT`, `+01`, `+0100`, `+01:00`, or a word and an offset: `GMT+0100`, `Z+0200` (which is local time);
-///  * `/Date(1772442000000)/`, and `20260302090000`.
+///  * `/Date(1772442000000)/`, `20260302090000`, and FIX's `20260302-09:00:00.100`.
 /// No result for anything else, including numbers since 1970 and years of two digits.
 [[nodiscard]] std::optional<WrittenTime> read_written_time(std::string_view text);
 
