@@ -24,8 +24,10 @@ class Accumulator {
   virtual ~Accumulator() = default;
   /// One event. Arguments: as many as were given, constants included; they may be missing or null.
   virtual void add(std::span<const data::Value> arguments) = 0;
-  /// The aggregate of what was added so far; null where there is none.
+  /// The aggregate of what was added so far; null where there is none, missing where it overflows.
   [[nodiscard]] virtual data::Value result() const = 0;
+  /// result() as a float, even where ints overflow.
+  [[nodiscard]] virtual data::Value rounded_result() const { return result(); }
   /// Values that result() lacks because of a bound, such as the elements of an array beyond the greatest number. The operator counts and
   /// reports them.
   [[nodiscard]] virtual std::uint64_t left_out() const { return 0; }
@@ -52,6 +54,8 @@ struct AggregateDescriptor {
   std::unique_ptr<WindowedAggregate> (*make_windowed)(std::span<const data::Value> constants, bool sliding) = nullptr;
   /// Optional check of the constant arguments, given as to `make`: what is wrong with them.
   std::optional<std::string> (*check)(std::span<const data::Value> constants) = nullptr;
+  /// Optional: whether a null in the first argument deserves a warning, because it counts here and does not in SQL.
+  bool (*warns_of_null)(std::span<const data::Value> constants) = nullptr;
 };
 
 }  // namespace varpulis::catalog

@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "data/amount.h"
+#include "data/compare.h"
 
 namespace varpulis::data {
 
@@ -24,6 +25,13 @@ Value nanoseconds_of(const Value& duration) {
 Value duration_near(double ns) {
   constexpr double two_to_64 = 18446744073709551616.0;
   return ns >= 0 && ns < two_to_64 ? Value::duration(static_cast<std::uint64_t>(std::round(ns))) : Value::null();
+}
+
+Value real_unless_rounded(const Value& number) {
+  const double real = number.as_double();
+  const bool is_rounded =
+      number.kind() == Kind::integer && !is_small_integer(number.as_integer()) && order(number.as_integer(), real) != 0;
+  return is_rounded ? number : Value::real(real);
 }
 
 Value Quantities::take(const Value& value) {

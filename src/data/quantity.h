@@ -15,6 +15,14 @@ enum class Quantity : std::uint8_t { other, number, duration, text };
 /// The nearest duration; null where there is none.
 [[nodiscard]] Value duration_near(double ns);
 
+/// Every int up to this magnitude is a float too.
+inline constexpr std::int64_t exact_integer_max = std::int64_t{1} << 53U;
+[[nodiscard]] constexpr bool is_small_integer(std::int64_t value) {
+  return value >= -exact_integer_max && value <= exact_integer_max;
+}
+/// A number as `sum`, `min` and `max` return it: a float, unless it is an int that no float holds.
+[[nodiscard]] Value real_unless_rounded(const Value& number);
+
 /// Follows the values of one list. Of numbers and durations those of the first one's kind count.
 class Quantities {
  public:

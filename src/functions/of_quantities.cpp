@@ -30,7 +30,10 @@ class ListOfQuantities final : public catalog::Accumulator {
     if (number.is_null() && (own == Quantity::number || own == Quantity::duration)) ++of_other_kind_;
     numbers_->add({&number, 1});
   }
-  [[nodiscard]] Value result() const override { return result_of(quantities_.kind(), result_, numbers_->result()); }
+  [[nodiscard]] Value result() const override {
+    const Quantity kind = quantities_.kind();
+    return result_of(kind, result_, kind == Quantity::duration ? numbers_->rounded_result() : numbers_->result());
+  }
   [[nodiscard]] bool takes_numbers() const override { return true; }
   [[nodiscard]] std::uint64_t of_other_kind() const override { return of_other_kind_; }
   void reset() override {
@@ -136,7 +139,7 @@ class WindowedQuantities final : public catalog::WindowedAggregate {
         VARPULIS_CHECK(windows_.emplace_back().rows.load(from));
         VARPULIS_CHECK(from.get(windows_.back().ends_with_duration));
       }
-      durations_ = make_();
+      begin_durations();
       VARPULIS_CHECK(durations_->load(from));
     }
     return numbers_->load(from);
@@ -155,8 +158,13 @@ class WindowedQuantities final : public catalog::WindowedAggregate {
     std::vector<Quantity> kinds;         // by result of the whole script; for those of durations this script emits
   };
 
-  void follow_kinds() {
+  void begin_durations() {
     durations_ = make_();
+    durations_->round_results();
+  }
+
+  void follow_kinds() {
+    begin_durations();
     for (const HeldRows& held : numbers_->held()) {
       RowKinds& rows = windows_.emplace_back().rows;
       rows.add(Quantity::number, held.to_last_number);

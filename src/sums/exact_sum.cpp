@@ -5,6 +5,8 @@
 #include <limits>
 #include <span>
 
+#include "data/quantity.h"
+
 namespace varpulis::sums {
 namespace {
 
@@ -219,6 +221,15 @@ double ExactSum::total_unusual() const {
   WideSum sum = *wide;
   for (const double part : ints) sum.add(part);
   return sum.total();
+}
+
+data::Value ExactSum::value() const {
+  if (integers >= -data::exact_integer_max && integers <= data::exact_integer_max) return data::Value::real(total());
+  ExactSum floats = *this;  // owns nothing
+  floats.integers = 0;
+  if (floats.total() != 0) return data::Value::real(total());
+  const auto narrow_sum = static_cast<std::int64_t>(integers);
+  return narrow_sum == integers ? data::real_unless_rounded(data::Value::integer(narrow_sum)) : data::Value();
 }
 
 void ExactSum::release() {

@@ -76,6 +76,8 @@ struct alignas(64) ExactSum {
     return rest == 0 && (infinities[0] | infinities[1]) == 0;  // `rest` is NaN where there is a WideSum
   }
   [[nodiscard]] double total_unusual() const;
+  /// The sum as `sum` returns it. That of ints alone is exact: an int where no float holds it, missing beyond 64 bits.
+  [[nodiscard]] data::Value value() const;
 
   /// Empties it and frees what it owns.
   void release();
@@ -108,6 +110,7 @@ class Sum {
     }
   }
   [[nodiscard]] double total() const { return sum_.total(); }
+  [[nodiscard]] data::Value value() const { return sum_.value(); }
   /// How many numbers were added.
   [[nodiscard]] std::uint64_t count() const { return sum_.count; }
   void reset() { sum_.release(); }

@@ -95,6 +95,11 @@ double SmallSums::total(std::uint32_t slot) const {
   return as_exact_sum(sum).total();
 }
 
+data::Value SmallSums::value(std::uint32_t slot) const {
+  const Small& sum = sums_[slot];
+  return sum.has_moved() ? large_[place_of(sum)].value() : as_exact_sum(sum).value();
+}
+
 std::uint64_t SmallSums::count(std::uint32_t slot) const {
   const Small& sum = sums_[slot];
   return sum.has_moved() ? large_[place_of(sum)].count : sum.count;

@@ -57,6 +57,8 @@ class SmallSums {
   void add(std::uint32_t slot, const std::int64_t* numbers, std::size_t count);
   /// As ExactSum::total().
   [[nodiscard]] double total(std::uint32_t slot) const;
+  /// As ExactSum::value().
+  [[nodiscard]] data::Value value(std::uint32_t slot) const;
   /// Numbers in it, infinities included.
   [[nodiscard]] std::uint64_t count(std::uint32_t slot) const;
   void clear(std::uint32_t slot);

@@ -2,12 +2,27 @@
 #include <deque>
 #include <functional>
 
+#include "data/quantity.h"
 #include "functions/inputs.h"
 #include "functions/of_quantities.h"
 #include "functions/window/two_stacks.h"
 
 namespace varpulis::functions {
 namespace {
+
+constexpr std::string_view integers_follow = "integers";
+
+/// Whether the value is an int that a float may round, or to which another int may be rounded.
+bool is_large_integer(const Value& value) {
+  return value.kind() == Kind::integer &&
+         (value.as_integer() >= data::exact_integer_max || value.as_integer() <= -data::exact_integer_max);
+}
+
+/// Extremes are computed in floats. `large`: the best of the large ints, which may be what `rounded` stands for.
+Value exact_extreme(double rounded, std::optional<std::int64_t> large) {
+  return large && static_cast<double>(*large) == rounded ? data::real_unless_rounded(Value::integer(*large))
+                                                         : Value::real(rounded);
+}
 
 /// Keeps the first of the best numbers, and of the best timestamps, which count where there is no number.
 template <typename Better>
@@ -22,16 +37,25 @@ class Extreme final : public catalog::Accumulator {
     }
     if (!is_numeric_input(arguments[0])) return;
     const double x = arguments[0].as_double();
+    if (is_large_integer(arguments[0]) && (!large_ || Better()(arguments[0].as_integer(), *large_)))
+      large_ = arguments[0].as_integer();
     if (any_ && !Better()(x, best_)) return;
     any_ = true;
     best_ = x;
   }
   [[nodiscard]] Value result() const override {
-    if (any_) return Value::real(best_);
+    if (any_) return exact_extreme(best_, large_);
     return any_time_ ? Value::timestamp({time_}) : Value::null();
   }
-  void reset() override { any_ = any_time_ = false; }
+  void reset() override {
+    any_ = any_time_ = false;
+    large_.reset();
+  }
   void save(state::SnapshotWriter& to) const override {
+    if (large_) {
+      to.section(integers_follow);
+      to.put(*large_);
+    }
     to.put(any_);
     if (any_time_) {
       to.put(std::numeric_limits<double>::quiet_NaN());  // no best number: a time follows
@@ -40,6 +64,11 @@ class Extreme final : public catalog::Accumulator {
     to.put(best_);
   }
   Result<void> load(state::SnapshotReader& from) override {
+    large_.reset();
+    if (state::SnapshotReader after = from; after.section(integers_follow).ok()) {
+      from = after;
+      VARPULIS_CHECK(from.get(large_.emplace()));
+    }
     VARPULIS_CHECK(from.get(any_));
     VARPULIS_CHECK(from.get(best_));
     any_time_ = best_ != best_;
@@ -52,6 +81,7 @@ class Extreme final : public catalog::Accumulator {
   bool any_ = false, any_time_ = false;
   double best_ = 0;
   std::int64_t time_ = 0;
+  std::optional<std::int64_t> large_;  // the best int that `best_` may have rounded
 };
 
 template <typename Better>
@@ -105,15 +135,17 @@ struct WindowedExtreme {
   }
 };
 
-/// Of a window, where some values are timestamps: those that are better than all after them, oldest first.
-template <typename Better>
-class WindowedTimes {
+bool is_timestamp(const Value& value) { return value.kind() == Kind::timestamp; }
+
+/// Of a window, the values that floats cannot hold, timestamps or large ints: those that are better than all after them, oldest first.
+template <typename Better, bool (*is_wanted)(const Value&)>
+class WindowedWords {
  public:
-  /// `rows`: how many each window has, none of them a timestamp.
-  explicit WindowedTimes(const std::vector<std::uint64_t>& rows) {
+  /// `rows`: how many each window has, none of them wanted.
+  explicit WindowedWords(const std::vector<std::uint64_t>& rows) {
     for (const std::uint64_t each : rows) windows_.push_back({.end = each, .best = {}});
   }
-  /// Calls emit(number, time) for each result; no time: there is none. `added`: null where no row joins.
+  /// Calls emit(number, best) for each result. `added`: null where no row joins.
   template <typename Emit>
   void run(const catalog::WindowScript& script, const Column* added, Emit emit) {
     if (windows_.size() < script.slots) windows_.resize(script.slots);
@@ -175,8 +207,8 @@ class WindowedTimes {
   };
   static void add(Window& window, const Value& value) {
     const std::uint64_t row = window.end++;
-    if (value.kind() != data::Kind::timestamp) return;
-    const std::int64_t time = value.as_time().ns;
+    if (!is_wanted(value)) return;
+    const auto time = static_cast<std::int64_t>(value.bits());
     while (!window.best.empty() && Better()(time, window.best.back().time)) window.best.pop_back();
     window.best.push_back({.row = row, .time = time});
   }
@@ -184,26 +216,39 @@ class WindowedTimes {
   std::vector<Window> windows_;  // by slot
 };
 
-/// Numbers go the fast way; from the first timestamp on those are looked after as well, and are the result where there is no number.
+/// Numbers are compared as floats. From the first timestamp on, timestamps are tracked too, and are the result where there is no number.
+/// Large ints are tracked likewise, and make the result exact.
 template <typename Better, typename Numbers>
 class WindowedExtremes final : public NumberAggregate {
  public:
   void run(const catalog::WindowScript& script, const catalog::WindowColumns& columns, data::ColumnBuilder& results, std::size_t first) override {
     const ColumnPtr& added = columns.added[0];
-    if (!times_ && (added == nullptr || !has_times(*added))) return numbers_.run(script, columns, results, first);
-    if (!times_) times_.emplace(rows());
+    if (!times_ && added != nullptr && has_times(*added)) times_.emplace(rows());
+    if (!large_ && added != nullptr && has_large_integers(*added)) large_.emplace(rows());
+    if (!times_ && !large_) return numbers_.run(script, columns, results, first);
     data::ColumnBuilder of_numbers;
     numbers_.run(script, columns, of_numbers, 0);
     const ColumnPtr numbers = of_numbers.finish(script.emitted);
-    times_->run(script, added.get(), [&](std::size_t i, std::optional<std::int64_t> time) {
-      if (!numbers->is_absent(i)) results.value(first + i, numbers->value(i));
-      else if (time) results.timestamp(first + i, {*time});
+    std::vector<std::optional<std::int64_t>> times(script.emitted), large(script.emitted);
+    if (times_)
+      times_->run(script, added.get(), [&](std::size_t i, std::optional<std::int64_t> best) { times[i] = best; });
+    if (large_)
+      large_->run(script, added.get(), [&](std::size_t i, std::optional<std::int64_t> best) { large[i] = best; });
+    for (std::size_t i = 0; i < script.emitted; ++i) {
+      if (!numbers->is_absent(i)) results.value(first + i, exact_extreme(numbers->value(i).as_real(), large[i]));
+      else if (times[i]) results.timestamp(first + i, {*times[i]});
       else results.null(first + i);
-    });
+    }
   }
-  [[nodiscard]] std::uint64_t bytes() const override { return numbers_.bytes() + (times_ ? times_->bytes() : 0); }
+  [[nodiscard]] std::uint64_t bytes() const override {
+    return numbers_.bytes() + (times_ ? times_->bytes() : 0) + (large_ ? large_->bytes() : 0);
+  }
   [[nodiscard]] std::vector<HeldRows> held() const override { return numbers_.held(); }
   void save(state::SnapshotWriter& to) const override {
+    if (large_) {
+      to.section(integers_follow);
+      large_->save(to);
+    }
     if (times_) {
       to.put(times_follow);
       times_->save(to);
@@ -212,6 +257,11 @@ class WindowedExtremes final : public NumberAggregate {
   }
   Result<void> load(state::SnapshotReader& from) override {
     times_.reset();
+    large_.reset();
+    if (state::SnapshotReader marked = from; marked.section(integers_follow).ok()) {
+      from = marked;
+      VARPULIS_CHECK(large_.emplace(std::vector<std::uint64_t>()).load(from));
+    }
     state::SnapshotReader after = from;
     std::uint64_t mark = 0;
     VARPULIS_CHECK(after.get(mark));
@@ -227,7 +277,21 @@ class WindowedExtremes final : public NumberAggregate {
 
   static bool has_times(const Column& column) {
     if (column.kind != ColumnKind::dynamic) return column.kind == ColumnKind::timestamp;
-    return std::ranges::any_of(column.values, [](const Value& value) { return value.kind() == data::Kind::timestamp; });
+    return std::ranges::any_of(column.values, &is_timestamp);
+  }
+  static bool has_large_integers(const Column& column) {
+    if (column.kind != ColumnKind::number) return std::ranges::any_of(column.values, &is_large_integer);
+    if (column.numbers == data::Numbers::reals) return false;
+    // One branch-free pass excludes most columns of ints.
+    constexpr auto half = static_cast<std::uint64_t>(data::exact_integer_max / 2);
+    std::uint64_t bits = 0;
+    for (std::size_t row = 0; row < column.rows; ++row) bits |= column.words[row] + half;
+    for (std::size_t row = 0; bits >= 2 * half && row < column.rows; ++row) {
+      if (!column.is_absent(row) && column.is_integer(row) &&
+          is_large_integer(Value::integer(column.as_integers()[row])))
+        return true;
+    }
+    return false;
   }
   [[nodiscard]] std::vector<std::uint64_t> rows() const {
     if constexpr (requires { numbers_.rows(); }) return numbers_.rows();
@@ -235,7 +299,8 @@ class WindowedExtremes final : public NumberAggregate {
   }
 
   Numbers numbers_{WindowedExtreme<Better>()};
-  std::optional<WindowedTimes<Better>> times_;
+  std::optional<WindowedWords<Better, &is_timestamp>> times_;
+  std::optional<WindowedWords<Better, &is_large_integer>> large_;
 };
 
 template <typename Better>
@@ -253,8 +318,10 @@ AggregateDescriptor min_aggregate() {
       .parameters = {{.name = "x", .summary = "The numbers, durations or timestamps to compare."}},
       .result = "float",
       .summary = "The smallest number.",
-      .details = "A float, also of ints: beyond 2^53 it is rounded. Of durations it is a duration. Timestamps count where there is neither. Null, NaN, missing and other kinds are "
-                 "passed over. Null for none.",
+      .details =
+          "A float, also of ints, except for an int that no float holds exactly. Of durations it is a duration. "
+          "Timestamps count where there is neither. Null, NaN, missing and other kinds are "
+          "passed over. Null for none.",
       .example = "fastest: min(ms)",
       .make = &make<std::less<>>,
       .make_windowed = &make_windowed<std::less<>>,
@@ -267,8 +334,10 @@ AggregateDescriptor max_aggregate() {
       .parameters = {{.name = "x", .summary = "The numbers, durations or timestamps to compare."}},
       .result = "float",
       .summary = "The greatest number.",
-      .details = "A float, also of ints: beyond 2^53 it is rounded. Of durations it is a duration. Timestamps count where there is neither. Null, NaN, missing and other kinds are "
-                 "passed over. Null for none.",
+      .details =
+          "A float, also of ints, except for an int that no float holds exactly. Of durations it is a duration. "
+          "Timestamps count where there is neither. Null, NaN, missing and other kinds are "
+          "passed over. Null for none.",
       .example = "slowest: max(ms)",
       .make = &make<std::greater<>>,
       .make_windowed = &make_windowed<std::greater<>>,

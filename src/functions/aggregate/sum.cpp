@@ -1,6 +1,7 @@
 // sum(x) and avg(x).
 #include "data/as_reals.h"
 #include "data/large_memory.h"
+#include "data/quantity.h"
 #include "functions/inputs.h"
 #include "functions/of_quantities.h"
 #include "functions/window/argument.h"
@@ -20,7 +21,8 @@ class Total : public catalog::Accumulator {
   void add(Arguments arguments) final {
     if (is_numeric_input(arguments[0])) sum_.add(arguments[0]);
   }
-  [[nodiscard]] Value result() const override { return Value::real(sum_.total()); }
+  [[nodiscard]] Value result() const override { return sum_.value(); }
+  [[nodiscard]] Value rounded_result() const override { return Value::real(sum_.total()); }
   void reset() final { sum_.reset(); }
   void save(state::SnapshotWriter& to) const final { sum_.save(to); }
   Result<void> load(state::SnapshotReader& from) final { return sum_.load(from); }
@@ -37,6 +39,7 @@ class Average final : public Total {
   [[nodiscard]] Value result() const override {
     return sum().count() == 0 ? Value::null() : Value::real(sum().total() / static_cast<double>(sum().count()));
   }
+  [[nodiscard]] Value rounded_result() const override { return result(); }
 };
 
 using Wanted = SumResult;
@@ -46,6 +49,13 @@ void append(data::ColumnBuilder& results, std::size_t row, double total, std::ui
   if constexpr (wanted == Wanted::total) results.real(row, total);
   else if (count == 0) results.null(row);
   else results.real(row, total / static_cast<double>(count));
+}
+
+/// Any sum. `rounds`: see NumberAggregate::round_results().
+template <Wanted wanted>
+void append(data::ColumnBuilder& results, std::size_t row, const ExactSum& sum, bool rounds) {
+  if (wanted == Wanted::total && !rounds && sum.integers != 0) results.value(row, sum.value());
+  else append<wanted>(results, row, sum.total(), sum.count);
 }
 
 /// The same for several windows with as many numbers in each; there are some. Uses up the totals.
@@ -66,6 +76,7 @@ struct RealsKernel {
   const double* evicted;
   data::ColumnBuilder& results;
   std::size_t row;
+  bool rounds;
   std::uint32_t at = 0;
   double high = 0, low = 0;
   std::uint64_t count = 0;
@@ -146,12 +157,9 @@ struct RealsKernel {
     }
   }
   void emit() {
-    double total = high + low;
-    if (!usual()) {
-      leave(at);
-      total = sums[at].total_unusual();
-    }
-    append<wanted>(results, row++, total, count);
+    if (usual()) return append<wanted>(results, row++, high + low, count);
+    leave(at);
+    append<wanted>(results, row++, sums[at], rounds);
   }
   void clear() {
     if (usual()) {
@@ -172,6 +180,7 @@ struct IntegersKernel {
   const std::int64_t* evicted;
   data::ColumnBuilder& results;
   std::size_t row;
+  bool rounds;
   std::uint32_t at = 0;
   decltype(ExactSum::integers) integers = 0;
   std::uint64_t count = 0;
@@ -206,8 +215,9 @@ struct IntegersKernel {
   }
   void slide_run(std::size_t i, std::size_t left, std::size_t rows) {
     constexpr std::size_t piece_max = 64;
-    constexpr std::uint64_t number_end = std::uint64_t{1} << 54U;  // twice as many of these, and sum_end, fit into 64 bits
-    constexpr std::int64_t sum_end = std::int64_t{1} << 62U;
+    // Twice `piece_max` numbers and a sum fit into 64 bits; for a total, into the 53 that a float holds exactly.
+    constexpr std::uint64_t number_end = std::uint64_t{1} << (wanted == Wanted::total ? 45U : 54U);
+    constexpr std::int64_t sum_end = std::int64_t{1} << (wanted == Wanted::total ? 52U : 62U);
     const auto is_beyond = [](std::int64_t x) { return (static_cast<std::uint64_t>(x) + number_end) & ~(2 * number_end - 1); };
     std::int64_t sums_after[piece_max];
     double totals[piece_max];
@@ -235,16 +245,11 @@ struct IntegersKernel {
     }
   }
   void emit() {
-    double total = 0;
-    if (!usual()) {
-      leave(at);
-      total = sums[at].total_unusual();
-    } else if (const auto low = static_cast<std::int64_t>(integers); low == integers) {
-      total = static_cast<double>(low);
-    } else {
-      total = static_cast<double>(integers);
-    }
-    append<wanted>(results, row++, total, count);
+    const auto low = static_cast<std::int64_t>(integers);
+    const bool is_plain = usual() && low == integers && (wanted == Wanted::average || data::is_small_integer(low));
+    if (is_plain) return append<wanted>(results, row++, static_cast<double>(low), count);
+    leave(at);
+    append<wanted>(results, row++, sums[at], rounds);
   }
   void clear() {
     if (usual()) {
@@ -265,6 +270,7 @@ struct TaggedKernel {
   NumberView evicted;
   data::ColumnBuilder& results;
   std::size_t row;
+  bool rounds;
   ExactSum* sum = nullptr;
 
   void prefetch(std::uint32_t slot) const { __builtin_prefetch(&sums[slot], 1); }
@@ -280,7 +286,7 @@ struct TaggedKernel {
       else if (evicted.kinds[i] == Number::Kind::real) sum->remove(std::bit_cast<double>(evicted.words[i]));
     }
   }
-  void emit() { append<wanted>(results, row++, sum->total(), sum->count); }
+  void emit() { append<wanted>(results, row++, *sum, rounds); }
   void clear() { sum->release(); }
 };
 
@@ -297,16 +303,20 @@ class SlidingSums final : public NumberAggregate {
     const auto& [added, evicted] = std::pair(views_.added, views_.evicted);
     switch (added.words == nullptr ? evicted.shape : added.shape) {
       case NumberView::Shape::reals:
-        run_script(script, RealsKernel<wanted>{sums_.data(), reinterpret_cast<const double*>(added.words),
-                                               reinterpret_cast<const double*>(evicted.words), results, first});
+        run_script(script,
+                   RealsKernel<wanted>{sums_.data(), reinterpret_cast<const double*>(added.words),
+                                       reinterpret_cast<const double*>(evicted.words), results, first, rounds_});
         break;
       case NumberView::Shape::integers:
         run_script(script, IntegersKernel<wanted>{sums_.data(), reinterpret_cast<const std::int64_t*>(added.words),
-                                                  reinterpret_cast<const std::int64_t*>(evicted.words), results, first});
+                                                  reinterpret_cast<const std::int64_t*>(evicted.words), results, first,
+                                                  rounds_});
         break;
-      case NumberView::Shape::tagged: run_script(script, TaggedKernel<wanted>{sums_.data(), added, evicted, results, first});
+      case NumberView::Shape::tagged:
+        run_script(script, TaggedKernel<wanted>{sums_.data(), added, evicted, results, first, rounds_});
     }
   }
+  void round_results() override { rounds_ = true; }
   [[nodiscard]] bool wants_evicted() const override { return true; }
   [[nodiscard]] std::uint64_t bytes() const override {
     std::uint64_t bytes = sums_.size() * sizeof(ExactSum);
@@ -337,6 +347,7 @@ class SlidingSums final : public NumberAggregate {
   }
   data::LargeVector<ExactSum> sums_;  // by slot
   NumberViews views_;
+  bool rounds_ = false;
 };
 
 template <typename Kind>
@@ -358,8 +369,12 @@ AggregateDescriptor sum_aggregate() {
       .parameters = {{.name = "x", .summary = "The numbers to add."}},
       .result = "float",
       .summary = "The sum of the numbers.",
-      .details = "Null, NaN, missing and other kinds are passed over. The exact sum, rounded once to a float: neither the order of the events nor "
-                 "those that have left a sliding window matter. 0 for none, null for texts alone. Of durations it is a duration.",
+      .details =
+          "Null, NaN, missing and other kinds are passed over. The exact sum, rounded once to a float: neither the "
+          "order of the events nor "
+          "those that have left a sliding window matter. 0 for none, null for texts alone. Of durations it is a "
+          "duration. A sum of ints that no float holds exactly is an int; beyond 64 bits it is an evaluation error, "
+          "and null.",
       .example = "total: sum(ms)",
       .make = &make<Total>,
       .make_windowed = &make_windowed<Wanted::total>,

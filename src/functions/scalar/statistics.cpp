@@ -17,6 +17,7 @@ Value call_sum(Arguments arguments, const CallContext&) {
     if (const Value number = quantities.take(element); number.is_number()) sum.add(number);
   }
   if (quantities.kind() == data::Quantity::text) return {};
+  if (!Averages && quantities.kind() == data::Quantity::number) return sum.value();
   return quantities.result(
       Value::real(Averages && sum.count() > 0 ? sum.total() / static_cast<double>(sum.count()) : sum.total()));
 }
@@ -42,8 +43,11 @@ FunctionDescriptor sum_function() {
       .parameters = {{.name = "array", .summary = "An array."}},
       .result = "float",
       .summary = "The sum of the numbers of an array.",
-      .details = "0 for an array without numbers; elements of other kinds are passed over, NaN is not. The exact sum, rounded once; of durations "
-                 "a duration. No value for texts without a number, and for anything but an array.",
+      .details =
+          "0 for an array without numbers; elements of other kinds are passed over, NaN is not. The exact sum, rounded "
+          "once; of durations "
+          "a duration. A sum of ints that no float holds exactly is an int, and has no value beyond 64 bits. No value "
+          "for texts without a number, and for anything but an array.",
       .example = "sum([1, 2.5, 3])",
       .example_result = "6.5",
       .category = "collections",

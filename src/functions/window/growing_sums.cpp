@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <bit>
+#include <cmath>
 
+#include "data/quantity.h"
 #include "functions/window/argument.h"
 #include "functions/window/number_view.h"
 #include "sums/small_sums.h"
@@ -46,7 +48,7 @@ bool add_usually(SmallSums::Small& sum, double number, std::uint64_t kept, doubl
 bool add_usually(SmallSums::Small& sum, std::int64_t number, std::uint64_t kept, double& total) {
   const bool has_floats = (std::bit_cast<std::uint64_t>(sum.high) | std::bit_cast<std::uint64_t>(sum.low)) != 0;
   std::int64_t next = 0;
-  if (has_floats || __builtin_add_overflow(sum.integers, number, &next)) return false;
+  if (has_floats || __builtin_add_overflow(sum.integers, number, &next) || !data::is_small_integer(next)) return false;
   total = static_cast<double>(next);
   sum.integers = static_cast<std::int64_t>(static_cast<std::uint64_t>(next) & kept);
   return true;
@@ -71,6 +73,7 @@ class GrowingSums final : public NumberAggregate {
     }
     write(results, first);
   }
+  void round_results() override { rounds_ = true; }
   [[nodiscard]] std::uint64_t bytes() const override { return sums_.bytes(); }
   [[nodiscard]] std::vector<HeldRows> held() const override {
     std::vector<HeldRows> held(sums_.slots());
@@ -177,6 +180,9 @@ class GrowingSums final : public NumberAggregate {
     if ((step.what & WindowStep::emit) != 0) {
       totals_[result] = sums_.total(step.slot);
       counts_[result] = sums_.count(step.slot);
+      const bool may_be_rounded = wanted_ == SumResult::total && !rounds_ &&
+                                  std::fabs(totals_[result]) >= static_cast<double>(data::exact_integer_max);
+      if (may_be_rounded) large_.emplace_back(result, sums_.value(step.slot));
     }
     if ((step.what & WindowStep::clear) != 0) sums_.clear(step.slot);
   }
@@ -188,6 +194,11 @@ class GrowingSums final : public NumberAggregate {
       if (end > written) results.reals(first + written, {totals_.data() + written, end - written});
       written = end;
     };
+    for (const auto& [result, value] : large_) {
+      write_until(result);
+      results.value(first + written++, value);
+    }
+    large_.clear();
     for (std::size_t i = 0; wanted_ == SumResult::average && i < emitted_; ++i) {
       if (counts_[i] > 0) {
         totals_[i] /= static_cast<double>(counts_[i]);
@@ -200,11 +211,13 @@ class GrowingSums final : public NumberAggregate {
   }
 
   SumResult wanted_;
+  bool rounds_ = false;
   SmallSums sums_;
   // Of the script at hand.
   NumberViews views_;
   data::Buffer<double> totals_;  // by result, and one more
   data::Buffer<std::uint64_t> counts_;
+  std::vector<std::pair<std::size_t, Value>> large_;  // by result: those that `totals_` may have rounded
   std::size_t added_ = 0, emitted_ = 0;
 };
 

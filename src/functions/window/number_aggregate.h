@@ -17,6 +17,8 @@ class NumberAggregate : public catalog::WindowedAggregate {
  public:
   /// By slot.
   [[nodiscard]] virtual std::vector<HeldRows> held() const = 0;
+  /// The numbers are nanoseconds, whose sum may exceed an int: every result is to be a float.
+  virtual void round_results() {}
 };
 
 }  // namespace varpulis::functions
