@@ -7,7 +7,6 @@ constexpr std::string_view workbook = "this is an Excel workbook, not a text: sa
 constexpr std::string_view packed = "this is an archive of files: unpack it and take the files in it";
 constexpr std::string_view other_compression =
     "this file is compressed in a way that is not read here: unpack it first, or use gzip or zstd";
-constexpr std::string_view table = "this is a table for programs, not a text: export it as CSV or JSON Lines";
 
 struct Kind {
   std::string_view beginning;
@@ -18,9 +17,9 @@ constexpr Kind kinds[] = {
     {"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1", workbook},
     {"%PDF-", "this is a PDF file, not a text: export the data as CSV or JSON Lines where it comes from"},
     {"SQLite format 3\0"sv, "this is an SQLite database: export a table with sqlite3 -header -csv FILE 'select * from ...'"},
-    {"PAR1\x15", table},
-    {"ARROW1\0\0"sv, table},
-    {"Obj\x01", table},
+    {"PAR1\x15", "this is a Parquet file, not a text: export it as CSV or JSON Lines"},
+    {"ARROW1\0\0"sv, "this is an Arrow file, not a text: export it as CSV or JSON Lines"},
+    {"Obj\x01", "this is an Avro file, not a text: export it as CSV or JSON Lines"},
     {"ElfFile\0"sv, "this is a Windows event log: export its events as CSV or JSON Lines"},
     {"\xd4\xc3\xb2\xa1", "this is a capture of packets: export it as CSV or JSON, for example with tshark"},
     {"\x0a\x0d\x0d\x0a", "this is a capture of packets: export it as CSV or JSON, for example with tshark"},
