@@ -58,8 +58,10 @@ void Program::Sink::alert(std::string_view stream, std::string_view message, std
   data::append_json_text(alert.text, stream);
   alert.text += fmt::format(R"(, "timestamp": "{}", "message": )", format_time(next_alert_.time));
   data::append_json_text(alert.text, message);
-  alert.text += ", \"severity\": ";
-  data::append_json_text(alert.text, next_alert_.severity.text());
+  if (!next_alert_.severity.is_default()) {
+    alert.text += ", \"severity\": ";
+    data::append_json_text(alert.text, next_alert_.severity.text());
+  }
   alert.text += "}\n";
   program_.give(std::move(alert));
 }

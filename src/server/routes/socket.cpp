@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "catalog/alert.h"
 #include "server/body.h"
 #include "server/json_text.h"
 #include "server/routes/handlers.h"
@@ -104,7 +103,7 @@ class Conversation final : public std::enable_shared_from_this<Conversation> {
     }
   }
 
-  /// `line` has `stream`, `timestamp`, `message` and `severity`. Editors also read `alert_type` and `data`, consoles `title` and `source`.
+  /// `line` has `stream`, `timestamp`, `message` and possibly `severity`. Editors also read `alert_type` and `data`, consoles `title` and `source`.
   [[nodiscard]] std::string alert_message(const std::string& program_id, std::string_view line) {
     const Result<Body> alert = Body::parse(line);
     const std::string stream = alert ? alert->json("stream") : "\"\"";
@@ -113,8 +112,8 @@ class Conversation final : public std::enable_shared_from_this<Conversation> {
                           .set("id", fmt::format("{}-{}", program_id, ++alerts_))
                           .set_json("alert_type", stream)
                           .set_json("title", stream);
-    // A worker of an earlier release sends none.
-    if (alert && alert->json("severity").empty()) text.set("severity", catalog::AlertSeverity().text());
+    // Released clients expect this value where the program gives none.
+    if (alert && alert->json("severity").empty()) text.set("severity", "warning");
     text.set("source", program ? program->name : program_id).set_json("data", "{}");
     return fmt::format("{}, {}", text.text().substr(0, text.text().size() - 1), line.substr(1));
   }
