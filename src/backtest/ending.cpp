@@ -7,6 +7,7 @@ catalog::EvaluationContext evaluation_of(const plan::Plan& plan, std::uint32_t r
   context.epoch = &epoch;
   context.stream = plan.stages[rank].name;
   context.globals = &plan.globals;
+  context.input_types = plan.stages[rank].input_types;
   return context;
 }
 

@@ -41,6 +41,8 @@ std::string_view describe(Counter counter) {
     case Counter::ticks_passed_over: return "timer ticks passed over in gaps of the clock";
     case Counter::rounded_count: return "numbers of trends that were rounded";
     case Counter::timed_out: return "unfinished matches ended by .within";
+    case Counter::without_key: return "rows without their key, grouped together";
+    case Counter::empty_window_key_expired: return "keys that expired after their last empty window";
     case Counter::count_: break;
   }
   return "";
@@ -72,6 +74,8 @@ std::string_view name(Counter counter) {
     case Counter::ticks_passed_over: return "ticks_passed_over";
     case Counter::rounded_count: return "rounded_count";
     case Counter::timed_out: return "timed_out";
+    case Counter::without_key: return "without_key";
+    case Counter::empty_window_key_expired: return "empty_window_key_expired";
     case Counter::count_: break;
   }
   return "";

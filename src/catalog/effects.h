@@ -27,18 +27,20 @@ enum class Counter : std::uint8_t {
   lookup_replaced,           // rows that got the fallback because their lookup failed
   answer_forgotten,          // answers that `.enrich` forgot before their time
   not_scored,                // rows that `.score` passed without scores
-  forgotten_key,             // keys that `.distinct` forgot
+  forgotten_key,             // keys that `.distinct` or `.throttle` evicted
   left_out_of_array,         // values that an aggregate left out because an array was full
   late,                      // rows older than the watermark allows
   out_of_order,              // rows older than a window or run of their key that was closed before
   join_without_key,          // rows that a join ignored because their key is missing
-  join_buffer_full,          // rows that a join forgot because a key had too many
+  join_buffer_full,          // rows that a join evicted
   matches_not_produced,      // results of one completion beyond the greatest number
   run_evicted,               // unfinished matches given up because they took too much memory
   left_open,                 // unfinished matches and windows that the end of input left without a result
   ticks_passed_over,         // ticks of a timer that did not fire because a gap had too many
   rounded_count,             // numbers of trends that did not fit an int
   timed_out,                 // unfinished matches that `.within` ended
+  without_key,               // rows that lack a key of `.partition_by`, `.distinct` or `per:`
+  empty_window_key_expired,  // keys that expired after their last empty window
   count_
 };
 [[nodiscard]] std::string_view describe(Counter counter);

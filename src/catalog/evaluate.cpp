@@ -1,14 +1,72 @@
 #include "catalog/evaluate.h"
 
+#include <algorithm>
+
 #include "catalog/field_hint.h"
 
 namespace varpulis::catalog {
+namespace {
+
+void report_suspects(const BoundExpression& expression, std::vector<Suspect>& suspects, const data::Rows& rows,
+                     const EvaluationContext& context, Effects& effects) {
+  std::ranges::sort(suspects);
+  suspects.erase(std::unique(suspects.begin(), suspects.end()), suspects.end());
+  for (const Remark& remark : expression.remarks(rows, suspects, context))
+    report_remark(remark, rows, remark.row, effects);
+}
+
+/// Removes the rows in which a field that the expression reads is null.
+void spare_nulls(const BoundExpression& expression, const data::Rows& rows, data::Bitmap& candidates) {
+  FieldUse use;
+  expression.collect_fields(use);
+  data::Bitmap with_null(rows.size(), false);
+  for (const std::string& field : use.fields) {
+    const data::Column* const column = rows.batch->find(field);
+    if (column == nullptr || column->no_nulls()) continue;
+    candidates.for_each([&](std::size_t i) {
+      if (column->is_null(rows.row(i))) with_null.set(i);
+    });
+  }
+  candidates.subtract(with_null);
+}
+
+}  // namespace
+
+void report_remark(const Remark& remark, const data::Rows& rows, std::size_t i, Effects& effects) {
+  if (remark.kind == Remark::Kind::hidden_error) effects.count(Counter::type_error, remark.count);
+  effects.warn_once(rows, i, remark.topic, remark.message);
+}
+
+void report_errors(const BoundExpression& expression, const data::Column& column, const data::Rows& rows,
+                   const EvaluationContext& context, Effects& effects, std::string_view role, std::string_view shown) {
+  if (column.all_present()) return;
+  EvaluationContext quiet = context.quiet();
+  data::Bitmap failed = column.present;
+  failed.invert();
+  failed.subtract(expression.lacking_fields(rows, failed, quiet));
+  if (!failed.any()) return;
+  spare_nulls(expression, rows, failed);
+  std::optional<NoValueCause> warned;
+  failed.for_each([&](std::size_t i) {
+    const NoValue why = expression.explain(rows, i, quiet);
+    if (!why.is_error()) return;
+    effects.count(Counter::type_error);
+    if (std::exchange(warned, why.cause) == why.cause) return;
+    const std::string what = fmt::format("{} `{}`", role, shown.empty() ? expression.text() : std::string(shown));
+    effects.warn_once(rows, i, fmt::format("{}: {}", what, name(why.cause)),
+                      fmt::format("{} has no value: {}", what, why.text));
+  });
+}
 
 data::ColumnPtr evaluate(const BoundExpression& expression, const data::Rows& rows, EvaluationContext& context, Effects& effects) {
   std::vector<std::pair<std::uint32_t, NoValueCause>> exhausted;
   auto* const outer = std::exchange(context.exhausted, &exhausted);
+  std::vector<Suspect> suspects;
+  auto* const outer_suspects = std::exchange(context.suspects, &suspects);
   data::ColumnPtr column = expression.evaluate(rows, context);
   context.exhausted = outer;
+  context.suspects = outer_suspects;
+  if (!suspects.empty()) report_suspects(expression, suspects, rows, context, effects);
   if (exhausted.empty()) return column;
   effects.count(Counter::function_exhausted, exhausted.size());
   for (const auto& [row, cause] : exhausted) {
@@ -25,9 +83,7 @@ void report_missing(const BoundExpression& expression, const data::Column& colum
   const std::size_t missing = column.rows - column.present.count();
   if (missing == 0) return;
   effects.count(counter, missing);
-  EvaluationContext quiet = context;  // an explanation must not emit or run out a second time
-  quiet.emitted = nullptr;
-  quiet.exhausted = nullptr;
+  EvaluationContext quiet = context.quiet();  // an explanation must not emit or run out a second time
   data::Bitmap absent = column.present;
   absent.invert();
   // Rows that merely lack a field are told in bulk; of those only the first is explained one by one, for the warning.

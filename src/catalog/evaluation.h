@@ -24,6 +24,35 @@ enum class NoValueCause : std::uint8_t { missing_field, type_error, division_by_
 struct NoValue {
   NoValueCause cause = NoValueCause::missing_field;
   std::string text;  // "field `celsius` is missing", "cannot add string and int"
+  bool is_expected = false;  // an operand is null, or the function exists to return no value
+
+  /// Whether it is more than irregular data, and not reported by itself as exhausted fuel and depth are.
+  [[nodiscard]] bool is_error() const {
+    return !is_expected && cause != NoValueCause::missing_field && cause != NoValueCause::fuel &&
+           cause != NoValueCause::recursion;
+  }
+};
+
+/// Something that happened in an evaluation and that its value does not show.
+struct Remark {
+  enum class Kind : std::uint8_t {
+    hidden_error,     // a part failed, and a lambda, a function, an `if` or a collection continued without it
+    numbers_as_text,  // two strings are numbers, and their order as text is not that of the numbers
+    json_in_text,     // a member was read from a string that holds a JSON object
+    doubtful_time,    // a local time occurs twice or not at all
+  };
+  Kind kind = Kind::hidden_error;
+  std::string topic;  // warnings are given once for each
+  std::string message;
+  std::uint64_t count = 1;
+  std::uint32_t row = 0;  // index in the evaluated Rows
+};
+
+/// A row for which a remark may be due. Kernels also compute rows that the language skips, so only BoundExpression::remarks() can tell.
+struct Suspect {
+  std::uint32_t row = 0;  // index in the evaluated Rows
+  Remark::Kind kind = Remark::Kind::hidden_error;
+  friend auto operator<=>(const Suspect&, const Suspect&) = default;
 };
 
 /// Top-level variables and constants, by slot. They change only between positions (at load, through the host).
@@ -65,17 +94,31 @@ struct EvaluationContext {
   FunctionLimits limits;
   std::uint64_t matches_max = 10'000;        // results of one completed match of a pattern
   std::uint64_t state_max = UINT64_MAX;      // bytes, about, that unfinished matches of one pattern may need
+  std::uint64_t memory_budget = UINT64_MAX;  // bytes, about, at which an operator that evicts begins to do so
+  std::span<const std::string> input_types;  // the types of input events that reach the stream
   PatternObserver* pattern_observer = nullptr;   // null: no observer
   AnswerLog* answers = nullptr;                  // null: those of lookups and models are not kept
   LateObserver* late_observer = nullptr;         // null: late rows are only counted
   std::vector<EmittedEvent>* emitted = nullptr;  // where `emit T(...)` goes; null: it has no effect here
   // Rows (index in the evaluated Rows) whose user function ran out of fuel or depth; null: not collected.
   std::vector<std::pair<std::uint32_t, NoValueCause>>* exhausted = nullptr;
+  std::vector<Suspect>* suspects = nullptr;  // null: not collected
+
+  /// For evaluating again without any effect.
+  [[nodiscard]] EvaluationContext quiet() const {
+    EvaluationContext copy = *this;
+    copy.emitted = nullptr;
+    copy.exhausted = nullptr;
+    copy.suspects = nullptr;
+    return copy;
+  }
 };
 
 /// The fields of its input event that something reads.
 struct FieldUse {
   using Names = std::set<std::string, std::less<>>;
+  /// Among `fields`: something reads `timestamp` of events that were collected into maps. No program can write this name.
+  static constexpr std::string_view times_of_elements = "#times";
   bool everything = false;
   Names fields;
   // What readers of the input can do once for all their consumers.
@@ -98,6 +141,10 @@ class RowEvaluation {
   [[nodiscard]] virtual data::Value evaluate(std::size_t i, std::span<const data::Value> captured) = 0;
   /// Why there is no value; requires that there is none.
   [[nodiscard]] virtual NoValue explain(std::size_t i, std::span<const data::Value> captured) = 0;
+  /// Evaluates a suspect row again.
+  [[nodiscard]] virtual std::vector<Remark> remarks(std::size_t /*i*/, std::span<const data::Value> /*captured*/) {
+    return {};
+  }
 };
 
 class BoundExpression;
@@ -128,6 +175,13 @@ class BoundExpression {
   [[nodiscard]] virtual data::Bitmap lacking_fields(const data::Rows& rows, const data::Bitmap&, EvaluationContext&) const {
     return data::Bitmap(rows.size(), false);
   }
+  /// Evaluates the suspects of evaluate() again, row by row; they are ascending. Finds every hidden error, and the first remark of each other kind.
+  [[nodiscard]] virtual std::vector<Remark> remarks(const data::Rows&, std::span<const Suspect>,
+                                                    const EvaluationContext&) const {
+    return {};
+  }
+  /// The elements of a list, `[a, b]`; empty: it is something else.
+  [[nodiscard]] virtual std::span<const ExpressionPtr> elements() const { return {}; }
   /// The value if it is the same for every event (literals and what folds to them), or null.
   [[nodiscard]] virtual const data::Value* constant() const { return nullptr; }
   /// Of a condition that begins with `field == constant and`: where the field holds another text (another number, if the constant is one), the

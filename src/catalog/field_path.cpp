@@ -2,6 +2,8 @@
 
 #include <charconv>
 
+#include "codec/json_value.h"
+
 namespace varpulis::catalog {
 
 data::Value FieldPath::follow(const data::Value& of_field, std::string_view path) {
@@ -10,6 +12,7 @@ data::Value FieldPath::follow(const data::Value& of_field, std::string_view path
     const std::size_t end = path.find_first_of(marks, at + 1);
     const std::string_view part = path.substr(at + 1, end == std::string_view::npos ? end : end - at - 1);
     data::Value next;
+    if (path[at] == entry_mark && value.kind() == data::Kind::text) value = codec::json_object_in(value.as_text());
     if (path[at] == entry_mark && value.kind() == data::Kind::map) {
       if (const data::Value* const found = value.as_map().find(part)) next = *found;
     } else if (path[at] == element_mark && value.kind() == data::Kind::array) {

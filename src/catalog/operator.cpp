@@ -46,9 +46,9 @@ std::optional<CarriedField> OperatorSpec::carried(std::string_view field) const 
 
 std::unique_ptr<OperatorGroup> OperatorSpec::make_group(std::span<const OperatorSpecPtr>) const { return nullptr; }
 
-FieldUse OperatorSpec::fields_read(const FieldUse& of_output) const {
+FieldUse OperatorSpec::fields_read(FieldUse of_output) const {
   FieldUse use;
-  if (passes_event()) use = of_output;
+  if (passes_event()) use = std::move(of_output);
   collect_fields(use);
   return use;
 }

@@ -170,6 +170,7 @@ using OperatorSpecPtr = std::shared_ptr<const OperatorSpec>;
 struct PartitionKey {
   ExpressionPtr key;
   std::string field;  // the name where the key is a bare name; else empty
+  bool is_counted = false;  // a window before this operator has counted the rows that lack the key
 };
 
 /// Which rows an operator has to see together because of what it keeps between them: what decides whether rows can be divided among shards.
@@ -242,7 +243,7 @@ class OperatorSpec {
   /// Fields that what comes out may have beside those of the incoming event.
   [[nodiscard]] virtual std::vector<std::string> fields_added() const { return {}; }
   /// Fields of its input that are read when `of_output` is read of what it passes on: by itself, or because they come through.
-  [[nodiscard]] virtual FieldUse fields_read(const FieldUse& of_output) const;
+  [[nodiscard]] virtual FieldUse fields_read(FieldUse of_output) const;
   /// True: it has deadlines, so advance() gets the steps of stream time.
   [[nodiscard]] virtual bool needs_time() const { return false; }
   /// True: it keeps rows back, so that its own stream time and output_time_lower_bound() limit stream time behind it.
@@ -305,6 +306,8 @@ class OperatorSpec {
   [[nodiscard]] virtual OperatorSpecPtr without_fast_paths() const { return nullptr; }
   /// What it keeps, for plans: "none", "1 counter", "at most 100,000 keys".
   [[nodiscard]] virtual std::string state_bound() const { return "none"; }
+  /// How many equal shares of the memory budget it takes: one for each part of it that evicts at EvaluationContext::memory_budget.
+  [[nodiscard]] virtual std::size_t budget_shares() const { return 0; }
   /// The key of which it keeps something for each value and for ever, so that its state grows with every new one; null: there is none.
   [[nodiscard]] virtual ExpressionPtr grows_with() const { return nullptr; }
 };

@@ -34,6 +34,7 @@ struct Parameter {
   bool named = false;          // must be given as `name: value`
   std::string_view summary = {};  // one sentence: meaning, unit, default
   bool names_file = false;        // the text is the path of a file
+  bool is_time = false;           // of a function: a string is parsed as the input parses times
   bool takes_months = false;      // the duration may be in months or years: `3mo`, `1y`
 };
 

@@ -6,15 +6,16 @@ namespace varpulis::catalog {
 
 std::vector<BoundOperator> partition(std::vector<BoundOperator> operators, const PartitionKey* outer) {
   std::vector<BoundOperator> rest;
-  OperatorSpecPtr last;  // owns the key
+  std::optional<PartitionKey> key;
+  if (outer != nullptr) key = *outer;
   for (BoundOperator& each : operators) {
-    if (each.spec->partition_key() != nullptr) {
-      last = each.spec;
-      outer = last->partition_key();
+    if (const PartitionKey* const own = each.spec->partition_key()) {
+      key = *own;
       continue;
     }
-    if (outer != nullptr) {
-      if (OperatorSpecPtr changed = each.spec->partitioned(*outer)) each.spec = std::move(changed);
+    if (key) {
+      if (OperatorSpecPtr changed = each.spec->partitioned(*key)) each.spec = std::move(changed);
+      key->is_counted = key->is_counted || each.name == "window";
     }
     rest.push_back(std::move(each));
   }

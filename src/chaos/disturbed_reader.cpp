@@ -30,6 +30,7 @@ DisturbedReader::DisturbedReader(std::unique_ptr<codec::EventReader> input, Dist
 Result<bool> DisturbedReader::read(data::EpochBuilder& builder, std::size_t positions_max) {
   while (builder.positions() < positions_max && !builder.full()) {
     while (ready_.empty() && !has_ended_) VARPULIS_CHECK(read_ahead());
+    builder.set_time_parser(time_parser_);
     if (ready_.empty()) return builder.positions() > 0;
     const Item& item = ready_.front();
     if (item.restarts_before) break;
@@ -55,6 +56,7 @@ compare::Course::Restart DisturbedReader::take_restart() {
 Result<void> DisturbedReader::read_ahead() {
   VARPULIS_TRY(const bool more, input_->read(builder_, events_read_ahead));
   const data::Epoch epoch = builder_.finish();
+  time_parser_ = epoch.time_parser;
   std::vector<std::shared_ptr<const data::Rows>> types;
   types.reserve(epoch.types.size());
   for (const data::Rows& rows : epoch.types) types.push_back(std::make_shared<const data::Rows>(rows));

@@ -44,6 +44,7 @@ class DisturbedReader final : public codec::ForwardingReader, public compare::Co
   std::vector<bool>* const tried_;
   const data::Projection everything_ = data::Projection::all();
   data::EpochBuilder builder_{everything_};
+  std::shared_ptr<const data::TimeParser> time_parser_;  // of the input
   bool has_ended_ = false;
   std::deque<Item> ready_;
   std::multimap<EventTime, Item> delayed_;  // by arrival

@@ -9,13 +9,17 @@ constexpr std::size_t records_per_scan = 1024;
 
 class MergingReader final : public EventReader {
  public:
-  void add(std::unique_ptr<RecordSource> source) { inputs_.push_back({.source = std::move(source), .records = {}}); }
+  void add(std::unique_ptr<RecordSource> source) {
+    source->add_to(time_parser_);
+    inputs_.push_back({.source = std::move(source), .records = {}});
+  }
 
   Result<bool> read(data::EpochBuilder& builder, std::size_t positions_max) override {
     if (!has_heads_) {
       has_heads_ = true;
       for (std::size_t i = 0; i < inputs_.size(); ++i) VARPULIS_CHECK(add_head(i));
     }
+    builder.set_time_parser(time_parser_.current());
     const std::size_t before = builder.positions();
     const auto comes_later = [this](std::size_t a, std::size_t b) { return is_before(b, a); };
     while (builder.positions() < positions_max && !builder.full()) {
@@ -86,6 +90,7 @@ class MergingReader final : public EventReader {
   }
 
   std::vector<Input> inputs_;
+  InputTimeParser time_parser_;
   std::vector<std::size_t> heap_;  // inputs that have a next record, the first in order on top
   bool has_heads_ = false;
   std::optional<std::vector<InputPlace>> unknown_;  // while resuming: places whose input was not found yet

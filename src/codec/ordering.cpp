@@ -138,6 +138,7 @@ class SortedInput {
     if (const auto& stop = source_->faults().stop()) return *stop;
     return {};
   }
+  void add_to(InputTimeParser& parser) const { source_->add_to(parser); }
   [[nodiscard]] const Faults& faults() const { return source_->faults(); }
   [[nodiscard]] InputPlace place() const {
     InputPlace place = source_->place();
@@ -181,10 +182,14 @@ class SortedInput {
 /// The events of all inputs in (time, input, arrival) order.
 class SortingReader final : public EventReader {
  public:
-  void add(std::unique_ptr<SortedInput> input) { inputs_.push_back(std::move(input)); }
+  void add(std::unique_ptr<SortedInput> input) {
+    input->add_to(time_parser_);
+    inputs_.push_back(std::move(input));
+  }
 
   Result<bool> read(data::EpochBuilder& builder, std::size_t positions_max) override {
     for (const auto& input : inputs_) VARPULIS_CHECK(input->sort());
+    builder.set_time_parser(time_parser_.current());
     const std::size_t before = builder.positions();
     while (builder.positions() < positions_max && !builder.full()) {
       SortedInput* first = nullptr;
@@ -223,6 +228,7 @@ class SortingReader final : public EventReader {
 
  private:
   std::vector<std::unique_ptr<SortedInput>> inputs_;
+  InputTimeParser time_parser_;
 };
 
 }  // namespace

@@ -1,5 +1,7 @@
 #include "codec/own_time.h"
 
+#include <algorithm>
+
 #include "codec/time_sample.h"
 
 namespace varpulis::codec {
@@ -10,6 +12,28 @@ bool TimeKeeper::needs_sample(const OwnTime& own) const {
   // Judging settles the order of such a date in any case, so nothing is judged twice for the same.
   if (times.order == DateOrder::unknown && has_open_order(own.text)) return true;
   return !times.is_judged && (!knows_times() || is_day(own.text));
+}
+
+void TimeKeeper::keep_local(EventTime time) {
+  InputTimes& times = faults_.times;
+  times.has_stepped_back = times.has_stepped_back || time < times.last || faults_.counts.times_back > 0;
+  const auto doubt = std::ranges::find(times.doubts, time, &DoubtfulTime::time);
+  if (doubt != times.doubts.end()) {
+    ++(doubt->is_skipped ? faults_.counts.times_nonexistent : faults_.counts.times_ambiguous);
+    const std::string_view topic = doubt->is_skipped ? "time-nonexistent" : "time-ambiguous";
+    if (faults_.wants(topic)) {
+      std::string local = format_time(doubt->local);
+      local.pop_back();
+      const std::string_view fault =
+          doubt->is_skipped ? "does not exist, because clocks skip it; it is read with the offset before the change"
+                            : "occurs twice, because clocks go back. In an ordered input a step back starts the second "
+                              "occurrence; otherwise "
+                              "the first is used";
+      faults_.tell(topic, fmt::format("{}: local time {} {}. Hint: write times in UTC or with their offset",
+                                      faults_.source(), local, fault));
+    }
+  }
+  times.doubts.clear();
 }
 
 EventTime TimeKeeper::time_of_doubtful(const OwnTime& own, std::uint64_t line) {
@@ -61,8 +85,13 @@ EventTime TimeKeeper::time_of_line(const OwnTime& own, std::uint64_t line) {
   static constexpr std::string_view topic = "time";
   ++faults_.counts.times_unread;
   if (faults_.wants(topic)) {
-    faults_.tell(topic, fmt::format("{}, line {} has no time where the others have theirs: such a line is of the time of the one before", faults_.source(), line),
-                 Severity::note);
+    faults_.tell(
+        topic,
+        fmt::format(
+            "{}, line {} has no time where the others have theirs: such a line is of the time of the one before{}",
+            faults_.source(), line,
+            options_.is_multiline ? "" : ". Use --multiline to append it to the record before it"),
+        Severity::note);
   }
   return faults_.times.last == EventTime::min() ? EventTime{0} : faults_.times.last;
 }

@@ -39,6 +39,7 @@ class TimeKeeper {
   /// To be called with times that the input tells in another way.
   EventTime keep(EventTime time) {
     InputTimes& times = faults_.times;
+    if (times.is_local) keep_local(time);
     faults_.counts.times_back += time < times.last ? 1U : 0U;
     faults_.counts.times_forward += time > times.last ? 1U : 0U;
     return times.last = time;
@@ -51,6 +52,7 @@ class TimeKeeper {
  private:
   [[nodiscard]] bool knows_times() const { return faults_.times.has_times || faults_.times.last != EventTime::min(); }
   [[nodiscard]] bool needs_sample(const OwnTime& own) const;
+  void keep_local(EventTime time);
   EventTime time_of_doubtful(const OwnTime& own, std::uint64_t line);
 
   const DecodeOptions& options_;

@@ -8,9 +8,13 @@ namespace {
 
 class ArrivalReader final : public EventReader, public SharingReader {
  public:
-  explicit ArrivalReader(std::unique_ptr<RecordSource> source) : source_(std::move(source)) {}
+  explicit ArrivalReader(std::unique_ptr<RecordSource> source) : source_(std::move(source)) {
+    source_->add_to(time_parser_);
+  }
   Result<bool> read(data::EpochBuilder& builder, std::size_t positions_max) override {
-    return source_->decode(builder, positions_max);
+    Result<bool> has_more = source_->decode(builder, positions_max);
+    builder.set_time_parser(time_parser_.current());
+    return has_more;
   }
   void share_decoding(WorkOffer& offers) override { source_->share_decoding(offers); }
   [[nodiscard]] ReadCounts counts() const override { return source_->faults().counts; }
@@ -24,6 +28,7 @@ class ArrivalReader final : public EventReader, public SharingReader {
 
  private:
   std::unique_ptr<RecordSource> source_;
+  InputTimeParser time_parser_;
 };
 
 }  // namespace

@@ -1,4 +1,5 @@
 #pragma once
+#include "codec/input_time_parser.h"
 #include "codec/input_verdict.h"
 #include "codec/reader.h"
 #include "codec/time_order.h"
@@ -47,6 +48,7 @@ class RecordSource {
   /// Behind the events that were decoded.
   [[nodiscard]] InputPlace place() const;
   [[nodiscard]] std::string name() const { return faults_.source(); }
+  void add_to(InputTimeParser& parser) const { parser.add_input(options_.decode, faults_.times); }
   [[nodiscard]] Decoder& decoder() { return *decoder_; }
   [[nodiscard]] Faults& faults() { return faults_; }
   [[nodiscard]] const Faults& faults() const { return faults_; }

@@ -77,19 +77,31 @@ std::optional<EventTime> time_of_digits(std::string_view text, TimeUnit unit) {
 }
 
 std::string InputTimes::save() const {
-  if (!is_judged && !has_yearless) return {};
-  return fmt::format("{} {} {} {} {}", is_judged ? 1 : 0, has_times ? 1 : 0, static_cast<int>(order), has_days ? 1 : 0,
-                     written_before.value_or(EventTime::min()).ns);
+  // A file is read again from its start; messages are not, so the order that decides a repeated hour is saved.
+  const bool saves_order = is_local && arrival.has_value();
+  if (!is_judged && !has_yearless && !saves_order) return {};
+  const std::string text = fmt::format("{} {} {} {} {}", is_judged ? 1 : 0, has_times ? 1 : 0, static_cast<int>(order),
+                                       has_days ? 1 : 0, written_before.value_or(EventTime::min()).ns);
+  return saves_order ? fmt::format("{} {} {}", text, last.ns, has_stepped_back ? 1 : 0) : text;
 }
 
 void InputTimes::load(std::string_view saved) {
-  std::int64_t values[5] = {};
+  static constexpr std::size_t required = 5;
+  std::int64_t values[required + 2] = {};
+  std::size_t count = 0;
   const char* at = saved.data();
   const char* const end = at + saved.size();
   for (std::int64_t& value : values) {
     const auto [next, error] = std::from_chars(at, end, value);
-    if (error != std::errc()) return;  // of a release that stored nothing here
+    if (error != std::errc()) break;
     at = next == end ? end : next + 1;
+    ++count;
+  }
+  if (count < required) return;  // of a release that stored nothing here
+  if (count == std::size(values)) {
+    is_local = true;
+    last = arrival.emplace(EventTime{values[required]});
+    has_stepped_back = values[required + 1] != 0;
   }
   is_judged = values[0] != 0;
   has_times = values[1] != 0;
@@ -146,6 +158,11 @@ std::optional<EventTime> TimeReader::read_unusual(std::string_view text) {
   return number || !input_.reads_zone_names ? number : read_by_zone_name(text);
 }
 
+std::optional<EventTime> TimeReader::read_written(std::string_view text) {
+  if (const auto written = read_written_time(text)) return settled(*written);
+  return input_.reads_zone_names ? read_by_zone_name(text) : std::nullopt;
+}
+
 std::optional<EventTime> TimeReader::read_by_zone_name(std::string_view text) {
   const std::optional<ZonedText> zoned = with_zone_offset(text);
   const std::optional<EventTime> time = zoned ? read_unusual(zoned->text) : std::nullopt;
@@ -173,6 +190,24 @@ std::optional<EventTime> TimeReader::read_number(std::string_view text) {
   return time_of_digits(text, spelling_.unit);
 }
 
+EventTime TimeReader::in_zone(EventTime local) {
+  static constexpr std::size_t doubts_max = 16;  // only event times clear them, and other columns may have times too
+  const TimeZone& zone = *spelling_.zone;
+  input_.is_local = true;
+  EventTime time = zone.to_utc(local);
+  const std::optional<EventTime> second = zone.repetition_of(local);
+  if (!second && !zone.skips(local)) return time;
+  if (second) {
+    // In an ordered input, a step back that stays inside the repeated hour enters its second occurrence.
+    const bool is_inside =
+        input_.last > time && zone.repetition_of(zone.to_local(input_.last)) && input_.last.ns - ns_per_day < time.ns;
+    if (input_.is_beside_event ? *second <= input_.last : is_inside && !input_.has_stepped_back) time = *second;
+  }
+  if (input_.doubts.size() == doubts_max) input_.doubts.erase(input_.doubts.begin());
+  input_.doubts.push_back({.time = time, .local = local, .is_skipped = !second});
+  return time;
+}
+
 /// Fills in what the text leaves open: the order of the date, the year, the zone.
 std::optional<EventTime> TimeReader::settled(WrittenTime written) {
   if (written.has_open_order) {
@@ -184,7 +219,7 @@ std::optional<EventTime> TimeReader::settled(WrittenTime written) {
     written.civil.year = year;
     written.has_year = true;
     const auto time = event_time_of(written);
-    return time && !written.east_ns && spelling_.zone != nullptr ? spelling_.zone->to_utc(*time) : time;
+    return time && !written.east_ns && spelling_.zone != nullptr ? in_zone(*time) : time;
   };
   if (written.has_year) return moment(written.civil.year);
   input_.has_yearless = true;

@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/time.h"
 #include "base/time_format.h"
@@ -28,6 +29,13 @@ struct TimeSpelling {
   const TimeZone* zone = nullptr;            // of texts that name none; null: UTC
 };
 
+/// A local time in an hour that daylight saving time repeats or skips.
+struct DoubtfulTime {
+  EventTime time;  // as it was read
+  EventTime local;
+  bool is_skipped = false;
+};
+
 /// What an input has shown of its times. Its readers share it; it belongs to the stored place of the input.
 struct InputTimes {
   bool is_judged = false;                   // from a sample (time_sample.h); before that a time that is open is none
@@ -42,6 +50,10 @@ struct InputTimes {
   bool reads_zone_names = false;            // `CEST` is a zone: in files, not in the messages of connectors
   std::string open_zone;                    // a first such name that several zones have, where the user names none
   std::string serial_day;                   // a first number like the days of a spreadsheet, taken for milliseconds
+  bool has_stepped_back = false;            // some record was earlier than the one before it
+  bool is_local = false;                    // some time was read in a named zone
+  bool is_beside_event = false;             // the times are no event times, but fields of an event whose time is `last`
+  std::vector<DoubtfulTime> doubts;         // of the record being read
 
   /// What a later run has to know to read the input alike; empty when there is nothing.
   [[nodiscard]] std::string save() const;
@@ -57,6 +69,8 @@ class TimeReader {
 
   /// A text: RFC 3339, what read_written_time() knows, or a number; or what the spelling says.
   [[nodiscard]] std::optional<EventTime> read(std::string_view text);
+  /// The same without numbers since 1970.
+  [[nodiscard]] std::optional<EventTime> read_written(std::string_view text);
   /// A number that is written as `text`.
   [[nodiscard]] std::optional<EventTime> read(Number number, std::string_view text) {
     static constexpr std::uint64_t day_min = 19'000'101, day_max = 99'991'231;
@@ -70,6 +84,7 @@ class TimeReader {
   std::optional<EventTime> read_unusual(std::string_view text);
   std::optional<EventTime> read_by_zone_name(std::string_view text);
   std::optional<EventTime> settled(WrittenTime written);
+  EventTime in_zone(EventTime local);
 
   TimeSpelling spelling_;
   InputTimes& input_;

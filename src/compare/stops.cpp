@@ -57,6 +57,7 @@ void Stops::check_filters(std::string_view type, const data::Rows& rows) {
   for (auto [each, end] = filters_.equal_range(type); each != end; ++each) {
     const auto& [stage, input] = each->second;
     evaluation_.stream = stage->name;
+    evaluation_.input_types = stage->input_types;
     for (std::size_t i = 0; i < rows.size(); ++i) {
       if (!is_sought(rows, i) || input->filter->evaluate(rows.slice(i, 1), evaluation_)->value(0).is_true()) continue;
       add(*stage, fmt::format("{} where {}", input->type, input->filter->text()), input->conjuncts, rows, i);
@@ -73,6 +74,7 @@ void Stops::rows_passed(std::string_view stream, std::size_t op, const data::Row
   const catalog::Conjuncts none;
   const catalog::Conjuncts& conjuncts = whynot::lets_through(*by.spec) ? by.conjuncts : none;
   evaluation_.stream = stage.name;
+  evaluation_.input_types = stage.input_types;
   std::unordered_set<std::uint64_t> passed;
   for (std::size_t i = 0; i < out.size(); ++i) {
     if (is_sought(out, i)) passed.insert(out.root(i));

@@ -135,6 +135,8 @@ struct Rows {
 /// One row as a map of its fields, in its order; null fields included.
 [[nodiscard]] Map row_as_map(const Batch& batch, std::size_t row);
 
+class TimeParser;
+
 /// Consecutive events: rows of all types in position order. Position p of the epoch (0-based) is row number `row` of `types[type]`,
 /// and rows of one type are in position order, so the interleave is `type_of_position` alone.
 struct Epoch {
@@ -147,6 +149,7 @@ struct Epoch {
   std::vector<Rows> types;                   // all rows of each event type, keys filled
   Buffer<std::uint32_t> type_of_position;    // index into `types`, or no_type
   Buffer<std::int64_t> clock;                // engine clock at each position, ns (running maximum of event time in simulation)
+  std::shared_ptr<const TimeParser> time_parser;  // of the inputs; null: the events were not read from text
 };
 
 }  // namespace varpulis::data

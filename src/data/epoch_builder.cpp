@@ -293,6 +293,7 @@ std::vector<std::string> EpochBuilder::types_occurred() const {
 void EpochBuilder::take(Epoch epoch) {
   VARPULIS_ASSERT(positions() == 0 && epoch.positions > 0 && epoch.first_position == first_position_);
   for (const Rows& rows : epoch.types) find_type(*rows.type).occurred_ = true;
+  if (epoch.time_parser) set_time_parser(epoch.time_parser);
   ticks_ = epoch.ticks;
   clock_ = {epoch.clock.back()};
   type_of_position_ = std::move(epoch.type_of_position);
@@ -303,6 +304,7 @@ void EpochBuilder::take(Epoch epoch) {
 Epoch EpochBuilder::finish_taken() {
   Epoch epoch = std::move(*taken_);
   taken_.reset();
+  epoch.time_parser = time_parser_;
   epoch.type_of_position = std::exchange(type_of_position_, {});
   epoch.clock = std::exchange(clocks_, {});
   ticks_ = 0;
@@ -317,6 +319,7 @@ void EpochBuilder::finish(Epoch& epoch) {
     return;
   }
   epoch.first_position = first_position_;
+  if (epoch.time_parser != time_parser_) epoch.time_parser = time_parser_;
   epoch.positions = positions();
   epoch.ticks = std::exchange(ticks_, 0);
   epoch_index_.assign(types_.size(), 0);

@@ -170,6 +170,10 @@ class EpochBuilder {
   /// Events that another builder with the same projection made, from next_position() and clock() on: the next finish() gives them. Requires that
   /// there are none here.
   void take(Epoch epoch);
+  /// How the inputs parse times, for this epoch and the following ones.
+  void set_time_parser(const std::shared_ptr<const TimeParser>& parser) {
+    if (time_parser_ != parser) time_parser_ = parser;
+  }
   /// True when the epoch should end now whatever it holds: a type has got too many fields.
   [[nodiscard]] bool full() const { return full_; }
 
@@ -210,6 +214,7 @@ class EpochBuilder {
   Buffer<std::int64_t> clocks_;
   std::uint32_t ticks_ = 0;
   std::vector<std::uint32_t> epoch_index_;  // of types_: index in the epoch being finished, from 1 on; 0: no event is of it
+  std::shared_ptr<const TimeParser> time_parser_;
   std::optional<Epoch> taken_;              // but for what is in the buffers above
 };
 

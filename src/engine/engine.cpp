@@ -24,6 +24,7 @@ struct Engine::Implementation final : runtime::EffectSink {
                                                                   .function_limits = options.function_limits,
                                                                   .matches_max = options.matches_max,
                                                                   .state_max = options.state_max,
+                                                                  .memory_budget = options.memory_budget,
                                                                   .idle_timeout = options.idle_timeout,
                                                                   .workers = observed ? 1 : options.workers,
                                                                   .cores = observed ? 0 : options.cores,

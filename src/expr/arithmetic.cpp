@@ -27,7 +27,8 @@ Value overflow(NoValue* why, std::string_view kind) {
 /// `format` has a place for each of the two kinds.
 Value unfit(NoValue* why, const char* format, const Value& a, const Value& b) {
   if (why != nullptr)
-    *why = {NoValueCause::type_error, fmt::format(fmt::runtime(format), name(a.kind()), name(b.kind()))};
+    *why = {NoValueCause::type_error, fmt::format(fmt::runtime(format), name(a.kind()), name(b.kind())),
+            a.is_null() || b.is_null()};
   return {};
 }
 

@@ -41,7 +41,7 @@ inline constexpr std::uint64_t range_elements_max = 10'000'000;
 /// `a[begin:end]`; a bound that was not given is a null pointer.
 [[nodiscard]] data::Value slice(const data::Value& a, const data::Value* begin, const data::Value* end,
                                 catalog::NoValue* why = nullptr);
-/// `a.name` and `a?.name`.
+/// `a.name` and `a?.name`. A string that holds a JSON object counts as that object, here and in element().
 [[nodiscard]] data::Value member(const data::Value& a, std::string_view name, bool null_safe,
                                  catalog::NoValue* why = nullptr);
 

@@ -38,11 +38,15 @@ enum class BinaryOperator {
 [[nodiscard]] ExpressionPtr captured(std::string text, std::size_t slot);
 /// The entry `name` of a map.
 [[nodiscard]] ExpressionPtr member(ExpressionPtr object, std::string name, bool null_safe = false);
+/// `object.timestamp`, where the object may be a collected event: operators that collect events then include their times.
+[[nodiscard]] ExpressionPtr element_timestamp(ExpressionPtr object, bool null_safe);
 [[nodiscard]] ExpressionPtr index(ExpressionPtr object, ExpressionPtr index);
 /// Either bound may be null (not given).
 [[nodiscard]] ExpressionPtr slice(ExpressionPtr object, ExpressionPtr begin, ExpressionPtr end);
 [[nodiscard]] ExpressionPtr unary(UnaryOperator op, ExpressionPtr operand);
 [[nodiscard]] ExpressionPtr binary(BinaryOperator op, ExpressionPtr left, ExpressionPtr right);
+/// The same expression; if it is a chain of `or`, its long runs of `x == constant` become set lookups. Linear in the chain.
+[[nodiscard]] ExpressionPtr with_set_lookups(ExpressionPtr chain);
 /// `x is null`: true for null and for no value.
 [[nodiscard]] ExpressionPtr is_null(ExpressionPtr operand, bool negated);
 [[nodiscard]] ExpressionPtr conditional(ExpressionPtr condition, ExpressionPtr then, ExpressionPtr otherwise);

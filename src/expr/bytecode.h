@@ -10,7 +10,9 @@
 #include "catalog/function.h"
 #include "data/batch.h"
 #include "expr/build.h"
+#include "expr/constant_set.h"
 #include "expr/field_reference.h"
+#include "expr/time_site.h"
 
 namespace varpulis::expr {
 
@@ -35,6 +37,8 @@ enum class Opcode : std::uint8_t {
   is_null,      // a <- b is null; `detail`: negated
   logical_and,  // a <- b and c, both evaluated
   logical_or,
+  in_set,         // a <- b in sets[c]; `detail`: negated
+  as_time,        // a <- b, read by times[c]
   member,         // a <- b.names[c]; `detail`: null-safe
   index,          // a <- b[c]
   slice,          // a <- b[registers c : c + 1]; `detail`: bit 0 begin given, bit 1 end given
@@ -60,7 +64,7 @@ enum class Opcode : std::uint8_t {
 struct Instruction {
   Opcode opcode{};
   std::uint8_t detail = 0;
-  std::uint16_t count = 0;
+  std::uint16_t subject = UINT16_MAX;  // of an ordering: names[subject] is the field that it compares, for warnings
   std::uint32_t a = 0, b = 0, c = 0;
 };
 
@@ -79,6 +83,7 @@ struct LambdaCallSite {
   CallSite call;
   std::uint32_t first_slot = 0, parameters = 0;
   std::uint32_t entry = 0;
+  std::string text;  // of the body
 };
 
 struct UserCallSite {
@@ -94,6 +99,8 @@ struct Code {
   std::vector<std::string> names;
   std::vector<std::vector<std::string>> key_lists;
   std::vector<CallSite> calls;
+  std::vector<std::shared_ptr<const ConstantSet>> sets;
+  std::vector<TimeSite> times;
   std::vector<LambdaCallSite> lambda_calls;
   std::vector<UserCallSite> user_calls;
   std::vector<std::optional<std::uint32_t>> local_fields;  // what an unbound local means: index into `fields`

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "data/compare.h"
 #include "expr/node.h"
 
 namespace varpulis::expr {
@@ -34,27 +33,23 @@ void CodeWriter::land(std::size_t jump, std::size_t target) {
 }
 
 Operand CodeWriter::constant(const data::Value& value) {
-  for (std::size_t i = 0; i < code_.constants.size(); ++i) {
-    const data::Value& known = code_.constants[i];
+  const Operand next = static_cast<Operand>(code_.constants.size()) | constant_operand;
+  if (value.kind() != data::Kind::array && value.kind() != data::Kind::map) {
     // By bits, because 0.0 and -0.0 are equal.
-    const bool same =
-        known.kind() == value.kind() && (value.kind() >= data::Kind::text && value.kind() != data::Kind::timestamp &&
-                                                 value.kind() != data::Kind::duration
-                                             ? value.kind() == data::Kind::text && data::equal(known, value)
-                                             : known.bits() == value.bits());
-    if (same) return static_cast<Operand>(i) | constant_operand;
+    const bool is_text = value.kind() == data::Kind::text;
+    const auto [known, is_new] = constants_.try_emplace(
+        {value.kind(), is_text ? 0 : value.bits(), std::string(is_text ? value.as_text() : "")}, next);
+    if (!is_new) return known->second;
   }
   code_.constants.push_back(value);
-  return static_cast<Operand>(code_.constants.size() - 1) | constant_operand;
+  return next;
 }
 
 std::uint32_t CodeWriter::field(const FieldReference& reference) {
-  for (std::size_t i = 0; i < code_.fields.size(); ++i) {
-    if (code_.fields[i].name == reference.name && code_.fields[i].global == reference.global)
-      return static_cast<std::uint32_t>(i);
-  }
-  code_.fields.push_back(reference);
-  return static_cast<std::uint32_t>(code_.fields.size() - 1);
+  const auto [known, is_new] =
+      fields_.try_emplace({reference.name, reference.global}, static_cast<std::uint32_t>(code_.fields.size()));
+  if (is_new) code_.fields.push_back(reference);
+  return known->second;
 }
 
 std::uint32_t CodeWriter::qualified(const QualifiedReference& reference) {
@@ -63,8 +58,9 @@ std::uint32_t CodeWriter::qualified(const QualifiedReference& reference) {
 }
 
 std::uint32_t CodeWriter::name(const std::string& name) {
-  code_.names.push_back(name);
-  return static_cast<std::uint32_t>(code_.names.size() - 1);
+  const auto [known, is_new] = names_.try_emplace(name, static_cast<std::uint32_t>(code_.names.size()));
+  if (is_new) code_.names.push_back(name);
+  return known->second;
 }
 
 std::uint32_t CodeWriter::keys(std::vector<std::string> keys) {
@@ -75,6 +71,16 @@ std::uint32_t CodeWriter::keys(std::vector<std::string> keys) {
 std::uint32_t CodeWriter::call(CallSite site) {
   code_.calls.push_back(std::move(site));
   return static_cast<std::uint32_t>(code_.calls.size() - 1);
+}
+
+std::uint32_t CodeWriter::set(std::shared_ptr<const ConstantSet> set) {
+  code_.sets.push_back(std::move(set));
+  return static_cast<std::uint32_t>(code_.sets.size() - 1);
+}
+
+std::uint32_t CodeWriter::time(TimeSite site) {
+  code_.times.push_back(std::move(site));
+  return static_cast<std::uint32_t>(code_.times.size() - 1);
 }
 
 std::uint32_t CodeWriter::lambda_call(LambdaCallSite site) {

@@ -1,7 +1,9 @@
 #pragma once
 // What nodes and statements write instructions with.
+#include <map>
 #include <memory>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "expr/bytecode.h"
@@ -44,6 +46,8 @@ class CodeWriter {
   [[nodiscard]] std::uint32_t name(const std::string& name);
   [[nodiscard]] std::uint32_t keys(std::vector<std::string> keys);
   [[nodiscard]] std::uint32_t call(CallSite site);
+  [[nodiscard]] std::uint32_t set(std::shared_ptr<const ConstantSet> set);
+  [[nodiscard]] std::uint32_t time(TimeSite site);
   [[nodiscard]] std::uint32_t lambda_call(LambdaCallSite site);
   [[nodiscard]] std::uint32_t user_call(UserCallSite site);
   /// The register of a local variable.
@@ -56,6 +60,10 @@ class CodeWriter {
 
  private:
   Code code_;
+  // Indices into the pools of `code_`, by what they hold.
+  std::map<std::tuple<data::Kind, std::uint64_t, std::string>, Operand> constants_;
+  std::map<std::pair<std::string, std::optional<std::size_t>>, std::uint32_t> fields_;
+  std::map<std::string, std::uint32_t> names_;
   std::uint32_t next_ = 0;
   std::uint32_t locals_seen_ = 0;
 };

@@ -1,4 +1,5 @@
 // Elements, slices and members of single values (arithmetic.h).
+#include "codec/json_value.h"
 #include "expr/arithmetic.h"
 #include "expr/code_points.h"
 
@@ -17,7 +18,8 @@ Value out_of_range(NoValue* why, std::int64_t index, std::int64_t size) {
 }
 
 Value unfit(NoValue* why, const char* text, const Value& value) {
-  if (why != nullptr) *why = {NoValueCause::type_error, fmt::format(fmt::runtime(text), name(value.kind()))};
+  if (why != nullptr)
+    *why = {NoValueCause::type_error, fmt::format(fmt::runtime(text), name(value.kind())), value.is_null()};
   return {};
 }
 
@@ -33,6 +35,9 @@ std::int64_t bound(const Value* given, std::int64_t otherwise, std::int64_t size
 
 Value element(const Value& a, const Value& i, NoValue* why) {
   if (a.is_missing() || i.is_missing()) return {};
+  if (a.kind() == Kind::text && i.kind() == Kind::text) {
+    if (const Value object = codec::json_object_in(a.as_text()); !object.is_missing()) return element(object, i, why);
+  }
   if (a.kind() == Kind::map) {
     if (i.kind() != Kind::text) return unfit(why, "a map is indexed by a string, found {}", i);
     const Value* found = a.as_map().find(i.as_text());
@@ -78,9 +83,13 @@ Value slice(const Value& a, const Value* begin, const Value* end, NoValue* why) 
 Value member(const Value& a, std::string_view entry, bool null_safe, NoValue* why) {
   if (null_safe && a.is_absent()) return Value::null();
   if (a.is_missing()) return {};
+  if (a.kind() == Kind::text) {
+    if (const Value object = codec::json_object_in(a.as_text()); !object.is_missing())
+      return member(object, entry, null_safe, why);
+  }
   if (a.kind() != Kind::map) {
     if (why != nullptr)
-      *why = {NoValueCause::type_error, fmt::format("`.{}` takes a map, found {}", entry, name(a.kind()))};
+      *why = {NoValueCause::type_error, fmt::format("`.{}` takes a map, found {}", entry, name(a.kind())), a.is_null()};
     return {};
   }
   const Value* found = a.as_map().find(entry);

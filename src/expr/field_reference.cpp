@@ -36,7 +36,7 @@ void QualifiedReference::collect_fields(catalog::FieldUse& use) const {
   use.fields.insert(alias);
 }
 
-Value BoundQualified::value(const data::Rows& rows, std::size_t i) const {
+Value BoundQualified::value(const data::Rows& rows, std::size_t i, bool& is_of_json) const {
   const std::size_t row = rows.row(i);
   for (const data::Column* column : {dotted, joined}) {
     if (column != nullptr && !column->is_missing(row)) return column->value(row);
@@ -45,7 +45,9 @@ Value BoundQualified::value(const data::Rows& rows, std::size_t i) const {
   if (is_event && own != nullptr && !own->is_missing(row)) return own->value(row);
   const Value object = alias.value(row);
   if (is_event && object.is_missing()) return rows.keys && reference->name == "timestamp" ? Value::timestamp(rows.time(i)) : Value();
-  return member(object, reference->name, reference->null_safe);
+  Value found = member(object, reference->name, reference->null_safe);
+  is_of_json = object.kind() == data::Kind::text && !found.is_missing();
+  return found;
 }
 
 BoundQualified bind(const QualifiedReference& reference, const data::Rows& rows, const catalog::EvaluationContext& context) {

@@ -46,8 +46,8 @@ struct BoundQualified {
   const data::Column* joined = nullptr;  // "alias_name"
   const data::Column* own = nullptr;     // "name"
   BoundField alias;
-  /// The i-th of `rows`.
-  [[nodiscard]] data::Value value(const data::Rows& rows, std::size_t i) const;
+  /// The i-th of `rows`. Sets `is_of_json` if the value comes from a string that holds a JSON object.
+  [[nodiscard]] data::Value value(const data::Rows& rows, std::size_t i, bool& is_of_json) const;
 };
 [[nodiscard]] BoundQualified bind(const QualifiedReference& reference, const data::Rows& rows, const catalog::EvaluationContext& context);
 

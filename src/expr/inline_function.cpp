@@ -1,6 +1,7 @@
 #include "expr/inline_function.h"
 
 #include "expr/node.h"
+#include "expr/suspects.h"
 
 namespace varpulis::expr {
 namespace {
@@ -73,7 +74,11 @@ std::optional<InlineBody> inline_body(const Block& body, const Code& code) {
 Datum InlineBody::run(const Scope& scope, std::vector<Datum> arguments, std::size_t locals) const {
   arguments.resize(locals, Datum(Value()));
   const Scope inner(scope, arguments);
-  for (const Assign& assignment : assignments) { arguments[assignment.slot] = as_node(assignment.value).run(inner); }
+  for (const Assign& assignment : assignments) {
+    Datum value = as_node(assignment.value).run(inner);
+    suspect_hidden_errors(inner, assignment.value, value);
+    arguments[assignment.slot] = std::move(value);
+  }
   return as_node(result).run(inner);
 }
 

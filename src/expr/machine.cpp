@@ -28,7 +28,10 @@ class Machine::FrameLambda final : public catalog::LambdaCall {
     for (std::size_t i = 0; i < site_.parameters; ++i) {
       frame_.registers[site_.first_slot + i] = i < arguments.size() ? arguments[i] : Value();
     }
-    return machine_.run(frame_, site_.entry);
+    const AuditedPlace place(machine_.audit_, Audit::Place::lambda, site_.text);
+    Value result = machine_.run(frame_, site_.entry);
+    if (result.is_missing()) machine_.hide_missing();
+    return result;
   }
 
  private:
@@ -92,6 +95,7 @@ Value Machine::run_function(const FunctionCode& function, const Value* arguments
   const std::uint64_t fuel_of_caller = fuel_;
   if (depth_ == 0) fuel_ = context_.limits.fuel;
   ++depth_;
+  const AuditedPlace place(audit_, Audit::Place::function, function.name);
   const Code& code = function.code;
   Frame frame{code, binding_of(code), registers(depth_, code.registers)};
   const std::size_t bound = std::min(count, function.parameters.size());
@@ -132,6 +136,7 @@ Value Machine::field(const Frame& frame, std::uint32_t index) {
 }
 
 Value Machine::unbound(const Frame& frame, Register local) {
+  if (depth_ > 0) hide_missing();  // an assignment may have failed
   const std::optional<std::uint32_t> meaning = frame.code.local_fields[local];
   return meaning ? field(frame, *meaning) : Value();
 }
@@ -142,6 +147,7 @@ Value Machine::call_builtin(const CallSite& site, const Value* arguments) {
     if (!value.is_missing()) continue;
     if (!site.function->sees_null) return {};
     value = Value::null();
+    handle_missing();
   }
   catalog::CallContext context;
   if (!site.function->pure) {
@@ -194,8 +200,12 @@ catalog::NoValue call_without_value(std::string_view function, const std::vector
       kinds = fmt::format("an array of texts such as `{}`: make numbers of them with `map(..., x => float(x))`", text->as_text());
     }
   }
-  return {NoValueCause::type_error, kinds.empty() ? fmt::format("`{}` has no value", function)
-                                                  : fmt::format("`{}` has no value for {}", function, kinds)};
+  // try_int() and try_float() exist to return no value.
+  const bool is_expected = function.starts_with("try_") || std::ranges::any_of(arguments, &Value::is_absent);
+  return {NoValueCause::type_error,
+          kinds.empty() ? fmt::format("`{}` has no value", function)
+                        : fmt::format("`{}` has no value for {}", function, kinds),
+          is_expected};
 }
 
 }  // namespace varpulis::expr

@@ -1,5 +1,6 @@
 #pragma once
 // The machine that runs bytecode, one row at a time.
+#include <algorithm>
 #include <deque>
 #include <memory>
 #include <span>
@@ -30,8 +31,13 @@ class Machine {
                                  std::uint32_t origin, std::uint64_t salt);
   /// Where to note why something had no value; the last reason stays. Null (the default): nowhere.
   void explain_to(catalog::NoValue* why) { why_ = why; }
+  /// Evaluates the i-th row and returns its remarks. `text`: of the expression.
+  [[nodiscard]] std::vector<catalog::Remark> audit(const Code& code, std::string_view text,
+                                                   std::span<const data::Value> locals, std::size_t i);
 
  private:
+  struct Audit;
+  class AuditedPlace;
   class FrameLambda;
   struct Binding;  // the names of a code in the batch
   struct Frame;
@@ -50,6 +56,24 @@ class Machine {
   /// Takes fuel for a result, as far as there is any.
   void charge(const data::Value& value);
 
+  /// True in an audit that still wants such a remark. Otherwise marks the row as suspect.
+  [[nodiscard]] bool words_remark(catalog::Remark::Kind kind);
+  void add_remark(catalog::Remark::Kind kind, std::string message);
+  /// The evaluation continues without a value that is missing.
+  [[gnu::cold]] void hide_missing();
+  void hide_missing(const data::Value* values, std::size_t count) {
+    if (std::any_of(values, values + count, [](const data::Value& value) { return value.is_missing(); }))
+      hide_missing();
+  }
+  /// The program handles a missing value itself, so its reason is no hidden error.
+  void handle_missing() {
+    if (audit_ != nullptr) *why_ = {};
+  }
+  /// After `<` or a relative of it, of which an operand is a string.
+  void note_order(const Code& code, const Instruction& instruction, const data::Value& left, const data::Value& right);
+  void note_json(std::string_view member_name);
+  [[nodiscard]] data::Value as_time(const TimeSite& site, const data::Value& value);
+
   const data::Rows& rows_;
   catalog::EvaluationContext& context_;
   std::size_t row_ = 0;  // of rows_
@@ -60,6 +84,7 @@ class Machine {
   std::uint32_t depth_ = 0;  // user functions being called
   bool out_of_fuel_ = false;
   catalog::NoValue* why_ = nullptr;
+  Audit* audit_ = nullptr;  // not null: neither is why_
   std::vector<std::pair<const Code*, std::unique_ptr<Binding>>> bindings_;
   std::deque<std::vector<data::Value>> frames_;  // the registers by depth, kept for the next call
   std::unordered_map<std::uint64_t, std::uint64_t>

@@ -103,13 +103,17 @@ Value Machine::run(Frame& frame, std::size_t entry) {
     return scratch;
   };
   // 1, 0, or -1 where there is no value.
-  const auto compare_operands = [&](std::uint8_t detail, Operand a, Operand b) -> int {
-    const auto op = static_cast<BinaryOperator>(detail);
+  const auto compare_operands = [&](const Instruction& at, Operand a, Operand b) -> int {
+    const auto op = static_cast<BinaryOperator>(at.detail);
     const Value& x = operand(a);
     const Value& y = operand(b);
     if (x.kind() == Kind::integer && y.kind() == Kind::integer)
       return compares(op, x.as_integer(), y.as_integer()) ? 1 : 0;
-    const Value result = compare(op, fetch(a, left), fetch(b, right), why_);
+    const Value& first = fetch(a, left);
+    const Value& second = fetch(b, right);
+    const Value result = compare(op, first, second, why_);
+    if (op >= BinaryOperator::less && (first.kind() == Kind::text || second.kind() == Kind::text))
+      note_order(code, at, first, second);
     return result.is_missing() ? -1 : result.is_true() ? 1 : 0;
   };
   // Two ints or two floats at once; everything else by the scalar operator.
@@ -139,15 +143,21 @@ Value Machine::run(Frame& frame, std::size_t entry) {
     const Instruction& at = *next++;
     switch (at.opcode) {
       case Opcode::move: r[at.a] = operand(at.b); break;
-      case Opcode::local: r[at.a] = r[at.b].is_missing() ? field(frame, at.c) : r[at.b]; break;
+      case Opcode::local:
+        if (r[at.b].is_missing() && depth_ > 0) hide_missing();  // an assignment may have failed
+        r[at.a] = r[at.b].is_missing() ? field(frame, at.c) : r[at.b];
+        break;
       case Opcode::field: r[at.a] = field(frame, at.b); break;
-      case Opcode::qualified:
-        r[at.a] = frame.binding.qualified[at.b].value(rows_, row_);
+      case Opcode::qualified: {
+        bool is_of_json = false;
+        r[at.a] = frame.binding.qualified[at.b].value(rows_, row_, is_of_json);
+        if (is_of_json) note_json(code.qualified[at.b].name);
         if (why_ != nullptr && r[at.a].is_missing()) {
           *why_ = {NoValueCause::missing_field,
                    fmt::format("field `{}.{}` is missing", code.qualified[at.b].alias, code.qualified[at.b].name)};
         }
         break;
+      }
       case Opcode::add:
         arithmetic(at, [](auto x, auto y, auto* sum) { return __builtin_add_overflow(x, y, sum); }, std::plus<>(), add);
         break;
@@ -168,22 +178,44 @@ Value Machine::run(Frame& frame, std::size_t entry) {
         fuel -= std::min(fuel, cost_of(r[at.a]));
         break;
       case Opcode::compare: {
-        const int result = compare_operands(at.detail, at.b, at.c);
+        const int result = compare_operands(at, at.b, at.c);
         if (result < 0) r[at.a] = Value();
         else r[at.a] = Value::boolean(result > 0);
         break;
       }
       case Opcode::unary: r[at.a] = apply(static_cast<UnaryOperator>(at.detail), fetch(at.b, left), why_); break;
-      case Opcode::is_null: r[at.a] = Value::boolean(fetch(at.b, left).is_absent() != (at.detail != 0)); break;
-      case Opcode::logical_and: r[at.a] = logical_and(fetch(at.b, left), fetch(at.c, right), why_); break;
-      case Opcode::logical_or: r[at.a] = logical_or(fetch(at.b, left), fetch(at.c, right), why_); break;
+      case Opcode::is_null:
+        if (operand(at.b).is_missing()) handle_missing();
+        r[at.a] = Value::boolean(fetch(at.b, left).is_absent() != (at.detail != 0));
+        break;
+      case Opcode::logical_and:
+      case Opcode::logical_or: {
+        const Value& x = fetch(at.b, left);
+        const Value& y = fetch(at.c, right);
+        Value value = at.opcode == Opcode::logical_and ? logical_and(x, y, why_) : logical_or(x, y, why_);
+        if (x.is_missing() && !value.is_missing()) handle_missing();  // the other side decides
+        r[at.a] = std::move(value);
+        break;
+      }
+      case Opcode::in_set: {
+        const Value& x = fetch(at.b, left);
+        r[at.a] = x.is_missing() ? Value() : Value::boolean(code.sets[at.c]->contains(x) != (at.detail != 0));
+        break;
+      }
+      case Opcode::as_time: r[at.a] = as_time(code.times[at.c], fetch(at.b, left)); break;
       case Opcode::member: {
-        Value value = member(fetch(at.b, left), code.names[at.c], at.detail != 0, why_);
+        const Value& object = fetch(at.b, left);
+        Value value = member(object, code.names[at.c], at.detail != 0, why_);
+        if (object.kind() == Kind::text && !value.is_missing()) note_json(code.names[at.c]);
         r[at.a] = std::move(value);
         break;
       }
       case Opcode::index: {
-        Value value = element(fetch(at.b, left), fetch(at.c, right), why_);
+        const Value& object = fetch(at.b, left);
+        const Value& index = fetch(at.c, right);
+        Value value = element(object, index, why_);
+        if (object.kind() == Kind::text && index.kind() == Kind::text && !value.is_missing())
+          note_json(index.as_text());
         r[at.a] = std::move(value);
         break;
       }
@@ -194,8 +226,14 @@ Value Machine::run(Frame& frame, std::size_t entry) {
         fuel -= std::min(fuel, cost_of(r[at.a]));
         break;
       }
-      case Opcode::array: r[at.a] = make_array(r + at.b, at.c); break;
-      case Opcode::map: r[at.a] = make_map(r + at.b, code.key_lists[at.c]); break;
+      case Opcode::array:
+        hide_missing(r + at.b, at.c);
+        r[at.a] = make_array(r + at.b, at.c);
+        break;
+      case Opcode::map:
+        hide_missing(r + at.b, code.key_lists[at.c].size());
+        r[at.a] = make_map(r + at.b, code.key_lists[at.c]);
+        break;
       case Opcode::call:
         fuel_ = fuel;
         r[at.a] = call_builtin(code.calls[at.b], r + at.c);
@@ -208,6 +246,7 @@ Value Machine::run(Frame& frame, std::size_t entry) {
         break;
       case Opcode::call_user: {
         const UserCallSite& site = code.user_calls[at.b];
+        hide_missing(r + at.c, site.arguments);
         fuel_ = fuel;
         r[at.a] = run_function(*site.function, r + at.c, site.arguments);
         if (out_of_fuel_) return {};
@@ -221,19 +260,30 @@ Value Machine::run(Frame& frame, std::size_t entry) {
       case Opcode::jump_if_true:
         if (fetch(at.a, left).is_true()) next = program + at.c;
         break;
-      case Opcode::jump_unless_true:
-        if (!fetch(at.a, left).is_true()) next = program + at.c;
+      case Opcode::jump_unless_true: {
+        const Value& condition = fetch(at.a, left);
+        if (condition.is_true()) break;
+        if (condition.is_missing()) hide_missing();
+        next = program + at.c;
         break;
-      case Opcode::jump_unless_compare:
-        if (compare_operands(at.detail, at.a, at.b) <= 0) next = program + at.c;
+      }
+      case Opcode::jump_unless_compare: {
+        const int result = compare_operands(at, at.a, at.b);
+        if (result > 0) break;
+        if (result < 0) hide_missing();
+        next = program + at.c;
         break;
+      }
       case Opcode::loop_begin:
-        if (!begin_loop(r + at.a, fetch(at.b, left))) next = program + at.c;
+        if (begin_loop(r + at.a, fetch(at.b, left))) break;
+        hide_missing();
+        next = program + at.c;
         break;
       case Opcode::loop_range:
         if (r[at.a].kind() == Kind::integer && r[at.a + 1].kind() == Kind::integer) {
           begin_range(r + at.a, r[at.a].as_integer(), r[at.a + 1].as_integer(), at.detail != 0);
         } else {
+          hide_missing();
           next = program + at.c;
         }
         break;

@@ -52,18 +52,14 @@ data::ColumnPtr Node::evaluate(const data::Rows& rows, catalog::EvaluationContex
 }
 
 catalog::NoValue Node::explain(const data::Rows& rows, std::size_t i, catalog::EvaluationContext& context) const {
-  catalog::EvaluationContext quiet = context;
-  quiet.emitted = nullptr;
-  quiet.exhausted = nullptr;
+  catalog::EvaluationContext quiet = context.quiet();
   const data::Rows row = rows.slice(i, 1);
   return why(Scope(row, quiet));
 }
 
 data::Bitmap Node::lacking_fields(const data::Rows& rows, const data::Bitmap& missing,
                                   catalog::EvaluationContext& context) const {
-  catalog::EvaluationContext quiet = context;
-  quiet.emitted = nullptr;
-  quiet.exhausted = nullptr;
+  catalog::EvaluationContext quiet = context.quiet();
   return lacking(Scope(rows, quiet), missing);
 }
 

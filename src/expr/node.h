@@ -40,6 +40,10 @@ class Scope {
   [[nodiscard]] std::uint32_t origin(std::size_t i) const {
     return origin_ ? origin_[i] : static_cast<std::uint32_t>(i);
   }
+  /// Marks the i-th row: a remark may be due.
+  void suspect(std::size_t i, catalog::Remark::Kind kind) const {
+    if (context.suspects != nullptr) context.suspects->push_back({.row = origin(i), .kind = kind});
+  }
   /// A column of the batch for the selected rows; gathered once per scope.
   [[nodiscard]] const data::ColumnPtr& column(std::size_t batch_column) const;
   /// The locals of the function that is evaluated inline, by slot, missing where unbound. Null outside of functions.
@@ -72,6 +76,11 @@ struct RangeBounds {
   bool inclusive = false;
 };
 
+/// The two sides of a binary operator.
+struct Operands {
+  ExpressionPtr left, right;
+};
+
 class Node : public catalog::BoundExpression {
  public:
   [[nodiscard]] data::ColumnPtr evaluate(const data::Rows& rows, catalog::EvaluationContext& context) const final;
@@ -80,6 +89,8 @@ class Node : public catalog::BoundExpression {
   [[nodiscard]] data::Bitmap lacking_fields(const data::Rows& rows, const data::Bitmap& missing,
                                             catalog::EvaluationContext& context) const final;
   [[nodiscard]] std::unique_ptr<catalog::RowEvaluation> row_evaluation() const final;
+  [[nodiscard]] std::vector<catalog::Remark> remarks(const data::Rows& rows, std::span<const catalog::Suspect> suspects,
+                                                     const catalog::EvaluationContext& context) const final;
   [[nodiscard]] std::string text() const final;
 
   [[nodiscard]] virtual Datum run(const Scope& scope) const = 0;
@@ -98,6 +109,9 @@ class Node : public catalog::BoundExpression {
 
   /// The bounds if it is a range, so that loops need not make its array.
   [[nodiscard]] virtual std::optional<RangeBounds> range_bounds() const { return std::nullopt; }
+
+  /// The operands if it is this operator.
+  [[nodiscard]] virtual std::optional<Operands> operands_of(BinaryOperator /*op*/) const { return std::nullopt; }
 
   /// The field that it is; empty: it is something else, or may be a global too.
   [[nodiscard]] virtual std::string_view field_name() const { return {}; }

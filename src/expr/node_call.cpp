@@ -198,7 +198,8 @@ class LambdaCallNode final : public Node {
     LambdaCallSite site{.call = site_,
                         .first_slot = static_cast<std::uint32_t>(lambda_.first_slot),
                         .parameters = static_cast<std::uint32_t>(lambda_.parameters.size()),
-                        .entry = static_cast<std::uint32_t>(to.here())};
+                        .entry = static_cast<std::uint32_t>(to.here()),
+                        .text = lambda_.body->text()};
     for (std::size_t i = 0; i < lambda_.parameters.size(); ++i) static_cast<void>(to.local(lambda_.first_slot + i));
     const Operand value = as_node(lambda_.body).operand(to);
     to.append({.opcode = Opcode::end_lambda, .a = value});

@@ -34,7 +34,7 @@ class Captured final : public Node {
 
 class CodeEvaluation final : public catalog::RowEvaluation {
  public:
-  explicit CodeEvaluation(const Node& node) : code_(compile_expression(node)) {}
+  explicit CodeEvaluation(const Node& node) : node_(node), code_(compile_expression(node)) {}
 
   void begin(const data::Rows& rows, catalog::EvaluationContext& context) override {
     rows_ = &rows;
@@ -45,17 +45,22 @@ class CodeEvaluation final : public catalog::RowEvaluation {
     return machine_->evaluate(code_, captured, i, static_cast<std::uint32_t>(i));
   }
   NoValue explain(std::size_t i, std::span<const Value> captured) override {
-    catalog::EvaluationContext quiet = *context_;
-    quiet.emitted = nullptr;
-    quiet.exhausted = nullptr;
+    catalog::EvaluationContext quiet = context_->quiet();
     NoValue why{catalog::NoValueCause::missing_field, "a field is missing"};
     Machine machine(*rows_, quiet);
     machine.explain_to(&why);
     static_cast<void>(machine.evaluate(code_, captured, i, static_cast<std::uint32_t>(i)));
     return why;
   }
+  std::vector<catalog::Remark> remarks(std::size_t i, std::span<const Value> captured) override {
+    if (text_.empty()) text_ = node_.text();
+    catalog::EvaluationContext quiet = context_->quiet();
+    return Machine(*rows_, quiet).audit(code_, text_, captured, i);
+  }
 
  private:
+  const Node& node_;
+  std::string text_;  // of the node, once it is needed
   Code code_;
   const data::Rows* rows_ = nullptr;
   catalog::EvaluationContext* context_ = nullptr;

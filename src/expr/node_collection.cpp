@@ -4,6 +4,7 @@
 #include "expr/code_writer.h"
 #include "expr/node.h"
 #include "expr/operator_text.h"
+#include "expr/suspects.h"
 
 namespace varpulis::expr {
 namespace {
@@ -20,7 +21,10 @@ template <typename Make>
 Datum run_all(const std::vector<ExpressionPtr>& expressions, const Scope& scope, Make make) {
   std::vector<Datum> data;
   data.reserve(expressions.size());
-  for (const ExpressionPtr& expression : expressions) data.push_back(as_node(expression).run(scope));
+  for (const ExpressionPtr& expression : expressions) {
+    data.push_back(as_node(expression).run(scope));
+    suspect_hidden_errors(scope, expression, data.back());
+  }
   if (all_constant(data)) return make(data, 0);
   return by_row(scope.size(), [&](std::size_t row) { return make(data, row); });
 }
@@ -54,6 +58,7 @@ class ArrayNode final : public Node {
     const Register first = compile_all(to, elements_);
     to.append({.opcode = Opcode::array, .a = into, .b = first, .c = static_cast<std::uint32_t>(elements_.size())});
   }
+  std::span<const ExpressionPtr> elements() const override { return elements_; }
   Effort effort() const override { return std::max(Effort::costly, effort_of(elements_)); }
   void collect_fields(catalog::FieldUse& use) const override {
     for (const ExpressionPtr& element : elements_) element->collect_fields(use);
@@ -121,7 +126,13 @@ class IndexNode final : public Node {
     const Datum object = as_node(object_).run(scope);
     const Datum index = as_node(index_).run(scope);
     if (object.is_constant() && index.is_constant()) return element(object.constant(), index.constant());
-    return by_row(scope.size(), [&](std::size_t i) { return element(object.value(i), index.value(i)); });
+    return by_row(scope.size(), [&](std::size_t i) {
+      const Value whole = object.value(i), place = index.value(i);
+      Value value = element(whole, place);
+      if (whole.kind() == data::Kind::text && place.kind() == data::Kind::text && !value.is_missing())
+        scope.suspect(i, catalog::Remark::Kind::json_in_text);
+      return value;
+    });
   }
   NoValue why(const Scope& scope) const override {
     if (auto reason = why_of_operands(scope, {&object_, &index_})) return *reason;
@@ -208,13 +219,19 @@ class SliceNode final : public Node {
 
 class Member final : public Node {
  public:
-  Member(ExpressionPtr object, std::string name, bool null_safe)
-      : object_(std::move(object)), name_(std::move(name)), null_safe_(null_safe) {}
+  Member(ExpressionPtr object, std::string name, bool null_safe, bool wants_times = false)
+      : object_(std::move(object)), name_(std::move(name)), null_safe_(null_safe), wants_times_(wants_times) {}
 
   Datum run(const Scope& scope) const override {
     const Datum object = as_node(object_).run(scope);
     if (object.is_constant()) return member(object.constant(), name_, null_safe_);
-    return by_row(scope.size(), [&](std::size_t i) { return member(object.value(i), name_, null_safe_); });
+    return by_row(scope.size(), [&](std::size_t i) {
+      const Value whole = object.value(i);
+      Value value = member(whole, name_, null_safe_);
+      if (whole.kind() == data::Kind::text && !value.is_missing())
+        scope.suspect(i, catalog::Remark::Kind::json_in_text);
+      return value;
+    });
   }
   NoValue why(const Scope& scope) const override {
     if (auto reason = why_of_operands(scope, {&object_})) return *reason;
@@ -225,11 +242,17 @@ class Member final : public Node {
   void compile(CodeWriter& to, Register into) const override {
     const CodeWriter::Temporaries temporaries(to);
     const Operand object = as_node(object_).operand(to);
+    // A function reports the fields of its code.
+    if (wants_times_)
+      static_cast<void>(to.field({.name = std::string(catalog::FieldUse::times_of_elements), .global = std::nullopt}));
     to.append(
         {.opcode = Opcode::member, .detail = std::uint8_t{null_safe_}, .a = into, .b = object, .c = to.name(name_)});
   }
   Effort effort() const override { return effort_of({&object_}); }
-  void collect_fields(catalog::FieldUse& use) const override { object_->collect_fields(use); }
+  void collect_fields(catalog::FieldUse& use) const override {
+    object_->collect_fields(use);
+    if (wants_times_) use.fields.emplace(catalog::FieldUse::times_of_elements);
+  }
   int precedence() const override { return postfix_precedence; }
   void write(std::string& out) const override {
     write_operand(out, object_, postfix_precedence);
@@ -240,7 +263,7 @@ class Member final : public Node {
  private:
   ExpressionPtr object_;
   std::string name_;
-  bool null_safe_;
+  bool null_safe_, wants_times_;
 };
 
 bool all_literals(const std::vector<ExpressionPtr>& expressions) {
@@ -253,6 +276,10 @@ bool all_literals(const std::vector<ExpressionPtr>& expressions) {
 ExpressionPtr member(ExpressionPtr object, std::string name, bool null_safe) {
   const bool constant = object->constant() != nullptr;
   return fold(std::make_shared<Member>(std::move(object), std::move(name), null_safe), constant);
+}
+
+ExpressionPtr element_timestamp(ExpressionPtr object, bool null_safe) {
+  return std::make_shared<Member>(std::move(object), "timestamp", null_safe, true);
 }
 
 ExpressionPtr index(ExpressionPtr object, ExpressionPtr index) {

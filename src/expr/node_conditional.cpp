@@ -5,6 +5,7 @@
 #include "expr/kernel_select.h"
 #include "expr/node.h"
 #include "expr/operator_text.h"
+#include "expr/suspects.h"
 
 namespace varpulis::expr {
 namespace {
@@ -19,7 +20,9 @@ class Conditional final : public Node {
 
   Datum run(const Scope& scope) const override {
     const std::size_t rows = scope.size();
-    const Bitmap holds = three_valued(as_node(condition_).run(scope), rows).yes;
+    const Datum condition = as_node(condition_).run(scope);
+    suspect_hidden_errors(scope, condition_, condition);
+    const Bitmap holds = three_valued(condition, rows).yes;
     const std::size_t count = holds.count();
     if (count == rows) return as_node(then_).run(scope);
     if (count == 0) return as_node(otherwise_).run(scope);

@@ -1,4 +1,5 @@
 // Names: fields of the event, globals, locals, `alias.name`.
+#include "expr/arithmetic.h"
 #include "expr/by_row.h"
 #include "expr/code_writer.h"
 #include "expr/node.h"
@@ -118,11 +119,18 @@ class Qualified final : public Node {
       index = batch.schema->find(reference_.name);
     }
     if (index != Schema::npos) return scope.column(index);
-    return by_row(scope.size(), [&](std::size_t i) { return bound.value(scope.rows, i); });
+    return by_row(scope.size(), [&](std::size_t i) {
+      bool is_of_json = false;
+      Value value = bound.value(scope.rows, i, is_of_json);
+      if (is_of_json) scope.suspect(i, catalog::Remark::Kind::json_in_text);
+      return value;
+    });
   }
   NoValue why(const Scope& scope) const override {
     const Value object = bind(reference_, scope.rows, scope.context).alias.value(scope.rows.row(0));
-    if (!object.is_absent() && object.kind() != data::Kind::map) {
+    NoValue reason;
+    if (!object.is_absent()) static_cast<void>(member(object, reference_.name, false, &reason));
+    if (reason.cause == NoValueCause::type_error) {
       return {NoValueCause::type_error, fmt::format("`{}.{}` takes a map, found {}", reference_.alias, reference_.name,
                                                     data::name(object.kind()))};
     }

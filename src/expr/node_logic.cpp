@@ -13,7 +13,7 @@ using catalog::NoValue;
 class Logical final : public Node {
  public:
   Logical(BinaryOperator op, ExpressionPtr left, ExpressionPtr right)
-      : op_(op), left_(std::move(left)), right_(std::move(right)) {}
+      : op_(op), left_(std::move(left)), right_(std::move(right)), effort_(effort_of({&left_, &right_})) {}
 
   Datum run(const Scope& scope) const override {
     const std::size_t rows = scope.size();
@@ -52,6 +52,9 @@ class Logical final : public Node {
     to.land({decided});
   }
   bool writes_early() const override { return true; }
+  std::optional<Operands> operands_of(BinaryOperator op) const override {
+    return op == op_ ? std::optional(Operands{left_, right_}) : std::nullopt;
+  }
   std::optional<catalog::Selector> selector() const override {
     auto selector = is_and() ? left_->selector() : std::nullopt;
     if (selector) selector->rest = selector->rest ? logical_node(op_, selector->rest, right_) : right_;
@@ -69,7 +72,7 @@ class Logical final : public Node {
     for (const std::size_t jump : as_node(right_).jump_unless_true(to)) jumps.push_back(jump);
     return jumps;
   }
-  Effort effort() const override { return effort_of({&left_, &right_}); }
+  Effort effort() const override { return effort_; }
   void collect_fields(catalog::FieldUse& use) const override {
     left_->collect_fields(use);
     right_->collect_fields(use);
@@ -85,6 +88,7 @@ class Logical final : public Node {
   [[nodiscard]] bool is_and() const { return op_ == BinaryOperator::logical_and; }
   BinaryOperator op_;
   ExpressionPtr left_, right_;
+  Effort effort_;  // kept, because chains are long
 };
 
 class LogicalNot final : public Node {

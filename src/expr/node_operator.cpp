@@ -10,6 +10,7 @@
 #include "expr/logic.h"
 #include "expr/node.h"
 #include "expr/operator_text.h"
+#include "expr/suspects.h"
 
 namespace varpulis::expr {
 namespace {
@@ -18,6 +19,7 @@ using catalog::NoValue;
 using data::Value;
 
 bool is_comparison(BinaryOperator op) { return op >= BinaryOperator::equal && op <= BinaryOperator::greater_equal; }
+bool is_order(BinaryOperator op) { return op >= BinaryOperator::less && op <= BinaryOperator::greater_equal; }
 bool is_equality(BinaryOperator op) {
   return op == BinaryOperator::equal || op == BinaryOperator::not_equal || op == BinaryOperator::in || op == BinaryOperator::not_in;
 }
@@ -75,7 +77,7 @@ class Binary final : public Node {
       : op_(op), left_(std::move(left)), right_(std::move(right)) {
     const bool is_membership = op == BinaryOperator::in || op == BinaryOperator::not_in;
     if (is_membership && right_->constant() != nullptr && right_->constant()->kind() == data::Kind::array) {
-      set_.emplace(right_->constant()->as_array());
+      set_ = std::make_shared<const ConstantSet>(right_->constant()->as_array());
     }
   }
 
@@ -83,6 +85,7 @@ class Binary final : public Node {
     const Datum left = as_node(left_).run(scope);
     if (set_ && !left.is_constant()) return set_->contains_rows(left.column(), op_ == BinaryOperator::not_in);
     const Datum right = as_node(right_).run(scope);
+    if (is_order(op_)) suspect_numbers_as_text(scope, left, right);
     if (is_comparison(op_)) return compare_rows(op_, left, right, scope.size());
     if (op_ >= BinaryOperator::bit_or) return arithmetic_rows(op_, left, right, scope.size());
     if (left.is_constant() && right.is_constant()) return apply(op_, left.constant(), right.constant());
@@ -104,9 +107,21 @@ class Binary final : public Node {
   void compile(CodeWriter& to, Register into) const override {
     const CodeWriter::Temporaries temporaries(to);
     const Operand left = as_node(left_).operand(to);
+    if (set_) {
+      to.append({.opcode = Opcode::in_set,
+                 .detail = std::uint8_t{op_ == BinaryOperator::not_in},
+                 .a = into,
+                 .b = left,
+                 .c = to.set(set_)});
+      return;
+    }
     const Operand right = as_node(right_).operand(to);
-    Instruction instruction{
-        .opcode = Opcode::binary, .detail = static_cast<std::uint8_t>(op_), .a = into, .b = left, .c = right};
+    Instruction instruction{.opcode = Opcode::binary,
+                            .detail = static_cast<std::uint8_t>(op_),
+                            .subject = subject(to),
+                            .a = into,
+                            .b = left,
+                            .c = right};
     if (is_comparison(op_)) instruction.opcode = Opcode::compare;
     switch (op_) {
       case BinaryOperator::add: instruction.opcode = Opcode::add; break;
@@ -123,12 +138,18 @@ class Binary final : public Node {
     const CodeWriter::Temporaries temporaries(to);
     const Operand left = as_node(left_).operand(to);
     const Operand right = as_node(right_).operand(to);
-    return {to.append(
-        {.opcode = Opcode::jump_unless_compare, .detail = static_cast<std::uint8_t>(op_), .a = left, .b = right})};
+    return {to.append({.opcode = Opcode::jump_unless_compare,
+                       .detail = static_cast<std::uint8_t>(op_),
+                       .subject = subject(to),
+                       .a = left,
+                       .b = right})};
   }
   std::optional<RangeBounds> range_bounds() const override {
     if (op_ > BinaryOperator::range_inclusive) return std::nullopt;
     return RangeBounds{left_, right_, op_ == BinaryOperator::range_inclusive};
+  }
+  std::optional<Operands> operands_of(BinaryOperator op) const override {
+    return op == op_ ? std::optional(Operands{left_, right_}) : std::nullopt;
   }
   std::optional<catalog::Selector> selector() const override {
     if (op_ != BinaryOperator::equal) return std::nullopt;
@@ -168,6 +189,20 @@ class Binary final : public Node {
   }
 
  private:
+  /// Instruction::subject: the field that an ordering compares, without its alias.
+  std::uint16_t subject(CodeWriter& to) const {
+    for (const ExpressionPtr* const side : {&left_, &right_}) {
+      const Node& node = as_node(*side);
+      if (!is_order(op_) || node.constant() != nullptr || node.precedence() < postfix_precedence ||
+          node.effort() != Effort::cheap)
+        continue;
+      const std::string written = node.text();
+      if (written.ends_with(')') || written.starts_with('#')) continue;
+      const std::string field = node.field_name().empty() ? written.substr(written.rfind('.') + 1) : written;
+      return static_cast<std::uint16_t>(std::min<std::uint32_t>(to.name(field), UINT16_MAX));
+    }
+    return UINT16_MAX;
+  }
   /// A constant number, or an array of some.
   static bool is_numeric(const ExpressionPtr& expression) {
     const Value* const constant = expression->constant();
@@ -184,7 +219,7 @@ class Binary final : public Node {
 
   BinaryOperator op_;
   ExpressionPtr left_, right_;
-  std::optional<ConstantSet> set_;
+  std::shared_ptr<const ConstantSet> set_;
 };
 
 }  // namespace

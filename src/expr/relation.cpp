@@ -20,7 +20,8 @@ bool is_boolean(const Value& value) { return value.kind() == Kind::boolean; }
 Value not_boolean(const char* text, const Value& a, const Value& b, NoValue* why) {
   if (why != nullptr && !a.is_missing() && !b.is_missing()) {
     const Value& culprit = is_boolean(a) ? b : a;
-    *why = {NoValueCause::type_error, fmt::format("`{}` takes bools, found {}", text, name(culprit.kind()))};
+    *why = {NoValueCause::type_error, fmt::format("`{}` takes bools, found {}", text, name(culprit.kind())),
+            culprit.is_null()};
   }
   return {};
 }
@@ -53,7 +54,8 @@ Value compare(BinaryOperator op, const Value& a, const Value& b, NoValue* why) {
   if (order == std::partial_ordering::unordered) {
     if (a.is_number() && b.is_number()) return Value::boolean(or_equal && is_nan(a) && is_nan(b));
     if (why != nullptr)
-      *why = {NoValueCause::type_error, fmt::format("cannot order {} and {}", name(a.kind()), name(b.kind()))};
+      *why = {NoValueCause::type_error, fmt::format("cannot order {} and {}", name(a.kind()), name(b.kind())),
+              a.is_null() || b.is_null()};
     return {};
   }
   if (order == 0) return Value::boolean(or_equal);
@@ -71,7 +73,8 @@ Value contains(const Value& a, const Value& b, NoValue* why) {
   if (a.kind() == Kind::text && b.kind() == Kind::text)
     return Value::boolean(b.as_text().find(a.as_text()) != std::string_view::npos);
   if (why != nullptr)
-    *why = {NoValueCause::type_error, fmt::format("cannot look for {} in {}", name(a.kind()), name(b.kind()))};
+    *why = {NoValueCause::type_error, fmt::format("cannot look for {} in {}", name(a.kind()), name(b.kind())),
+            a.is_null() || b.is_null()};
   return {};
 }
 

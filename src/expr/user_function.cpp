@@ -11,6 +11,7 @@
 #include "expr/kernel_select.h"
 #include "expr/machine.h"
 #include "expr/node.h"
+#include "expr/suspects.h"
 
 namespace varpulis::expr {
 namespace {
@@ -51,7 +52,10 @@ class UserCall final : public Node {
   Datum run(const Scope& scope) const override {
     std::vector<Datum> arguments;
     arguments.reserve(arguments_.size());
-    for (const ExpressionPtr& argument : arguments_) arguments.push_back(as_node(argument).run(scope));
+    for (const ExpressionPtr& argument : arguments_) {
+      arguments.push_back(as_node(argument).run(scope));
+      suspect_hidden_errors(scope, argument, arguments.back());
+    }
     const FunctionCode& function = function_->code();
     if (const InlineBody* body = function_->inline_body()) {
       arguments.resize(std::min(arguments.size(), function.parameters.size()), Datum(Value()));

@@ -119,6 +119,8 @@ live::Instance::Options Program::instance_options() {
   options.engine.seed = live::seed_of(who_.state_id);
   options.engine.owns_saved_state = true;  // whatever version has written it
   options.engine.function_limits.fuel = surroundings_.limits.fuel;
+  // Tables grow by doubling, and other state needs memory too: eviction has to start well before the limit stops the pipeline.
+  options.engine.memory_budget = surroundings_.memory.limits().program / 4;
   const auto write_aside = [this](std::function<Result<void>()> work) {
     return saver_->begin(
         [this, work = std::move(work), bytes = account_->bytes()] { return write_checkpoint(work, bytes); });

@@ -134,11 +134,11 @@ Result<void> Intake::add_origins(const plan::Plan& plan, const catalog::Catalog&
     (*origin)->subscriptions.back().parameters.emplace_back("event_type", data::Value::text(source.event));
     VARPULIS_TRY(const MessageReadingPtr reading, MessageReading::of((*origin)->subscriptions.back(), options_.input, type->sources->format));
     (*origin)->readings.push_back(reading);
-    (*origin)->types.push_back(type_named(source.event, reading));
+    (*origin)->types.push_back(type_of_source(source.event, reading));
   }
   if (options_.takes_guests) {
     origins_.push_back(std::make_unique<Origin>());
-    origins_.back()->types.push_back(type_named("Event"));  // of none: they name theirs
+    origins_.back()->types.push_back(type_of_source("Event", nullptr));  // of none: they name theirs
   }
   for (std::size_t i = 0; i < origins_.size(); ++i) {
     Origin& origin = *origins_[i];
@@ -178,6 +178,13 @@ std::size_t Intake::type_named(const std::string& name, const MessageReadingPtr&
   own.is_event_type_explicit = false;
   types_.push_back(std::make_unique<Type>(name, reading, options_, std::move(own)));
   return types_.size() - 1;
+}
+
+/// type_named() for a type that reads the messages of a source: its rules for times then apply to other fields too.
+std::size_t Intake::type_of_source(const std::string& name, const MessageReadingPtr& reading) {
+  const std::size_t type = type_named(name, reading);
+  time_parser_.add_input(types_[type]->decoding, types_[type]->faults.times, name);
+  return type;
 }
 
 /// As a checkpoint names it. Of messages that are written in a way which the program does not know any more only those lines are left that are JSON by now.
@@ -221,6 +228,12 @@ Result<void> Intake::begin() {
 }
 
 Result<bool> Intake::read(data::EpochBuilder& builder, std::size_t positions_max) {
+  Result<bool> has_more = read_events(builder, positions_max);
+  builder.set_time_parser(time_parser_.current());
+  return has_more;
+}
+
+Result<bool> Intake::read_events(data::EpochBuilder& builder, std::size_t positions_max) {
   taking_.first = 0;
   decoded_.clear();
   VARPULIS_CHECK(begin());

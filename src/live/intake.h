@@ -15,6 +15,7 @@
 #include "base/clock.h"
 #include "base/mutex.h"
 #include "catalog/catalog.h"
+#include "codec/input_time_parser.h"
 #include "codec/reader.h"
 #include "codec/text_decoder.h"
 #include "journal/program_journal.h"
@@ -303,6 +304,8 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   [[nodiscard]] std::span<const std::size_t> types_among(std::span<const std::size_t> of_topic,
                                                          std::string_view payload);
   [[nodiscard]] bool names_type(Type& type, std::string_view payload);
+  [[nodiscard]] std::size_t type_of_source(const std::string& name, const MessageReadingPtr& reading);
+  [[nodiscard]] Result<bool> read_events(data::EpochBuilder& builder, std::size_t positions_max);
   [[nodiscard]] Result<void> decode(data::EpochBuilder& builder, std::size_t positions_max);
   [[nodiscard]] bool is_taken_alone(std::uint64_t entry) const;
   [[nodiscard]] bool is_left_out(const JournalRecord& record) const;
@@ -320,6 +323,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   bool reads_topics_ = false, reads_members_ = false;  // of messages
   bool notes_origins_ = false;                         // of events, for origin_at()
   std::vector<std::unique_ptr<Type>> types_;
+  codec::InputTimeParser time_parser_;
   std::vector<std::unique_ptr<Origin>> origins_;  // the last one is that of guests, if there are any; it has no source
   std::unordered_map<std::string, std::vector<std::size_t>> types_of_topic_;
   std::string topic_key_;  // the last one that was looked for there

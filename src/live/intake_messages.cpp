@@ -142,7 +142,7 @@ std::span<const std::size_t> Intake::types_of_topic(const Origin& origin, std::s
   for (std::size_t i = 0; i < origin.subscriptions.size(); ++i) {
     if (origin.type->sources->matches != nullptr && !origin.type->sources->matches(origin.subscriptions[i], topic))
       continue;
-    const std::size_t type = is_named ? type_named(std::string(last), origin.readings[i]) : origin.types[i];
+    const std::size_t type = is_named ? type_of_source(std::string(last), origin.readings[i]) : origin.types[i];
     if (std::ranges::find(types, type) == types.end()) types.push_back(type);
   }
   if (types.empty()) types.push_back(origin.types.front());

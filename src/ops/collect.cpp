@@ -1,7 +1,9 @@
 // .collect(): turns each current list into one event. Stateless but for the number of roots made.
 #include <numeric>
 
+#include "data/event_times.h"
 #include "ops/rows/derived_rows.h"
+#include "ops/rows/explicit_cap.h"
 #include "ops/windows/window_span.h"
 
 namespace varpulis::ops {
@@ -9,11 +11,19 @@ namespace {
 
 using namespace catalog;
 
+struct CollectOptions {
+  std::size_t events_max = data::array_elements_max;
+  bool tells_span = false;  // where the lists are windows
+  bool with_times = false;  // later operators read `timestamp` of the elements
+};
+
 class Collect final : public Operator {
  public:
-  Collect(RootNumbers roots, std::shared_ptr<const std::string> type, bool tells_span) : roots_(roots), type_(std::move(type)), tells_span_(tells_span) {}
+  Collect(RootNumbers roots, std::shared_ptr<const std::string> type, CollectOptions options)
+      : roots_(roots), type_(std::move(type)), options_(options) {}
 
-  void process(const data::Rows& rows, OperatorContext& context, Emitter& out) override {
+  void process(const data::Rows& given, OperatorContext& context, Emitter& out) override {
+    const data::Rows rows = options_.with_times ? data::with_event_times(given) : given;
     auto items = std::make_shared<data::Column>();
     items->kind = data::ColumnKind::dynamic;
     auto keys = std::make_shared<data::Keys>();
@@ -22,7 +32,7 @@ class Collect final : public Operator {
     std::iota(members.begin(), members.end(), 0U);
     std::vector<std::uint32_t> first;  // of each list, in the batch
     for_each_list(rows, [&](std::size_t begin, std::size_t end) {
-      const std::size_t kept = std::min(end, begin + data::array_elements_max);
+      const std::size_t kept = std::min(end, begin + options_.events_max);
       first.push_back(rows.row(begin));
       data::Array elements;
       elements.reserve(kept - begin);
@@ -42,7 +52,7 @@ class Collect final : public Operator {
     batch->columns.push_back(std::move(items));
     data::Rows made;
     made.batch = std::move(batch);
-    if (tells_span_) {
+    if (options_.tells_span) {
       if (const WindowSpan span = window_span_of(*rows.batch, first.data(), first.size())) made.batch = with_window_span(std::move(made.batch), span);
     }
     made.keys = std::move(keys);
@@ -62,22 +72,31 @@ class Collect final : public Operator {
 
   RootNumbers roots_;
   std::shared_ptr<const std::string> type_;
-  bool tells_span_;  // where the lists are windows
+  CollectOptions options_;
   data::SchemaPtr schema_ = std::make_shared<const data::Schema>(std::vector<std::string>{"items"});
 };
 
 class CollectSpec final : public OperatorSpec {
  public:
-  CollectSpec(RootNumbers roots, std::shared_ptr<const std::string> type, bool tells_span) : roots_(roots), type_(std::move(type)), tells_span_(tells_span) {}
-  [[nodiscard]] std::unique_ptr<Operator> make() const override { return std::make_unique<Collect>(roots_, type_, tells_span_); }
-  [[nodiscard]] std::string describe() const override { return "collect()"; }
+  CollectSpec(RootNumbers roots, std::shared_ptr<const std::string> type, CollectOptions options)
+      : roots_(roots), type_(std::move(type)), options_(options) {}
+  [[nodiscard]] std::unique_ptr<Operator> make() const override {
+    return std::make_unique<Collect>(roots_, type_, options_);
+  }
+  [[nodiscard]] std::string describe() const override {
+    return options_.events_max == data::array_elements_max ? std::string("collect()")
+                                                           : fmt::format("collect(max: {})", options_.events_max);
+  }
   void collect_fields(FieldUse& use) const override {
     use.everything = true;
-    if (tells_span_) use.fields.insert(window_span_names.begin(), window_span_names.end());
+    if (options_.tells_span) use.fields.insert(window_span_names.begin(), window_span_names.end());
   }
   [[nodiscard]] OperatorSpecPtr with_projection(const FieldUse& of_output) const override {
-    if (tells_span_ || !reads_window_span(of_output)) return nullptr;
-    return std::make_shared<CollectSpec>(roots_, type_, true);
+    CollectOptions options = options_;
+    options.tells_span = options.tells_span || reads_window_span(of_output);
+    options.with_times = options.with_times || of_output.fields.contains(FieldUse::times_of_elements);
+    if (options.tells_span == options_.tells_span && options.with_times == options_.with_times) return nullptr;
+    return std::make_shared<CollectSpec>(roots_, type_, options);
   }
   [[nodiscard]] bool passes_event() const override { return false; }
   [[nodiscard]] Lineage lineage() const override { return {.begins = true}; }
@@ -88,10 +107,13 @@ class CollectSpec final : public OperatorSpec {
  private:
   RootNumbers roots_;
   std::shared_ptr<const std::string> type_;
-  bool tells_span_;
+  CollectOptions options_;
 };
 
-OperatorSpecPtr bind(const BoundCall& call, Diagnostics&) { return std::make_shared<CollectSpec>(RootNumbers(call), std::make_shared<const std::string>(call.stream), false); }
+OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
+  const CollectOptions options{.events_max = explicit_cap(call, "max", diagnostics).value_or(data::array_elements_max)};
+  return std::make_shared<CollectSpec>(RootNumbers(call), std::make_shared<const std::string>(call.stream), options);
+}
 
 }  // namespace
 
@@ -99,11 +121,18 @@ OperatorDescriptor collect_operator() {
   return {
       .name = "collect",
       .topic = OperatorTopic::windows,
+      .parameters = {{.name = "max",
+                      .kind = ParameterKind::integer,
+                      .required = false,
+                      .named = true,
+                      .summary = "The maximum number of events. Default: 10,000."}},
       .summary = "Turns the current list of events into one event with the array `items`.",
-      .details = "The list is what `.window` or `.process` has just given; a single event is a list of one. Each element is a map of one "
-                 "event's fields, in list order. The event has the time of the list's last one. Further events than 10,000, the "
-                 "greatest number of elements that an array in an event may have, are left out, which is counted and reported; "
-                 "then the output carries `_truncated: true`.",
+      .details =
+          "The list is what `.window` or `.process` has just given; a single event is a list of one. Each element is a "
+          "map of one "
+          "event's fields, in list order. The event has the time of the list's last one. Events beyond `max` "
+          "are omitted, counted and reported; "
+          "then the output carries `_truncated: true`.",
       .example = "stream Batches = Order .window(2) .collect() .emit(items: items)",
       .example_input = R"(
           @0s Order {id: 1, amount: 20}

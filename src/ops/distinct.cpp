@@ -1,5 +1,7 @@
-// .distinct(), .distinct(e), .distinct(e, per: k): pass an event unless its key was seen before. Remembers the latest 100,000 keys;
-// the one not seen for longest is forgotten first, which is counted and reported.
+// .distinct(), .distinct(e), .distinct(e, per: k): pass an event unless its key was seen before. At the memory budget or at
+// `max_keys`, the least recently seen key is evicted, which is counted and reported.
+#include "ops/rows/explicit_cap.h"
+#include "ops/rows/key_budget.h"
 #include "ops/rows/key_evaluation.h"
 #include "ops/rows/last_use.h"
 
@@ -7,8 +9,6 @@ namespace varpulis::ops {
 namespace {
 
 using namespace catalog;
-
-constexpr std::size_t keys_max = 100'000;
 
 /// Each row as an array of its fields' names and values, in its order: the key of `.distinct()`.
 data::ColumnPtr whole_rows(const data::Rows& rows) {
@@ -29,9 +29,10 @@ data::ColumnPtr whole_rows(const data::Rows& rows) {
 
 class Distinct final : public Operator {
  public:
-  /// No key: the whole row. No per: one memory for all. `within`: how long a key is remembered after it was seen last, ns; none: see keys_max.
-  Distinct(ExpressionPtr key, ExpressionPtr per, std::optional<std::uint64_t> within)
-      : key_(std::move(key)), per_(std::move(per)), within_(within), keys_(per_ ? 2 : 1) {}
+  /// No key: the whole row. No per: one memory for all. `within`: how long a key is remembered after it was seen last, ns; none: until it is evicted.
+  Distinct(ExpressionPtr key, ExpressionPtr per, std::optional<std::uint64_t> within,
+           std::optional<std::uint64_t> keys_max)
+      : key_(std::move(key)), per_(std::move(per)), within_(within), keys_max_(keys_max), keys_(per_ ? 2 : 1) {}
 
   void process(const data::Rows& rows, OperatorContext& context, Emitter& out) override {
     std::vector<data::ColumnPtr> columns;
@@ -48,15 +49,11 @@ class Distinct final : public Operator {
         EventTime& seen = seen_[found.id];
         if (found.added || is_over(seen, rows.time(i))) keep.set(i);
         seen = found.added ? rows.time(i) : std::max(seen, rows.time(i));
-        continue;
+      } else if (found.added) {
+        keep.set(i);
+        budget_.add(keys_.key(found.id));
       }
-      if (!found.added) continue;
-      keep.set(i);
-      if (keys_.size() <= keys_max) continue;
-      keys_.erase(order_.take_oldest());
-      context.effects.count(Counter::forgotten_key);
-      context.effects.warn_once(rows, i, "distinct forgets",
-                                fmt::format(".distinct remembers {} keys and has begun to forget the oldest ones", keys_max));
+      if (found.added) evict(rows, i, context);
     }
     data::Rows kept = rows.where(keep);
     if (!kept.empty()) out.emit(std::move(kept));
@@ -76,6 +73,7 @@ class Distinct final : public Operator {
     keys_.clear();
     order_ = {};
     seen_.clear();
+    budget_ = {};
     std::uint64_t count = 0;
     VARPULIS_CHECK(from.get(count));
     std::vector<data::Value> key(keys_.width());
@@ -83,7 +81,10 @@ class Distinct final : public Operator {
       VARPULIS_CHECK(load_key(key, from));
       const std::uint32_t id = keys_.find_or_add(key).id;
       order_.touch(id);
-      if (!within_) continue;
+      if (!within_) {
+        budget_.add(key);
+        continue;
+      }
       seen_.resize(keys_.id_end(), EventTime::min());
       VARPULIS_CHECK(from.get(seen_[id]));
     }
@@ -91,6 +92,27 @@ class Distinct final : public Operator {
   }
 
  private:
+  /// With `within:` the time bounds the keys, so only `max_keys` evicts.
+  void evict(const data::Rows& rows, std::size_t i, OperatorContext& context) {
+    const auto is_capped = [this] { return keys_max_ && keys_.size() > *keys_max_; };
+    while (is_capped() || budget_.is_exceeded(context.evaluation)) {
+      if (!std::exchange(has_evicted_, true)) {
+        const std::string limit =
+            is_capped() ? fmt::format("`max_keys: {}`", *keys_max_)
+                        : fmt::format("its memory budget of {} MB", context.evaluation.memory_budget / 1'000'000);
+        context.effects.warn_once(
+            rows, i, "distinct forgets",
+            fmt::format(
+                ".distinct reached {} and evicts the least recently seen keys, which can then pass again. Hint: "
+                "raise the limit, or expire keys with `within:`",
+                limit));
+      }
+      const std::uint32_t oldest = order_.take_oldest();
+      if (!within_) budget_.remove(keys_.key(oldest));
+      keys_.erase(oldest);
+      context.effects.count(Counter::forgotten_key);
+    }
+  }
   /// Whether a key that was seen last at `seen` is forgotten.
   [[nodiscard]] bool is_over(EventTime seen, EventTime now) const {
     return now >= seen && static_cast<std::uint64_t>(now.ns) - static_cast<std::uint64_t>(seen.ns) >= *within_;
@@ -100,7 +122,9 @@ class Distinct final : public Operator {
   }
 
   ExpressionPtr key_, per_;
-  std::optional<std::uint64_t> within_;
+  std::optional<std::uint64_t> within_, keys_max_;
+  KeyBudget budget_;  // unused with `within_`
+  bool has_evicted_ = false;
   data::KeyTable keys_;
   LastUse order_;
   std::vector<EventTime> seen_;  // by key id, where `within_`
@@ -109,15 +133,18 @@ class Distinct final : public Operator {
 class DistinctSpec final : public OperatorSpec {
  public:
   /// `within`: a constant duration.
-  DistinctSpec(ExpressionPtr key, ExpressionPtr per, ExpressionPtr within) : key_(std::move(key)), per_(std::move(per)), within_(std::move(within)) {}
+  DistinctSpec(ExpressionPtr key, ExpressionPtr per, ExpressionPtr within, std::optional<std::uint64_t> keys_max)
+      : key_(std::move(key)), per_(std::move(per)), within_(std::move(within)), keys_max_(keys_max) {}
   [[nodiscard]] std::unique_ptr<Operator> make() const override {
-    return std::make_unique<Distinct>(key_, per_, within_ ? std::optional(within_->constant()->as_duration()) : std::nullopt);
+    return std::make_unique<Distinct>(
+        key_, per_, within_ ? std::optional(within_->constant()->as_duration()) : std::nullopt, keys_max_);
   }
   [[nodiscard]] std::string describe() const override {
     std::vector<std::string> arguments;
     if (key_) arguments.push_back(key_->text());
     if (per_) arguments.push_back("per: " + per_->text());
     if (within_) arguments.push_back("within: " + within_->text());
+    if (keys_max_) arguments.push_back(fmt::format("max_keys: {}", *keys_max_));
     return fmt::format("distinct({})", fmt::join(arguments, ", "));
   }
   void collect_fields(FieldUse& use) const override {
@@ -130,19 +157,23 @@ class DistinctSpec final : public OperatorSpec {
     return fmt::format("distinct({}{}){}", key_ ? key_->text() : "", per_ ? " per " + per_->text() : "", within_ ? " for a time" : "");
   }
   [[nodiscard]] std::string state_bound() const override {
-    return within_ ? fmt::format("the keys of {}", within_->text()) : std::string("at most 100,000 keys");
+    if (keys_max_) return fmt::format("at most {} keys", *keys_max_);
+    return within_ ? fmt::format("the keys of {}", within_->text()) : std::string("all keys, up to the memory budget");
   }
+  [[nodiscard]] std::size_t budget_shares() const override { return within_ == nullptr ? 1 : 0; }
 
  private:
   ExpressionPtr key_, per_, within_;
+  std::optional<std::uint64_t> keys_max_;
 };
 
-OperatorSpecPtr bind(const BoundCall& call, Diagnostics&) {
+OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
   const BoundArgument* key = call.find("key");
   const BoundArgument* per = call.find("per");
   const BoundArgument* within = call.find("within");
-  return std::make_shared<DistinctSpec>(key == nullptr ? nullptr : key->expression, per == nullptr ? nullptr : per->expression,
-                                        within == nullptr ? nullptr : within->expression);
+  return std::make_shared<DistinctSpec>(
+      key == nullptr ? nullptr : key->expression, per == nullptr ? nullptr : per->expression,
+      within == nullptr ? nullptr : within->expression, explicit_cap(call, "max_keys", diagnostics));
 }
 
 }  // namespace
@@ -154,7 +185,8 @@ OperatorDescriptor distinct_operator() {
       .parameters = {{.name = "key",
                       .kind = ParameterKind::expression,
                       .required = false,
-                      .summary = "What must differ, several in brackets: `[user, country]`; without it the whole event, field order included."},
+                      .summary = "What must differ, several in brackets: `[user, country]`; without it the whole "
+                                 "event, field order included."},
                      {.name = "per",
                       .kind = ParameterKind::expression,
                       .required = false,
@@ -164,11 +196,18 @@ OperatorDescriptor distinct_operator() {
                       .kind = ParameterKind::duration,
                       .required = false,
                       .named = true,
-                      .summary = "How long a key is remembered after it was seen last; without it, for ever."}},
+                      .summary = "How long a key is remembered after it was seen last; without it, for ever."},
+                     {.name = "max_keys",
+                      .kind = ParameterKind::integer,
+                      .required = false,
+                      .named = true,
+                      .summary = "The maximum number of keys to store. Default: as many as the memory budget allows."}},
       .summary = "Passes an event only if its key was not seen before.",
-      .details = "Keys are equal when `==` is true: 1 and 1.0 are one key, 1 and \"1\" two; events without value are one group, null "
-                 "another. The latest 100,000 keys are remembered; forgetting begins with the one not seen for longest and is counted. With `within:` all keys of that "
-                 "time are remembered.",
+      .details =
+          "Keys are equal when `==` is true: 1 and 1.0 are one key, 1 and \"1\" two; events without value are one "
+          "group, null "
+          "another. At `max_keys` or the memory budget, the least recently seen key is evicted and counted. With "
+          "`within:` the budget does not apply.",
       .example = "stream Seen = Login .distinct(user) .emit(user: user)",
       .example_input = R"(
           @0s Login {user: "ann"}

@@ -331,6 +331,13 @@ class ForkSpec final : public OperatorSpec {
     });
   }
   [[nodiscard]] Lineage lineage() const override { return {.several = true, .later = holds_rows()}; }
+  [[nodiscard]] std::size_t budget_shares() const override {
+    std::size_t shares = 0;
+    for (const ForkPlan::Branch& branch : plan_->branches) {
+      for (const BoundOperator& each : branch.operators) shares += each.spec->budget_shares();
+    }
+    return shares;
+  }
   [[nodiscard]] EventTime earliest_deadline(EventTime time) const override {
     EventTime earliest = EventTime::max();
     for (const ForkPlan::Branch& branch : plan_->branches) {

@@ -9,12 +9,15 @@ namespace {
 using namespace catalog;
 
 /// A list as its lambda sees it: an array of maps, each with an event's fields and its type as `event_type`.
-data::Value list_value(const data::Rows& rows, std::size_t begin, std::size_t end) {
+/// `with_times`: and its time as `timestamp`, unless it has such a field.
+data::Value list_value(const data::Rows& rows, std::size_t begin, std::size_t end, bool with_times) {
   data::Array elements;
   elements.reserve(end - begin);
   for (std::size_t i = begin; i < end; ++i) {
     data::Map fields = row_as_map(*rows.batch, rows.row(i));
     fields.set("event_type", data::Value::text(rows.type_of(i)));
+    if (with_times && fields.find("timestamp") == nullptr)
+      fields.set("timestamp", data::Value::timestamp(rows.time(i)));
     elements.push_back(data::Value::map(std::move(fields)));
   }
   return data::Value::array(std::move(elements));
@@ -38,7 +41,12 @@ data::Rows with_field(data::Rows rows, const std::string& name, data::ColumnPtr 
 
 class LambdaPattern final : public Operator {
  public:
-  LambdaPattern(ExpressionPtr condition, std::string list_name) : condition_(std::move(condition)), list_name_(std::move(list_name)) {}
+  LambdaPattern(ExpressionPtr condition, std::string list_name)
+      : condition_(std::move(condition)), list_name_(std::move(list_name)) {
+    FieldUse use;
+    condition_->collect_fields(use);
+    with_times_ = use.fields.contains(FieldUse::times_of_elements);
+  }
 
   void process(const data::Rows& rows, OperatorContext& context, Emitter& out) override {
     auto lists = std::make_shared<data::Column>();
@@ -46,7 +54,7 @@ class LambdaPattern final : public Operator {
     std::vector<std::size_t> ends;
     data::Bitmap last(rows.size(), false);
     for_each_list(rows, [&](std::size_t begin, std::size_t end) {
-      lists->values.push_back(list_value(rows, begin, end));
+      lists->values.push_back(list_value(rows, begin, end, with_times_));
       ends.push_back(end);
       last.set(end - 1);
     });
@@ -85,6 +93,7 @@ class LambdaPattern final : public Operator {
 
   ExpressionPtr condition_;
   std::string list_name_;
+  bool with_times_ = false;
 };
 
 /// Whether events of these types occur in the list, in this order.

@@ -1,10 +1,8 @@
 // .order_by(e [desc], ...): sorts each current list. Stateless; the list is all that it looks at.
 #include <numeric>
 
-#include "data/amount.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/rows/evaluate.h"
-#include "ops/rows/misnamed_field.h"
 #include "ops/rows/sort_order.h"
 
 namespace varpulis::ops {
@@ -33,7 +31,7 @@ class OrderBy final : public Operator {
     std::iota(order.begin(), order.end(), 0U);
     // One stable sort per key, the least important first, amounts to one sort by all of them.
     for (auto key = keys_->rbegin(); key != keys_->rend(); ++key) {
-      const data::ColumnPtr column = data::for_comparison(evaluate_optional(*key->expression, rows, context));
+      const data::ColumnPtr column = evaluate_sort_key(*key->expression, rows, context);
       for (const auto& [begin, end] : lists_) sort(*column, key->descending, std::span(order.data() + begin, end - begin));
     }
     if (std::ranges::is_sorted(order)) return out.emit(rows);

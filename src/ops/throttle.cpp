@@ -1,6 +1,7 @@
 // .throttle(d, per: e): passes a row, then none of its key for the time d; the next one tells how many were held back.
 #include "data/column_builder.h"
 #include "ops/lookups/added_fields.h"
+#include "ops/rows/key_budget.h"
 #include "ops/rows/key_evaluation.h"
 #include "ops/rows/last_use.h"
 
@@ -10,7 +11,6 @@ namespace {
 using namespace catalog;
 
 constexpr std::string_view suppressed_field = "_suppressed";
-constexpr std::size_t quiet_keys_max = 100'000;  // of which only the number of rows held back is left to tell
 
 struct ThrottlePlan {
   std::uint64_t time = 0;            // ns
@@ -37,6 +37,7 @@ class Throttle final : public Operator {
       if (found.added) {
         states_.resize(keys_.id_end());
         states_[found.id] = {};
+        budget_.add(keys_.key(found.id));
       }
       State& state = states_[found.id];
       if (!found.added && !is_over(state, rows.time(i))) {
@@ -78,6 +79,7 @@ class Throttle final : public Operator {
     keys_.clear();
     order_ = {};
     states_.clear();
+    budget_ = {};
     std::uint64_t count = 0;
     VARPULIS_CHECK(from.get(count));
     std::vector<data::Value> key(keys_.width());
@@ -85,6 +87,7 @@ class Throttle final : public Operator {
       VARPULIS_CHECK(load_key(key, from));
       const std::uint32_t id = keys_.find_or_add(key).id;
       order_.touch(id);
+      budget_.add(key);
       states_.resize(keys_.id_end());
       VARPULIS_CHECK(from.get(states_[id].passed));
       VARPULIS_CHECK(from.get(states_[id].suppressed));
@@ -105,19 +108,22 @@ class Throttle final : public Operator {
   void forget(const data::Rows& rows, std::size_t i, OperatorContext& context) {
     while (order_.oldest() != data::KeyTable::none && is_over(states_[order_.oldest()], rows.time(i))) {
       const bool tells = states_[order_.oldest()].suppressed > 0;
-      if (tells && keys_.size() <= quiet_keys_max) return;
+      if (tells && !budget_.is_exceeded(context.evaluation)) return;
       if (tells) {
         context.effects.count(Counter::forgotten_key);
         context.effects.warn_once(rows, i, "throttle forgets",
-                                  fmt::format(".throttle remembers {} quiet keys and has begun to forget how many events it held back of the oldest ones",
-                                              quiet_keys_max));
+                                  fmt::format(".throttle reached its memory budget of {} MB and evicts the oldest idle "
+                                              "keys, whose next events lack `_suppressed`",
+                                              context.evaluation.memory_budget / 1'000'000));
       }
+      budget_.remove(keys_.key(order_.oldest()));
       keys_.erase(order_.take_oldest());
     }
   }
 
   std::shared_ptr<const ThrottlePlan> plan_;
   data::KeyTable keys_;
+  KeyBudget budget_;
   LastUse order_;              // by the time of passing
   std::vector<State> states_;  // by key id
 };
@@ -146,8 +152,9 @@ class ThrottleSpec final : public OperatorSpec {
     return "throttle" + keys;
   }
   [[nodiscard]] std::string state_bound() const override {
-    return plan_->keys.empty() ? std::string("1 counter") : "the keys of the time, and at most 100,000 others";
+    return plan_->keys.empty() ? std::string("1 counter") : "the keys of the time, and others up to the memory budget";
   }
+  [[nodiscard]] std::size_t budget_shares() const override { return plan_->keys.empty() ? 0 : 1; }
   [[nodiscard]] StateScope state_scope() const override {
     if (plan_->keys.empty()) return {};
     return {.rows = StateScope::Rows::of_one_key, .key = plan_->keys.front(), .keeps_lists = true};

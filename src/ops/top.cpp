@@ -3,10 +3,8 @@
 #include <algorithm>
 #include <numeric>
 
-#include "data/amount.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/rows/evaluate.h"
-#include "ops/rows/misnamed_field.h"
 #include "ops/rows/sort_order.h"
 
 namespace varpulis::ops {
@@ -30,8 +28,7 @@ class Top final : public Operator {
   void process(const data::Rows& rows, OperatorContext& context, Emitter& out) override {
     std::vector<data::ColumnPtr> columns;
     columns.reserve(plan_->keys.size());
-    for (const TopPlan::Key& key : plan_->keys)
-      columns.push_back(data::for_comparison(evaluate_optional(*key.expression, rows, context)));
+    for (const TopPlan::Key& key : plan_->keys) columns.push_back(evaluate_sort_key(*key.expression, rows, context));
     data::Buffer<std::uint32_t> ranked;
     for_each_list(rows, [&](std::size_t begin, std::size_t end) {
       candidates_.resize(end - begin);

@@ -100,7 +100,7 @@ catalog::FieldUse fields_read(Stage& stage, catalog::FieldUse of_output) {
   for (std::size_t i = stage.operators.size(); i-- > 0;) {
     catalog::OperatorSpecPtr& spec = stage.operators[i].spec;
     if (catalog::OperatorSpecPtr changed = spec->with_projection(use)) spec = std::move(changed);
-    use = spec->fields_read(use);
+    use = spec->fields_read(std::move(use));
   }
   // Late rows leave the engine as they come.
   if (stage.settings.event_time && !stage.settings.event_time->late_to.empty()) use.everything = true;
@@ -220,6 +220,8 @@ std::shared_ptr<const Plan> make_plan(BoundProgram program, bool fast_paths) {
     stage.outputs_final = stream.outputs_final;
     stage.routes.assign(stream.routes.begin(), stream.routes.end());
     stage.raw_types = raw_types(stage, plan->stages, offers);
+    std::ranges::copy_if(stage.raw_types, std::back_inserter(stage.input_types),
+                         [&](const std::string& type) { return offers.of(type).empty(); });
     stage.upstream = upstream(stage, plan->stages, offers);
     if (stream.timer) {
       plan->timers.push_back({.stage = stage.rank,

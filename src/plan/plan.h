@@ -69,6 +69,7 @@ struct Stage {
   bool outputs_final = false;
   std::vector<std::string> routes;            // types under which its rows also reach consumers
   std::vector<std::string> raw_types;         // input types from which rows can reach it: they move its stream time; sorted
+  std::vector<std::string> input_types;       // those of raw_types that no stream produces; sorted
   std::vector<std::uint32_t> upstream;        // ranks of all stages from which rows can reach it, ascending
 };
 

@@ -139,6 +139,7 @@ void Graph::run(const data::Epoch& epoch, EffectSink& sink, StageObserver* stage
   next_position_ += epoch.positions;
   ticks_ += epoch.ticks;
   clock_ = EventTime{epoch.clock.back()};
+  if (time_parser_ != epoch.time_parser) time_parser_ = epoch.time_parser;
   ends_with_tick_ = epoch.type_of_position.back() == data::Epoch::no_type;
   if (!workers_) {
     EpochTask task(epoch, state_.raw_types, state_.stages.size(), shards_most_, needs_arrival_times_, stage_observer, std::move(used_));
@@ -169,6 +170,7 @@ void Graph::finish(EffectSink& sink, StageObserver* stage_observer) {
   data::Epoch last;
   last.first_position = next_position_;
   last.clock.push_back(clock_.ns);
+  last.time_parser = time_parser_;
   EpochTask task(last, state_.raw_types, state_.stages.size(), shards_most_, false, stage_observer);
   for (const std::unique_ptr<StageGroup>& group : groups_) group->finish(task);
   for (std::size_t c = 0; c < deadline_schedulers_.size(); ++c) {

@@ -95,6 +95,7 @@ class Graph {
   std::uint64_t next_position_ = 0;
   std::uint64_t ticks_ = 0;                           // positions at which only the clock moved
   EventTime clock_ = EventTime::min();
+  std::shared_ptr<const data::TimeParser> time_parser_;  // of the last epoch, for the end of the input
   bool ends_with_tick_ = false;                       // at the last position only the clock moved
 };
 

@@ -1,5 +1,7 @@
 #include "runtime/graph_state.h"
 
+#include <algorithm>
+
 namespace varpulis::runtime {
 
 GraphState::GraphState(std::shared_ptr<const plan::Plan> from, const GraphOptions& with)
@@ -12,6 +14,11 @@ GraphState::GraphState(std::shared_ptr<const plan::Plan> from, const GraphOption
   for (const plan::Stage& stage : plan->stages) {
     for (const std::uint32_t producer : stage.upstream) is_read[producer] = true;
   }
+  std::size_t shares = 0;
+  for (const plan::Stage& stage : plan->stages) {
+    for (const catalog::BoundOperator& each : stage.operators) shares += each.spec->budget_shares();
+  }
+  budget_of_operator = options.memory_budget / std::max<std::size_t>(shares, 1);
 }
 
 catalog::EvaluationContext GraphState::evaluation(std::uint32_t rank, const data::Epoch& epoch) const {
@@ -23,6 +30,8 @@ catalog::EvaluationContext GraphState::evaluation(std::uint32_t rank, const data
   context.limits = options.function_limits;
   context.matches_max = options.matches_max;
   context.state_max = options.state_max;
+  context.memory_budget = budget_of_operator;
+  context.input_types = plan->stages[rank].input_types;
   context.pattern_observer = options.pattern_observer;
   context.answers = options.answers;
   context.late_observer = options.late_observer;

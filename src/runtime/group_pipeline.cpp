@@ -36,10 +36,14 @@ data::BatchPtr GroupPipeline::with_constants(const data::BatchPtr& batch, const 
 bool GroupPipeline::evaluate(const data::BatchPtr& batch, const std::shared_ptr<const std::string>& type, const data::Buffer<std::uint32_t>& member,
                               catalog::EvaluationContext& evaluation) {
   Rows rows{.batch = with_constants(batch, member), .keys = nullptr, .selection = Selection::all(batch->rows), .type = type, .types = nullptr};
+  // Remarks are reported by the streams themselves.
+  std::vector<catalog::Suspect> suspects;
+  catalog::EvaluationContext watched = evaluation;
+  watched.suspects = &suspects;
   std::vector<Selection> kept;
   for (const catalog::ExpressionPtr& condition : group_.conditions) {
     if (condition && !rows.empty()) {
-      const ColumnPtr meets = condition->evaluate(rows, evaluation);
+      const ColumnPtr meets = condition->evaluate(rows, watched);
       if (meets->kind != data::ColumnKind::boolean || !meets->complete()) return false;
       rows = rows.where(meets->truth);
     }
@@ -50,10 +54,11 @@ bool GroupPipeline::evaluate(const data::BatchPtr& batch, const std::shared_ptr<
   made->rows = static_cast<std::uint32_t>(rows.size());
   if (!rows.empty()) {
     for (const auto& [name, expression] : group_.fields) {
-      made->columns.push_back(expression->evaluate(rows, evaluation));
+      made->columns.push_back(expression->evaluate(rows, watched));
       if (!made->columns.back()->all_present()) return false;
     }
   }
+  if (!suspects.empty()) return false;
   // Nothing is left that could make the streams say more than this.
   for (std::size_t condition = 0; condition < kept.size(); ++condition) {
     std::uint64_t* const by_member = passed_[condition].data();

@@ -171,6 +171,8 @@ StageRunner::StageRunner(const plan::Stage& stage) : stage_(stage), name_(std::m
   catalog::FieldUse use;
   stage.operators.front().spec->collect_fields(use);
   shows_times_ = use.fields.contains("timestamp");
+  for (const catalog::BoundOperator& each : stage.operators) each.spec->collect_fields(use);
+  shows_times_ = shows_times_ || use.fields.contains(catalog::FieldUse::times_of_elements);
 }
 
 Rows StageRunner::collect_input(std::span<const Rows* const> raw, const std::vector<plan::Stage>& stages, const ProducedRows& produced,

@@ -215,7 +215,7 @@ class ArgumentBinding {
   void open(const vpl::Argument& argument, const std::string& name) {
     if (descriptor_.traits.emits && name == "context") return;  // the target context of what is emitted, not a field
     const bool makes_field = descriptor_.traits.open_kind == ParameterKind::expression;
-    if (makes_field && std::ranges::find(bound_.arguments, name, &BoundArgument::name) != bound_.arguments.end()) {
+    if (makes_field && names_.contains(name)) {
       Diagnostic& found =
           analysis_.warning(code::repeated_field, argument.name ? argument.name->at : argument.at,
                             fmt::format("field `{}` is given twice; the later value replaces the earlier one", name));
@@ -238,6 +238,7 @@ class ArgumentBinding {
     } else if (bind_value(parameter, argument, *argument.value, result)) {
       result.descending = argument.order == vpl::SortOrder::descending;
     }
+    names_.insert(result.name);
     bound_.arguments.push_back(std::move(result));
   }
 
@@ -380,10 +381,8 @@ class ArgumentBinding {
   bool bind_aggregate(const vpl::Expression& value, BoundArgument& result) {
     Scope& scope = pipeline_.scope;
     const std::size_t first = aggregates_.size();
-    std::vector<std::string> earlier;
-    for (const BoundArgument& argument : bound_.arguments) earlier.push_back(argument.name);
     scope.aggregates = &aggregates_;
-    scope.earlier_aliases = &earlier;
+    scope.earlier_aliases = &names_;
     result.expression = typed(result.name, lower(analysis_, scope, value));
     scope.aggregates = nullptr;
     scope.earlier_aliases = nullptr;
@@ -478,6 +477,7 @@ class ArgumentBinding {
   const vpl::Call& call_;
   BoundCall& bound_;
   std::set<std::string_view> given_;
+  catalog::FieldUse::Names names_;    // of the arguments that bind() has added
   bool has_word_with_colon_ = false;  // told already: the argument that lacks is in it
   std::size_t positional_ = 0;
   bool is_lookup_ = false;

@@ -422,14 +422,19 @@ class PatternBinding {
       PatternStep& step = pattern_->steps[number];
       const Shape shape = analysis_.shape_of(step.type);
       if (!step.alias.empty()) {
-        names_[step.alias] = {.shape = shape, .is_event = false, .is_declared = true, .step = number};
+        names_[step.alias] = {
+            .shape = shape, .is_event = false, .is_declared = true, .step = number, .type = step.type};
       }
       step.is_named_by_type = times[step.type] == 1 && !catalog::is_silence(step);
     }
     for (std::uint32_t number = 0; number < pattern_->steps.size(); ++number) {
       const PatternStep& step = pattern_->steps[number];
       if (!step.is_named_by_type) continue;
-      names_.try_emplace(step.type, Alias{.shape = analysis_.shape_of(step.type), .is_event = false, .is_declared = false, .step = number});
+      names_.try_emplace(step.type, Alias{.shape = analysis_.shape_of(step.type),
+                                          .is_event = false,
+                                          .is_declared = false,
+                                          .step = number,
+                                          .type = step.type});
     }
   }
 

@@ -201,7 +201,10 @@ class JoinBinding {
     for (std::size_t s = 0; s < shapes_.size(); ++s) {
       all.closed = all.closed && shapes_[s].closed;
       for (const std::string& prefix : join_.sources[s].prefixes) {
-        pipeline_.scope.aliases.try_emplace(prefix, Alias{.shape = shapes_[s], .is_event = prefix == join_.sources[s].type, .is_declared = true});
+        pipeline_.scope.aliases.try_emplace(prefix, Alias{.shape = shapes_[s],
+                                                          .is_event = prefix == join_.sources[s].type,
+                                                          .is_declared = true,
+                                                          .type = join_.sources[s].type});
         for (const auto& [name, type] : shapes_[s].fields) all.fields.try_emplace(fmt::format("{}.{}", prefix, name), type);
       }
     }

@@ -74,6 +74,12 @@ class AggregateLowering {
       bound.arguments.back() = lower_condition(analysis_, scope_, *argument);
       return;
     }
+    if (parameter.kind == ParameterKind::name) {
+      // The descriptor checks the word.
+      const std::string* const word = bare_name(*argument) != nullptr ? bare_name(*argument) : text_literal(*argument);
+      bound.constants.back() = data::Value::text(word == nullptr ? "..." : *word);
+      return;
+    }
     if (parameter.kind != ParameterKind::integer && parameter.kind != ParameterKind::number) {
       Typed value = lower(analysis_, scope_, *argument);
       if (bound.descriptor->name == "count" && value.type.kind == StaticKind::boolean && is_test(*argument)) warn_of_count(*argument);

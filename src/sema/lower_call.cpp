@@ -158,7 +158,8 @@ class CallLowering {
         placed.ok = false;
       } else {
         Typed value = lower(analysis_, scope_, *argument);
-        if (function.category == "time") value = as_time(analysis_, scope_, *argument, std::move(value), expr::TimesIn::texts_and_numbers);
+        if (i < function.parameters.size() && function.parameters[i].is_time)
+          value = as_time_argument(analysis_, scope_, *argument, std::move(value));
         arguments.push_back(std::move(value.expression));
       }
     }
@@ -219,7 +220,7 @@ class CallLowering {
       result.parameters.push_back(parameter.text);
     }
     result.body = lambda.body ? lower(analysis_, scope_, *lambda.body).expression : call_block(*lambda.block);
-    locals.entries.resize(visible);
+    locals.keep(visible);
     locals.next = next;
     scope_.locals = outer;
     return result;

@@ -108,8 +108,24 @@ class Lowering {
   }
 
   Typed operator()(const vpl::Binary& node) {
+    Typed result = binary(node);
+    if (node.op == vpl::BinaryOperator::logical_or)
+      result.expression = expr::with_set_lookups(std::move(result.expression));
+    return result;
+  }
+
+  /// The left side of an `or`. A chain is optimized once, as a whole.
+  Typed rest_of_chain(const vpl::Expression& expression) {
+    const auto* node = std::get_if<vpl::Binary>(&expression.node);
+    if (node == nullptr || node->op != vpl::BinaryOperator::logical_or) return part(expression);
+    Typed lowered = Lowering(analysis_, scope_, expression.at).binary(*node);
+    if (analysis_.options.notes != nullptr) note_expression(analysis_, scope_, expression, lowered.type.kind);
+    return lowered;
+  }
+
+  Typed binary(const vpl::Binary& node) {
     using Op = vpl::BinaryOperator;
-    Typed left = part(*node.left);
+    Typed left = node.op == Op::logical_or ? rest_of_chain(*node.left) : part(*node.left);
     Typed right = part(*node.right);
     match_times(analysis_, scope_, node, left, right);
     const StaticKind a = left.type.kind;
@@ -269,7 +285,7 @@ class Lowering {
   }
 
   Typed alias_of_aggregate(const std::string& text, bool is_global) {
-    const bool is_earlier = std::ranges::find(*scope_.earlier_aliases, text) != scope_.earlier_aliases->end();
+    const bool is_earlier = scope_.earlier_aliases->contains(text);
     // `window_start` and `window_end`, which are no fields but known behind a window.
     const bool is_of_window = scope_.shape != nullptr && std::ranges::find(scope_.shape->open_prefixes, text) != scope_.shape->open_prefixes.end();
     if (!is_earlier && !is_global && !is_of_window) {
@@ -349,16 +365,19 @@ class Lowering {
 }  // namespace
 
 std::size_t Locals::add(std::string name, StaticType type) {
+  places[name].push_back(entries.size());
   entries.push_back({.name = std::move(name), .slot = next, .type = type});
   slots = std::max(slots, next + 1);
   return next++;
 }
 
 const Locals::Entry* Locals::find(std::string_view name) const {
-  for (auto entry = entries.rbegin(); entry != entries.rend(); ++entry) {
-    if (entry->name == name) return &*entry;
-  }
-  return nullptr;
+  const auto found = places.find(name);
+  return found == places.end() || found->second.empty() ? nullptr : &entries[found->second.back()];
+}
+
+void Locals::keep(std::size_t count) {
+  for (; entries.size() > count; entries.pop_back()) places[entries.back().name].pop_back();
 }
 
 std::optional<std::size_t> variable_meant(const Analysis& analysis, const Scope& scope, std::string_view name) {

@@ -1,5 +1,6 @@
 #pragma once
 // Syntax trees of expressions to bound expressions: resolves names, looks functions up, infers kinds and reports what cannot be right.
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -19,11 +20,14 @@ struct Locals {
     StaticType type;
   };
   std::vector<Entry> entries;  // a later entry hides an earlier one of its name
+  std::map<std::string, std::vector<std::size_t>, std::less<>> places;  // in `entries`, by name
   std::size_t next = 0;
   std::size_t slots = 0;  // slots ever used
 
   std::size_t add(std::string name, StaticType type = {});
   [[nodiscard]] const Entry* find(std::string_view name) const;
+  /// Removes all entries but the first `count`.
+  void keep(std::size_t count);
 };
 
 /// What a name before a dot stands for.
@@ -34,6 +38,7 @@ struct Alias {
   bool is_later = false;    // a pattern step that is bound after this place
   std::optional<std::uint32_t> step = {};  // of a pattern, by number
   bool is_absent = false;   // of an event that must stay away for the pattern to match: it never has one
+  std::string type = {};    // of the event, where a pattern or a join has several
 };
 
 /// The captured fields that conditions of a pattern's steps read, and what the expression being lowered has read of them.
@@ -71,7 +76,7 @@ struct Scope {
   std::string_view absent_field;  // code of the warning about unknown bare names; empty: none
   // Inside an `aggregate` argument: calls of aggregates are collected here, and bare names mean earlier aliases.
   std::vector<catalog::BoundAggregate>* aggregates = nullptr;
-  const std::vector<std::string>* earlier_aliases = nullptr;
+  const catalog::FieldUse::Names* earlier_aliases = nullptr;
   bool inside_aggregate_call = false;
 };
 
@@ -110,9 +115,14 @@ struct Typed {
 void warn_unknown_field(Analysis& analysis, const vpl::Name& name, const Shape& shape, std::string_view owner);
 /// Whether it is the field `timestamp` of an event, which every event has (lower_time.cpp).
 [[nodiscard]] bool is_event_timestamp(const Analysis& analysis, const Scope& scope, const vpl::Expression& expression);
+/// Whether it may be an event that was collected into a map: a parameter, an element or a result.
+[[nodiscard]] bool may_be_element(const Scope& scope, const vpl::Expression& expression);
+/// An argument that a function takes as a time, read as the input reads times. `lowered` is the expression.
+[[nodiscard]] Typed as_time_argument(const Analysis& analysis, const Scope& scope, const vpl::Expression& expression,
+                                     Typed lowered);
 /// What it is where a time is wanted, if it is that field; else as it is. `lowered` is the expression.
 [[nodiscard]] Typed as_time(const Analysis& analysis, const Scope& scope, const vpl::Expression& expression, Typed lowered, expr::TimesIn times);
-/// The sides of an operator: where one is a time, a `timestamp` on the other side is one too.
+/// The sides of an operator: where one is a time, a field that supplies the event time on the other side is one too.
 void match_times(const Analysis& analysis, const Scope& scope, const vpl::Binary& node, Typed& left, Typed& right);
 /// `object.name` (lower_member.cpp).
 [[nodiscard]] Typed lower_member(Analysis& analysis, Scope& scope, const vpl::Member& member, SourceSpan at);

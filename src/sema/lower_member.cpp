@@ -7,6 +7,11 @@
 namespace varpulis::sema {
 namespace {
 
+/// A string may hold a JSON object.
+bool may_have_members(StaticKind kind) {
+  return !is_known(kind) || kind == StaticKind::map || kind == StaticKind::text;
+}
+
 class MemberLowering {
  public:
   MemberLowering(Analysis& analysis, Scope& scope, SourceSpan at) : analysis_(analysis), scope_(scope), at_(at) {}
@@ -37,16 +42,18 @@ class MemberLowering {
       } else {
         type = *field;
       }
-    } else if (is_known(object.type.kind) && object.type.kind != StaticKind::map) {
+    } else if (!may_have_members(object.type.kind)) {
       needs_map(node.name.at, fmt::format("`.{}` needs a map, found {}", node.name.text, describe(object.type.kind)));
     }
+    if (node.name.text == "timestamp" && may_be_element(scope_, *node.object))
+      return {expr::element_timestamp(object.expression, node.null_safe), type};
     return {expr::member(object.expression, node.name.text, node.null_safe), type};
   }
 
   Typed qualified(const std::string& object, const vpl::Member& node) {
     const std::string& field = node.name.text;
     StaticType type;
-    const bool is_made = is_over_rows(scope_) && std::ranges::find(*scope_.earlier_aliases, object) != scope_.earlier_aliases->end();
+    const bool is_made = is_over_rows(scope_) && scope_.earlier_aliases->contains(object);
     if (is_over_rows(scope_) && !is_made && !analysis_.global_slot(object)) {
       Diagnostic& found = analysis_.error(code::bare_field_in_aggregate, at_,
                                           "a field of each event, but an aggregate needs one value for all of them");
@@ -114,7 +121,7 @@ class MemberLowering {
       } else {
         type = *known;
       }
-    } else if (is_known(of.kind) && of.kind != StaticKind::map) {
+    } else if (!may_have_members(of.kind)) {
       needs_map(node.name.at,
                 fmt::format("`{}` is {}, not a map: it has no `.{}`", object, describe(of.kind), node.name.text));
     }

@@ -200,6 +200,36 @@ std::optional<Typed> computed_value(Analysis& analysis, Scope& scope, const vpl:
                 {.kind = function->kind, .step = element->step, .field = text, .name = fmt::format("{}({})", *name, text), .computed = std::move(element->computed)});
 }
 
+/// `distinct_count(a.f, nulls: skip)`. With either word it is a computed value, which gets no warning about nulls.
+std::optional<Typed> distinct_count_with_nulls(Analysis& analysis, Scope& scope, const vpl::CallExpression& call) {
+  const std::string* name = bare_name(*call.callee);
+  if (name == nullptr || *name != "distinct_count" || analysis.declarations.functions.contains(*name) ||
+      call.arguments.size() != 2)
+    return std::nullopt;
+  const vpl::Argument &argument = call.arguments[0], &nulls = call.arguments[1];
+  if (!argument.value || !nulls.value || !nulls.name || nulls.name->text != "nulls" ||
+      !is_of_each_event(analysis, scope, *name, *argument.value))
+    return std::nullopt;
+  const std::string* const word = bare_name(*nulls.value);
+  if (word == nullptr || (*word != "skip" && *word != "count")) {
+    analysis.error(code::argument_out_of_domain, nulls.value->at,
+                   "distinct_count(): `nulls` must be `skip` or `count`");
+    return no_value();
+  }
+  std::optional<Element> element = lower_element(analysis, scope, *name, *argument.value);
+  if (!element) return no_value();
+  catalog::ExpressionPtr& expression = element->computed->expression;
+  const std::string text = expression->text();
+  if (*word == "skip")
+    expression = expr::conditional(expr::is_null(expression, false), no_value().expression, expression);
+  return column(analysis, scope, call.callee->at,
+                {.kind = Kind::distinct_count,
+                 .step = element->step,
+                 .field = text,
+                 .name = fmt::format("{}({}, nulls: {})", *name, text, *word),
+                 .computed = std::move(element->computed)});
+}
+
 /// The step of `a[i]`, `first(a)` and `last(a)`.
 std::optional<StepName> element_step(const Scope& scope, const vpl::Expression& expression) {
   if (const auto* index = std::get_if<vpl::Index>(&expression.node)) return step_name(scope, *index->object);
@@ -223,6 +253,7 @@ std::optional<Typed> lower_sequence_call(Analysis& analysis, Scope& scope, const
     const vpl::Expression& of = member == nullptr ? *call.arguments[0].value : *member->object;
     if (is_absent(scope, of)) return absent_event(analysis, *bare_name(of), of.at);
   }
+  if (std::optional<Typed> count = distinct_count_with_nulls(analysis, scope, call)) return count;
   std::optional<catalog::SequenceValue> value = call_value(analysis, scope, call);
   if (!value) return computed_value(analysis, scope, call);
   return column(analysis, scope, call.callee->at, std::move(*value));

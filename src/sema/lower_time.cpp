@@ -18,6 +18,68 @@ bool is_event(const Scope& scope, const vpl::Expression& expression) {
   return is_end && scope.is_pattern && is_event(scope, *call->arguments[0].value);
 }
 
+/// Where the value of an expression comes from, as far as its text tells.
+expr::TimeSite site_of(const Scope& scope, const vpl::Expression& expression, expr::TimesIn times) {
+  expr::TimeSite site{.times = times};
+  const vpl::Expression* part = &expression;
+  // These return a value of their argument.
+  while (const auto* call = std::get_if<vpl::CallExpression>(&part->node)) {
+    const std::string* const function = bare_name(*call->callee);
+    const bool passes_value =
+        function != nullptr && (*function == "prev" || *function == "first" || *function == "last");
+    if (!passes_value || call->arguments.size() != 1 || !call->arguments[0].value) return site;
+    part = call->arguments[0].value.get();
+  }
+  if (const std::string* name = bare_name(*part)) site.field = *name;
+  const auto* member = std::get_if<vpl::Member>(&part->node);
+  if (member == nullptr) return site;
+  site.field = member->name.text;
+  for (part = member->object.get(); bare_name(*part) == nullptr;) {
+    const auto* outer = std::get_if<vpl::Member>(&part->node);
+    const auto* index = std::get_if<vpl::Index>(&part->node);
+    const auto* call = std::get_if<vpl::CallExpression>(&part->node);
+    part = outer != nullptr                              ? outer->object.get()
+           : index != nullptr                            ? index->object.get()
+           : call != nullptr && !call->arguments.empty() ? call->arguments[0].value.get()
+                                                         : nullptr;
+    if (part == nullptr) return site;
+  }
+  if (const auto alias = scope.aliases.find(*bare_name(*part)); alias != scope.aliases.end())
+    site.type = alias->second.type;
+  return site;
+}
+
+/// Outside of streams and functions there is no input.
+bool has_input(const Scope& scope) { return scope.shape != nullptr || scope.in_function; }
+
+/// A duration, also where its factor is a field of unknown type: `seconds * 1s`.
+bool is_duration(const vpl::Expression& expression, const Typed& lowered) {
+  if (lowered.type.kind == StaticKind::duration) return true;
+  const auto* product = std::get_if<vpl::Binary>(&expression.node);
+  const auto is_literal = [](const vpl::ExpressionPtr& side) {
+    return std::holds_alternative<vpl::DurationLiteral>(side->node);
+  };
+  return product != nullptr && product->op == vpl::BinaryOperator::multiply &&
+         (is_literal(product->left) || is_literal(product->right));
+}
+
+/// One side of an operator, if the other side makes it a time.
+void match_time(const Analysis& analysis, const Scope& scope, vpl::BinaryOperator op, const vpl::Expression& written,
+                Typed& side, bool is_beside_time, bool is_beside_duration) {
+  using Op = vpl::BinaryOperator;
+  if (!is_beside_time && !is_beside_duration) return;
+  if (is_event_timestamp(analysis, scope, written)) {
+    side = as_time(analysis, scope, written, std::move(side), expr::TimesIn::texts_and_numbers);
+    return;
+  }
+  const bool is_shift = op == Op::add || op == Op::subtract;
+  const bool wants_time =
+      is_beside_time ? op == Op::subtract || (op >= Op::equal && op <= Op::greater_equal) : is_shift;
+  if (!wants_time || is_known(side.type.kind) || !has_input(scope)) return;
+  expr::TimeSite site = site_of(scope, written, expr::TimesIn::time_field);
+  if (!site.field.empty()) side.expression = expr::as_time(std::move(side.expression), std::move(site));
+}
+
 }  // namespace
 
 bool is_event_timestamp(const Analysis& analysis, const Scope& scope, const vpl::Expression& expression) {
@@ -32,34 +94,46 @@ bool is_event_timestamp(const Analysis& analysis, const Scope& scope, const vpl:
     return is_previous && call->arguments[0].value && is_event_timestamp(analysis, scope, *call->arguments[0].value);
   }
   const auto* member = std::get_if<vpl::Member>(&expression.node);
-  return member != nullptr && member->name.text == timestamp_field && is_event(scope, *member->object);
+  return member != nullptr && member->name.text == timestamp_field &&
+         (is_event(scope, *member->object) || may_be_element(scope, *member->object));
+}
+
+bool may_be_element(const Scope& scope, const vpl::Expression& expression) {
+  if (const std::string* name = bare_name(expression))
+    return scope.locals != nullptr && scope.locals->find(*name) != nullptr;
+  return std::holds_alternative<vpl::Index>(expression.node) ||
+         std::holds_alternative<vpl::CallExpression>(expression.node);
 }
 
 Typed as_time(const Analysis& analysis, const Scope& scope, const vpl::Expression& expression, Typed lowered, expr::TimesIn times) {
   if (!is_event_timestamp(analysis, scope, expression)) return lowered;
   if (times == expr::TimesIn::texts_and_numbers) lowered.type = {StaticKind::timestamp};
   else if (lowered.type.kind == StaticKind::text) lowered.type = {};
-  lowered.expression = expr::as_time(std::move(lowered.expression), times, bare_name(expression) != nullptr);
+  expr::TimeSite site = site_of(scope, expression, times);
+  site.or_event_time = bare_name(expression) != nullptr;
+  lowered.expression = expr::as_time(std::move(lowered.expression), std::move(site));
+  return lowered;
+}
+
+Typed as_time_argument(const Analysis& analysis, const Scope& scope, const vpl::Expression& expression, Typed lowered) {
+  if (is_event_timestamp(analysis, scope, expression))
+    return as_time(analysis, scope, expression, std::move(lowered), expr::TimesIn::texts_and_numbers);
+  if (lowered.type.kind == StaticKind::timestamp || !has_input(scope)) return lowered;
+  lowered.expression = expr::as_time(std::move(lowered.expression), site_of(scope, expression, expr::TimesIn::texts));
   return lowered;
 }
 
 void match_times(const Analysis& analysis, const Scope& scope, const vpl::Binary& node, Typed& left, Typed& right) {
-  const bool is_time = is_event_timestamp(analysis, scope, *node.left);
-  const bool is_other_time = is_event_timestamp(analysis, scope, *node.right);
-  if (!is_time && !is_other_time) return;
-  const auto wants_time = [](const Typed& beside) { return beside.type.kind == StaticKind::timestamp || beside.type.kind == StaticKind::duration; };
-  const auto read = [&](Typed& side, const vpl::Expression& written, expr::TimesIn times) {
-    side = as_time(analysis, scope, written, std::move(side), times);
-  };
-  if (is_time && is_other_time) {
+  if (is_event_timestamp(analysis, scope, *node.left) && is_event_timestamp(analysis, scope, *node.right)) {
     if (node.op != vpl::BinaryOperator::subtract) return;  // as they are written, they compare as they are
-    read(left, *node.left, expr::TimesIn::texts);
-    read(right, *node.right, expr::TimesIn::texts);
-  } else if (is_time && wants_time(right)) {
-    read(left, *node.left, expr::TimesIn::texts_and_numbers);
-  } else if (is_other_time && wants_time(left)) {
-    read(right, *node.right, expr::TimesIn::texts_and_numbers);
+    left = as_time(analysis, scope, *node.left, std::move(left), expr::TimesIn::texts);
+    right = as_time(analysis, scope, *node.right, std::move(right), expr::TimesIn::texts);
+    return;
   }
+  const bool is_left_time = left.type.kind == StaticKind::timestamp, is_left_duration = is_duration(*node.left, left);
+  match_time(analysis, scope, node.op, *node.left, left, right.type.kind == StaticKind::timestamp,
+             is_duration(*node.right, right));
+  match_time(analysis, scope, node.op, *node.right, right, is_left_time, is_left_duration);
 }
 
 }  // namespace varpulis::sema

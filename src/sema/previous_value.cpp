@@ -27,6 +27,10 @@ class InFirstRow final : public catalog::BoundExpression {
   [[nodiscard]] catalog::NoValue explain(const data::Rows& rows, std::size_t i, catalog::EvaluationContext& context) const override {
     return expression_->explain(rows, i, context);
   }
+  [[nodiscard]] std::vector<catalog::Remark> remarks(const data::Rows& rows, std::span<const catalog::Suspect> suspects,
+                                                     const catalog::EvaluationContext& context) const override {
+    return expression_->remarks(rows, suspects, context);
+  }
   void collect_fields(catalog::FieldUse& use) const override { expression_->collect_fields(use); }
   [[nodiscard]] std::string text() const override { return expression_->text(); }
 

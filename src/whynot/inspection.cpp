@@ -36,6 +36,7 @@ bool Inspection::before(const data::Epoch& epoch) {
   evaluation_ = {};
   evaluation_.epoch = &epoch;
   evaluation_.stream = rule_.name;
+  evaluation_.input_types = rule_.input_types;
   evaluation_.globals = &setting_.globals();
   for (const data::Rows& rows : epoch.types) {
     if (rows.empty()) continue;

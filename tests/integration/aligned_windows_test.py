@@ -115,7 +115,7 @@ class AlignedWindows(Program):
                 rows, said = self.rows(rules.format(""), events, "--stats=json")
                 self.assertEqual([row["n"] for row in rows], [1, *[0] * 100, 1])
                 self.assertIn("no events in 100 consecutive windows", said)
-                self.assertRegex(said, r'"empty_window_keys_expired": ?1\b')
+                self.assertRegex(said, r'"empty_window_key_expired": ?1\b')
                 rows, said = self.rows(rules.format(", retain: 2"), events)
                 self.assertEqual([row["n"] for row in rows], [1, 0, 0, 1])
                 self.assertNotIn("consecutive windows", said)

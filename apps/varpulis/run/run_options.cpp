@@ -19,7 +19,8 @@ std::vector<Option> engine_options() {
       {.name = "batch-size",
        .kind = ValueKind::integer,
        .value_name = "N",
-       .summary = "Events processed together at most; unless given 8192, more in programs of many streams, fewer where much comes out; results do not depend on it",
+       .summary = "Events processed together at most; unless given 8192, more in programs of many streams, fewer where "
+                  "much comes out; results do not depend on it",
        .minimum = 1,
        .maximum = 1'000'000},
       {.name = "seed",
@@ -37,13 +38,16 @@ std::vector<Option> engine_options() {
        .kind = ValueKind::integer,
        .value_name = "N",
        .default_value = "10000",
-       .summary = "Results of one event that completes matches of a pattern; the last one before the others is marked, and they are counted",
+       .summary = "Results of one event that completes matches of a pattern; the last one before the others is marked, "
+                  "and they are counted",
        .minimum = 1},
       {.name = "state-max",
        .kind = ValueKind::integer,
        .value_name = "MB",
-       .summary = "Memory, about, that the unfinished matches of one pattern may need; beyond it the oldest are given up, counted and reported. "
-                  "Without it only .within bounds them",
+       .summary =
+           "Approximate memory limit for the partial matches of each pattern (default: none), and for the joins, "
+           ".distinct and .throttle "
+           "of the program together (default: 1000). Above it, the oldest entries are evicted, counted and reported",
        .minimum = 1,
        .maximum = 1'000'000'000},
       credentials_option(),
@@ -51,23 +55,27 @@ std::vector<Option> engine_options() {
       {.name = "svg",
        .kind = ValueKind::file,
        .value_name = "FILE",
-       .summary = "Draw the first 500 matches into this file, an SVG that needs nothing else: a lane for each step over time"},
+       .summary =
+           "Draw the first 500 matches into this file, an SVG that needs nothing else: a lane for each step over time"},
       {.name = "html",
        .kind = ValueKind::file,
        .value_name = "FILE",
-       .summary = "Write a page for people on duty to this file, HTML that needs nothing else: alerts with the events that they are made of, matches that a "
+       .summary = "Write a page for people on duty to this file, HTML that needs nothing else: alerts with the events "
+                  "that they are made of, matches that a "
                   "condition held back, what nearly matched, other outputs"},
       {.name = "stats",
        .kind = ValueKind::choice,
        .value_name = "FORMAT",
        .bare_value = "text",
-       .summary = "Close with the time taken and, for each stream, rows in and out and the state it keeps: a table for people, "
+       .summary = "Close with the time taken and, for each stream, rows in and out and the state it keeps: a table for "
+                  "people, "
                   "or one JSON object as the last line of standard error, in place of the summary",
        .choices = {"text", "json"}},
       {.name = "report",
        .kind = ValueKind::file,
        .value_name = "FILE",
-       .summary = "Write a page about the run to this file, HTML that needs nothing else: findings, the latest outputs, their numbers over time, "
+       .summary = "Write a page about the run to this file, HTML that needs nothing else: findings, the latest "
+                  "outputs, their numbers over time, "
                   "rates, the plan with its counters"},
       {.name = "title",
        .kind = ValueKind::text,
@@ -77,7 +85,8 @@ std::vector<Option> engine_options() {
        .kind = ValueKind::choice,
        .value_name = "FORM",
        .default_value = "numbers",
-       .summary = "How JSON outputs show the times and durations that the program computes: nanoseconds, or texts such as 2026-03-02T09:00:00Z and 1m5s, "
+       .summary = "How JSON outputs show the times and durations that the program computes: nanoseconds, or texts such "
+                  "as 2026-03-02T09:00:00Z and 1m5s, "
                   "which outputs for people always have",
        .choices = {"numbers", "text"}},
       {.name = "quiet", .letter = 'q', .summary = "Do not print outputs"},
@@ -96,19 +105,23 @@ std::vector<Option> engine_options() {
        .kind = ValueKind::integer,
        .value_name = "N",
        .default_value = "1",
-       .summary = "Threads that share the work: with two or more, files are read ahead, streams that are not connected run side by side, and rows where "
-                  "`varpulis explain` says they are divided; without it one, and what `.concurrent` asks for; results never depend on it",
+       .summary = "Threads that share the work: with two or more, files are read ahead, streams that are not connected "
+                  "run side by side, and rows where "
+                  "`varpulis explain` says they are divided; without it one, and what `.concurrent` asks for; results "
+                  "never depend on it",
        .minimum = 1,
        .maximum = 1024},
       {.name = "idle-timeout",
        .kind = ValueKind::duration,
        .value_name = "TIME",
        .default_value = "30s",
-       .summary = "After this time without an event of its types a stream's time goes on with the others', or with the clock"},
+       .summary =
+           "After this time without an event of its types a stream's time goes on with the others', or with the clock"},
       {.name = "partition-by",
        .kind = ValueKind::text,
        .value_name = "FIELD",
-       .summary = "The field by which workers should divide events; the program decides, and a warning tells why where it is another one"},
+       .summary = "The field by which workers should divide events; the program decides, and a warning tells why where "
+                  "it is another one"},
   };
 }
 
@@ -179,7 +192,8 @@ engine::EngineOptions engine_options_of(const Invocation& invocation) {
   options.workers = static_cast<std::size_t>(invocation.integer("workers"));
   if (!invocation.has("workers")) options.cores = std::thread::hardware_concurrency();
   options.matches_max = static_cast<std::uint64_t>(invocation.integer("matches-max"));
-  if (invocation.has("state-max")) options.state_max = static_cast<std::uint64_t>(invocation.integer("state-max")) * 1'000'000;
+  if (invocation.has("state-max"))
+    options.memory_budget = options.state_max = static_cast<std::uint64_t>(invocation.integer("state-max")) * 1'000'000;
   options.function_limits.fuel = static_cast<std::uint64_t>(invocation.integer("fuel"));
   return options;
 }

@@ -8,9 +8,10 @@ namespace {
 
 class Collect final : public catalog::Accumulator {
  public:
+  explicit Collect(std::size_t values_max) : values_max_(values_max) {}
   void add(Arguments arguments) override {
     if (arguments[0].is_missing()) return;
-    if (values_.size() < data::array_elements_max) values_.push_back(arguments[0]);
+    if (values_.size() < values_max_) values_.push_back(arguments[0]);
     else ++left_out_;
   }
   [[nodiscard]] Value result() const override { return Value::array(values_); }
@@ -29,12 +30,14 @@ class Collect final : public catalog::Accumulator {
   }
 
  private:
+  std::size_t values_max_;
   Array values_;
   std::uint64_t left_out_ = 0;
 };
 
 struct Collecting {
   bool sliding;
+  std::size_t values_max;
   std::vector<catalog::WindowedAggregate::LeftOut> left_out;  // by row of the results
 };
 
@@ -45,18 +48,18 @@ class Collected {
     if (policy.sliding) {
       values_.push_back(added.at(i));
     } else if (Value value = added.at(i); !value.is_missing()) {
-      if (values_.size() < data::array_elements_max) values_.push_back(std::move(value));
+      if (values_.size() < policy.values_max) values_.push_back(std::move(value));
       else ++left_out_;
     }
   }
   void evict(std::uint32_t rows) { values_.pop_front(rows); }
   void append(Collecting& policy, data::ColumnBuilder& results, std::size_t row) const {
     Array array;
-    array.reserve(std::min<std::uint64_t>(values_.size(), data::array_elements_max));
+    array.reserve(std::min<std::uint64_t>(values_.size(), policy.values_max));
     std::uint64_t left_out = left_out_;
     for (std::uint64_t i = 0; i < values_.size(); ++i) {
       if (values_[i].is_missing()) continue;
-      if (array.size() < data::array_elements_max) array.push_back(values_[i]);
+      if (array.size() < policy.values_max) array.push_back(values_[i]);
       else ++left_out;
     }
     if (left_out > 0) policy.left_out.push_back({.result = row, .values = left_out});
@@ -77,10 +80,24 @@ class Collected {
   std::uint64_t left_out_ = 0;
 };
 
-std::unique_ptr<catalog::Accumulator> make(Arguments) { return std::make_unique<Collect>(); }
+std::size_t collected_max(Arguments constants) {
+  const Value given = constant(constants, 1);
+  return given.is_missing() ? data::array_elements_max : static_cast<std::size_t>(given.as_integer());
+}
 
-std::unique_ptr<catalog::WindowedAggregate> make_windowed(Arguments, bool sliding) {
-  return std::make_unique<WindowedValues<Collected, Collecting>>(Collecting{.sliding = sliding});
+std::optional<std::string> check_collected_max(Arguments constants) {
+  const Value given = constant(constants, 1);
+  if (given.is_missing() || given.as_integer() > 0) return std::nullopt;
+  return "`max` must be at least 1, found " + std::to_string(given.as_integer());
+}
+
+std::unique_ptr<catalog::Accumulator> make(Arguments constants) {
+  return std::make_unique<Collect>(collected_max(constants));
+}
+
+std::unique_ptr<catalog::WindowedAggregate> make_windowed(Arguments constants, bool sliding) {
+  return std::make_unique<WindowedValues<Collected, Collecting>>(
+      Collecting{.sliding = sliding, .values_max = collected_max(constants)});
 }
 
 }  // namespace
@@ -88,14 +105,22 @@ std::unique_ptr<catalog::WindowedAggregate> make_windowed(Arguments, bool slidin
 AggregateDescriptor collect_aggregate() {
   return {
       .name = "collect",
-      .parameters = {{.name = "x", .summary = "The values to keep, of any kind."}},
+      .parameters = {{.name = "x", .summary = "The values to keep, of any kind."},
+                     {.name = "max",
+                      .kind = ParameterKind::integer,
+                      .required = false,
+                      .named = true,
+                      .summary = "The maximum number of values. Default: 10,000."}},
       .result = "array",
       .summary = "The values of x in the order of the events.",
-      .details = "Null values are kept, events without x are passed over. The first 10,000 values, the greatest number of elements that an array "
-                 "in an event may have; further ones are counted and reported. An empty array for none.",
+      .details =
+          "Null values are kept, events without x are passed over. Values beyond `max` are counted and reported; its "
+          "default is the "
+          "size of the largest array that an input event may have. An empty array for none.",
       .example = "all: collect(ms)",
       .make = &make,
       .make_windowed = &make_windowed,
+      .check = &check_collected_max,
   };
 }
 

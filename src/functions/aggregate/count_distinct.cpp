@@ -10,8 +10,9 @@ namespace {
 
 class CountDistinct final : public catalog::Accumulator {
  public:
+  explicit CountDistinct(bool skips_nulls) : skips_nulls_(skips_nulls) {}
   void add(Arguments arguments) override {
-    if (arguments[0].is_missing()) return;
+    if (arguments[0].is_missing() || (skips_nulls_ && arguments[0].is_null())) return;
     if (seen_.insert(arguments[0]).second) in_order_.push_back(arguments[0]);
   }
   [[nodiscard]] Value result() const override { return Value::integer(static_cast<std::int64_t>(in_order_.size())); }
@@ -27,19 +28,20 @@ class CountDistinct final : public catalog::Accumulator {
   }
 
  private:
+  bool skips_nulls_;
   ValueSet seen_;
   Array in_order_;  // as they came first, so that snapshots do not depend on hashes
 };
 
 class WindowedCountDistinct final : public catalog::WindowedAggregate {
  public:
-  explicit WindowedCountDistinct(bool sliding) : sliding_(sliding) {}
+  WindowedCountDistinct(bool sliding, bool skips_nulls) : sliding_(sliding), skips_nulls_(skips_nulls) {}
 
   void run(const catalog::WindowScript& script, const catalog::WindowColumns& columns, data::ColumnBuilder& results,
            std::size_t first) override {
     if (tables_.size() < script.slots) tables_.resize(script.slots);
     run_script(script, Kernel{tables_.data(), interner_, IdentityReader(argument(columns.added, 0), interner_),
-                              IdentityReader(argument(columns.evicted, 0), interner_), results, first});
+                              IdentityReader(argument(columns.evicted, 0), interner_), results, first, skips_nulls_});
   }
   [[nodiscard]] bool wants_evicted() const override { return sliding_; }
   [[nodiscard]] std::uint64_t bytes() const override {
@@ -87,31 +89,53 @@ class WindowedCountDistinct final : public catalog::WindowedAggregate {
     IdentityReader added, evicted;
     data::ColumnBuilder& results;
     std::size_t row;
+    bool skips_nulls;
     Table* table = nullptr;
 
+    [[nodiscard]] bool counts(const Column& column, std::size_t i) const {
+      return skips_nulls ? !column.is_absent(i) : !column.is_missing(i);
+    }
     void prefetch(std::uint32_t slot) const { __builtin_prefetch(&tables[slot], 1); }
     void prefetch_rows(std::uint32_t slot) const { tables[slot].prefetch(); }
     void enter(std::uint32_t slot) { table = &tables[slot]; }
     void leave(std::uint32_t) const {}
     void add(std::size_t i) {
-      if (!added.column().is_missing(i)) table->add(added.at(i), interner);
+      if (counts(added.column(), i)) table->add(added.at(i), interner);
     }
     void evict(std::size_t i, std::uint32_t rows) {
       for (const std::size_t end = i + rows; i < end; ++i) {
-        if (!evicted.column().is_missing(i)) table->remove(table->find(evicted.at(i)), interner);
+        if (counts(evicted.column(), i)) table->remove(table->find(evicted.at(i)), interner);
       }
     }
     void emit() { results.integer(row++, table->size()); }
     void clear() { table->clear(interner); }
   };
 
-  bool sliding_;
+  bool sliding_, skips_nulls_;
   std::vector<Table> tables_;  // by slot
   Interner interner_;
 };
 
-std::unique_ptr<catalog::Accumulator> make(Arguments) { return std::make_unique<CountDistinct>(); }
-std::unique_ptr<catalog::WindowedAggregate> make_windowed(Arguments, bool sliding) { return std::make_unique<WindowedCountDistinct>(sliding); }
+/// The argument `nulls`; empty: not given.
+std::string nulls_word(Arguments constants) {
+  const Value word = constant(constants, 1);
+  return word.kind() == Kind::text ? std::string(word.as_text()) : std::string();
+}
+
+std::unique_ptr<catalog::Accumulator> make(Arguments constants) {
+  return std::make_unique<CountDistinct>(nulls_word(constants) == "skip");
+}
+std::unique_ptr<catalog::WindowedAggregate> make_windowed(Arguments constants, bool sliding) {
+  return std::make_unique<WindowedCountDistinct>(sliding, nulls_word(constants) == "skip");
+}
+
+std::optional<std::string> check_nulls(Arguments constants) {
+  const std::string word = nulls_word(constants);
+  if (word.empty() || word == "skip" || word == "count") return std::nullopt;
+  return "`nulls` must be `skip` or `count`, found `" + word + "`";
+}
+
+bool warns_of_null(Arguments constants) { return nulls_word(constants).empty(); }
 
 }  // namespace
 
@@ -119,14 +143,25 @@ AggregateDescriptor count_distinct_aggregate() {
   return {
       .name = "count_distinct",
       .aliases = {"distinct_count"},
-      .parameters = {{.name = "x", .summary = "The values to compare, of any kind."}},
+      .parameters =
+          {{.name = "x", .summary = "The values to compare, of any kind."},
+           {.name = "nulls",
+            .kind = ParameterKind::name,
+            .required = false,
+            .named = true,
+            .summary =
+                "`skip` ignores null, as SQL does; `count` counts it as a value. Default: count it, with a warning."}},
       .result = "int",
       .summary = "The number of different values.",
-      .details = "Different as == tells: 1 and 1.0 are one, null is a value of its own, NaN counts once. Events without x do not count. Keeps every "
-                 "different value. 0 for none.",
+      .details =
+          "Different as == tells: 1 and 1.0 are one, null is a value of its own unless `nulls: skip` is given, NaN "
+          "counts once. Events without x do not count. Keeps every "
+          "different value. 0 for none.",
       .example = "users: count_distinct(user)",
       .make = &make,
       .make_windowed = &make_windowed,
+      .check = &check_nulls,
+      .warns_of_null = &warns_of_null,
   };
 }
 

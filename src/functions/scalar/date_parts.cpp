@@ -2,6 +2,7 @@
 #include "base/time_zone.h"
 #include "functions/instant.h"
 #include "functions/kernel.h"
+#include "functions/zone_argument.h"
 
 namespace varpulis::functions {
 namespace {
@@ -31,10 +32,7 @@ class Zone {
     return zone_ != nullptr;
   }
   /// What clocks there show, written as if it were UTC.
-  [[nodiscard]] EventTime local(EventTime time) const {
-    std::int64_t local = 0;
-    return __builtin_add_overflow(time.ns, zone_->offset_ns(time), &local) ? time : EventTime{local};
-  }
+  [[nodiscard]] EventTime local(EventTime time) const { return zone_->to_local(time); }
 
  private:
   std::string name_;
@@ -69,22 +67,21 @@ ColumnPtr columns(ColumnArguments arguments, std::size_t rows) {
   return finish(std::move(result));
 }
 
-std::optional<std::string> check_zone(std::span<const Value* const> constants) {
-  if (constants.size() < 2 || constants[1] == nullptr || constants[1]->is_absent()) return std::nullopt;
-  if (constants[1]->kind() != data::Kind::text) return "the time zone is a text such as \"Europe/Copenhagen\"";
-  const Result<const TimeZone*> zone = find_time_zone(constants[1]->as_text());
-  return zone ? std::nullopt : std::optional(zone.error().message());
-}
+std::optional<std::string> check_zone(Constants constants) { return check_zone_argument(constants, 1); }
 
 template <Part part>
 FunctionDescriptor describe(std::string_view name, std::string_view summary, std::string_view example, std::string_view example_result) {
   return {
       .name = name,
-      .parameters = {{.name = "time", .summary = "A timestamp, or a text such as 2024-02-29 10:30:15."},
-                     {.name = "zone", .required = false, .summary = "The time zone whose clocks count, such as \"Europe/Copenhagen\"; UTC without it."}},
+      .parameters = {{.name = "time",
+                      .summary = "A timestamp, or a text such as 2024-02-29 10:30:15.",
+                      .is_time = true},
+                     {.name = "zone",
+                      .required = false,
+                      .summary = "The time zone whose clocks count, such as \"Europe/Copenhagen\"; UTC without it."}},
       .result = "int",
       .summary = summary,
-      .details = "A text without zone is taken as UTC, another zone is converted. Texts are read as event times are, where they can mean one moment only; others, such as 3/2/2024, have no value, nor have other kinds, nor does an unknown zone give one.",
+      .details = "A string is parsed as by timestamp(). No value for other kinds, or for an unknown zone.",
       .example = example,
       .example_result = example_result,
       .category = "time",

@@ -20,16 +20,20 @@ Value call_timestamp(Arguments arguments, const CallContext&) {
   return time ? Value::timestamp(*time) : Value();
 }
 
+ColumnPtr timestamps_unchanged(ColumnArguments arguments, std::size_t) {
+  return arguments[0]->kind == ColumnKind::timestamp && arguments[0]->no_nulls() ? arguments[0] : nullptr;
+}
+
 }  // namespace
 
 FunctionDescriptor duration_between_function() {
   return {
       .name = "duration_between",
-      .parameters = {{.name = "a", .summary = "A timestamp, or a text such as 2024-02-29 10:30:15."},
-                     {.name = "b", .summary = "Likewise."}},
+      .parameters = {{.name = "a", .summary = "A timestamp, or a text such as 2024-02-29 10:30:15.", .is_time = true},
+                     {.name = "b", .summary = "Likewise.", .is_time = true}},
       .result = "duration",
       .summary = "The time between two points in time, whichever comes first.",
-      .details = "Never negative. No value for texts that are no time by themselves and for other kinds.",
+      .details = "Never negative. Strings are parsed as by timestamp(). No value for other kinds.",
       .example = "duration_between(\"2024-02-29 10:00:00\", \"2024-02-29 09:30:00\")",
       .example_result = "30m",
       .category = "time",
@@ -40,14 +44,20 @@ FunctionDescriptor duration_between_function() {
 FunctionDescriptor timestamp_function() {
   return {
       .name = "timestamp",
-      .parameters = {{.name = "time", .summary = "A text such as 2024-02-29 10:30:15, or a timestamp."}},
+      .parameters = {{.name = "time",
+                      .summary = "A text such as 2024-02-29 10:30:15, or a timestamp.",
+                      .is_time = true}},
       .result = "timestamp",
       .summary = "A text as a timestamp.",
-      .details = "UTC unless the text names a zone. Texts are read as event times are, where they can mean one moment only; others, such as 3/2/2024, have no value. A timestamp stays as it is. No value for other kinds.",
+      .details =
+          "Uses the format, day/month order and time zone of the input's event times; the default zone is UTC. A date "
+          "such as 3/2/2024 has no value unless the input decides the order. A timestamp is unchanged. No value for "
+          "other kinds, except a number in the field that supplies the event time.",
       .example = "timestamp(\"2024-02-29 10:30:00\")",
       .example_result = "@2024-02-29T10:30:00Z",
       .category = "time",
       .call = &call_timestamp,
+      .columns = &timestamps_unchanged,
   };
 }
 

@@ -3,6 +3,7 @@
 #include "ops/joins/join_operator.h"
 
 #include "data/duration_text.h"
+#include "ops/rows/explicit_cap.h"
 #include "ops/rows/saturated_time.h"
 
 namespace varpulis::ops {
@@ -17,6 +18,7 @@ std::string options_text(const JoinOptions& options) {
   if (options.all_pairs) text += ", pairs: all";
   if (options.at_expiry) text += ", unmatched: at_expiry";
   if (options.bounds) text += fmt::format(", before: {}, after: {}", duration(options.bounds->before), duration(options.bounds->after));
+  if (options.rows_max) text += fmt::format(", max_per_key: {}", *options.rows_max);
   return text;
 }
 
@@ -52,7 +54,7 @@ class JoinSpec final : public OperatorSpec {
   }
   [[nodiscard]] bool passes_event() const override { return false; }
   [[nodiscard]] Lineage lineage() const override { return {.begins = true}; }
-  [[nodiscard]] FieldUse fields_read(const FieldUse& of_output) const override { return with(of_output).fields_read(); }
+  [[nodiscard]] FieldUse fields_read(FieldUse of_output) const override { return with(of_output).fields_read(); }
   [[nodiscard]] OperatorSpecPtr with_projection(const FieldUse& of_output) const override {
     return std::make_shared<JoinSpec>(with(of_output), roots_, type_);
   }
@@ -76,9 +78,12 @@ class JoinSpec final : public OperatorSpec {
     return std::make_shared<JoinSpec>(std::move(plan), roots_, type_);
   }
   [[nodiscard]] std::string state_bound() const override {
-    return fmt::format("rows of the last {}, at most {} of each key and source",
-                       duration(plan_->options.window), join_rows_max);
+    const JoinOptions& options = plan_->options;
+    const std::string cap = options.rows_max ? fmt::format("at most {} of each key and source", *options.rows_max)
+                                             : "up to the memory budget";
+    return fmt::format("rows of the last {}, {}", duration(options.window), cap);
   }
+  [[nodiscard]] std::size_t budget_shares() const override { return 1; }
 
  private:
   [[nodiscard]] JoinPlan with(const FieldUse& of_output) const {
@@ -147,6 +152,7 @@ OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
         "use `left_join`, `right_join` or `full_join`, or leave `unmatched` out";
   }
   bind_bounds(call, plan, diagnostics);
+  plan.options.rows_max = explicit_cap(call, "max_per_key", diagnostics);
   return std::make_shared<JoinSpec>(std::move(plan), RootNumbers(call), std::make_shared<const std::string>(call.stream));
 }
 
@@ -164,31 +170,47 @@ OperatorDescriptor on_operator() {
                       .kind = ParameterKind::name,
                       .required = false,
                       .named = true,
-                      .summary = "`latest`: an event joins with the latest partner; `all`: with every partner in the window. `latest` without it."},
+                      .summary = "`latest`: an event joins with the latest partner; `all`: with every partner in the "
+                                 "window. `latest` without it."},
                      {.name = "unmatched",
                       .kind = ParameterKind::name,
                       .required = false,
                       .named = true,
-                      .summary = "When an outer join gives an event without partner: `at_once`, or `at_expiry` of its window. `at_once` without it."},
+                      .summary = "When an outer join gives an event without partner: `at_once`, or `at_expiry` of its "
+                                 "window. `at_once` without it."},
                      {.name = "before",
                       .kind = ParameterKind::duration,
                       .required = false,
                       .named = true,
-                      .summary = "How long before the first source's event that of the second may be; 0 without it if `after` is given."},
+                      .summary = "How long before the first source's event that of the second may be; 0 without it if "
+                                 "`after` is given."},
                      {.name = "after",
                       .kind = ParameterKind::duration,
                       .required = false,
                       .named = true,
-                      .summary = "How long after the first source's event that of the second may be; 0 without it if `before` is given."}},
+                      .summary = "How long after the first source's event that of the second may be; 0 without it if "
+                                 "`before` is given."},
+                     {.name = "max_per_key",
+                      .kind = ParameterKind::integer,
+                      .required = false,
+                      .named = true,
+                      .summary = "The maximum number of events to store for one key and source. Default: as many as "
+                                 "the memory budget allows."}},
       .summary = "Says which events of a join belong together.",
-      .details = "Every equality must reach every source. Without any the field `symbol` is compared, with a warning. Each arriving event "
-                 "joins with the latest event of every other source that has its key and is not older than `.window` (1 minute without it). "
-                 "With `pairs: all` it joins with each of them, in order of arrival, the first source's outermost. With "
-                 "`unmatched: at_expiry` an event that is in no result comes out alone when its window has passed, or when the input ends. "
-                 "With bounds the larger one is the window unless `.window` says more. At most 1,000 events of a key and source are kept; "
-                 "forgetting others is counted.",
-      .example = "stream Pump = join(Pressure, Flow) .on(Pressure.pump == Flow.pump) .window(30s)"
-                 " .emit(pump: Pressure.pump, bar: Pressure.bar, lpm: Flow.lpm)",
+      .details =
+          "Every equality must reach every source. Without any the field `symbol` is compared, with a warning. Each "
+          "arriving event "
+          "joins with the latest event of every other source that has its key and is not older than `.window` (1 "
+          "minute without it). "
+          "With `pairs: all` it joins with each of them, in order of arrival, the first source's outermost. With "
+          "`unmatched: at_expiry` an event that is in no result comes out alone when its window has passed, or when "
+          "the input ends. "
+          "With bounds the larger one is the window unless `.window` says more. At `max_per_key` or the memory budget, "
+          "the oldest events of "
+          "a busy key are evicted and counted.",
+      .example =
+          "stream Pump = join(Pressure, Flow) .on(Pressure.pump == Flow.pump) .window(30s)"
+          " .emit(pump: Pressure.pump, bar: Pressure.bar, lpm: Flow.lpm)",
       .example_input = R"(
           @0s  Pressure {pump: 1, bar: 4.5}
           @5s  Flow {pump: 2, lpm: 80}

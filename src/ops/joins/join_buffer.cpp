@@ -12,6 +12,12 @@ std::uint32_t JoinBuffer::add(std::uint32_t key, std::uint32_t source, std::int6
     id = free_.back();
     free_.pop_back();
   }
+  if (size_ == 0) {
+    greatest_time_ = time;
+    disorder_ = 0;
+  }
+  if (time >= greatest_time_) greatest_time_ = time;
+  else disorder_ = std::max(disorder_, static_cast<std::uint64_t>(greatest_time_) - static_cast<std::uint64_t>(time));
   List& list = lists_[key * sources_ + source];
   entries_[id] = {.time = time,
                   .sequence = next_sequence_,

@@ -2,6 +2,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "ops/rows/saturated_time.h"
 #include "ops/rows/time_queue.h"
 
 namespace varpulis::ops {
@@ -54,6 +55,11 @@ class JoinBuffer {
     return entries_.capacity() * sizeof(Entry) + by_time_.size() * sizeof(TimeQueue::Item) + lists_.capacity() * sizeof(List);
   }
 
+  /// Whether this row, and every row that arrived before it, is earlier than `time`.
+  [[nodiscard]] bool is_all_before(const Entry& entry, std::int64_t time) const {
+    return later_by(entry.time, disorder_) < time;
+  }
+
   /// Adds a row at the new end of its list.
   std::uint32_t add(std::uint32_t key, std::uint32_t source, std::int64_t time, std::uint32_t row, std::uint64_t position);
   /// Takes a row out of its list before its time.
@@ -95,6 +101,8 @@ class JoinBuffer {
   TimeQueue by_time_;                      // also of entries that left early: their ids are free when their time comes
   std::uint64_t next_sequence_ = 0;
   std::uint64_t size_ = 0;
+  std::int64_t greatest_time_ = INT64_MIN;
+  std::uint64_t disorder_ = 0;             // the most by which a row was earlier than one before it
   std::uint64_t keys_ = 0;                 // with live rows
 };
 

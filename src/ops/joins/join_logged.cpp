@@ -28,7 +28,7 @@ bool JoinOperator::offer_to_log(std::span<const catalog::RowsOfType> by_type) {
   for (LoggedSource& source : logged_sources_) {
     if (source.rows == nullptr) continue;
     source.hashes = keys_.hashes({&source.rows->batch->columns[source.column], 1}, source.rows->size());
-    if (!log_.announce(source.hashes, join_rows_max)) return false;
+    if (!log_.announce(source.hashes, plan_->options.rows_safe())) return false;
   }
   return true;
 }
@@ -43,7 +43,7 @@ bool JoinOperator::enter_log(std::int64_t time) {
     const std::span<const data::Value> key = keys_.key(entry.key);
     const std::uint64_t hash = data::KeyTable::hash(key);
     fits_log = fits_log && (log_.size() == 0 || log_[log_.end() - 1].time <= entry.time) &&
-               log_.announce({&hash, 1}, join_rows_max);
+               log_.announce({&hash, 1}, plan_->options.rows_safe());
     if (!fits_log) return;
     log_.add({.time = entry.time,
               .key = key.front(),

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "data/state_size.h"
 #include "data/text.h"
 #include "ops/rows/key_evaluation.h"
 #include "ops/rows/saturated_time.h"
@@ -35,7 +36,8 @@ JoinOperator::JoinOperator(std::shared_ptr<const JoinPlan> plan, RootNumbers roo
       result_rows_(plan_->width(), none) {
   rows_.reserve(plan_->width());
   for (std::size_t s = 0; s < plan_->width(); ++s) {
-    rows_.emplace_back([plan = plan_, s](std::string_view field) { return plan->keeps(s, field); }, plan_->of_output.everything);
+    rows_.emplace_back([shared = plan_, s](std::string_view field) { return shared->keeps(s, field); },
+                       plan_->of_output.everything);
   }
 }
 
@@ -76,7 +78,8 @@ void JoinOperator::take(JoinArrival& arrival, const Rows& rows, OperatorContext&
   const std::uint64_t position = rows.keys->first_position + rows.position(arrival.index);
   const std::uint32_t entry = buffer_.add(arrival.key, arrival.source, arrival.time, arrival.row, position);
   arrival.entry = entry;
-  if (buffer_.list(arrival.key, arrival.source).size > join_rows_max) forget_oldest(arrival, rows, context);
+  if (buffer_.list(arrival.key, arrival.source).size > options.rows_safe() && has_too_many(arrival, context))
+    forget_oldest(arrival, rows, context);
   if (!options.all_pairs && !options.bounds && !options.at_expiry) drop_dominated(entry);
   match(arrival, entry);
   if (!options.at_expiry || !plan_->preserves(arrival.source) || buffer_.entry(entry).matched) return;
@@ -142,15 +145,36 @@ void JoinOperator::remove(std::uint32_t id) {
   buffer_.remove(id);
 }
 
+/// Of a key with more rows than are guaranteed. Its latest row serves as a sample for the size of all.
+bool JoinOperator::has_too_many(const JoinArrival& arrival, const OperatorContext& context) const {
+  const JoinBuffer::List& list = buffer_.list(arrival.key, arrival.source);
+  if (list.size > plan_->options.rows_max.value_or(UINT64_MAX) || buffer_.entry(list.oldest).row == none) return true;
+  const data::KeptRows& kept = rows_[arrival.source];
+  constexpr std::uint64_t entry_bytes = 96;
+  std::uint64_t bytes = entry_bytes;
+  for (std::uint32_t field = 0; field < kept.fields().size(); ++field) {
+    if (const data::Value value = kept.value(field, arrival.row); !value.is_missing()) bytes += data::state_size(value);
+  }
+  return buffer_.size() > context.evaluation.memory_budget / bytes;
+}
+
 void JoinOperator::forget_oldest(const JoinArrival& arrival, const Rows& rows, OperatorContext& context) {
   const std::uint32_t oldest = buffer_.list(arrival.key, arrival.source).oldest;
   JoinBuffer::Entry& entry = buffer_.entry(oldest);
   // A row without kept fields could not have come into a result any more.
   if (entry.row != none) {
     context.effects.count(Counter::join_buffer_full);
-    context.effects.warn_once(rows, arrival.index, "full",
-                              fmt::format("a key has more than {} rows of `{}` in the window: the join forgets the oldest of them",
-                                          join_rows_max, plan_->sources[arrival.source].type));
+    const std::optional<std::uint64_t> cap = plan_->options.rows_max;
+    const std::string limit =
+        cap && buffer_.list(arrival.key, arrival.source).size > *cap
+            ? fmt::format("`max_per_key: {}`", *cap)
+            : fmt::format("its memory budget of {} MB", context.evaluation.memory_budget / 1'000'000);
+    context.effects.warn_once(
+        rows, arrival.index, "full",
+        fmt::format(
+            "the join reached {} and evicts the oldest rows of `{}` of busy keys, so pairs are lost. Hint: raise the "
+            "limit, or shorten the window",
+            limit, plan_->sources[arrival.source].type));
   }
   const bool comes_out = plan_->options.at_expiry && plan_->preserves(arrival.source) && !entry.matched;
   if (comes_out) come_out_alone(oldest, {.index = arrival.index});
@@ -201,7 +225,7 @@ void JoinOperator::match_all(const JoinArrival& arrival, std::size_t source) {
     match_all(arrival, source + 1);
     return;
   }
-  std::uint32_t partner = first_fitting(arrival, buffer_.list(arrival.key, source).oldest);
+  std::uint32_t partner = first_fitting(arrival, oldest_candidate(arrival, source));
   if (partner == none) {
     partners_[source] = none;
     if (plan_->preserves(arrival.source) && !plan_->options.at_expiry) match_all(arrival, source + 1);
@@ -224,6 +248,24 @@ bool JoinOperator::fits(const JoinArrival& arrival, std::uint32_t partner) const
   return second >= earlier_by(first, options.bounds->before) && second <= later_by(first, options.bounds->after);
 }
 
+/// No earlier partner is within the bounds.
+std::int64_t JoinOperator::earliest_partner(const JoinArrival& arrival) const {
+  const std::optional<JoinOptions::Bounds>& bounds = plan_->options.bounds;
+  return bounds ? earlier_by(arrival.time, arrival.source == 0 ? bounds->before : bounds->after) : INT64_MIN;
+}
+
+/// Bounds may exclude most rows of a busy key, so the search starts at its newest row.
+std::uint32_t JoinOperator::oldest_candidate(const JoinArrival& arrival, std::size_t source) const {
+  const JoinBuffer::List& list = buffer_.list(arrival.key, source);
+  if (!plan_->options.bounds) return list.oldest;
+  const std::int64_t earliest = earliest_partner(arrival);
+  std::uint32_t candidate = none;
+  for (std::uint32_t id = list.newest; id != none && !buffer_.is_all_before(buffer_.entry(id), earliest);
+       id = buffer_.entry(id).older)
+    candidate = id;
+  return candidate;
+}
+
 /// The partner itself or the next newer one that fits.
 std::uint32_t JoinOperator::first_fitting(const JoinArrival& arrival, std::uint32_t partner) const {
   while (partner != none && !fits(arrival, partner)) partner = buffer_.entry(partner).newer;
@@ -232,7 +274,9 @@ std::uint32_t JoinOperator::first_fitting(const JoinArrival& arrival, std::uint3
 
 /// The partner itself or the next older one that fits.
 std::uint32_t JoinOperator::last_fitting(const JoinArrival& arrival, std::uint32_t partner) const {
-  while (partner != none && !fits(arrival, partner)) partner = buffer_.entry(partner).older;
+  for (; partner != none && !fits(arrival, partner); partner = buffer_.entry(partner).older) {
+    if (buffer_.is_all_before(buffer_.entry(partner), earliest_partner(arrival))) return none;
+  }
   return partner;
 }
 

@@ -85,6 +85,7 @@ class JoinOperator final : public catalog::Operator {
   void expire(std::int64_t time);
   void drop(JoinBuffer::Entry& entry);
   void remove(std::uint32_t id);
+  [[nodiscard]] bool has_too_many(const JoinArrival& arrival, const catalog::OperatorContext& context) const;
   void forget_oldest(const JoinArrival& arrival, const data::Rows& rows, catalog::OperatorContext& context);
   void drop_dominated(std::uint32_t newest);
   void forget_idle_keys();
@@ -93,6 +94,8 @@ class JoinOperator final : public catalog::Operator {
   void match_latest(const JoinArrival& arrival);
   void match_all(const JoinArrival& arrival, std::size_t source);
   [[nodiscard]] bool fits(const JoinArrival& arrival, std::uint32_t partner) const;
+  [[nodiscard]] std::int64_t earliest_partner(const JoinArrival& arrival) const;
+  [[nodiscard]] std::uint32_t oldest_candidate(const JoinArrival& arrival, std::size_t source) const;
   [[nodiscard]] std::uint32_t first_fitting(const JoinArrival& arrival, std::uint32_t partner) const;
   [[nodiscard]] std::uint32_t last_fitting(const JoinArrival& arrival, std::uint32_t partner) const;
   void add_result(const Cause& cause);

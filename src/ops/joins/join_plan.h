@@ -1,5 +1,6 @@
 #pragma once
 // The immutable plan of a join: sources, keys, options, and which fields its results have.
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <set>
@@ -11,8 +12,8 @@
 
 namespace varpulis::ops {
 
-/// Rows that a join keeps for one key of one source.
-constexpr std::uint32_t join_rows_max = 1000;
+/// Rows of one key and source that a join stores whatever its memory budget is.
+constexpr std::uint32_t join_rows_guaranteed = 1000;
 
 struct JoinOptions {
   /// How far the second source's row may lie before and after that of the first, in ns.
@@ -24,6 +25,12 @@ struct JoinOptions {
   bool all_pairs = false;         // each arrival joins with every live partner, not with the latest
   bool at_expiry = false;         // unmatched rows come out when their window has passed, not when they arrive
   std::optional<Bounds> bounds;
+  std::optional<std::uint64_t> rows_max;  // of one key and source; none: the memory budget decides
+
+  /// Up to this many rows of one key and source, none is evicted.
+  [[nodiscard]] std::uint32_t rows_safe() const {
+    return static_cast<std::uint32_t>(std::min<std::uint64_t>(rows_max.value_or(UINT64_MAX), join_rows_guaranteed));
+  }
 };
 
 struct JoinPlan {

@@ -101,8 +101,7 @@ void ChainInput::add(const Rows& part, catalog::OperatorContext& context, KeptRo
   find_items(*plan_, part, context, items_.data() + first);
   data::ColumnPtr partition;
   if (const catalog::ExpressionPtr& key = plan_->description->partition) {
-    partition = ops::evaluate(*key, part, context);
-    warn_of_missing_partition(*key, *partition, part, context, [&](std::size_t i) { return items_[first + i] != 0; });
+    partition = evaluate_key(*key, part, context, [&](std::size_t i) { return items_[first + i] != 0; });
   }
   for (std::uint32_t step = 0; step < steps_.size(); ++step) {
     if (!part.types && *part.type != plan_->type(step)) continue;

@@ -1,5 +1,7 @@
 #include "ops/patterns/element_evaluation.h"
 
+#include "catalog/evaluate.h"
+
 namespace varpulis::ops {
 
 ElementEvaluation::ElementEvaluation(const catalog::SequenceValue& value)
@@ -10,7 +12,7 @@ ElementEvaluation::ElementEvaluation(const catalog::SequenceValue& value)
   batch->rows = 1;
   auto keys = std::make_shared<data::Keys>();
   keys->position.push_back(0);
-  keys->time.push_back(0);
+  keys->time.push_back(EventTime::min().ns);
   no_event_.batch = std::move(batch);
   no_event_.keys = std::move(keys);
   no_event_.selection = data::Selection::all(1);
@@ -22,13 +24,20 @@ ElementEvaluation::ElementEvaluation(const catalog::SequenceValue& value)
   evaluation_->begin(no_event_, context_);
 }
 
+void ElementEvaluation::begin(const catalog::EvaluationContext& context) {
+  if (context.epoch != nullptr) no_epoch_.time_parser = context.epoch->time_parser;
+  context_.input_types = context.input_types;
+}
+
 data::Value ElementEvaluation::of(const data::KeptRows& kept, std::uint32_t row) {
   for (std::size_t slot = 0; slot < fields_.size(); ++slot)
     fields_[slot] = kept.value(value_.computed->fields[slot], row);
   return evaluation_->evaluate(0, fields_);
 }
 
-void ElementEvaluation::report_failures(const data::Rows& rows, const std::uint64_t* items, catalog::Effects& effects) {
+void ElementEvaluation::report_failures(const data::Rows& rows, const std::uint64_t* items,
+                                        catalog::OperatorContext& context) {
+  catalog::Effects& effects = context.effects;
   using enum catalog::SequenceValue::Kind;
   const bool wants_numbers = value_.kind == sum || value_.kind == avg || value_.kind == min || value_.kind == max;
   std::vector<const data::Column*> columns;
@@ -40,7 +49,14 @@ void ElementEvaluation::report_failures(const data::Rows& rows, const std::uint6
       fields_[slot] = columns[slot] == nullptr ? data::Value() : columns[slot]->value(rows.row(i));
       lacks_field = lacks_field || fields_[slot].is_absent();
     }
+    context_.suspects = &suspects_;
     const data::Value result = evaluation_->evaluate(0, fields_);
+    context_.suspects = nullptr;
+    if (!suspects_.empty()) {
+      suspects_.clear();
+      for (const catalog::Remark& remark : evaluation_->remarks(0, fields_))
+        catalog::report_remark(remark, rows, i, effects);
+    }
     // `sum(coalesce(s.items, 0))` is taken for a value of each event, since the text does not tell that it is an array.
     const bool is_array = wants_numbers && result.kind() == data::Kind::array;
     if (!is_array && (lacks_field || !result.is_missing())) continue;

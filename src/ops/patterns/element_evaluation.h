@@ -16,11 +16,13 @@ class ElementEvaluation {
   ElementEvaluation(const ElementEvaluation&) = delete;
   ElementEvaluation& operator=(const ElementEvaluation&) = delete;
 
+  /// Before each epoch: strings are parsed as times in the way of its inputs.
+  void begin(const catalog::EvaluationContext& context);
   /// Missing where it cannot be computed: the function passes over that event.
   [[nodiscard]] data::Value of(const data::KeptRows& kept, std::uint32_t row);
   /// Counts the rows that fit the step and for which it fails by more than a missing field, and warns of them. Matchers ask
   /// of() as often as they need, so failures are reported here, once for each event. `items`: the bits of steps, by row.
-  void report_failures(const data::Rows& rows, const std::uint64_t* items, catalog::Effects& effects);
+  void report_failures(const data::Rows& rows, const std::uint64_t* items, catalog::OperatorContext& context);
 
  private:
   const catalog::SequenceValue& value_;
@@ -28,6 +30,7 @@ class ElementEvaluation {
   data::Epoch no_epoch_;
   catalog::EvaluationContext context_;
   std::unique_ptr<catalog::RowEvaluation> evaluation_;
+  std::vector<catalog::Suspect> suspects_;
   std::vector<data::Value> fields_;  // of the event at hand, by slot
 };
 

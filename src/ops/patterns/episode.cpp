@@ -344,8 +344,8 @@ class EpisodeSpec final : public OperatorSpec {
     use.fields.emplace(match_partition);
     use.fields.emplace(match_first_time);
   }
-  [[nodiscard]] FieldUse fields_read(const FieldUse& of_output) const override {
-    FieldUse use = of_output;
+  [[nodiscard]] FieldUse fields_read(FieldUse of_output) const override {
+    FieldUse use = std::move(of_output);
     for (const std::string& own : fields_added()) use.fields.erase(own);
     collect_fields(use);
     return use;

@@ -61,7 +61,9 @@ class MatchSpec final : public OperatorSpec {
   [[nodiscard]] bool passes_event() const override { return false; }
   [[nodiscard]] Lineage lineage() const override { return {.begins = true}; }
   [[nodiscard]] PatternPtr pattern() const override { return pattern_; }
-  [[nodiscard]] FieldUse fields_read(const FieldUse& of_output) const override { return ops::fields_read(*pattern_, of_output); }
+  [[nodiscard]] FieldUse fields_read(FieldUse of_output) const override {
+    return ops::fields_read(*pattern_, std::move(of_output));
+  }
   [[nodiscard]] OperatorSpecPtr with_projection(const FieldUse& of_output) const override {
     return std::make_shared<MatchSpec>(pattern_, of_output, Settings{.event_time = settings_.event_time, .fast_paths = settings_.fast_paths, .is_whole = true}, roots_, type_);
   }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "catalog/evaluate.h"
 #include "catalog/field_hint.h"
 #include "catalog/field_path.h"
 #include "ops/patterns/match_items.h"
@@ -43,6 +44,19 @@ void report_passed_over(const catalog::PatternDescription& pattern, std::span<co
     if (!takes_numbers(*value) || std::any_of(pattern.values.begin(), value, is_alike)) continue;
     report_of_steps(value->field, items, std::uint64_t{1} << value->step, rows, effects);
   }
+  for (const catalog::SequenceValue& value : pattern.values) {
+    if (value.kind != distinct_count || value.computed) continue;
+    const std::string_view field = catalog::FieldPath::field(value.field);
+    const data::Column* const column = rows.batch->find(field);
+    if (column == nullptr || (field.size() == value.field.size() && column->no_nulls())) continue;
+    for (std::size_t i = 0; i < items.size(); ++i) {
+      if ((items[i] >> value.step & 1U) == 0 ||
+          !catalog::FieldPath::follow(column->value(rows.row(i)), value.field).is_null())
+        continue;
+      warn_of_counted_null(std::string_view(value.name).substr(0, value.name.size() - 1), rows, i, effects);
+      break;
+    }
+  }
 }
 
 /// Fills `to` with what `of` says of each selected row.
@@ -63,7 +77,7 @@ void select(const data::Selection& selection, data::Buffer<T>& to, Of of) {
 
 MatchEvents::MatchEvents(std::shared_ptr<const MatchPlan> plan)
     : plan_(std::move(plan)),
-      kept_([plan = plan_](std::string_view field) { return plan->keeps(field); }, plan_->keeps_whole_events),
+      kept_([shared = plan_](std::string_view field) { return shared->keeps(field); }, plan_->keeps_whole_events),
       evaluations_(plan_->items()),
       keys_(plan_->key_columns.size()),
       slots_(plan_->description->slots.size()),
@@ -83,6 +97,9 @@ MatchEvents::~MatchEvents() = default;
 
 void MatchEvents::begin(const data::Rows& rows, catalog::OperatorContext& context) {
   context_ = &context;
+  for (const std::unique_ptr<ElementEvaluation>& each : computed_) {
+    if (each) each->begin(context.evaluation);
+  }
   if (rows.empty()) return;
   rows_ = &rows;
   const std::size_t size = rows.size();
@@ -98,15 +115,15 @@ void MatchEvents::begin(const data::Rows& rows, catalog::OperatorContext& contex
   positions = positions_.data();
   roots = keys.root.empty() ? positions : roots_.data();  // rows of the input are their own roots
   if (plan_->description->siblings == catalog::Siblings::together) find_siblings();
-  partition_column = plan_->description->partition ? ops::evaluate(*plan_->description->partition, rows, context) : nullptr;
   find_items(*plan_, rows, context, items_.data());
   report_passed_over(*plan_->description, {items_.data(), size}, rows, context.effects);
   for (const std::unique_ptr<ElementEvaluation>& each : computed_) {
-    if (each) each->report_failures(rows, items_.data(), context.effects);
+    if (each) each->report_failures(rows, items_.data(), context);
   }
-  if (partition_column) {
+  if (plan_->description->partition) {
     const std::uint64_t steps = plan_->programs.front().step_bits();
-    warn_of_missing_partition(*plan_->description->partition, *partition_column, rows, context, [&](std::size_t i) { return (items_[i] & steps) != 0; });
+    partition_column = evaluate_key(*plan_->description->partition, rows, context,
+                                    [&](std::size_t i) { return (items_[i] & steps) != 0; });
   }
   for (std::size_t k = 0; k < keys_.size(); ++k) keys_[k] = ops::evaluate(*plan_->key_columns[k], rows, context);
   find_lookups();
@@ -179,7 +196,16 @@ Value MatchEvents::slot(std::uint32_t slot, std::uint32_t event) const {
 
 bool MatchEvents::evaluate(catalog::RowEvaluation& evaluation, const catalog::BoundExpression& expression, std::uint32_t row,
                            std::span<const Value> captured, const MatchCause& cause) {
+  auto* const outer = std::exchange(context_->evaluation.suspects, &suspects_);
   const Value value = evaluation.evaluate(row, captured);
+  context_->evaluation.suspects = outer;
+  if (!suspects_.empty()) [[unlikely]] {
+    suspects_.clear();
+    const data::Rows of_cause = cause.is_row() ? *rows_ : row_of_deadline();
+    for (const catalog::Remark& remark : evaluation.remarks(row, captured)) {
+      catalog::report_remark(remark, of_cause, cause.is_row() ? cause.index : 0, context_->effects);
+    }
+  }
   if (value.kind() == data::Kind::boolean) return value.as_boolean();
   if (value.is_null()) return false;
   catalog::Effects& effects = context_->effects;

@@ -89,6 +89,7 @@ class MatchEvents final : public pattern::Events {
   const data::Rows* rows_ = nullptr;
   MatchCause cause_;
   catalog::OperatorContext* context_ = nullptr;
+  std::vector<catalog::Suspect> suspects_;  // of one evaluation
   data::Buffer<std::uint64_t> items_, roots_, positions_;
   data::Buffer<std::int64_t> times_;
   data::Buffer<std::uint32_t> ids_;               // of rows

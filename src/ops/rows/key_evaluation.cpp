@@ -1,13 +1,74 @@
 #include "ops/rows/key_evaluation.h"
 
-#include "ops/rows/misnamed_field.h"
+#include "catalog/evaluate.h"
+#include "catalog/field_hint.h"
+#include "data/column_builder.h"
+#include "ops/rows/evaluate.h"
 
 namespace varpulis::ops {
+namespace {
+
+/// Evaluates a key or a part of one. Adds the rows that lack it to `lacking`, and warns once for each event type.
+data::ColumnPtr evaluate_part(const catalog::BoundExpression& part, const data::Rows& rows,
+                              catalog::OperatorContext& context, const std::function<bool(std::size_t)>& counts,
+                              data::Bitmap& lacking) {
+  data::ColumnPtr column = evaluate(part, rows, context);
+  if (column->all_present()) [[likely]]
+    return column;
+  data::Bitmap missing(rows.size(), false);
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    if (column->is_missing(i) && (!counts || counts(i))) missing.set(i);
+  }
+  if (!missing.any()) return column;
+  const data::Rows affected = rows.where(missing);
+  catalog::report_errors(part, *data::repeat(data::Value(), affected.size()), affected, context.evaluation,
+                         context.effects, "key");
+  const std::string text = part.text();
+  std::optional<std::string_view> warned;
+  for (std::size_t i = 0; i < affected.size(); ++i) {
+    const std::string_view type = affected.type_of(i);
+    if (std::exchange(warned, type) == type) continue;
+    context.effects.warn_once(
+        affected, i, fmt::format("key {} of {}", text, type),
+        fmt::format("key `{}` has no value for an event of type `{}`: all such events form one group{}", text, type,
+                    catalog::field_hint(text, rows)));
+  }
+  if (lacking.empty()) lacking = std::move(missing);
+  else lacking |= missing;
+  return column;
+}
+
+/// The parts as one array in each row. A list would omit a missing part, so that `[missing, 1]` and `[1, missing]` were one key.
+data::ColumnPtr joined_parts(const std::vector<data::ColumnPtr>& parts, std::size_t rows) {
+  data::ColumnBuilder lists;
+  for (std::size_t i = 0; i < rows; ++i) {
+    data::Array values;
+    values.reserve(parts.size());
+    for (const data::ColumnPtr& part : parts)
+      values.push_back(part->is_missing(i) ? data::Value::null() : part->value(i));
+    lists.value(i, data::Value::array(std::move(values)));
+  }
+  return lists.finish(rows);
+}
+
+}  // namespace
+
+data::ColumnPtr evaluate_key(const catalog::BoundExpression& key, const data::Rows& rows,
+                             catalog::OperatorContext& context, const std::function<bool(std::size_t)>& counts) {
+  data::Bitmap lacking;
+  std::vector<data::ColumnPtr> parts;
+  for (const catalog::ExpressionPtr& part : key.elements())
+    parts.push_back(evaluate_part(*part, rows, context, counts, lacking));
+  data::ColumnPtr column =
+      parts.empty() ? evaluate_part(key, rows, context, counts, lacking) : joined_parts(parts, rows.size());
+  if (!lacking.empty()) context.effects.count(catalog::Counter::without_key, lacking.count());
+  return column;
+}
 
 std::vector<data::ColumnPtr> evaluate_keys(std::span<const catalog::ExpressionPtr> keys, const data::Rows& rows,
                                            catalog::OperatorContext& context) {
   std::vector<data::ColumnPtr> columns;
-  for (const catalog::ExpressionPtr& key : keys) columns.push_back(evaluate_optional(*key, rows, context));
+  for (const catalog::ExpressionPtr& key : keys) columns.push_back(evaluate_key(*key, rows, context));
   return columns;
 }
 

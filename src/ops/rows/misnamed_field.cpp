@@ -1,5 +1,6 @@
 #include "ops/rows/misnamed_field.h"
 
+#include "catalog/evaluate.h"
 #include "catalog/field_hint.h"
 #include "catalog/notice.h"
 #include "ops/rows/evaluate.h"
@@ -16,6 +17,7 @@ void warn_if_misnamed(std::string_view field, const data::Rows& rows, catalog::E
 data::ColumnPtr evaluate_optional(const catalog::BoundExpression& expression, const data::Rows& rows,
                                   catalog::OperatorContext& context) {
   data::ColumnPtr column = evaluate(expression, rows, context);
+  catalog::report_errors(expression, *column, rows, context.evaluation, context.effects, "argument");
   if (rows.empty() || !column->is_missing(0)) [[likely]]
     return column;
   catalog::FieldUse use;

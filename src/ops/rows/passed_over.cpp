@@ -74,6 +74,24 @@ void warn_of_kinds(std::string_view argument, const data::Rows& rows, std::size_
   effects.warn_once(rows, i, fmt::format("aggregate of two kinds: {}", argument), of_both_kinds(argument));
 }
 
+void warn_of_counted_null(std::string_view call, const data::Rows& rows, std::size_t i, catalog::Effects& effects) {
+  effects.warn_once(rows, i, fmt::format("counted null: {}", call),
+                    fmt::format("`{0})` counted null as a value, which SQL does not. Hint: write `{0}, nulls: skip)`, "
+                                "or `nulls: count` to keep this result",
+                                call));
+}
+
+void report_counted_null(const catalog::BoundAggregate& call, const data::Column& column, const data::Rows& rows,
+                         catalog::Effects& effects) {
+  if (call.descriptor->warns_of_null == nullptr || column.no_nulls() || !call.descriptor->warns_of_null(call.constants))
+    return;
+  for (std::size_t i = 0; i < column.rows; ++i) {
+    if (column.is_null(i))
+      return warn_of_counted_null(fmt::format("{}({}", call.descriptor->name, call.arguments[0]->text()), rows, i,
+                                  effects);
+  }
+}
+
 void report_of_steps(std::string_view path, std::span<const std::uint64_t> items, std::uint64_t steps,
                      const data::Rows& rows, catalog::Effects& effects) {
   const std::string_view field = catalog::FieldPath::field(path);

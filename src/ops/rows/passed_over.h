@@ -17,7 +17,13 @@ void report_texts(std::string_view argument, const data::Column& column, const d
 /// The i-th row is of a list that has both numbers and durations for `argument`.
 void warn_of_kinds(std::string_view argument, const data::Rows& rows, std::size_t i, catalog::Effects& effects);
 
-/// Both for the events of a pattern. `path`: as catalog::FieldPath has it. `items`: by row, the steps that it fits, as bits; `steps`: those that
+/// The i-th row has a null that a distinct count includes. `call`: its text without the closing parenthesis.
+void warn_of_counted_null(std::string_view call, const data::Rows& rows, std::size_t i, catalog::Effects& effects);
+/// That warning for the first null in `column`, the first argument of `call`, if its aggregate asks for it.
+void report_counted_null(const catalog::BoundAggregate& call, const data::Column& column, const data::Rows& rows,
+                         catalog::Effects& effects);
+
+/// Texts and mixed kinds for the events of a pattern. `path`: as catalog::FieldPath has it. `items`: by row, the steps that it fits, as bits; `steps`: those that
 /// the aggregate is over.
 void report_of_steps(std::string_view path, std::span<const std::uint64_t> items, std::uint64_t steps,
                      const data::Rows& rows, catalog::Effects& effects);

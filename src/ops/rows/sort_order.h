@@ -2,10 +2,15 @@
 // The order of values by which `.order_by` sorts and `.top` ranks.
 #include <cmath>
 
+#include "catalog/operator.h"
 #include "data/column.h"
 #include "data/compare.h"
 
 namespace varpulis::ops {
+
+/// The values of a key to sort by. Warns of numbers in strings that sort differently as text.
+[[nodiscard]] data::ColumnPtr evaluate_sort_key(const catalog::BoundExpression& key, const data::Rows& rows,
+                                                catalog::OperatorContext& context);
 
 /// Values of one class have an order among themselves; those of the last class have none, not even with each other.
 enum class OrderClass : std::uint8_t { numbers, texts, timestamps, durations, unordered };

@@ -49,7 +49,7 @@ class TrendSpec final : public OperatorSpec {
   }
   [[nodiscard]] bool passes_event() const override { return false; }
   [[nodiscard]] Lineage lineage() const override { return {.begins = true}; }
-  [[nodiscard]] FieldUse fields_read(const FieldUse&) const override { return plan()->fields_read(); }
+  [[nodiscard]] FieldUse fields_read(FieldUse) const override { return plan()->fields_read(); }
   [[nodiscard]] bool needs_order() const override { return true; }
   [[nodiscard]] bool may_accept_unmerged_inputs() const override { return plan()->takes_bursts(); }
   /// Conditions may ask for random numbers, which the name decides.

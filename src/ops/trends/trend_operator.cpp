@@ -144,6 +144,15 @@ void TrendOperator::find_values(const Rows& rows, OperatorContext& context) {
       const double number = kind == data::Quantity::number     ? data::for_calculation(value).as_double()
                             : kind == data::Quantity::duration ? static_cast<double>(value.as_duration())
                                                                : std::numeric_limits<double>::quiet_NaN();
+      if (value.kind() == data::Kind::integer && data::real_unless_rounded(value).kind() == data::Kind::integer)
+          [[unlikely]] {
+        context.effects.count(catalog::Counter::rounded_count);
+        context.effects.warn_once(
+            rows, i, "rounded " + plan_->columns[c],
+            fmt::format(
+                "`{}` is {}, which aggregates of trends round to a float. Hint: use `.aggregate` for exact results",
+                plan_->columns[c], value.as_integer()));
+      }
       values_[c][i] = std::isfinite(number) ? number : std::numeric_limits<double>::quiet_NaN();
     }
     columns_.push_back(values_[c].data());

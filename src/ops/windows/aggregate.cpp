@@ -28,6 +28,10 @@ class Aggregate final : public Operator {
       }
     }
     report_texts_of(arguments, rows, context);
+    for (std::size_t k = 0; k < arguments.size(); ++k) {
+      if (!arguments[k].empty() && arguments[k][0])
+        report_counted_null(plan_->calls[k], *arguments[k][0], rows, context.effects);
+    }
     const Groups groups = plan_->partition ? groups_by_key(rows, context) : groups_by_list(rows);
     std::vector<data::ColumnPtr> results;
     std::vector<std::uint8_t> flags(groups.size(), 0);
@@ -98,7 +102,8 @@ class Aggregate final : public Operator {
 
   /// The keys of each list, in order of first appearance.
   Groups groups_by_key(const data::Rows& rows, OperatorContext& context) {
-    const std::vector<data::ColumnPtr> columns = evaluate_keys({&plan_->partition->key, 1}, rows, context);
+    const auto counts = [this](std::size_t) { return !plan_->partition->is_counted; };
+    const std::vector<data::ColumnPtr> columns{evaluate_key(*plan_->partition->key, rows, context, counts)};
     data::KeyTable keys(1);
     const data::Buffer<std::uint32_t> ids = keys.find_or_add(columns, rows.size());
     std::vector<std::uint32_t> group_of(keys.id_end(), 0);  // in the list at hand, counted from 1
@@ -183,11 +188,11 @@ OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
   for (const BoundArgument& argument : call.arguments) {
     plan.calls.insert(plan.calls.end(), argument.aggregates.begin(), argument.aggregates.end());
   }
+  std::set<std::string_view> aliases;
   for (const BoundArgument& argument : call.arguments) {
-    const auto repeated = std::ranges::find(plan.items, argument.name, &AggregatePlan::Item::alias);
     if (argument.name.empty()) {
       diagnostics.error("E070", argument.at, ".aggregate needs a name for this item").help = "write `name: function(field)`";
-    } else if (repeated != plan.items.end()) {
+    } else if (!aliases.insert(argument.name).second) {
       diagnostics.error("E166", argument.at, fmt::format(".aggregate has two items named `{}`", argument.name)).help =
           "give the second one another name";
     } else {
@@ -216,8 +221,8 @@ OperatorSpecPtr AggregateSpec::with_projection(const FieldUse& of_output) const 
   return less == nullptr ? nullptr : std::make_shared<AggregateSpec>(std::move(less), roots_);
 }
 
-FieldUse AggregateSpec::fields_read(const FieldUse& of_output) const {
-  FieldUse use = OperatorSpec::fields_read(of_output);
+FieldUse AggregateSpec::fields_read(FieldUse of_output) const {
+  FieldUse use = OperatorSpec::fields_read(std::move(of_output));
   if (plan_->tells_span) use.fields.insert(window_span_names.begin(), window_span_names.end());
   return use;
 }

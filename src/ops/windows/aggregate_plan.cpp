@@ -1,5 +1,8 @@
 #include "ops/windows/aggregate_plan.h"
 
+#include <unordered_map>
+
+#include "catalog/evaluate.h"
 #include "catalog/key_fields.h"
 #include "data/text.h"
 #include "ops/rows/evaluate.h"
@@ -109,36 +112,67 @@ std::size_t arguments_given(const BoundAggregate& call) {
 
 AggregateEvents::Layout AggregateEvents::layout(bool has_groups, bool has_span) const {
   Layout layout;
-  std::vector<std::string> read, made;
-  for (std::size_t k = 0; k < plan_->calls.size(); ++k) read.push_back(fmt::format("#{}", k));
+  std::unordered_map<std::string, std::size_t> readable;
+  std::size_t columns = 0;
+  for (std::size_t k = 0; k < plan_->calls.size(); ++k) readable.emplace(fmt::format("#{}", k), columns++);
   if (has_span) {
     for (const std::string_view name : window_span_names) {
       const bool is_alias = std::ranges::find(plan_->items, name, &AggregatePlan::Item::alias) != plan_->items.end();
       layout.reads_span.push_back(!is_alias);
-      if (!is_alias) read.emplace_back(name);
+      if (!is_alias) readable.emplace(name, columns++);
     }
   }
+  std::vector<std::string> made;
+  std::unordered_map<std::string, std::size_t> places;
   const auto place = [&](const std::string& name) {
-    const auto found = std::ranges::find(made, name);
-    const auto at = static_cast<std::size_t>(found - made.begin());
-    if (found == made.end()) made.push_back(name);
-    return at;
+    const auto [found, is_new] = places.try_emplace(name, made.size());
+    if (is_new) made.push_back(name);
+    return found->second;
   };
   for (const AggregatePlan::Item& item : plan_->items) {
-    layout.read.push_back(std::make_shared<const data::Schema>(read));
-    read.push_back(item.alias);
+    FieldUse use;
+    item.expression->collect_fields(use);
+    std::vector<std::string> names;
+    Layout::Read& read = layout.read.emplace_back();
+    for (const std::string& field : use.fields) {
+      const auto found = readable.find(field);
+      if (found == readable.end()) continue;
+      names.push_back(field);
+      read.columns.push_back(found->second);
+    }
+    read.names = std::make_shared<const data::Schema>(std::move(names));
+    readable.emplace(item.alias, columns++);
     layout.item.push_back(place(item.alias));
   }
   if (has_groups) {
     if (plan_->shows_text) layout.text = place("_partition");
     for (const auto& [name, element] : plan_->shown_keys) {
-      if (std::ranges::find(made, name) == made.end()) layout.elements.emplace_back(place(name), element);
+      if (!places.contains(name)) layout.elements.emplace_back(place(name), element);
     }
     const std::string& field = plan_->partition->field;
-    if (plan_->shows_key && !field.empty() && std::ranges::find(made, field) == made.end()) layout.key = place(field);
+    if (plan_->shows_key && !field.empty() && !places.contains(field)) layout.key = place(field);
   }
   layout.made = std::make_shared<const data::Schema>(std::move(made));
   return layout;
+}
+
+void AggregateEvents::report_overflows(std::span<const data::ColumnPtr> results, const data::Rows& rows,
+                                       Effects& effects) const {
+  for (std::size_t k = 0; k < plan_->calls.size(); ++k) {
+    const BoundAggregate& call = plan_->calls[k];
+    const data::Column& sums = *results[k];
+    if (sums.all_present() || call.descriptor->name != "sum") continue;
+    for (std::size_t i = 0; i < sums.rows; ++i) {
+      if (!sums.is_missing(i)) continue;
+      const std::string argument = call.arguments[0]->text();
+      effects.count(Counter::type_error);
+      effects.warn_once(
+          rows, i, fmt::format("overflow: {}", argument),
+          fmt::format(
+              "`sum({0})` does not fit in 64 bits and is null. Hint: write `sum(float({0}))` for a rounded result",
+              argument));
+    }
+  }
 }
 
 data::Rows AggregateEvents::make(std::vector<data::ColumnPtr> results, data::KeysPtr keys, const data::ColumnPtr& groups, const WindowSpan& span,
@@ -149,9 +183,8 @@ data::Rows AggregateEvents::make(std::vector<data::ColumnPtr> results, data::Key
   const std::size_t count = keys->position.size();
   auto computed = std::make_shared<data::Batch>();
   computed->rows = static_cast<std::uint32_t>(count);
-  computed->columns = std::move(results);
   for (std::size_t s = 0; s < known->reads_span.size(); ++s) {
-    if (known->reads_span[s]) computed->columns.push_back(s == 0 ? span.start : span.end);
+    if (known->reads_span[s]) results.push_back(s == 0 ? span.start : span.end);
   }
   auto output = std::make_shared<data::Batch>();
   output->rows = computed->rows;
@@ -162,10 +195,18 @@ data::Rows AggregateEvents::make(std::vector<data::ColumnPtr> results, data::Key
   rows.selection = data::Selection::all(count);
   rows.type = plan_->type;
   rows.batch = computed;
+  report_overflows(results, rows, context.effects);
   for (std::size_t i = 0; i < plan_->items.size(); ++i) {
-    computed->schema = known->read[i];
-    data::ColumnPtr column = null_for_missing(evaluate(*plan_->items[i].expression, rows, context));
-    if (i + 1 < plan_->items.size()) computed->columns.push_back(column);
+    const AggregatePlan::Item& item = plan_->items[i];
+    computed->schema = known->read[i].names;
+    computed->columns.clear();
+    for (const std::size_t column : known->read[i].columns) computed->columns.push_back(results[column]);
+    data::ColumnPtr column = evaluate(*item.expression, rows, context);
+    if (!column->all_present()) {
+      report_errors(*item.expression, *column, rows, context.evaluation, context.effects, "item", item.alias);
+      column = null_for_missing(std::move(column));
+    }
+    if (i + 1 < plan_->items.size()) results.push_back(column);
     output->columns[known->item[i]] = std::move(column);
   }
   if (known->text) output->columns[*known->text] = group_texts(groups);

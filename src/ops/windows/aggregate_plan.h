@@ -57,7 +57,11 @@ class AggregateEvents {
  private:
   /// Where columns stand: the same for all events but for what goes along with them.
   struct Layout {
-    std::vector<data::SchemaPtr> read;  // by item: what its expression sees
+    struct Read {
+      data::SchemaPtr names;
+      std::vector<std::size_t> columns;  // among the results of the calls, the window's span and the earlier items
+    };
+    std::vector<Read> read;             // by item: what its expression reads
     std::vector<bool> reads_span;       // of window_span_names: no item has the name
     data::SchemaPtr made;               // the events' fields
     std::vector<std::size_t> item;      // by item: its place among these; two may have one
@@ -65,6 +69,9 @@ class AggregateEvents {
     std::vector<std::pair<std::size_t, std::size_t>> elements;  // place, and which element of the key
   };
   [[nodiscard]] Layout layout(bool has_groups, bool has_span) const;
+
+  void report_overflows(std::span<const data::ColumnPtr> results, const data::Rows& rows,
+                        catalog::Effects& effects) const;
 
   std::shared_ptr<const AggregatePlan> plan_;
   std::array<std::optional<Layout>, 4> layouts_;  // by has_groups and 2 * has_span
@@ -88,7 +95,7 @@ class AggregateSpec final : public catalog::OperatorSpec {
   [[nodiscard]] catalog::Lineage lineage() const override { return {.begins = true}; }
   [[nodiscard]] catalog::OperatorSpecPtr partitioned(const catalog::PartitionKey& key) const override;
   [[nodiscard]] catalog::OperatorSpecPtr with_projection(const catalog::FieldUse& of_output) const override;
-  [[nodiscard]] catalog::FieldUse fields_read(const catalog::FieldUse& of_output) const override;
+  [[nodiscard]] catalog::FieldUse fields_read(catalog::FieldUse of_output) const override;
   [[nodiscard]] std::string state_key() const override { return "aggregate"; }
   [[nodiscard]] std::string state_bound() const override { return "1 counter"; }
   [[nodiscard]] catalog::StateScope state_scope() const override { return catalog::StateScope::nothing(); }

@@ -41,7 +41,7 @@ void fill_key_aggregates(const AggregatePlan& plan, const data::Column& keys, st
 void report_expired_keys(const catalog::EmptyWindows& empty, const data::Rows& rows,
                          std::span<const std::uint32_t> expired, catalog::Effects& effects) {
   if (expired.empty()) return;
-  effects.count_named("empty_window_keys_expired", expired.size());
+  effects.count(catalog::Counter::empty_window_key_expired, expired.size());
   if (!empty.warns_of_expiry) return;
   effects.warn_once(
       rows, expired.front(), "key expired",

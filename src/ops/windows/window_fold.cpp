@@ -38,6 +38,7 @@ std::string text_of(const BoundAggregate& call, std::size_t given) {
 
 WindowFold::WindowFold(std::shared_ptr<const AggregatePlan> plan, RootNumbers roots, bool sliding)
     : plan_(std::move(plan)), roots_(roots), events_(plan_), results_(plan_->calls.size()) {
+  ArgumentPlaces places;
   for (const BoundAggregate& bound : plan_->calls) {
     Call call;
     if (bound.descriptor->make_windowed != nullptr) {
@@ -47,7 +48,7 @@ WindowFold::WindowFold(std::shared_ptr<const AggregatePlan> plan, RootNumbers ro
     }
     const std::size_t given = arguments_given(bound);
     for (std::size_t a = 0; a < given; ++a) {
-      call.arguments.push_back(bound.arguments[a] ? argument_index(bound.arguments[a]) : none);
+      call.arguments.push_back(bound.arguments[a] ? argument_index(bound.arguments[a], places) : none);
       if (call.arguments.back() != none && sliding && call.aggregate->wants_evicted()) arguments_[call.arguments.back()].evicted = true;
     }
     if (call.aggregate->takes_numbers()) arguments_[call.arguments[0]].wants_numbers = true;
@@ -56,11 +57,11 @@ WindowFold::WindowFold(std::shared_ptr<const AggregatePlan> plan, RootNumbers ro
   }
 }
 
-std::size_t WindowFold::argument_index(const ExpressionPtr& expression) {
+std::size_t WindowFold::argument_index(const ExpressionPtr& expression, ArgumentPlaces& places) {
   std::string text = expression->text();
   if (!calls_functions(text)) {
-    const auto found = std::ranges::find(arguments_, text, &Argument::text);
-    if (found != arguments_.end()) return static_cast<std::size_t>(found - arguments_.begin());
+    const auto [place, is_new] = places.try_emplace(text, arguments_.size());
+    if (!is_new) return place->second;
   }
   arguments_.push_back({.expression = expression, .text = std::move(text)});
   return arguments_.size() - 1;
@@ -72,6 +73,11 @@ std::vector<data::ColumnPtr> WindowFold::evaluate_arguments(const data::Rows& ro
   for (const Argument& argument : arguments_) {
     columns.push_back(evaluate_optional(*argument.expression, rows, context));
     if (argument.wants_numbers) report_texts(argument.text, *columns.back(), rows, context.effects);
+  }
+  for (std::size_t k = 0; k < calls_.size(); ++k) {
+    const std::vector<std::size_t>& given = calls_[k].arguments;
+    if (!given.empty() && given[0] != none)
+      report_counted_null(plan_->calls[k], *columns[given[0]], rows, context.effects);
   }
   return columns;
 }

@@ -2,6 +2,8 @@
 // Turns what happens to the windows of an epoch into events: runs every aggregate call over the window script and evaluates the items of
 // `.aggregate` over their results. The code that decides about windows (ops/window_policy.h, windows under
 // `.watermark`) makes the script.
+#include <unordered_map>
+
 #include "catalog/windowed_aggregate.h"
 #include "ops/windows/aggregate_plan.h"
 
@@ -72,7 +74,8 @@ class WindowFold {
     std::uint64_t values = 0;
   };
   static constexpr std::size_t none = static_cast<std::size_t>(-1);
-  std::size_t argument_index(const catalog::ExpressionPtr& expression);
+  using ArgumentPlaces = std::unordered_map<std::string, std::size_t>;  // in arguments_, by text
+  std::size_t argument_index(const catalog::ExpressionPtr& expression, ArgumentPlaces& places);
   void report_other_kinds(const data::Rows& events, std::span<const std::uint32_t> order, catalog::OperatorContext& context);
 
   std::shared_ptr<const AggregatePlan> plan_;

@@ -55,9 +55,7 @@ void SequenceState::add(const SequenceValue& of, const Value& value, std::uint32
     case max: {
       const Value taken = quantities_.take(value);
       if (!is_summed(taken)) return;
-      const double number = taken.as_double();
-      if (numbers_++ == 0) extreme_ = number;
-      extreme_ = of.kind == min ? std::min(extreme_, number) : std::max(extreme_, number);
+      if (numbers_++ == 0 || is_more_extreme(taken, extreme_, of.kind == max)) extreme_ = taken;
       return;
     }
     case distinct_count:
@@ -82,9 +80,11 @@ Value SequenceState::result(const SequenceValue& of) const {
   if (of.kind == count) return whole(of.of_field ? present_ : events_);
   if (of.kind == distinct_count) return whole(distinct_ ? distinct_->size() : 0);
   if (numbers_ == 0) return quantities_.result({});
-  if (of.kind == sum) return quantities_.result(Value::real(sum_->total()));
+  if (of.kind == sum)
+    return quantities_.kind() == data::Quantity::number ? sum_->value()
+                                                        : quantities_.result(Value::real(sum_->total()));
   if (of.kind == avg) return quantities_.result(Value::real(sum_->total() / static_cast<double>(numbers_)));
-  return quantities_.result(Value::real(extreme_));
+  return quantities_.result(data::real_unless_rounded(extreme_));
 }
 
 }  // namespace varpulis::pattern

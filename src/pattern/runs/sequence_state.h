@@ -3,6 +3,7 @@
 #include <memory>
 #include <vector>
 
+#include "data/compare.h"
 #include "data/quantity.h"
 #include "pattern/program.h"
 #include "sums/exact_sum.h"
@@ -11,6 +12,13 @@ namespace varpulis::pattern {
 
 /// Whether a value counts for sum, avg, min and max: NaN does not.
 [[nodiscard]] bool is_summed(const data::Value& value);
+
+/// Whether `number` is greater (or less) than `other`, exactly. Both are numbers.
+[[nodiscard]] inline bool is_more_extreme(const data::Value& number, const data::Value& other, bool greatest) {
+  const double a = number.as_double(), b = other.as_double();
+  if (a != b) return (a > b) == greatest;
+  return greatest ? data::order(number, other) > 0 : data::order(number, other) < 0;
+}
 
 /// One SequenceValue of one run, brought up to date as events are taken: O(1) each, O(log n) for distinct values. What needs the events
 /// themselves (`collect`, elements counted from the end) is not kept here.
@@ -34,7 +42,7 @@ class SequenceState {
   class Distinct;
   std::uint64_t events_ = 0, numbers_ = 0;
   std::uint64_t present_ = 0;              // neither missing nor null
-  double extreme_ = 0;
+  data::Value extreme_;
   std::uint32_t element_ = none;
   data::Quantities quantities_;
   std::unique_ptr<sums::Sum> sum_;  // made when it is asked for, as the other

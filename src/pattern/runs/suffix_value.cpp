@@ -1,6 +1,7 @@
 #include "pattern/runs/suffix_value.h"
 
 #include <algorithm>
+#include <bit>
 #include <unordered_map>
 #include <vector>
 
@@ -53,9 +54,10 @@ class SuffixSum final : public SuffixValue {
     sums::ExactSum rest = sum_;  // owns nothing
     for (const double part : {before.high, before.low, before.rest}) rest.remove(part);
     rest.integers -= before.integers;
-    const double total = rest.total();
+    Value total = average_ ? Value::real(rest.total() / static_cast<double>(count)) : rest.value();
     rest.release();
-    return Value::real(average_ ? total / static_cast<double>(count) : total);
+    if (total.is_missing()) return std::nullopt;  // whether it overflows depends on the kind of the events
+    return total;
   }
   [[nodiscard]] std::uint64_t bytes() const override { return before_.bytes(); }
 
@@ -78,10 +80,9 @@ class SuffixExtreme final : public SuffixValue {
   void add(const Value& value) override {
     const std::uint64_t place = next_++;
     if (!is_summed(value)) return;
-    const double number = value.as_double();
     // Of equal ones the first counts.
-    while (!stack_.empty() && (greatest_ ? stack_.back().number < number : stack_.back().number > number)) stack_.pop_back();
-    stack_.push_back({.place = place, .number = number});
+    while (!stack_.empty() && is_more_extreme(value, stack_.back().number(), greatest_)) stack_.pop_back();
+    stack_.push_back({.place = place, .bits = value.bits(), .is_integer = value.kind() == data::Kind::integer});
   }
   void cut(std::uint64_t before) override {
     while (!stack_.empty() && stack_.front().place < before) stack_.pop_front();
@@ -96,14 +97,18 @@ class SuffixExtreme final : public SuffixValue {
         high = middle;
       }
     }
-    return low == stack_.end() ? Value() : Value::real(stack_[low].number);
+    return low == stack_.end() ? Value() : data::real_unless_rounded(stack_[low].number());
   }
   [[nodiscard]] std::uint64_t bytes() const override { return stack_.bytes(); }
 
  private:
   struct Entry {
     std::uint64_t place = 0;
-    double number = 0;
+    std::uint64_t bits = 0;
+    bool is_integer = false;
+    [[nodiscard]] Value number() const {
+      return is_integer ? Value::integer(static_cast<std::int64_t>(bits)) : Value::real(std::bit_cast<double>(bits));
+    }
   };
   bool greatest_;
   std::uint64_t next_;
