@@ -1,5 +1,6 @@
-// Elementary functions of one number, as C computes them: sqrt, log, log10, exp, sin, cos, tan.
+// Elementary functions of one number, as C computes them: sqrt, log, log10, exp, the trigonometric functions and their inverses.
 #include <cmath>
+#include <numbers>
 
 #include "data/amount.h"
 #include "functions/kernel.h"
@@ -14,6 +15,11 @@ double exponential(double x) { return std::exp(x); }
 double sine(double x) { return std::sin(x); }
 double cosine(double x) { return std::cos(x); }
 double tangent(double x) { return std::tan(x); }
+double arc_sine(double x) { return std::asin(x); }
+double arc_cosine(double x) { return std::acos(x); }
+double arc_tangent(double x) { return std::atan(x); }
+double to_radians(double x) { return x * (std::numbers::pi / 180); }
+double to_degrees(double x) { return x * (180 / std::numbers::pi); }
 
 template <double (*function)(double)>
 Value call(Arguments arguments, const CallContext&) {
@@ -119,6 +125,51 @@ FunctionDescriptor tan_function() {
                             .details = "NaN for an infinity; no value for anything but a number.",
                             .example = "tan(0)",
                             .example_result = "0"});
+}
+
+FunctionDescriptor asin_function() {
+  return describe<arc_sine>({.name = "asin",
+                             .parameter = any_number,
+                             .summary = "The inverse sine, in radians.",
+                             .details = "NaN outside -1 to 1; no value for anything but a number.",
+                             .example = "asin(0)",
+                             .example_result = "0"});
+}
+
+FunctionDescriptor acos_function() {
+  return describe<arc_cosine>({.name = "acos",
+                               .parameter = any_number,
+                               .summary = "The inverse cosine, in radians.",
+                               .details = "NaN outside -1 to 1; no value for anything but a number.",
+                               .example = "acos(1)",
+                               .example_result = "0"});
+}
+
+FunctionDescriptor atan_function() {
+  return describe<arc_tangent>({.name = "atan",
+                                .parameter = any_number,
+                                .summary = "The inverse tangent, in radians.",
+                                .details = "No value for anything but a number.",
+                                .example = "atan(0)",
+                                .example_result = "0"});
+}
+
+FunctionDescriptor radians_function() {
+  return describe<to_radians>({.name = "radians",
+                               .parameter = "An angle in degrees, int or float.",
+                               .summary = "Converts degrees to radians.",
+                               .details = "No value for anything but a number.",
+                               .example = "radians(180)",
+                               .example_result = "3.141592653589793"});
+}
+
+FunctionDescriptor degrees_function() {
+  return describe<to_degrees>({.name = "degrees",
+                               .parameter = angle,
+                               .summary = "Converts radians to degrees.",
+                               .details = "No value for anything but a number.",
+                               .example = "degrees(atan(1))",
+                               .example_result = "45"});
 }
 
 }  // namespace varpulis::functions

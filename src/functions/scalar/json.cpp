@@ -1,0 +1,54 @@
+// parse_json(text) and to_json(value).
+#include "codec/json_value.h"
+#include "data/text.h"
+#include "functions/vocabulary.h"
+
+namespace varpulis::functions {
+namespace {
+
+Value call_parse_json(Arguments arguments, const CallContext&) {
+  return arguments[0].kind() == Kind::text ? codec::parse_json(arguments[0].as_text()) : Value();
+}
+
+Value call_to_json(Arguments arguments, const CallContext&) {
+  std::string json;
+  data::JsonLosses losses;
+  data::append_json(json, arguments[0], losses);
+  return Value::text(json);
+}
+
+}  // namespace
+
+FunctionDescriptor parse_json_function() {
+  return {
+      .name = "parse_json",
+      .parameters = {{.name = "text", .summary = "A string that holds one JSON value."}},
+      .result = "any",
+      .summary = "Parses JSON into a map, an array or a single value.",
+      .details =
+          "No value for invalid JSON, for more than 32 levels of nesting or 1,024 members in one object, and for "
+          "anything but a string.",
+      .example = R"(parse_json("{\"ports\": [80, 443]}").ports[1])",
+      .example_result = "443",
+      .category = "conversion",
+      .call = &call_parse_json,
+  };
+}
+
+FunctionDescriptor to_json_function() {
+  return {
+      .name = "to_json",
+      .parameters = {{.name = "value", .summary = "A value of any kind."}},
+      .result = "string",
+      .summary = "Serializes a value as JSON.",
+      .details =
+          "As in JSON outputs, timestamps and durations become integer nanoseconds, and NaN and infinities become "
+          "null.",
+      .example = "to_json([1, true, null])",
+      .example_result = "[1, true, null]",
+      .category = "conversion",
+      .call = &call_to_json,
+  };
+}
+
+}  // namespace varpulis::functions
