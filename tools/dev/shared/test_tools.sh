@@ -36,6 +36,9 @@ amazon_server() { from_pypi build/moto 'moto[server]==5.2.1'; }
 # Generates requests from the server's OpenAPI document.
 api_fuzzer() { from_pypi build/schemathesis schemathesis==4.32.5; }
 
+# The oracle of the differential test.
+sql_engine() { from_pypi build/duckdb duckdb==2.0.1; }
+
 # The official clients of the Model Context Protocol.
 assistant_clients() {
   from_pypi build/mcp/python mcp==2.4.0
@@ -117,6 +120,7 @@ gate_tools() {
 all_test_tools() {
   gate_tools
   api_fuzzer
+  sql_engine
   assistant_clients
   editor_tools
 }
