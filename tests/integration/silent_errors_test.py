@@ -4,6 +4,7 @@ import pathlib
 
 from connectors import Run, wait_until
 from program import Program, main
+from stored_test import STORED, unpack
 
 
 class Reported(Program):
@@ -79,6 +80,13 @@ class Times(Reported):
         self.live_rows(2)
         with open(self.path("in.jsonl"), "a") as events:
             events.write(lines("01:30"))
+        self.assertEqual([row["timestamp"][11:16] for row in self.live_rows(3)], ["00:45", "01:15", "01:30"])
+
+    def test_a_stored_checkpoint_is_in_the_repeated_hour(self):
+        (example,) = STORED.glob("*/repeated-hour.tar.gz")
+        unpack(example, self.folder.name)
+        with open(self.path("in.jsonl"), "a") as events:
+            events.write('{"timestamp": "2026-10-25 01:30:00"}\n')
         self.assertEqual([row["timestamp"][11:16] for row in self.live_rows(3)], ["00:45", "01:15", "01:30"])
 
     def test_fix_times(self):
