@@ -7,7 +7,7 @@ export interface Output {
   name: string;
   fields?: unknown;
   message?: string;
-  severity?: string;
+  severity?: string | null;
 }
 
 /** In the order of their times, an alert before the result that it tells of. */
