@@ -57,9 +57,13 @@ TEST_F(Expressions, know_the_time_of_every_event) {
   const auto second = [](std::int64_t count) { return Value::timestamp({count * ns_per_s}); };
   expect(field("timestamp"), rows, {text("2024-05-01"), second(1), integer(1714564800), text("x")});
   expect(qualified("T", "timestamp", true), rows, {text("2024-05-01"), second(1), integer(1714564800), text("x")});
-  expect(as_time(field("timestamp"), TimesIn::texts_and_numbers, true), rows, {second(1714521600), second(1), second(1714564800), second(3)});
-  expect(as_time(field("timestamp"), TimesIn::texts, false), rows, {second(1714521600), second(1), integer(1714564800), text("x")});
-  EXPECT_EQ(as_time(field("timestamp"), TimesIn::texts, true)->text(), "timestamp");
+  expect(
+      as_time(field("timestamp"), {.times = TimesIn::texts_and_numbers, .field = "timestamp", .or_event_time = true}),
+      rows, {second(1714521600), second(1), second(1714564800), second(3)});
+  expect(as_time(field("timestamp"), {.times = TimesIn::texts, .field = "timestamp"}), rows,
+         {second(1714521600), second(1), integer(1714564800), text("x")});
+  EXPECT_EQ(as_time(field("timestamp"), {.times = TimesIn::texts, .field = "timestamp", .or_event_time = true})->text(),
+            "timestamp");
 }
 
 TEST_F(Expressions, find_qualified_names_in_order) {
