@@ -42,7 +42,7 @@ TEST(TimeFormat, names_what_is_wrong) {
 
 TEST(TimeFormat, suggests_usual_formats) {
   EXPECT_EQ(usual_formats_of("3/2/26 9:00"), "'%d/%m/%y %H:%M' or '%m/%d/%y %H:%M'");
-  EXPECT_EQ(usual_formats_of("14/2/26 9:00"), "'%d/%m/%y %H:%M'");
+  EXPECT_EQ(usual_formats_of("14/2/26 9:00"), "'%d/%m/%y %H:%M' or '%y/%m/%d %H:%M'");
   EXPECT_EQ(usual_formats_of("2026-03-02-09.00.00.123456"), "'%Y-%m-%d-%H.%M.%S.%f'");
   EXPECT_EQ(usual_formats_of("soon"), "");
 }

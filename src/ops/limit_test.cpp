@@ -55,7 +55,7 @@ TEST(First, passes_one_row) {
 
 TEST(Distinct, compares_keys_as_the_language_does) {
   const auto spec = bind_call("distinct", {argument("key", field("g"))});
-  EXPECT_EQ(spec->state_bound(), "at most 100,000 keys");
+  EXPECT_EQ(spec->state_bound(), "all keys, up to the memory budget");
   const auto events = pairs({{number(1), 1}, {Value::real(1.0), 2}, {text("1"), 3}, {Value(), 4}, {Value::null(), 5}, {Value(), 6},
                              {Value::null(), 7}, {text("1"), 8}, {text("a text that is longer than inline ones"), 9},
                              {text("a text that is longer than inline ones"), 10}});
@@ -84,7 +84,7 @@ TEST(Distinct, forgets_the_key_not_seen_for_longest) {
   }
   events.push_back(event({{"v", number(0)}}));
   events.push_back(event({{"v", number(1)}}));
-  const auto spec = bind_call("distinct", {argument("key", field("v"))});
+  const auto spec = bind_call("distinct", {argument("key", field("v")), literal("max_keys", number(100'000))});
   const Recorded record = run_batches(*spec, events, 10'000, true);
   EXPECT_EQ(record.passed.size(), 100'002U);  // 1 had been forgotten
   EXPECT_EQ(record.counters.at("keys that .distinct forgot"), 2U);

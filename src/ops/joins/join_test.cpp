@@ -29,6 +29,7 @@ struct JoinCase {
   bool all_pairs = false;
   bool at_expiry = false;
   std::optional<std::pair<std::int64_t, std::int64_t>> bounds;
+  std::optional<std::int64_t> max_per_key = {};
 
   [[nodiscard]] bool preserves(std::size_t source) const {
     return kind == JoinKind::full || (kind == JoinKind::left && source == 0) || (kind == JoinKind::right && source != 0);
@@ -235,6 +236,7 @@ OperatorSpecPtr join_spec(const JoinCase& join_case) {
   std::vector<BoundArgument> arguments;
   if (join_case.all_pairs) arguments.push_back(bare("pairs", "all"));
   if (join_case.at_expiry) arguments.push_back(bare("unmatched", "at_expiry"));
+  if (join_case.max_per_key) arguments.push_back(literal("max_per_key", number(*join_case.max_per_key)));
   if (join_case.bounds) {
     arguments.push_back(literal("before", Value::duration(static_cast<std::uint64_t>(join_case.bounds->first))));
     arguments.push_back(literal("after", Value::duration(static_cast<std::uint64_t>(join_case.bounds->second))));
@@ -303,7 +305,8 @@ TEST(join, counts_the_rows_that_it_forgets_although_they_could_join) {
   arrivals.push_back({.source = 1, .time = 0, .k = number(1), .m = {}, .v = 5});
   for (const bool all_pairs : {false, true}) {
     SilentEffects effects;
-    const Lines lines = run(*join_spec({.all_pairs = all_pairs}), arrivals, 2, {.batch = 100}, {}, effects);
+    const Lines lines =
+        run(*join_spec({.all_pairs = all_pairs, .max_per_key = 1000}), arrivals, 2, {.batch = 100}, {}, effects);
     EXPECT_EQ(lines.size(), all_pairs ? 1000U : 1U);
     EXPECT_EQ(lines.front(), all_pairs ? "1003 by row at 0: 3 5" : "1003 by row at 0: 1002 5");
     // With the latest alone an older row could not have come into a result.
@@ -313,7 +316,8 @@ TEST(join, counts_the_rows_that_it_forgets_although_they_could_join) {
 
 TEST(join, rows_forgotten_before_their_window_has_passed_come_out_unmatched) {
   SilentEffects effects;
-  const Lines lines = run(*join_spec({.kind = JoinKind::left, .at_expiry = true}), one_key(1002), 2, {.batch = 64}, {}, effects);
+  const Lines lines = run(*join_spec({.kind = JoinKind::left, .at_expiry = true, .max_per_key = 1000}), one_key(1002),
+                          2, {.batch = 64}, {}, effects);
   ASSERT_EQ(lines.size(), 1002U);
   EXPECT_EQ(lines[0], "1000 by row at 0: 0 -");
   EXPECT_EQ(lines[1], "1001 by row at 0: 1 -");
