@@ -20,10 +20,8 @@ TEST(CsvHeader, is_missing_if_the_first_row_has_the_types_of_the_others) {
   EXPECT_TRUE(outcome.says(
       "note: a.csv: the CSV has no header, so its columns are named column1 to column2. Use --column-names"));
   for (const char* const text :
-       {"ada,30\nbob,25\n", "1,2,3\n4,5,6\n", "0,0\n0,1\n", "a,true\nb,false\n",
-        "\xef\xbb\xbf"
-        "7,a\r\n9,b\r\n",
-        "1.5\n2.5\n", "$5.50,a\n$6.50,b\n", "10.0.0.1,GET\n10.0.0.2,PUT\n",
+       {"ada,30\nbob,25\n", "1,2,3\n4,5,6\n", "0,0\n0,1\n", "a,true\nb,false\n", "\ufeff7,a\r\n9,b\r\n", "1.5\n2.5\n",
+        "$5.50,a\n$6.50,b\n", "10.0.0.1,GET\n10.0.0.2,PUT\n",
         "2026-03-02 09:00:00,unavailable\n2026-03-02 09:01:00,5\n", "2024,7\n2025,9\n", "# export\na,1.5\nb,2.5\n"})
     EXPECT_EQ(table(text).events.size(), 2U) << text;
   EXPECT_EQ(table("a;71,5\nb;72,5\n").events.front(), R"(T @0 {"column1": Str("a"), "column2": Float(71.5)})");

@@ -5,6 +5,7 @@
 #include "catalog/numbers_as_text.h"
 #include "expr/code_writer.h"
 #include "expr/machine_frame.h"
+#include "expr/node.h"
 
 namespace varpulis::expr {
 

@@ -106,10 +106,10 @@ struct FoundRecords final : codec::RecordLists::Receiver {
   std::vector<Part> parts;
 };
 
-bool has_type_member(const char* object) {
+bool has_type_member(std::string_view object) {
   codec::JsonMembers members;
   return std::ranges::any_of(std::initializer_list<std::string_view>{"event_type", "_event_type", "type"},
-                             [&](std::string_view name) { return members.member(object, name) != nullptr; });
+                             [&](std::string_view name) { return members.member(&object.front(), name) != nullptr; });
 }
 
 /// Sets what depends on `records` and `multiline`.
@@ -244,7 +244,7 @@ void MessageReader::append_records(std::string& lines, std::string_view json, st
   for (const FoundRecords::Part& part : found.parts) {
     if (!part.cause.empty()) {
       if (is_alone) append_bad(lines, part.cause, part.text);
-    } else if (is_alone || reading_->ignores_types || !has_type_member(part.text.data())) {
+    } else if (is_alone || reading_->ignores_types || !has_type_member(part.text)) {
       append_json(lines,
                   reading_->decoding.reads_parent ? codec::with_parent(part.text, part.around) : std::string(part.text),
                   members);

@@ -8,9 +8,22 @@
 #include "ops/rows/sort_order.h"
 
 namespace varpulis::ops {
-namespace {
 
-using namespace catalog;
+using catalog::BoundArgument;
+using catalog::BoundCall;
+using catalog::Emitter;
+using catalog::ExpressionPtr;
+using catalog::FieldUse;
+using catalog::Operator;
+using catalog::OperatorContext;
+using catalog::OperatorDescriptor;
+using catalog::OperatorSpec;
+using catalog::OperatorSpecPtr;
+using catalog::OperatorTopic;
+using catalog::ParameterKind;
+using catalog::StateScope;
+
+namespace {
 
 struct TopPlan {
   struct Key {

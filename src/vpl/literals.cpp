@@ -163,10 +163,8 @@ std::size_t formatted_text_end(std::string_view text, std::size_t begin) {
     const std::size_t raw_end = depth > 0 && !in_string ? raw_text_end(text, i) : std::string_view::npos;
     if (raw_end != std::string_view::npos) {
       i = raw_end - 1;
-    } else if (c == '\\') {
-      ++i;
-    } else if (depth == 0 && (c == '{' || c == '}') && i + 1 < text.size() && text[i + 1] == c) {
-      ++i;  // a brace that stands for itself
+    } else if (c == '\\' || (depth == 0 && (c == '{' || c == '}') && i + 1 < text.size() && text[i + 1] == c)) {
+      ++i;  // an escape, or a doubled brace
     } else if (c == '"') {
       if (depth == 0) return i + 1;
       in_string = !in_string;

@@ -7,7 +7,7 @@ import json
 import random
 import zoneinfo
 
-UTC = datetime.timezone.utc
+UTC = datetime.UTC
 # A change of the clocks in each zone, forward and back; and zones without one.
 CHANGES = [("Europe/Berlin", "2026-03-29T01:00"), ("Europe/Berlin", "2026-10-25T01:00"), ("America/New_York", "2026-03-08T07:00"),
            ("America/New_York", "2026-11-01T06:00"), ("Australia/Lord_Howe", "2026-04-04T15:00"), ("Asia/Kathmandu", "2026-01-01T00:00"),

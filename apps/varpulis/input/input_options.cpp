@@ -64,7 +64,7 @@ std::vector<Option> input_options(std::string_view format_name) {
        .kind = ValueKind::text,
        .value_name = "NAME,...",
        .summary = "Names of the columns of a CSV without a header. Default: the fields of the declared event, else "
-                  "column1, column2, ..."},
+                  "column1, column2 and so on"},
       {.name = "decimal",
        .kind = ValueKind::choice,
        .value_name = "MARK",

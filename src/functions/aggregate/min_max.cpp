@@ -138,7 +138,7 @@ struct WindowedExtreme {
 bool is_timestamp(const Value& value) { return value.kind() == Kind::timestamp; }
 
 /// Of a window, the values that floats cannot hold, timestamps or large ints: those that are better than all after them, oldest first.
-template <typename Better, bool (*is_wanted)(const Value&)>
+template <typename Better, bool (*IsWanted)(const Value&)>
 class WindowedWords {
  public:
   /// `rows`: how many each window has, none of them wanted.
@@ -207,7 +207,7 @@ class WindowedWords {
   };
   static void add(Window& window, const Value& value) {
     const std::uint64_t row = window.end++;
-    if (!is_wanted(value)) return;
+    if (!IsWanted(value)) return;
     const auto time = static_cast<std::int64_t>(value.bits());
     while (!window.best.empty() && Better()(time, window.best.back().time)) window.best.pop_back();
     window.best.push_back({.row = row, .time = time});

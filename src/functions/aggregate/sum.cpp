@@ -52,10 +52,10 @@ void append(data::ColumnBuilder& results, std::size_t row, double total, std::ui
 }
 
 /// Any sum. `rounds`: see NumberAggregate::round_results().
-template <Wanted wanted>
+template <Wanted Which>
 void append(data::ColumnBuilder& results, std::size_t row, const ExactSum& sum, bool rounds) {
-  if (wanted == Wanted::total && !rounds && sum.integers != 0) results.value(row, sum.value());
-  else append<wanted>(results, row, sum.total(), sum.count);
+  if (Which == Wanted::total && !rounds && sum.integers != 0) results.value(row, sum.value());
+  else append<Which>(results, row, sum.total(), sum.count);
 }
 
 /// The same for several windows with as many numbers in each; there are some. Uses up the totals.

@@ -10,10 +10,10 @@
 namespace varpulis::functions {
 namespace {
 
-template <std::size_t count>
-std::optional<std::array<double, count>> numbers_among(Arguments arguments) {
-  std::array<double, count> numbers{};
-  for (std::size_t i = 0; i < count; ++i) {
+template <std::size_t Count>
+std::optional<std::array<double, Count>> numbers_among(Arguments arguments) {
+  std::array<double, Count> numbers{};
+  for (std::size_t i = 0; i < Count; ++i) {
     const Value& number = data::for_calculation(arguments[i]);
     if (!number.is_number()) return std::nullopt;
     numbers[i] = number.as_double();

@@ -14,40 +14,39 @@ struct FormatAndZone {
   const TimeZone* zone = nullptr;    // null: invalid
 };
 
-template <CompileFormat compile_format>
+template <CompileFormat Compile>
 FormatAndZone format_and_zone(Arguments arguments) {
   FormatAndZone both{.format = std::nullopt, .zone = zone_argument(arguments, 2)};
   if (arguments[1].kind() != Kind::text) return both;
-  if (Result<TimeFormat> format = compile_format(arguments[1].as_text())) both.format = std::move(*format);
+  if (Result<TimeFormat> format = Compile(arguments[1].as_text())) both.format = std::move(*format);
   return both;
 }
 
-template <CompileFormat compile_format>
+template <CompileFormat Compile>
 std::shared_ptr<const void> prepare_format(Constants constants) {
   std::vector<Value> values(1);
   for (const Value* const constant : constants.subspan(1)) {
     if (constant == nullptr) return nullptr;
     values.push_back(*constant);
   }
-  return std::make_shared<const FormatAndZone>(format_and_zone<compile_format>(values));
+  return std::make_shared<const FormatAndZone>(format_and_zone<Compile>(values));
 }
 
-template <CompileFormat compile_format>
+template <CompileFormat Compile>
 std::optional<std::string> check_format(Constants constants) {
   if (constants[1] != nullptr && !constants[1]->is_absent()) {
     if (constants[1]->kind() != Kind::text) return "the format must be a string such as \"%Y-%m-%d %H:%M\"";
-    if (const Result<TimeFormat> format = compile_format(constants[1]->as_text()); !format)
-      return format.error().message();
+    if (const Result<TimeFormat> format = Compile(constants[1]->as_text()); !format) return format.error().message();
   }
   return check_zone_argument(constants, 2);
 }
 
-template <CompileFormat compile_format, Value (*convert)(const Value&, const TimeFormat&, const TimeZone&)>
+template <CompileFormat Compile, Value (*Convert)(const Value&, const TimeFormat&, const TimeZone&)>
 Value call_with_format(Arguments arguments, const CallContext& context) {
   FormatAndZone own;
-  if (context.prepared == nullptr) own = format_and_zone<compile_format>(arguments);
+  if (context.prepared == nullptr) own = format_and_zone<Compile>(arguments);
   const FormatAndZone& both = context.prepared == nullptr ? own : *static_cast<const FormatAndZone*>(context.prepared);
-  return both.format && both.zone != nullptr ? convert(arguments[0], *both.format, *both.zone) : Value();
+  return both.format && both.zone != nullptr ? Convert(arguments[0], *both.format, *both.zone) : Value();
 }
 
 Value formatted_time(const Value& value, const TimeFormat& format, const TimeZone& zone) {
