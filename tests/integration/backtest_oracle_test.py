@@ -93,7 +93,7 @@ RULES = [
     "stream S = R .partition_by(m) .window(hold, align: true) .aggregate(m: last(m), x: max(v)) .where(x > limit) .emit(m: m)",
     "stream S = R .where(v > low) .window(hold * 3, sliding: hold, align: true) .aggregate(c: count()) .where(c > n) .emit(c: c)",
     "stream S = R .partition_by(m) .window(hold, align: true, empty: true) .aggregate(m: last(m), c: count()) .where(c < n) .emit(m: m)",
-    "stream S = R .partition_by(m) .window(hold, align: true, offset: 500ms) .aggregate(m: last(m), x: max(v)) .top(1, by: x desc) .where(x > limit) .emit(m: m)",
+    "stream S = R .partition_by(m) .window(hold * 2, align: true, offset: 1s) .aggregate(m: last(m), x: max(v)) .top(1, by: x desc) .where(x > limit) .emit(m: m)",
     "stream S = R .window(hold * 9) .where(v > limit) .emit(m: m)",
     "stream S = R .window(hold) .aggregate(x: max(v)) .where(x > limit) .throttle(9s) .emit(x: x)",
     "stream A = R .window(hold) .aggregate(x: max(v))\nstream S = A .window(n) .aggregate(c: count()) .emit(c: c)",
