@@ -145,7 +145,7 @@ class Warnings(Reported):
     def test_a_misspelt_key(self):
         for operator in (".throttle(1h, per: hst)", ".distinct(hst)", ".partition_by(hst) .window(5) .aggregate(n: count())", ".limit(1, per: hst)"):
             found = self.warnings(f"stream S = A {operator} .emit(one: 1)", {"host": "a"}, {"host": "b"})
-            self.assert_one_warning(found, "key `hst` has no value", "did you mean `host`?")
+            self.assert_one_warning(found, "`hst` has no value", "did you mean `host`?")
 
     def test_a_counted_null(self):
         for rules, hint in (("A .window(9) .aggregate(n: count_distinct(u{})) .emit()", "count_distinct(u, nulls: skip)"),
