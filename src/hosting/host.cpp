@@ -103,7 +103,9 @@ Result<std::shared_ptr<Program>> Host::start(const std::string& owner, std::stri
                                   .opening = opening,
                                   .tenure = std::move(tenure),
                                   .alerts = options_.alerts,
-                                  .recent_input = std::move(recent_input)};
+                                  .recent_input = std::move(recent_input),
+                                  .process_watch = &process_watch_,
+                                  .leader_watch = options_.leader_watch};
   VARPULIS_TRY(std::unique_ptr<Program> started,
                Program::start({.id = id,
                                .name = std::move(name),
@@ -156,6 +158,7 @@ std::vector<std::string> Host::look_after() {
   if (disk_room_ && disk_room_->look(news)) {
     for (const std::shared_ptr<Program>& program : programs()) program->wake();
   }
+  if (!disk_room_ || !disk_room_->is_full()) process_watch_.confirm(clock_.now());
   memory_->look();
   if (const bool is_short = memory_->is_short(); is_short != std::exchange(was_short_of_memory_, is_short)) {
     news.push_back(fmt::format("the server has {} of {} MB of memory (--max-memory): {}", memory_->used() >> 20U, options_.memory.server >> 20U,

@@ -29,6 +29,7 @@ class Host {
     std::string release = "none";                   // as that of Surroundings
     AlertOutlet* alerts = nullptr;                  // likewise; outlives the host
     std::size_t recent_input_bytes = 0;             // of each program; all together get a sixteenth of the memory
+    const live::InputWatch* leader_watch = nullptr;  // as that of Surroundings; outlives the host
   };
   /// `catalog` and `clock` outlive the host. Errors: another process has the folder, or it cannot be used.
   [[nodiscard]] static Result<std::unique_ptr<Host>> open(const catalog::Catalog& catalog, Clock& clock, Options options);
@@ -93,6 +94,7 @@ class Host {
   std::unique_ptr<MemoryWatch> memory_watch_;  // null: the process has no limit
   std::unique_ptr<MemoryBudget> memory_;
   bool was_short_of_memory_ = false;
+  live::InputWatch process_watch_;
   std::atomic<std::size_t> recent_input_used_ = 0;
   // Programs that ask others for answers wait for them, with their thread.
   std::unique_ptr<Executor> executor_, waiting_executor_;

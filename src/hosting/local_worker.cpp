@@ -120,6 +120,7 @@ Status LocalWorker::status_of(const Run& run) {
   } else {
     status.state = state == Program::State::running ? Status::State::running : Status::State::starting;
     status.is_taking_up = program.is_taking_up();
+    status.stall = program.stall();
   }
   return status;
 }

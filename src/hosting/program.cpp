@@ -28,6 +28,7 @@ Program::Program(Identity who, std::shared_ptr<const plan::Plan> plan, const Sur
 }
 
 void Program::use(std::shared_ptr<const plan::Plan> plan) {
+  if (plan->sources.empty()) expects_requests_ = true;
   plan_ = std::move(plan);
   if (alerts_) alerts_->use(plan_);
   has_connectors_ = !plan_->sources.empty() || !plan_->sinks.empty() || live::asks_others(*plan_);
@@ -147,6 +148,7 @@ live::Instance::Options Program::instance_options() {
       std::min<std::uint64_t>(intake.waiting_bytes_max, surroundings_.memory.limits().server / 32);
   intake.kept_bytes_max = unsafe_bytes_max;
   intake.wake = [this] { wake(); };
+  intake.holds_clock = [this] { return holds_clock(); };
   return options;
 }
 
@@ -284,6 +286,7 @@ Result<Program::Next> Program::step() {
     recovered_ = {.saved_events = deployment.resumed().after,
                   .journalled_events = deployment.events(),
                   .damaged = deployment.resumed().damaged};
+    hold_clock_after_failover();
     tell_start({});
   }
   if (has_gone_on) {

@@ -75,6 +75,8 @@ struct Surroundings {
   Tenure tenure = {};
   AlertOutlet* alerts = nullptr;                              // null: they are not stored
   std::shared_ptr<live::RecentInput> recent_input = nullptr;  // of this program; null: it is not kept
+  const live::InputWatch* process_watch = nullptr;  // confirmed while the process runs and has disk space; may be null
+  const live::InputWatch* leader_watch = nullptr;   // confirmed while the leader reaches this worker; may be null
 };
 
 /// The names and places of a program, which never change.
@@ -170,6 +172,8 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   [[nodiscard]] const Recovery& recovered() const { return recovered_; }
   /// Why it has stopped.
   [[nodiscard]] std::string failure() const;
+  /// As in Status.
+  [[nodiscard]] std::string stall() const;
   [[nodiscard]] const std::shared_ptr<live::RecentInput>& recent_input() const { return surroundings_.recent_input; }
   [[nodiscard]] ResultFeed& results() { return results_; }
   [[nodiscard]] std::vector<std::string> stream_names() const;
@@ -214,6 +218,10 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   [[nodiscard]] StateScale::Sizes sizes(std::uint64_t estimate = 0) const;
   [[nodiscard]] Result<void> check_limits();
   void drop_state();
+  // program_stall.cpp
+  [[nodiscard]] const live::InputWatch* leader_watch() const;
+  [[nodiscard]] bool holds_clock() const;
+  void hold_clock_after_failover();
   // program_changes.cpp
   [[nodiscard]] Result<void> check_changeable();
   [[nodiscard]] Result<void> prepare_reload(const std::shared_ptr<const plan::Plan>& plan);
@@ -257,7 +265,8 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   std::atomic<State> state_ = State::starting;
   std::atomic<bool> ends_soon_ = false;
   std::atomic<bool> awaits_lent_thread_ = false;
-  std::atomic<bool> is_held_up_ = false;  // by a sink or a source
+  std::atomic<bool> is_held_up_ = false;        // by a sink or a source
+  std::atomic<bool> expects_requests_ = false;  // it has no source, or has received events by take()
   std::atomic<std::uint64_t> events_ = 0, outputs_ = 0, bad_records_ = 0;
   std::atomic<std::uint64_t> to_follow_ = 0, followed_ = 0;  // positions; the latter plus 1, and 0 until it has loaded
 

@@ -22,6 +22,7 @@ std::optional<Error> Program::refusal() const {
 
 void Program::take(const std::vector<std::string_view>& events, std::function<void(Result<Taken>)> done,
                    const Lend& lend, const live::RequestKeys& keys) {
+  expects_requests_.store(true, std::memory_order_relaxed);
   {
     MutexLock lock(mutex_);
     if (const std::optional<Error> refused = refusal()) {

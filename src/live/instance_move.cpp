@@ -40,6 +40,8 @@ Result<Handover> Instance::hand_over(std::int64_t patience) {
     if (const Result<void> restarted = intake_->start(); !restarted) failure_ = restarted.error();
     return handover;
   }
+  // The successor does not know of the outage, and would count it as idle time.
+  if (intake_->holds_clock()) handover->clock = engine().clock();
   tell_news();
   ports_->give_up(true);
   write_dead_letters(true);

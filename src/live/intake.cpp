@@ -50,6 +50,7 @@ class Intake::Port final : public catalog::SourcePort {
   void end(std::optional<Error> cause) override {
     const MutexLock lock(intake_.mutex_);
     --intake_.open_sources_;
+    intake_.end_outage(*intake_.origins_[origin_]);
     if (cause && !intake_.failure_) intake_.failure_ = std::move(*cause);
     intake_.came();
   }
@@ -60,7 +61,10 @@ class Intake::Port final : public catalog::SourcePort {
   }
   void set_connected(bool is_connected) override {
     const MutexLock lock(intake_.mutex_);
-    Statistics::Connector& statistics = intake_.origins_[origin_]->statistics;
+    Origin& origin = *intake_.origins_[origin_];
+    if (is_connected) intake_.end_outage(origin);
+    else if (!origin.unreachable_since) origin.unreachable_since = intake_.clock_.now();
+    Statistics::Connector& statistics = origin.statistics;
     if (statistics.is_connected == is_connected) return;
     statistics.is_connected = is_connected;
     statistics.since = intake_.clock_.date();
@@ -228,6 +232,8 @@ Result<void> Intake::begin() {
 }
 
 Result<bool> Intake::read(data::EpochBuilder& builder, std::size_t positions_max) {
+  // A driver that waits in read() calls it regularly, so a gap means that the process was suspended.
+  if (options_.input.idle_wait_ms > 0) outages_.confirm(clock_.now());
   Result<bool> has_more = read_events(builder, positions_max);
   builder.set_time_parser(time_parser_.current());
   return has_more;

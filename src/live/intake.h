@@ -21,6 +21,7 @@
 #include "journal/program_journal.h"
 #include "live/answer_journal.h"
 #include "live/arrival_clock.h"
+#include "live/input_watch.h"
 #include "live/message_batch.h"
 #include "live/message_reading.h"
 #include "live/open_records.h"
@@ -76,6 +77,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
     const Receipts* receipts = nullptr;            // read() pauses no longer than until their sinks are to be asked again
     AnswerJournal* answers = nullptr;              // places() say from which entry a later run needs them
     Taking* taking = nullptr;                      // is kept up to date
+    std::function<bool()> holds_clock = nullptr;   // true: the driver knows that events may be waiting elsewhere
   };
 
   /// Opens the sources of the plan; they start with the first read(). All arguments outlive the reader.
@@ -122,6 +124,12 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
 
   /// When read() must be called although nothing has arrived, as Clock::now() has it; none: not needed.
   [[nodiscard]] std::optional<std::int64_t> looks_at() const;
+
+  /// Whether an outage or its grace period suppresses ticks: see InputWatch.
+  [[nodiscard]] bool holds_clock();
+  void hold_clock_until(std::int64_t moment) { outages_.hold_until(moment); }
+  /// The name of a connector that has been unreachable for at least that many ns, or empty. Any thread.
+  [[nodiscard]] std::string unreachable_source(std::int64_t duration_min);
 
   /// The run ends its input here: for the recording.
   [[nodiscard]] Result<void> note_end();
@@ -202,6 +210,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
     std::unique_ptr<catalog::Source> source;
     bool has_paused = false;  // its last messages left no room
     Statistics::Connector statistics;
+    std::optional<std::int64_t> unreachable_since;  // as Clock::now()
 
     void confirm(const Safe& safe) const;
   };
@@ -267,6 +276,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   [[nodiscard]] Result<void> begin_new_messages();
   [[nodiscard]] catalog::SourcePort& port_of(Origin& origin);
   void close_sources();
+  void end_outage(Origin& origin) VARPULIS_REQUIRES(mutex_);
   [[nodiscard]] Result<bool> keep_all();
   void confirm_kept();
   [[nodiscard]] Result<bool> replay(data::EpochBuilder& builder);
@@ -374,7 +384,8 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
   std::optional<JournalRecord> refused_;
   std::uint64_t strangers_ = 0;                         // messages in the journal of connectors that the program does not have any more
 
-  Mutex mutex_;  // also guards the statistics, `calls` and `has_paused` of origins
+  InputWatch outages_;
+  Mutex mutex_;  // also guards the statistics, `calls`, `unreachable_since` and `has_paused` of origins
   std::condition_variable came_;
   ArrivalClock arrivals_ VARPULIS_GUARDED_BY(mutex_);
   std::deque<MessageBatch> waiting_ VARPULIS_GUARDED_BY(mutex_);

@@ -172,6 +172,8 @@ Result<bool> Intake::note_tick(EventTime clock) {
   if (!batches_.empty() || !kept_.empty() || open_records_.has_event()) return false;
   // A replay has the ticks of then, and no others.
   if (options_.is_replay) return false;
+  if (holds_clock()) return false;
+  if (const MutexLock lock(mutex_); !waiting_.empty()) return false;
   if (!keeps()) {
     VARPULIS_CHECK(record_tick(clock));
     return true;

@@ -104,6 +104,7 @@ void Intake::close_sources() {
     origin->before = origin->statistics.messages;
     origin->calls_before = origin->calls;
     origin->has_paused = false;
+    end_outage(*origin);
   }
 }
 
@@ -119,6 +120,7 @@ Result<void> Intake::take_over_from(const Intake& before, const std::vector<code
   bytes_read_ = before.bytes_read_;
   options_.recording = before.options_.recording;
   is_first_recorded_ = true;
+  outages_.hold_until(before.outages_.held_until());
   codec::Resumption resumption;
   VARPULIS_CHECK(resume(places, resumption));
   return {};

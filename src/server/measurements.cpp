@@ -51,6 +51,7 @@ std::vector<telemetry::ProgramNumbers> measure_programs(Services& services, cons
     // Counters that stand still would fire the alerts of a pipeline that gets nothing.
     if (numbers.is_paused) continue;
     numbers.is_up = own.status && own.status->is_active() && own.status->waits_for.empty();
+    numbers.is_stalled = own.status && !own.status->stall.empty();
     if (!own.numbers) continue;
     add_numbers(numbers, *own.numbers);
     numbers.taken = moment_of(own.told_at);

@@ -145,10 +145,11 @@ std::string Shape::schema() const { return schema_of(*this, false); }
 const std::vector<NamedShape>& named_shapes() {
   static const std::vector<NamedShape> shapes = {
       {"Pipeline",
-       R"({id: text, name: text, status: text, source: text, uptime_secs: int, scope_level: "own" | "global", read_only: bool, global_template_id?: text, worker_id?: text, survives?: "its machine" | "its process", waits_for?: text})",
+       R"({id: text, name: text, status: text, source: text, uptime_secs: int, scope_level: "own" | "global", read_only: bool, global_template_id?: text, worker_id?: text, survives?: "its machine" | "its process", waits_for?: text, stalled?: text})",
        "A program that the server runs under a name and an id. `status` is running, paused, stopped, or `error: ` and "
        "why. One of the administration, which runs for all tenants, has the scope `global`. In a cluster `waits_for` "
-       "says why it takes no events at the moment."},
+       "says why it takes no events at the moment. `stalled` is the reason why it is cut off from its input or journal "
+       "and holds its timers."},
       {"Worker",
        R"({id: text, address: text, status: "ready" | "unhealthy" | "draining", pipelines_running: int, max_pipelines: int, cpu_cores: int, assigned_pipelines: [text], events_processed: int, seconds_since_heartbeat: int, version: text, labels: text, registered_at: time, takes_no_pipelines: text, trouble?: text})",
        "A machine of a cluster. `unhealthy`: it is silent. `takes_no_pipelines` says why it gets no further one, or is "

@@ -84,6 +84,11 @@ const Metric program_table[] = {
      [](const ProgramNumbers& run, Samples& samples) {
        if (run.is_paused) samples.add({}, 1U);
      }},
+    {Group::events, "varpulis_pipeline_stalled", MetricKind::gauge, "",
+     "1: the pipeline is cut off from its input or its journal, and holds its timers. Only in a server or cluster.",
+     [](const ProgramNumbers& run, Samples& samples) {
+       if (run.is_stalled) samples.add({}, *run.is_stalled ? 1U : 0U);
+     }},
     {Group::events, "varpulis_active_streams", MetricKind::gauge, "", "Streams of the program.",
      [](const ProgramNumbers& run, Samples& samples) { samples.add({}, run.engine.streams.size()); }},
 

@@ -20,6 +20,8 @@ JsonObject description(const Services& services, const Call& call, const tenancy
   const bool is_copy = tenancy::is_copy(program.id);
   text.set("scope_level", is_copy ? "global" : "own").set("read_only", is_copy);
   if (is_copy) text.set("global_template_id", GlobalPrograms::original_of(program.id));
+  if (const auto status = services.worker.status(program.id); status && !status->stall.empty())
+    text.set("stalled", status->stall);
   if (services.cluster != nullptr) add_placement(*services.cluster, program.id, text);
   return text;
 }

@@ -1,0 +1,41 @@
+// When a program is cut off from its input: what it reports, and whether its idle clock is held.
+#include "hosting/program.h"
+
+namespace varpulis::hosting {
+namespace {
+
+constexpr std::int64_t stall_reported_after = 2 * ns_per_s;  // a routine reconnect is not reported
+constexpr std::int64_t failover_grace = 10 * ns_per_s;       // the length of that outage is not known here
+
+}  // namespace
+
+/// Null for a program that reads only connectors, which work without the leader.
+const live::InputWatch* Program::leader_watch() const {
+  return expects_requests_ ? surroundings_.leader_watch : nullptr;
+}
+
+bool Program::holds_clock() const {
+  const auto holds = [now = surroundings_.clock.now()](const live::InputWatch* watch) {
+    return watch != nullptr && watch->holds_clock(now);
+  };
+  return (surroundings_.disk != nullptr && surroundings_.disk->is_full()) || holds(surroundings_.process_watch) ||
+         holds(leader_watch());
+}
+
+void Program::hold_clock_after_failover() {
+  if (surroundings_.tenure.generation > 1 && surroundings_.opening != Opening::as_standby)
+    instance_->intake()->hold_clock_until(surroundings_.clock.now() + failover_grace);
+}
+
+std::string Program::stall() const {
+  if (surroundings_.disk != nullptr && surroundings_.disk->is_full()) return "the disk of the journal is full";
+  if (const live::InputWatch* const leader = leader_watch();
+      leader != nullptr && leader->is_interrupted(surroundings_.clock.now()))
+    return "the leader cannot reach the pipeline's worker";
+  const MutexLock lock(mutex_);
+  if (state_ != State::running || failure_ || is_replaced_ || is_closing_) return {};
+  const std::string source = instance_->intake()->unreachable_source(stall_reported_after);
+  return source.empty() ? source : fmt::format("source `{}` is unreachable", source);
+}
+
+}  // namespace varpulis::hosting
