@@ -82,6 +82,18 @@ struct RestartCall {
   using Answer = Nothing;
   bool is_dry_run = false;
 };
+/// Shows the leader and the worker that calls, and so events, get through.
+struct ProbeCall {
+  static constexpr std::string_view name = "probe";
+  using Answer = Nothing;
+};
+/// Forwards a call to a worker that the leader cannot reach directly.
+struct ForwardCall {
+  static constexpr std::string_view name = "forward";
+  using Answer = std::string;  // as from Link::send()
+  Endpoint target;
+  std::string call, bytes;
+};
 
 /// The other way: what a worker sends for listeners.
 struct RelayedResults {
@@ -104,6 +116,8 @@ auto members(Wire /*wire*/, A<ReadLettersCall> auto& of) {
 auto members(Wire /*wire*/, A<RemoveLettersCall> auto& of) { return std::tie(of.program, of.filter); }
 auto members(Wire /*wire*/, A<ReplayLettersCall> auto& of) { return std::tie(of.program, of.replay); }
 auto members(Wire /*wire*/, A<RestartCall> auto& of) { return std::tie(of.is_dry_run); }
+auto members(Wire /*wire*/, A<ProbeCall> auto& /*of*/) { return std::tie(); }
+auto members(Wire /*wire*/, A<ForwardCall> auto& of) { return std::tie(of.target, of.call, of.bytes); }
 auto members(Wire /*wire*/, A<RelayedResults> auto& of) { return std::tie(of.owner, of.results); }
 
 auto members(Wire /*wire*/, A<hosting::ForwardedRequest> auto& of) { return std::tie(of.key, of.events, of.ids); }

@@ -15,6 +15,8 @@ namespace varpulis::cluster {
 struct Endpoint {
   std::string url = {};
   std::string token = {};  // drawn at each start of the worker, and stored nowhere
+
+  bool operator==(const Endpoint&) const = default;
 };
 
 struct Registration {
@@ -44,6 +46,7 @@ struct Welcome {
   std::int64_t report_interval = 5 * ns_per_s;
   std::string own_tenant = {};
   std::optional<StorageAccess> storage = {};  // none: states stay on the disks of their machines
+  bool sends_probes = false;                  // the leader sends ProbeCall; earlier releases do not
 
   bool operator==(const Welcome&) const = default;
 };
@@ -145,7 +148,7 @@ auto members(Wire /*wire*/, A<StorageAccess> auto& of) {
   return std::tie(of.servers, of.authority, of.certificate, of.key, of.checkpoints, of.s3_url);
 }
 auto members(Wire /*wire*/, A<Welcome> auto& of) {
-  return std::tie(of.cluster, of.report_interval, of.own_tenant, of.storage);
+  return std::tie(of.cluster, of.report_interval, of.own_tenant, of.storage, of.sends_probes);
 }
 auto members(Wire /*wire*/, A<ModelFile> auto& of) { return std::tie(of.name, of.hash); }
 auto members(Wire /*wire*/, A<Task> auto& of) {
@@ -156,7 +159,7 @@ auto members(Wire /*wire*/, A<Workload> auto& of) {
   return std::tie(of.version, of.tasks, of.followed, of.is_stream_full, of.term, of.welcome);
 }
 auto members(Wire /*wire*/, A<hosting::Status> auto& of) {
-  return std::tie(of.state, of.failure, of.is_taking_up, of.events, of.outputs, of.bad_records, of.streams);
+  return std::tie(of.state, of.failure, of.is_taking_up, of.events, of.outputs, of.bad_records, of.streams, of.stall);
 }
 auto members(Wire /*wire*/, A<hosting::Recovery> auto& of) {
   return std::tie(of.saved_events, of.journalled_events, of.damaged);

@@ -15,7 +15,11 @@ Candidate::Candidate(cluster::Scheduler& scheduler, std::unique_ptr<cluster::Key
       keys_(std::move(keys)),
       options_(std::move(options)),
       lease_(cluster::etcd_lease(*keys_, scheduler)),
-      election_(*lease_, scheduler, {.name = options_.name, .url = options_.name, .duration = options_.lease_time}),
+      election_(*lease_, scheduler,
+                {.name = options_.name,
+                 .url = options_.name,
+                 .duration = options_.lease_time,
+                 .is_closed = options_.is_closed}),
       woken_(scheduler.signal()) {
   election_.start();
   scheduler.spawn([this] { live(); });

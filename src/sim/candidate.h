@@ -16,6 +16,7 @@ class Candidate {
     cluster::EtcdStoreOptions store;
     /// On a fiber. It calls wait_for_end(), unless it cannot read the store.
     std::function<void(cluster::OpenedStore opened)> lead;
+    std::function<bool(const std::string& url)> is_closed = nullptr;  // as for cluster::Election
   };
   Candidate(cluster::Scheduler& scheduler, std::unique_ptr<cluster::KeyValues> keys, Options options);
 
@@ -25,6 +26,7 @@ class Candidate {
   void stop(std::function<void()> ended);
   /// As far as it knows; empty: there is none.
   [[nodiscard]] std::string leader() const { return election_.standing().leader.holder; }
+  [[nodiscard]] std::int64_t vacancy() const { return election_.vacancy(); }
 
  private:
   void live();

@@ -12,7 +12,7 @@ class Chaos {
         // Some runs outlast the patience of journals, and the window of duplicates.
         fault_time_max_(world_.one_in(30) ? 3 * ns_per_minute : 12 * ns_per_s) {}
 
-  void run() {
+  void run(bool has_shop) {
     using Act = void (Chaos::*)();
     constexpr Act all[] = {&Chaos::crash,     &Chaos::suspend,     &Chaos::part,        &Chaos::disturb,
                            &Chaos::fill_disk, &Chaos::fill_stream, &Chaos::stop_sink,   &Chaos::restart,
@@ -26,6 +26,7 @@ class Chaos {
                                 &Chaos::part_coordinator, &Chaos::depose, &Chaos::stop_leader};
     for (std::size_t left = simulation_.site().etcd ? (acts.size() + 1) / 2 : 0; left > 0; --left)
       acts.push_back(of_three[world_.below(std::size(of_three))]);
+    if (has_shop) acts.push_back(&Chaos::cut_off_shop);
     for (const std::string& program : simulation_.programs())
       simulation_.clients().send({.program = program, .requests = 5, .gap = 3 * ns_per_s});
     simulation_.run_for(world_.about(5 * ns_per_ms, ns_per_s));
@@ -162,6 +163,23 @@ class Chaos {
       if (spared != 0) network_.mend(one, other);
       if (spared != 1) network_.mend(other, one);
     });
+  }
+  /// Outlasts the idle timeout. Cuts the link to the leader, one way or both, and sometimes those to all workers.
+  void cut_off_shop() {
+    const std::string owner = simulation_.placement_of(Shop::program)->machine;
+    std::vector<std::string> peers = world_.one_in(2) ? simulation_.workers() : std::vector<std::string>();
+    peers.push_back(simulation_.leading());
+    const bool is_one_way = world_.one_in(2);
+    note(is_one_way ? "faults: long one-way cut" : "faults: long cut", owner);
+    for (const std::string& peer : peers) {
+      network_.cut(peer, owner);
+      if (!is_one_way) network_.cut(owner, peer);
+    }
+    simulation_.run_for(world_.about(35 * ns_per_s, 70 * ns_per_s));
+    for (const std::string& peer : peers) {
+      network_.mend(peer, owner);
+      if (!is_one_way) network_.mend(owner, peer);
+    }
   }
   void lose_leader() {
     for (const std::string& worker : simulation_.workers())
@@ -352,8 +370,10 @@ Outcome run_by_chance(const World::Options& options, Plans& plans) {
                        .is_replicated = shape.has_storage && !world.one_in(5),
                        .writes_to_table = world.one_in(2)});
   }
+  const bool has_shop = options.without ? world.lacks(Rule::outages_hold_timers) : world.one_in(4);
+  if (has_shop) simulation.open_shop(shape.has_storage && world.one_in(2));
   Chaos chaos(simulation);
-  chaos.run();
+  chaos.run(has_shop);
   return simulation.finish();
 }
 

@@ -23,14 +23,19 @@ void Clients::send_one(const Series& series) {
     request.events.push_back(event_text(event));
     sent_[series.program][event].at = world.timeline().now();
   }
-  for (bool is_taken = ask_worker(series, request); !is_taken && !ask_coordinator(series.program, request);) {
-    world.count("requests sent again");
-    if (!process_.wait_until(process_.now() + world.about(200 * ns_per_ms, 2 * ns_per_s))) return;
-  }
+  if (!ask_worker(series, request) && !deliver(series.program, request)) return;
   world.trace(machine, "{} has acknowledged {} to {}", series.program, first, last);
   world.count("events acknowledged", request.events.size());
   for (std::int64_t event = first; event <= last; ++event)
     sent_[series.program][event].acknowledged_at = world.timeline().now();
+}
+
+bool Clients::deliver(const std::string& program, const hosting::ForwardedRequest& request) {
+  while (!ask_coordinator(program, request)) {
+    site_.world.count("requests sent again");
+    if (!process_.wait_until(process_.now() + site_.world.about(200 * ns_per_ms, 2 * ns_per_s))) return false;
+  }
+  return true;
 }
 
 bool Clients::ask_worker(const Series& series, const hosting::ForwardedRequest& request) {

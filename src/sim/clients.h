@@ -26,6 +26,8 @@ class Clients {
 
   /// One more client begins to send.
   void send(Series series);
+  /// On a fiber of process(): retries until the request is acknowledged. False: the process has ended.
+  [[nodiscard]] bool deliver(const std::string& program, const hosting::ForwardedRequest& request);
   [[nodiscard]] bool are_done() const { return sending_ == 0; }
   [[nodiscard]] Process& process() { return process_; }
   /// By the numbers of the events.

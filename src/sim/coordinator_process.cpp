@@ -34,10 +34,17 @@ CoordinatorProcess::CoordinatorProcess(Site& site, const std::string& machine, O
   if (site.etcd) {
     cluster::EtcdStoreOptions store = site.etcd->store;
     store.process = options_.run;
+    // A firewall that rejects packets makes a live leader look dead.
+    const auto is_closed = [&site, machine](const std::string& url) {
+      const auto found = site.coordinators.find(url);
+      return found != site.coordinators.end() &&
+             (found->second->process().is_dead() || site.network.is_cut(machine, url));
+    };
     candidate_.emplace(process_, site.etcd->keys.connect(process_),
                        Candidate::Options{.name = machine,
                                           .store = std::move(store),
-                                          .lead = [this](cluster::OpenedStore opened) { lead(std::move(opened)); }});
+                                          .lead = [this](cluster::OpenedStore opened) { lead(std::move(opened)); },
+                                          .is_closed = is_closed});
     return;
   }
   terms_.push_back(std::make_unique<Leader>(
@@ -56,8 +63,10 @@ void CoordinatorProcess::lead(cluster::OpenedStore opened) {
   Leader& own = *terms_.emplace_back(std::make_unique<Leader>(
       site_, process_,
       std::make_unique<StoredDirectory>(process_, std::move(store), std::move(*contents), placement_watch(process_)),
-      Leader::Options{
-          .has_storage = options_.has_storage, .run = fmt::format("term {}", opened.term), .term = opened.term}));
+      Leader::Options{.has_storage = options_.has_storage,
+                      .run = fmt::format("term {}", opened.term),
+                      .term = opened.term,
+                      .vacancy = candidate_->vacancy()}));
   if (site_.leader == nullptr || site_.leader->coordinator().options().term < opened.term) site_.leader = &own;
   candidate_->wait_for_end(opened.term);
   site_.world.trace(process_.machine(), "ends term {}", opened.term);

@@ -6,19 +6,20 @@ Leader::Leader(Site& site, Process& process, std::unique_ptr<cluster::Registry> 
     : process_(process),
       directory_(std::move(directory)),
       connections_(site, process),
-      coordinator_(
-          *directory_, process,
-          {.welcome = {.cluster = "simulated",
-                       .report_interval = report_interval,
-                       .storage = options.has_storage ? std::optional(cluster::StorageAccess()) : std::nullopt},
-           .policy = {.strategy = static_cast<cluster::Strategy>(site.world.below(3)), .timeout = timeout},
-           .storage = options.has_storage ? &connections_.storage() : nullptr,
-           .tell =
-               [&process](bool /*is_trouble*/, const std::string& sentence) {
-                 if (!process.is_dead()) process.world().trace(process.machine(), "{}", sentence);
-               },
-           .term = options.term}),
-      deliveries_(coordinator_, connections_, options.run) {
+      coordinator_(*directory_, process, connections_,
+                   {.welcome = {.cluster = "simulated",
+                                .report_interval = report_interval,
+                                .storage = options.has_storage ? std::optional(cluster::StorageAccess()) : std::nullopt,
+                                .sends_probes = true},
+                    .policy = {.strategy = static_cast<cluster::Strategy>(site.world.below(3)), .timeout = timeout},
+                    .storage = options.has_storage ? &connections_.storage() : nullptr,
+                    .tell =
+                        [&process](bool /*is_trouble*/, const std::string& sentence) {
+                          if (!process.is_dead()) process.world().trace(process.machine(), "{}", sentence);
+                        },
+                    .term = options.term,
+                    .vacancy = options.vacancy}),
+      deliveries_(coordinator_, coordinator_.link(), options.run) {
   coordinator_.workloads().set_stream_full(site.is_stream_nearly_full);
   coordinator_.start([this] { deliveries_.look_after(); });
 }

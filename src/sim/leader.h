@@ -15,6 +15,7 @@ class Leader {
     bool has_storage = true;
     std::string run;  // as for cluster::Deliveries
     std::uint64_t term = 0;
+    std::int64_t vacancy = 0;
   };
   Leader(Site& site, Process& process, std::unique_ptr<cluster::Registry> directory, const Options& options);
 

@@ -95,6 +95,8 @@ Result<void> ProgramRun::open() {
                    .checkpoint_interval = world.about(500 * ns_per_ms, 16 * ns_per_s),
                    .may_save = [this] { return !premises_.folder.is_full; }};
   options.intake = {.input = {.idle_wait_ms = 0}, .takes_guests = true, .wake = [this] { wake(); }};
+  if (!world.lacks(Rule::outages_hold_timers))
+    options.intake->holds_clock = [this] { return premises_.leader_watch.holds_clock(process_.now()); };
   const live::Instance::Surroundings around{.results = *results_,
                                             .catalog = &premises_.plans.catalog(),
                                             .clock = &process_,

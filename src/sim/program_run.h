@@ -18,6 +18,7 @@ struct Premises {
   journal::Journal& journal;
   journal::SharedJournal& shared;
   Plans& plans;
+  const live::InputWatch& leader_watch;
 };
 
 /// The entry with which a start from that checkpoint, as a StateFolder has it, begins.

@@ -23,7 +23,8 @@ Outcome Simulation::finish() {
       world().violate(fmt::format("{}: {}", program, wrong));
     world().count("rows compared", record.rows.size());
   }
-  if (has_settled && world().one_in(4)) remove_programs();
+  if (shop_) check_shop();
+  else if (has_settled && world().one_in(4)) remove_programs();
   end_processes();
   return {.violations = world().violations(), .counts = world().counts(), .trace = world().traced()};
 }
@@ -87,6 +88,18 @@ bool Simulation::settle() {
   }
   world().violate(unrest);
   return false;
+}
+
+void Simulation::check_shop() {
+  shop_->close();
+  if (!run_until([this] { return shop_->is_closed(); })) return world().violate("orders are not acknowledged");
+  const std::vector<std::string> expected = shop_->expected_rows();
+  const std::vector<std::string>& rows = receiver_of(Shop::program).rows;
+  run_until([&] { return !rows.empty() && rows.back() == expected.back(); });
+  world().count("absence alerts compared", rows.size());
+  const auto [found, wanted] = std::ranges::mismatch(rows, expected);
+  if (found != rows.end()) world().violate("false absence alert " + *found);
+  else if (wanted != expected.end()) world().violate("missing absence alert " + *wanted);
 }
 
 void Simulation::remove_programs() {

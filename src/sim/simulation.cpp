@@ -54,10 +54,20 @@ void Simulation::write_at_once(const tenancy::Command& command) {
 }
 
 void Simulation::deploy(const Deployment& deployment) {
+  programs_.push_back(deployment.program);
+  add_program(deployment, source_of(1));
+}
+
+void Simulation::open_shop(bool is_replicated) {
+  add_program({.program = Shop::program, .is_replicated = is_replicated}, Shop::source);
+  shop_.emplace(clients_);
+}
+
+void Simulation::add_program(const Deployment& deployment, std::string source) {
   tenancy::Program program;
-  program.id = program.name = programs_.emplace_back(deployment.program);
+  program.id = program.name = deployment.program;
   program.tenant = only_tenant;
-  program.source = source_of(1);
+  program.source = std::move(source);
   receiver_of(program.id).is_table = deployment.writes_to_table;
   world().trace("operator", "deploys {}: survives its {}, writes to a {}", program.id,
                 deployment.is_replicated ? "machine" : "process", deployment.writes_to_table ? "table" : "webhook");

@@ -3,6 +3,7 @@
 #include "sim/clients.h"
 #include "sim/coordinator_process.h"
 #include "sim/other_sides.h"
+#include "sim/shop.h"
 #include "sim/worker_process.h"
 
 namespace varpulis::sim {
@@ -31,6 +32,8 @@ class Simulation {
     bool writes_to_table = true;  // as in Receiver
   };
   void deploy(const Deployment& deployment);
+  /// Deploys the pipeline of shop.h, which programs() does not list, and starts its producer.
+  void open_shop(bool is_replicated);
   /// Has `work` done on a thread of the leader, unless there is none.
   void operate(std::function<void(Leader& coordinator)> work);
   void write(tenancy::Command command);
@@ -76,11 +79,13 @@ class Simulation {
   void open_etcd(const Options& options);
   [[nodiscard]] bool is_coordinator(const std::string& machine) const { return !folders_.contains(machine); }
   void write_at_once(const tenancy::Command& command);
+  void add_program(const Deployment& deployment, std::string source);
   // settling.cpp
   void end_faults();
   /// Empty: it runs where the directory says, and no other machine has anything of it.
   [[nodiscard]] std::string unrest_of(const std::string& program) const;
   [[nodiscard]] bool settle();
+  void check_shop();
   void remove_programs();
   void end_processes();
 
@@ -92,6 +97,7 @@ class Simulation {
   std::vector<std::unique_ptr<CoordinatorProcess>> coordinators_;  // all that have been started
   std::vector<std::unique_ptr<WorkerProcess>> worker_processes_;   // likewise
   Clients clients_;
+  std::optional<Shop> shop_;
   bool is_settling_ = false;
 };
 

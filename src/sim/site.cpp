@@ -18,11 +18,13 @@ Connections::Connections(Site& site, Process& process)
 void Connections::send(const cluster::Endpoint& worker, std::string_view name, std::string bytes,
                        cluster::Done<std::string> done) {
   const auto found = site_.workers.find(worker.url);
-  WorkerProcess* const to =
-      found != site_.workers.end() && found->second->endpoint().token == worker.token ? found->second : nullptr;
+  WorkerProcess* const to = found != site_.workers.end() ? found->second : nullptr;
   site_.network.ask<std::string>(
       {.from = process_, .to = to == nullptr ? nullptr : &to->process()},
-      [to, call = std::string(name), bytes = std::move(bytes)](const auto& reply) { to->serve(call, bytes, reply); },
+      [to, worker, call = std::string(name), bytes = std::move(bytes)](const auto& reply) {
+        if (to->endpoint() == worker) to->serve(call, bytes, reply);
+        else reply(Error(ErrorCode::unavailable, "the token belongs to another process"));
+      },
       std::move(done));
 }
 

@@ -52,7 +52,8 @@ Result<void> WorkerProcess::open_folder() {
                              .folder = folder_,
                              .journal = *journal_,
                              .shared = shared_.emplace(*journal_),
-                             .plans = site_.plans});
+                             .plans = site_.plans,
+                             .leader_watch = leader_watch_});
   }
   auto store =
       store_over(site_.world, folder_.ledger, [this](bool writes) { return reach(folder_, process_, writes); });
@@ -78,9 +79,10 @@ Result<void> WorkerProcess::start_agent() {
   agent_.emplace(
       *parts_, static_cast<Uplink&>(*this),
       cluster::Agent::Options{
-          .registration = registration, .welcome = std::move(welcome), .describe = [this](cluster::Report& report) {
-            report.is_short = report.lacks_disk = folder_.is_full;
-          }});
+          .registration = registration,
+          .welcome = std::move(welcome),
+          .describe = [this](cluster::Report& report) { report.is_short = report.lacks_disk = folder_.is_full; },
+          .leader_watch = leader_watch_});
   agent_->start();
   return {};
 }
@@ -142,6 +144,14 @@ void WorkerProcess::serve(std::string_view name, std::string_view bytes, const c
   if (name == cluster::PullCall::name) {
     cluster::serve_call<cluster::PullCall>(
         bytes, answer, [this](cluster::PullCall call, const auto& done) { agent_->pull(std::move(call), done); });
+  } else if (name == cluster::ProbeCall::name) {
+    // hosting::Host has a watch of its own for the disk.
+    if (!folder_.is_full) agent_->note_probe();
+    answer({});
+  } else if (name == cluster::ForwardCall::name) {
+    site_.world.count("calls forwarded by a worker");
+    cluster::serve_call<cluster::ForwardCall>(
+        bytes, answer, [this](cluster::ForwardCall call, const auto& done) { agent_->forward(std::move(call), done); });
   } else {
     cluster::serve_call<cluster::TakeCall>(
         bytes, answer, [this](const cluster::TakeCall& call, const auto& done) { take(call, done); });

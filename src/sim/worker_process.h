@@ -50,6 +50,7 @@ class WorkerProcess final : cluster::Uplink {
   Connections connections_;
   Gateway gateway_;
   std::string listens_to_;
+  live::InputWatch leader_watch_;
   const std::unique_ptr<journal::Disk> disk_;
   std::unique_ptr<journal::Journal> journal_;
   std::optional<journal::SharedJournal> shared_;

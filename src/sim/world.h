@@ -23,6 +23,7 @@ enum class Rule : std::uint8_t {
   target_syncs_first,      // the sync of an import does nothing
   answers_are_entries,     // an import gets the entries of answers empty
   named_checkpoints_only,  // the store gives the object that was written last, whichever is asked for
+  outages_hold_timers,     // a pipeline does not learn that the leader cannot reach its worker
   // Of several coordinators.
   terms_fence_directory,        // etcd does not compare the revision of the directory's head
   workers_respect_terms,        // workloads come without their term

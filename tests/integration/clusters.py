@@ -14,6 +14,7 @@ from connectors import wait_until
 from machines import Machine
 from options import without_taken_away
 from program import Program
+from relay import Relay
 
 from server import free_port
 
@@ -88,12 +89,19 @@ class Cluster(Member):
         for _ in range(workers):
             self.add_worker()
 
-    def add_worker(self, *options: str) -> Member:
+    def add_worker(self, *options: str, port: int = 0) -> Member:
         name = f"w{len(self.workers) + 1}"
         self.workers[name] = Member(self.test, name, "server", "--coordinator", self.url, "--worker-id", name, *self.worker_options, *options,
-                                    key=self.key, keeps_state=self.keeps_state, variables=self.variables, tls=self.tls)
+                                    key=self.key, keeps_state=self.keeps_state, variables=self.variables, tls=self.tls, port=port)
         wait_until(lambda: self.ask("GET", f"workers/{name}").json["takes_no_pipelines"] == "", f"the first report of {name}")
         return self.workers[name]
+
+    def add_worker_behind_relay(self) -> Relay:
+        """Stopping the relay cuts the calls to the worker, but not its heartbeats."""
+        relay = Relay(free_port())
+        self.test.addCleanup(relay.close)
+        self.add_worker("--advertise-address", f"http://127.0.0.1:{relay.port}", port=relay.behind)
+        return relay
 
     def ask(self, method: str, path: str, body: Any = None, **headers: str) -> Answer:
         return self.call(method, f"/api/v1/cluster/{path}", body, **headers)

@@ -87,7 +87,11 @@ Result<std::unique_ptr<Coordination>> Coordination::open(const Parts& parts, con
   cluster::Welcome& welcome = options.coordinator.welcome;
   VARPULIS_TRY(welcome.cluster, own->find_id());
   welcome.own_tenant = own_tenant;
-  if (parts.term != nullptr) options.coordinator.term = parts.term->number;
+  welcome.sends_probes = true;
+  if (parts.term != nullptr) {
+    options.coordinator.term = parts.term->number;
+    options.coordinator.vacancy = parts.term->vacancy;
+  }
   VARPULIS_CHECK(own->open_storage(options));
   options.coordinator.tell = [raw = own.get()](bool is_trouble, const std::string& sentence) {
     raw->tell(is_trouble, sentence);

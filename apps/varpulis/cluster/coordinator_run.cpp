@@ -192,9 +192,13 @@ Result<void> CoordinatorRun::open_election() {
     lease_ = cluster::etcd_lease(membership_->etcd(), threads_);
   }
   const Member own = membership_->own();
-  standing_election_ = &election_.emplace(
-      *lease_, threads_,
-      cluster::Election::Options{.name = own.name, .url = own.url, .duration = lease_time_of(invocation_)});
+  standing_election_ = &election_.emplace(*lease_, threads_,
+                                          cluster::Election::Options{.name = own.name,
+                                                                     .url = own.url,
+                                                                     .duration = lease_time_of(invocation_),
+                                                                     .is_closed = [this](const std::string& url) {
+                                                                       return peers_ && peers_->is_closed(url);
+                                                                     }});
   return {};
 }
 
@@ -280,7 +284,8 @@ Result<int> CoordinatorRun::lead(std::uint64_t tenure) {
             .history = *history_,
             .folder = folder_,
             .goes_on = goes_on,
-            .nats = nats_.get()};
+            .nats = nats_.get(),
+            .vacancy = election_->vacancy()};
   told_.clear();
   cluster::TermWatch watch(membership_->etcd(), opened.term);
   ServerRun run(invocation_, session_, Role::coordinator);

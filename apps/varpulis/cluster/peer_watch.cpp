@@ -79,6 +79,12 @@ void PeerWatch::look_after() {
   }
 }
 
+bool PeerWatch::is_closed(const std::string& url) const {
+  const MutexLock lock(mutex_);
+  const auto found = heard_.find(url);
+  return found != heard_.end() && found->second.is_closed;
+}
+
 void PeerWatch::ask(const std::string& url, std::int64_t interval) {
   {
     const MutexLock lock(mutex_);
@@ -93,6 +99,7 @@ void PeerWatch::ask(const std::string& url, std::int64_t interval) {
                    answer ? server::peer_in_raft_metrics(answer->body) : std::nullopt;
                const MutexLock lock(mutex_);
                heard_[url].is_asked = false;
+               heard_[url].is_closed = !answer && clock_.now() - heard_[url].asked_at < ns_per_s;
                heard_[url].peer = said.value_or(server::CoordinatorView{
                    .trouble = answer ? fmt::format("what answers at {} is no coordinator ({})", url, answer->status)
                                      : answer.error().message()});

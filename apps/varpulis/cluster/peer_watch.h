@@ -19,6 +19,8 @@ class PeerWatch final : public server::Peers {
 
   /// Asks those that are due. Several times a second.
   void look_after();
+  /// Whether the last request to that coordinator failed at once, as it does when the process is dead.
+  [[nodiscard]] bool is_closed(const std::string& url) const;
   /// This coordinator answers as the leader.
   void set_serving(bool serves) { serves_ = serves; }
   void set_secret(std::string secret);
@@ -31,7 +33,7 @@ class PeerWatch final : public server::Peers {
   struct Heard {
     server::CoordinatorView peer = {.trouble = "it has not answered yet"};
     std::int64_t asked_at = INT64_MIN;
-    bool is_asked = false;
+    bool is_asked = false, is_closed = false;
   };
 
   [[nodiscard]] server::CoordinatorView own_view(const Membership::Condition& condition,

@@ -23,6 +23,7 @@ struct Term {
   /// False: it is over. Any thread.
   std::function<bool()> goes_on;
   NatsMember* nats = nullptr;  // null: the coordinators run no JetStream
+  std::int64_t vacancy = 0;    // as cluster::Election::vacancy()
 };
 
 }  // namespace varpulis::app

@@ -132,6 +132,7 @@ Result<void> WorkerRun::open_host(bool is_local) {
   VARPULIS_TRY(const catalog::PermissionsPtr permissions, permissions_of(invocation_, is_local && key_.empty()));
   compiler_.emplace(session_.catalog, files_, permissions, profiles_of(session_, own_tenant_));
   hosting::Host::Options options = host_options_of(invocation_, folder_, permissions);
+  options.leader_watch = &leader_watch_;
   options.allow = [this](const std::string& tenant, std::uint64_t events) {
     return allowances_.allow(std::string(tenancy::family_of(tenant)), events, program_clock_.now());
   };
@@ -286,7 +287,8 @@ Result<void> WorkerRun::join() {
                 if (const Result<void> renewed = storage_ ? storage_->renew(access) : Result<void>(); !renewed)
                   tell("the way to JetStream stays as before: " + renewed.error().message());
               },
-          .restored = [this] { is_restored_ = true; }});
+          .restored = [this] { is_restored_ = true; },
+          .leader_watch = leader_watch_});
   const cluster::CallService& calls = calls_.emplace(cluster::CallService{
       .worker = *worker_, .agent = *agent_, .relay = *relay_, .restart = [this](const cluster::RestartCall& call) {
         return ask_watcher(session_, call);

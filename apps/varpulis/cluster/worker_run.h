@@ -70,6 +70,7 @@ class WorkerRun {
   std::unique_ptr<ClusterStorage> storage_;
   std::unique_ptr<cluster::Ledger> ledger_;
   cluster::Allowances allowances_;
+  live::InputWatch leader_watch_;
   const server::TenantFiles files_;
   std::optional<server::Compiler> compiler_;
   std::unique_ptr<hosting::Host> host_;

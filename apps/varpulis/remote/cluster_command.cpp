@@ -66,6 +66,15 @@ std::vector<std::string> troubles_in(const data::Map& status) {
   return troubles;
 }
 
+/// Separate from troubles_in(), because a tenant's unreachable broker must not block an upgrade.
+void add_stalls(const data::Map& status, std::vector<std::string>& troubles) {
+  for (const data::Map& each : objects_member(status, "pipelines")) {
+    if (!text_member(each, "stalled").empty())
+      troubles.push_back(fmt::format("{} is stalled and holds its timers: {}", text_member(each, "name"),
+                                     text_member(each, "stalled")));
+  }
+}
+
 std::string status_text(const data::Map& status, const std::vector<std::string>& troubles) {
   const auto text = [](std::string_view name) {
     return [name](const data::Map& row) { return text_member(row, name); };
@@ -106,7 +115,8 @@ std::string status_text(const data::Map& status, const std::vector<std::string>&
 
 Result<int> show_cluster(RemoteServer& server, bool is_json, Session& session) {
   VARPULIS_TRY(const data::Map status, ask_cluster(server, "GET", "status"));
-  const std::vector<std::string> troubles = troubles_in(status);
+  std::vector<std::string> troubles = troubles_in(status);
+  add_stalls(status, troubles);
   session.out.write(is_json ? json_lines_of({status}) : status_text(status, troubles));
   return troubles.empty() ? exit_fine : exit_found;
 }

@@ -14,12 +14,13 @@ constexpr std::size_t removals_max = 8;  // at a time
 
 }  // namespace
 
-Coordinator::Coordinator(Registry& registry, Scheduler& scheduler, Options options)
+Coordinator::Coordinator(Registry& registry, Scheduler& scheduler, Link& link, Options options)
     : registry_(registry),
       scheduler_(scheduler),
       options_(std::move(options)),
       woken_(scheduler.signal()),
       roster_(scheduler.now(), options_.policy.timeout),
+      paths_(link, scheduler, {.timeout = options_.policy.timeout, .vacancy = options_.vacancy}),
       workloads_(options_.term) {}
 
 void Coordinator::start(std::function<void()> looked) {
@@ -113,7 +114,10 @@ void Coordinator::keep_looking(const std::function<void()>& looked) {
   const std::int64_t interval = std::min(round_interval, options_.welcome.report_interval);
   for (std::int64_t last = scheduler_.now(); !ends_; woken_->wait(interval)) {
     const std::int64_t begun = scheduler_.now();
-    if (begun - std::exchange(last, begun) > interval + options_.policy.timeout / 2) roster_.excuse(begun);
+    if (begun - std::exchange(last, begun) > interval + options_.policy.timeout / 2) {
+      roster_.excuse(begun);
+      paths_.excuse();
+    }
     const auto pause = static_cast<std::int64_t>(look()) * pause_per_machine;
     if (looked) looked();
     forget_failures(begun);
@@ -135,6 +139,7 @@ std::size_t Coordinator::look() {
   shorten_waits();
   const View before = agenda();
   tell_silence(before);
+  paths_.probe(before);
   const std::vector<Action> actions = plan(before, options_.policy);
   // All at once, so that they share a transaction.
   const auto left = std::make_shared<std::atomic<std::size_t>>(actions.size());
@@ -162,14 +167,16 @@ std::size_t Coordinator::look() {
 
 void Coordinator::tell_silence(const View& view) {
   for (const MachineView& each : view.machines) {
-    if (!each.is_silent) {
+    if (!each.is_lost()) {
       if (silent_.erase(each.id()) > 0) options_.tell(false, fmt::format("the worker {} is back", each.id()));
     } else if (silent_.insert(each.id()).second) {
       const bool has_left = each.report && each.report->is_leaving;
-      options_.tell(!has_left, fmt::format("the worker {} {}; it has {} pipelines", each.id(),
-                                           has_left ? "has stopped"
-                                                    : fmt::format("has been silent for {} s", each.silence / ns_per_s),
-                                           each.programs));
+      options_.tell(!has_left,
+                    fmt::format("the worker {} {}; it has {} pipelines", each.id(),
+                                has_left          ? "has stopped"
+                                : !each.is_silent ? "is unreachable at " + each.record->address
+                                                  : fmt::format("has been silent for {} s", each.silence / ns_per_s),
+                                each.programs));
     }
   }
 }

@@ -5,6 +5,7 @@
 
 #include "cluster/coordinator/migrations.h"
 #include "cluster/coordinator/roster.h"
+#include "cluster/coordinator/worker_paths.h"
 #include "cluster/coordinator/workloads.h"
 #include "cluster/storage/storage.h"
 
@@ -24,9 +25,10 @@ class Coordinator {
     std::vector<std::string> former_clusters = {};
     /// Why JetStream takes no pipeline yet; empty, or null: there is no such cause. Must not wait.
     std::function<std::string()> lack_of_storage = nullptr;
+    std::int64_t vacancy = 0;  // as Election::vacancy()
   };
-  /// Both outlive it, and it outlives the threads of the scheduler.
-  Coordinator(Registry& registry, Scheduler& scheduler, Options options);
+  /// All three outlive it, and it outlives the threads of the scheduler and the answers of the link.
+  Coordinator(Registry& registry, Scheduler& scheduler, Link& link, Options options);
 
   /// `looked` is called after each round, on the thread of the rounds. It may be null.
   void start(std::function<void()> looked);
@@ -62,6 +64,8 @@ class Coordinator {
   /// Writes a change, and has a round follow.
   void change(tenancy::Command command, Done<void> done);
 
+  /// For calls to workers.
+  [[nodiscard]] Link& link() { return paths_; }
   [[nodiscard]] Workloads& workloads() { return workloads_; }
   [[nodiscard]] const Migrations& migrations() const { return migrations_; }
   [[nodiscard]] const Options& options() const { return options_; }
@@ -91,6 +95,7 @@ class Coordinator {
   // coordinator_views.cpp
   /// With only those placements for which something may have to be planned.
   [[nodiscard]] View agenda() const;
+  [[nodiscard]] MachineView view_of(std::shared_ptr<const tenancy::Machine> record) const;
   [[nodiscard]] View machines_in(const tenancy::Contents& contents) const;
   [[nodiscard]] PlacementView view_of(const std::shared_ptr<const tenancy::Placement>& record,
                                       const tenancy::Contents& contents) const;
@@ -101,6 +106,7 @@ class Coordinator {
   const std::shared_ptr<Signal> woken_;
   std::atomic<bool> ends_ = false;
   Roster roster_;
+  WorkerPaths paths_;
   Workloads workloads_;
   Migrations migrations_;
   std::set<std::string> silent_;            // machines, as told; of the thread of the rounds

@@ -19,11 +19,16 @@ PlacementView Coordinator::view_of(const std::shared_ptr<const tenancy::Placemen
   return view;
 }
 
+MachineView Coordinator::view_of(std::shared_ptr<const tenancy::Machine> record) const {
+  MachineView view = roster_.view(std::move(record), scheduler_.now());
+  view.path = paths_.path_to(view);
+  return view;
+}
+
 View Coordinator::machines_in(const tenancy::Contents& contents) const {
   View view;
-  const std::int64_t now = scheduler_.now();
   for (auto& record : contents.machines.beginning_with({})) {
-    MachineView& machine = view.machines.emplace_back(roster_.view(std::move(record), now));
+    MachineView& machine = view.machines.emplace_back(view_of(std::move(record)));
     machine.programs = contents.placed.of(machine.id()).placements.size();
   }
   return view;
@@ -85,8 +90,7 @@ std::optional<Coordinator::Located> Coordinator::locate_placement(std::string_vi
     const std::shared_ptr<const tenancy::Placement> placement = contents.placements.find(id);
     if (!placement) return;
     found = Located{.placement = view_of(placement, contents), .machine = {}};
-    if (auto machine = contents.machines.find(placement->machine))
-      found->machine = roster_.view(std::move(machine), scheduler_.now());
+    if (auto machine = contents.machines.find(placement->machine)) found->machine = view_of(std::move(machine));
   });
   return found;
 }

@@ -32,7 +32,7 @@ void Deliveries::take(const std::string& program, hosting::ForwardedRequest requ
 
 void Deliveries::pass_on(const std::string& program) {
   const std::optional<Coordinator::Located> located = coordinator_.locate(program);
-  if (!located || !located->machine || located->machine->is_silent ||
+  if (!located || !located->machine || located->machine->is_lost() ||
       !located->placement.is_in(TaskReport::Phase::open))
     return;
   TakeCall call{.program = program};
@@ -47,6 +47,7 @@ void Deliveries::pass_on(const std::string& program) {
   call.followed = queue.followed;
   queue.sent = call.requests.size();
   queue.generation = located->placement.record->generation;
+  queue.path = located->machine->path.version;
   const std::uint64_t number = queue.call = ++numbers_;
   lock.unlock();
   link_.call(located->machine->endpoint, call, [this, program, number](Result<TakeCall::Answer> answer) {
@@ -114,8 +115,9 @@ void Deliveries::look_after() {
       if (found == queues_.end()) continue;
       Queue& queue = found->second;
       // Its machine may never answer.
-      if (queue.sent > 0 && (!located || located->placement.record->generation != queue.generation ||
-                             !located->machine || located->machine->is_silent)) {
+      if (queue.sent > 0 &&
+          (!located || located->placement.record->generation != queue.generation || !located->machine ||
+           located->machine->is_lost() || located->machine->path.version != queue.path)) {
         for (; queue.sent > 0; --queue.sent) queue.waiting[queue.sent - 1].may_be_taken = true;
         queue.call = 0;
       }

@@ -39,6 +39,7 @@ class Deliveries {
     std::size_t bytes = 0;                   // of these
     std::size_t sent = 0;                    // the first ones
     std::uint64_t call = 0, generation = 0;  // that has them; under which they were sent
+    std::uint64_t path = 0;                  // the version of the path that they took
     std::string followed;
     std::optional<Error> refusal;  // of the last call: the next one waits for look_after()
   };

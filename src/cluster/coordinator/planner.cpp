@@ -36,8 +36,11 @@ class Planner {
     }
     if (!record.target.empty()) return end_of_move(placement, *owner);
     // Only the journal in the stream can fence an owner that wakes up again.
-    if (owner->is_silent)
-      return record.is_replicated ? elsewhere(placement, Strategy::least_loaded, Reason::failover) : std::nullopt;
+    if (owner->is_lost() && record.is_replicated) {
+      if (std::optional<Action> failover = elsewhere(placement, Strategy::least_loaded, Reason::failover))
+        return failover;
+    }
+    if (owner->is_silent) return std::nullopt;
     if (!placement.may_try) return std::nullopt;
     const bool is_stuck = owner->is_cut_off || (owner->lacks_disk() && placement.wish == Task::Wish::run) ||
                           (placement.at_owner && placement.at_owner->journal_wait >= policy_.timeout);
@@ -67,11 +70,11 @@ class Planner {
     const MachineView* const target = view_.machine(record.target);
     const TaskReport* const report = placement.at_target.get();
     std::string trouble;
-    if (target == nullptr || target->is_silent) trouble = fmt::format("its target {} is silent", record.target);
+    if (target == nullptr || target->is_lost()) trouble = fmt::format("its target {} is silent", record.target);
     else if (report != nullptr && report->phase == Phase::not_arrived)
       trouble = report->failure.value_or(Failure{.message = "it has not arrived"}).message;
     else if (report == nullptr || report->phase != Phase::arrived) {
-      if (!owner.is_silent) return std::nullopt;
+      if (!owner.is_lost()) return std::nullopt;
       trouble = fmt::format("its source {} is silent", record.machine);
     }
     return Action{
@@ -130,7 +133,7 @@ std::vector<Action> plan(const View& view, const Policy& policy) {
 }
 
 bool is_at_rest(const MachineView* machine) {
-  return machine != nullptr && !machine->is_silent && !machine->is_cut_off && !machine->lacks_disk() &&
+  return machine != nullptr && !machine->is_lost() && !machine->is_cut_off && !machine->lacks_disk() &&
          !machine->has_ailing && !machine->record->is_draining;
 }
 

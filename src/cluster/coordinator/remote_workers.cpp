@@ -94,7 +94,7 @@ hosting::Shortage RemoteWorkers::shortage() const {
 
 Result<RemoteWorkers::Located> RemoteWorkers::reachable(std::string_view id) const {
   std::optional<Located> located = coordinator_.locate(id);
-  if (located && located->machine && !located->machine->is_silent && located->machine->report)
+  if (located && located->machine && !located->machine->is_lost() && located->machine->report)
     return std::move(*located);
   const std::string trouble = located ? trouble_of(located->placement, located->owner()) : std::string();
   return Error(ErrorCode::unavailable, fmt::format("the pipeline {} cannot be asked: {}", id,

@@ -3,9 +3,22 @@
 #include "cluster/releases.h"
 
 namespace varpulis::cluster {
+namespace {
+
+/// The causes that the worker cannot report in Status::stall.
+std::string stall_seen_by_leader(const PlacementView& placement, const MachineView& owner) {
+  if (owner.is_silent || owner.path.is_interrupted)
+    return fmt::format("the leader cannot reach worker {} at {}", owner.id(), owner.record->address);
+  if (placement.at_owner && placement.at_owner->journal_wait > ns_per_s)
+    return "JetStream does not acknowledge the journal's writes";
+  return {};
+}
+
+}  // namespace
 
 std::string_view MachineView::refusal(bool is_replicated, const MachineView* source) const {
   if (is_silent) return "is silent";
+  if (path.is_interrupted) return "is unreachable from the leader at its --advertise-address";
   if (record->is_draining) return "is drained";
   if (!report) return "has not reported yet";
   if (report->is_short) return "is short of disk or memory";
@@ -44,6 +57,7 @@ std::string trouble_of(const PlacementView& placement, const MachineView* owner)
         "forget {0}` lets it begin anew elsewhere",
         owner->id());
   }
+  if (owner->path.is_interrupted) return stall_seen_by_leader(placement, *owner);
   const TaskReport* const report = placement.at_owner.get();
   if (report != nullptr && report->failure) return report->failure->message;
   if (report != nullptr && report->status && !report->status->failure.empty()) return report->status->failure;
@@ -71,6 +85,8 @@ hosting::Status status_of(const PlacementView& placement, const MachineView* own
   }
   status.failure.clear();
   (status.state == State::stopped ? status.failure : status.waits_for) = trouble_of(placement, owner);
+  if (!status.is_active() || placement.wish != Task::Wish::run) status.stall.clear();
+  else if (status.stall.empty() && owner != nullptr) status.stall = stall_seen_by_leader(placement, *owner);
   return status;
 }
 

@@ -11,6 +11,14 @@
 namespace varpulis::cluster {
 
 struct MachineView {
+  /// From the leader to the worker; see WorkerPaths.
+  struct Path {
+    bool is_interrupted = false;  // no probe has got through for some seconds
+    bool is_unreachable = false;  // for the whole timeout, or the worker's port is closed
+    bool is_forwarded = false;    // calls get through only by way of another worker
+    std::uint64_t version = 0;    // changes when the calls in flight may be stuck on a broken connection
+  };
+
   std::shared_ptr<const tenancy::Machine> record;
   std::shared_ptr<const Report> report = nullptr;  // the last one; null: none has come since it registered
   Endpoint endpoint = {};
@@ -19,8 +27,10 @@ struct MachineView {
   bool is_cut_off = false;   // from the stream, likewise
   bool has_ailing = false;   // its report has a program that is spent, or whose journal waits
   std::size_t programs = 0;  // that are placed on it, or on their way to it
+  Path path = {};
 
   [[nodiscard]] const std::string& id() const { return record->id; }
+  [[nodiscard]] bool is_lost() const { return is_silent || path.is_unreachable; }
   [[nodiscard]] bool lacks_disk() const { return report && report->lacks_disk; }
   /// Why it gets no further program; empty: it can. `source`: the machine from which that would move.
   [[nodiscard]] std::string_view refusal(bool is_replicated, const MachineView* source = nullptr) const;

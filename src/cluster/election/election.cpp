@@ -5,6 +5,9 @@ namespace {
 
 /// Of the duration: between two writes; and by which the leader stops sooner than the others begin, since clocks differ.
 constexpr std::int64_t renewal_share = 10, margin_share = 5;
+/// The lease of a holder that refuses connections ends after two missed renewals. A closed port alone proves nothing:
+/// a new leader reopens its ports, and a firewall may reject one peer.
+constexpr std::int64_t closed_share = 4;
 constexpr std::int64_t lease_retry_pause = 100 * ns_per_ms;
 
 }  // namespace
@@ -45,7 +48,8 @@ std::uint64_t Election::tenure() const {
 Election::Standing Election::standing() const {
   const MutexLock lock(mutex_);
   Standing standing{.leader = seen_, .trouble = trouble_};
-  if (seen_.holder.empty() || scheduler_.now() - seen_since_ >= seen_.duration)
+  const std::int64_t duration = is_holder_closed_ ? seen_.duration / closed_share : seen_.duration;
+  if (seen_.holder.empty() || scheduler_.now() - seen_since_ >= duration)
     standing.leader = {.transitions = seen_.transitions};
   return standing;
 }
@@ -66,7 +70,9 @@ void Election::keep_standing() {
 }
 
 void Election::note(Lease::Record record) {
+  const bool is_closed = !is_own(record) && options_.is_closed && options_.is_closed(record.url);
   const MutexLock lock(mutex_);
+  is_holder_closed_ = is_closed;
   if (record.version != seen_.version) seen_since_ = scheduler_.now();
   if (!is_own(record)) leads_until_ = INT64_MIN;
   seen_ = std::move(record);
@@ -80,7 +86,11 @@ Result<void> Election::stand() {
 
 Result<void> Election::claim(Lease::Record record) {
   const std::int64_t begun = scheduler_.now();
-  if (const MutexLock lock(mutex_); begun < abstains_until_) return {};
+  {
+    const MutexLock lock(mutex_);
+    if (begun < abstains_until_) return {};
+    if (!is_own(record)) vacancy_ = record.holder.empty() ? 0 : begun - seen_since_;
+  }
   record = {.holder = options_.name,
             .url = options_.url,
             .duration = options_.duration,

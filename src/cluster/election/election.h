@@ -14,6 +14,8 @@ class Election {
   struct Options {
     std::string name, url;  // of this coordinator
     std::int64_t duration = 5 * ns_per_s;
+    /// Whether the coordinator at that URL refuses connections. Must not wait, and may be null.
+    std::function<bool(const std::string& url)> is_closed = nullptr;
   };
   /// Both outlive it, and it outlives the threads of the scheduler.
   Election(Lease& lease, Scheduler& scheduler, Options options);
@@ -26,6 +28,8 @@ class Election {
 
   /// The number of the stretch in which this coordinator has led without a gap, from 1; 0: it does not lead.
   [[nodiscard]] std::uint64_t tenure() const;
+  /// For how many ns the previous leader had been silent when this one took its lease; 0: the lease was free.
+  [[nodiscard]] std::int64_t vacancy() const { return vacancy_; }
   struct Standing {
     Lease::Record leader = {};  // without a holder: there is none, or its lease has run out as far as is known here
     std::string trouble = {};   // why the lease cannot be read or written
@@ -48,10 +52,12 @@ class Election {
   const Options options_;
   const std::shared_ptr<Signal> woken_, ended_;
   std::atomic<bool> has_started_ = false, ends_ = false, resigns_ = false;
+  std::atomic<std::int64_t> vacancy_ = 0;
 
   mutable Mutex mutex_;
   Lease::Record seen_ VARPULIS_GUARDED_BY(mutex_);
   std::int64_t seen_since_ VARPULIS_GUARDED_BY(mutex_) = 0;
+  bool is_holder_closed_ VARPULIS_GUARDED_BY(mutex_) = false;
   std::int64_t leads_until_ VARPULIS_GUARDED_BY(mutex_) = INT64_MIN;
   std::int64_t abstains_until_ VARPULIS_GUARDED_BY(mutex_) = INT64_MIN;
   std::uint64_t tenures_ VARPULIS_GUARDED_BY(mutex_) = 0;

@@ -19,6 +19,7 @@ Agent::Agent(const WorkerParts& parts, Uplink& uplink, Options options)
       term_(parts.ledger.contents().term) {}
 
 void Agent::start() {
+  if (options_.welcome.sends_probes) note_probe();
   parts_.scheduler.spawn([this] { keep_reporting(); });
   parts_.scheduler.spawn([this] { keep_listening(); });
 }
@@ -54,6 +55,10 @@ void Agent::pull(PullCall call, Done<PullCall::Answer> done) {
   if (const std::shared_ptr<Holding> holding = holding_of(call.program))
     holding->pull(std::move(call), std::move(done));
   else done(Error(ErrorCode::not_found, "its source does not have it"));
+}
+
+void Agent::forward(ForwardCall call, Done<ForwardCall::Answer> done) {
+  parts_.link.send(call.target, call.call, std::move(call.bytes), std::move(done));
 }
 
 bool Agent::takes_events(const std::string& program) const {
@@ -99,6 +104,8 @@ Result<void> Agent::enrol_again() {
   registration.cluster = options_.welcome.cluster;
   VARPULIS_TRY(Welcome welcome,
                parts_.scheduler.awaited<Welcome>([&](const auto& done) { uplink_.enrol(registration, done); }));
+  // During a rolling upgrade, the leader may be of a release that sends no probes.
+  if (!std::exchange(welcome.sends_probes, options_.welcome.sends_probes)) options_.leader_watch.stop_expecting();
   // These come with each workload.
   if (const auto& first = options_.welcome.storage; first && welcome.storage)
     std::tie(welcome.storage->servers, welcome.storage->certificate, welcome.storage->key) =

@@ -3,6 +3,7 @@
 #include <atomic>
 #include <map>
 
+#include "cluster/calls.h"
 #include "cluster/worker/holding.h"
 
 namespace varpulis::cluster {
@@ -22,6 +23,7 @@ class Agent {
     std::function<void(const StorageAccess& access)> take_storage = nullptr;
     /// A backup has been restored, after which its welcome does not hold: it takes no workload any more.
     std::function<void()> restored = nullptr;
+    live::InputWatch& leader_watch;  // is confirmed by each probe, and outlives the agent
   };
   /// `parts` and `uplink` outlive it, and it outlives the threads of the scheduler.
   Agent(const WorkerParts& parts, Uplink& uplink, Options options);
@@ -36,6 +38,8 @@ class Agent {
   void release();
 
   void pull(PullCall call, Done<PullCall::Answer> done);
+  void note_probe() { options_.leader_watch.confirm(parts_.scheduler.now()); }
+  void forward(ForwardCall call, Done<ForwardCall::Answer> done);
   [[nodiscard]] bool takes_events(const std::string& program) const;
   /// Why the coordinator has not answered the last report; empty: it has.
   [[nodiscard]] std::string trouble() const;

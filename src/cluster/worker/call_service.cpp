@@ -60,6 +60,13 @@ void answer_call(const CallService& service, const ReplayLettersCall& call,
 void answer_call(const CallService& service, PullCall call, const Done<PullCall::Answer>& done) {
   service.agent.pull(std::move(call), done);
 }
+void answer_call(const CallService& service, const ProbeCall& /*call*/, const Done<ProbeCall::Answer>& done) {
+  service.agent.note_probe();
+  done(Nothing());
+}
+void answer_call(const CallService& service, ForwardCall call, const Done<ForwardCall::Answer>& done) {
+  service.agent.forward(std::move(call), done);
+}
 void answer_call(const CallService& service, const RestartCall& call, const Done<RestartCall::Answer>& done) {
   const Result<void> asked = service.restart(call);
   done(asked ? Result<Nothing>(Nothing()) : asked.error());
@@ -80,7 +87,7 @@ bool CallService::serve(std::string_view name, std::string_view bytes,
                         const std::function<void(std::string)>& reply) const {
   return serve_one_of<TakeCall, SnapshotCall, RestoreCall, NumbersCall, RecentCall, RecentEventsCall, SampleCall,
                       ListCheckpointsCall, CountLettersCall, ReadLettersCall, RemoveLettersCall, ReplayLettersCall,
-                      PullCall>(*this, name, bytes, reply) ||
+                      PullCall, ProbeCall, ForwardCall>(*this, name, bytes, reply) ||
          (restart && serve_one_of<RestartCall>(*this, name, bytes, reply));
 }
 

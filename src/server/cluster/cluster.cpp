@@ -5,8 +5,8 @@ namespace varpulis::server {
 Cluster::Cluster(const Parts& parts, Options options)
     : parts_(parts),
       registry_(parts.directory),
-      coordinator_(registry_, parts.scheduler, std::move(options.coordinator)),
-      workers_(coordinator_, parts.link,
+      coordinator_(registry_, parts.scheduler, parts.link, std::move(options.coordinator)),
+      workers_(coordinator_, coordinator_.link(),
                {.compile = [this](const hosting::Assignment& program) { return compile(program); },
                 .check_connectors = std::move(options.check_connectors),
                 .run = std::move(options.run)}),
@@ -67,7 +67,7 @@ Result<cluster::RemoteWorkers::Compiled> Cluster::compile(const hosting::Assignm
 }
 
 std::string_view status_word(const cluster::MachineView& machine) {
-  return machine.is_silent ? "unhealthy" : machine.record->is_draining ? "draining" : "ready";
+  return machine.is_lost() ? "unhealthy" : machine.record->is_draining ? "draining" : "ready";
 }
 
 std::uint64_t events_of(const cluster::MachineView& machine) {

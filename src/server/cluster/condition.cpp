@@ -7,7 +7,7 @@ namespace varpulis::server {
 WorkerCounts count_workers(const cluster::View& view) {
   WorkerCounts counts;
   for (const cluster::MachineView& each : view.machines)
-    ++(each.is_silent ? counts.unhealthy : each.record->is_draining ? counts.draining : counts.ready);
+    ++(each.is_lost() ? counts.unhealthy : each.record->is_draining ? counts.draining : counts.ready);
   return counts;
 }
 

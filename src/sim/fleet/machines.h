@@ -38,12 +38,20 @@ class FleetCoordinator {
   [[nodiscard]] cluster::Coordinator& coordinator() { return terms_.back()->coordinator; }
 
  private:
+  /// Only probes are sent, and their way is not simulated: a lost worker is detected by its missing heartbeats.
+  struct AnsweringLink final : cluster::Link {
+    void send(const cluster::Endpoint& /*worker*/, std::string_view /*name*/, std::string /*bytes*/,
+              cluster::Done<std::string> done) override {
+      done(std::string());
+    }
+  };
   struct Term {
+    AnsweringLink link;
     std::unique_ptr<StoredDirectory> directory;
     cluster::Coordinator coordinator;
 
     Term(std::unique_ptr<StoredDirectory> own, Metered& scheduler, cluster::Coordinator::Options options)
-        : directory(std::move(own)), coordinator(*directory, scheduler, std::move(options)) {}
+        : directory(std::move(own)), coordinator(*directory, scheduler, link, std::move(options)) {}
   };
   void lead(cluster::OpenedStore opened);
 

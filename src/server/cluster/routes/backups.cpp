@@ -61,11 +61,11 @@ void save_for_backup(Services& services, const CallPtr& call) {
   if (!located) return call->refuse(404, "pipeline_not_found", fmt::format("there is no pipeline {}", id));
   if (!located->machine || located->machine->is_silent || !located->placement.runs())
     return call->answer(200, R"({"saved": false})");
-  services.cluster->parts().link.call(located->machine->endpoint,
-                                      cluster::PullCall{.program = id, .step = cluster::PullCall::Step::save},
-                                      [call](const Result<cluster::PullCall::Answer>& saved) {
-                                        call->answer(200, JsonObject().set("saved", saved.ok()).text());
-                                      });
+  services.cluster->coordinator().link().call(located->machine->endpoint,
+                                              cluster::PullCall{.program = id, .step = cluster::PullCall::Step::save},
+                                              [call](const Result<cluster::PullCall::Answer>& saved) {
+                                                call->answer(200, JsonObject().set("saved", saved.ok()).text());
+                                              });
 }
 
 void take_restoration(Services& services, const CallPtr& call) {

@@ -22,6 +22,7 @@ JsonObject placement_json(const cluster::PlacementView& placement, const cluster
   text.set("survives", survival_of(record)).set("generation", record.generation).set("events_processed", status.events);
   if (!record.target.empty()) text.set("moves_to", record.target);
   if (const std::string trouble = status.failure + status.waits_for; !trouble.empty()) text.set("trouble", trouble);
+  if (!status.stall.empty()) text.set("stalled", status.stall);
   return text;
 }
 

@@ -14,7 +14,7 @@ void restart_worker(Services& services, const CallPtr& call) {
   if (machine->is_silent || !machine->report)
     return call->refuse(503, "unavailable", fmt::format("the worker {} does not report: start it on its machine", id));
   const cluster::RestartCall asked{.is_dry_run = member(json_in(call->body), "dry_run") == true};
-  services.cluster->parts().link.call(
+  services.cluster->coordinator().link().call(
       machine->endpoint, asked, [call, id, asked](const Result<cluster::Nothing>& answer) {
         if (answer) call->answer(202, JsonObject().set("worker_id", id).set("restarts", !asked.is_dry_run).text());
         else if (answer.error().code() == ErrorCode::unsupported)

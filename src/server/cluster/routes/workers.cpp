@@ -85,6 +85,11 @@ JsonObject worker_json(Cluster& cluster, const cluster::MachineView& machine) {
   const bool has_stream = cluster.engine().has_value();
   if (!machine.is_silent && (machine.lacks_disk() || (has_stream && machine.is_cut_off)))
     text.set("trouble", machine.lacks_disk() ? "its disk is full" : "it does not reach JetStream");
+  else if (machine.path.is_forwarded) text.set("trouble", "the leader reaches it only through another worker");
+  else if (machine.path.is_interrupted)
+    text.set("trouble",
+             fmt::format("the leader cannot reach {}. Hint: check that the worker runs, and its --advertise-address",
+                         record.address));
   return text.set("takes_no_pipelines", machine.refusal(has_stream));
 }
 

@@ -1,0 +1,63 @@
+"""A dead or unreachable process is detected without its timeout, which is longer here than any wait. A short pause is tolerated.
+
+usage: failure_detection_test.py PROGRAM
+"""
+import signal
+import time
+
+from clusters import DEFAULT_TIMEOUT, PAIRS, Cluster
+from coordinators import Coordinators
+from frozen import freeze
+from program import Program, main
+
+NEVER = 3600
+
+
+class Detection(Program):
+    def open_a_match(self, cluster):
+        cluster.deploy(PAIRS)
+        cluster.inject("rules", "Open", id=1, at=2)
+        return cluster.owner()
+
+    def complete_the_match(self, cluster):
+        self.assertEqual([row["took"] for row in cluster.inject("rules", "Close", id=1, at=7)], [5])
+
+    def test_a_killed_worker(self):
+        cluster = Cluster(self, timeout=NEVER)
+        owner = self.open_a_match(cluster)
+        owner.kill()
+        cluster.wait_until_running(away_from=owner, seconds=30)
+        self.complete_the_match(cluster)
+
+    def test_a_worker_that_sends_heartbeats_but_is_unreachable(self):
+        cluster = Cluster(self, workers=0, timeout=NEVER)
+        link = cluster.add_worker_behind_relay()
+        owner = self.open_a_match(cluster)
+        cluster.add_worker()
+        link.stop()
+        cluster.wait_until_running(away_from=owner, seconds=30)
+        self.complete_the_match(cluster)
+        self.assertIn("--advertise-address", cluster.command("cluster", "status", code=3).stdout)
+
+    def test_a_worker_that_is_killed_with_the_leader(self):
+        cluster = Coordinators(self, survives=True, timeout=NEVER)
+        cluster.deploy(PAIRS)
+        owner, leader = cluster.wait_until_running(), cluster.leader()
+        cluster.send({"event_type": "Open", "id": 1, "at": 2}, "open")
+        leader.kill()
+        owner.kill()
+        cluster.wait_until_running(away_from=owner)
+        self.assertEqual([row["took"] for row in cluster.send({"event_type": "Close", "id": 1, "at": 7}, "close").json["output_events"]], [5])
+
+    def test_a_pause_of_three_seconds_causes_no_failover(self):
+        cluster = Cluster(self, timeout=DEFAULT_TIMEOUT)
+        for process in self.open_a_match(cluster).process, cluster.process:
+            freeze(process.pid)
+            time.sleep(3)
+            process.send_signal(signal.SIGCONT)
+        self.complete_the_match(cluster)
+        self.assertEqual(cluster.placement()["generation"], 1)
+
+
+if __name__ == "__main__":
+    main()
