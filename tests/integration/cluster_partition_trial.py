@@ -22,7 +22,7 @@ from collections.abc import Callable, Iterator
 from clusters import NATS_SERVER, Member
 from coordinators import ETCD, Coordinators
 from loads import Load
-from namespaces import Namespace, Network, enter_own_network
+from namespaces import Network, dropping, enter_own_network
 from program import main
 
 KEY = "a-key-for-three-machines"
@@ -84,16 +84,6 @@ class Site(Coordinators):
                 if {f"Name:\t{program.name}", f"PPid:\t{coordinator.process.pid}"} <= set(status.read_text().splitlines()):
                     return os.kill(int(status.parent.name), signal.SIGKILL)
         raise AssertionError(f"{coordinator.name} runs no {program.name}")
-
-
-@contextlib.contextmanager
-def dropping(machine: Namespace, packets: str) -> Iterator[None]:
-    """Without a word, in both directions. `{address}` in `packets` is that of the other side."""
-    chains = "".join(f"chain {hook} {{ type filter hook {hook} priority 0; {packets.replace('{address}', f'ip {address}')} drop; }}\n"
-                     for hook, address in (("input", "saddr"), ("output", "daddr")))
-    machine.run(f"echo 'table ip cut {{\n{chains}}}' | nft -f -")
-    yield
-    machine.run("nft delete table ip cut")
 
 
 @unittest.skipUnless(shutil.which("nft") and shutil.which("tc"), "nft or tc is missing")

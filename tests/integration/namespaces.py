@@ -1,10 +1,12 @@
 """Machines as network namespaces at one switch. They have no way to any other network, and go with the test."""
+import contextlib
 import os
 import pathlib
 import shutil
 import subprocess
 import sys
 import unittest
+from collections.abc import Iterator
 
 from connectors import wait_until
 
@@ -17,11 +19,11 @@ def has_namespaces() -> bool:
     return all(map(shutil.which, NEEDED)) and subprocess.run(["unshare", "--net", "--uts", "sh", "-c", trial], capture_output=True, check=False).returncode == 0
 
 
-def enter_own_network() -> None:
+def enter_own_network(*unshare_options: str) -> None:
     """Starts this program anew in a network that has nothing but 127.0.0.1, unless it is there already."""
     if os.environ.get(OWN_NETWORK) != str(os.getpid()) and has_namespaces():
         os.environ[OWN_NETWORK] = str(os.getpid())
-        os.execvp("unshare", ["unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh", sys.executable, *sys.argv])
+        os.execvp("unshare", ["unshare", "--net", *unshare_options, "sh", "-c", 'ip link set lo up && exec "$@"', "sh", sys.executable, *sys.argv])
 
 
 class Namespace:
@@ -42,6 +44,16 @@ class Namespace:
 
     def run(self, script: str) -> None:
         subprocess.run(self.inside("sh", "-ec", script), check=True, stdin=subprocess.DEVNULL, timeout=60)
+
+
+@contextlib.contextmanager
+def dropping(machine: Namespace, packets: str, hooks: tuple[str, ...] = ("input", "output")) -> Iterator[None]:
+    """Drops packets silently, by default in both directions. `{address}` in `packets` is that of the peer."""
+    peer = {"input": "ip saddr", "output": "ip daddr"}
+    chains = "".join(f"chain {hook} {{ type filter hook {hook} priority 0; {packets.replace('{address}', peer[hook])} drop; }}\n" for hook in hooks)
+    machine.run(f"echo 'table ip cut {{\n{chains}}}' | nft -f -")
+    yield
+    machine.run("nft delete table ip cut")
 
 
 class Network:

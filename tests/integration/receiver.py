@@ -8,8 +8,8 @@ class Receiver(http.server.ThreadingHTTPServer):
     """Keeps what it is sent, and answers what the test has told it to, else 200."""
     request_queue_size = 64
 
-    def __init__(self, tls: ssl.SSLContext | None = None, port: int = 0) -> None:
-        super().__init__(("127.0.0.1", port), ReceiverConnection)
+    def __init__(self, tls: ssl.SSLContext | None = None, port: int = 0, host: str = "127.0.0.1") -> None:
+        super().__init__((host, port), ReceiverConnection)
         if tls:
             self.socket = tls.wrap_socket(self.socket, server_side=True)
         self.requests: list[tuple[str, str, dict[str, str]]] = []  # path, body, headers
@@ -17,6 +17,9 @@ class Receiver(http.server.ThreadingHTTPServer):
         self.connections = 0
         self.changed = threading.Condition()
         threading.Thread(target=self.serve_forever, daemon=True).start()
+
+    def answer_to(self, _body: str) -> tuple[int, dict[str, str], str]:
+        return self.answers.pop(0) if self.answers else (200, {}, "")
 
     def wait_for(self, count: int) -> list[tuple[str, str, dict[str, str]]]:
         with self.changed:
@@ -38,7 +41,7 @@ class ReceiverConnection(http.server.BaseHTTPRequestHandler):
     def do_POST(self) -> None:
         body = self.rfile.read(int(self.headers["Content-Length"])).decode()
         with self.server.changed:
-            status, headers, text = self.server.answers.pop(0) if self.server.answers else (200, {}, "")
+            status, headers, text = self.server.answer_to(body)
             self.server.requests.append((self.path, body, dict(self.headers)))
             self.server.changed.notify_all()
         if status == 0:

@@ -1,7 +1,7 @@
 # The stages of `./dev ci --full`; docs/development/testing.md describes them. Each installs and builds what it needs.
 . tools/dev/shared/test_tools.sh
 
-stages=(gate slow sensitivity performance asan coverage fuzz tsan sim demo debug clang cluster upgrade containers from_source arm)
+stages=(gate slow sensitivity performance asan coverage fuzz tsan sim demo debug clang cluster faults upgrade containers from_source arm)
 last_release=$(<tools/last_release)
 
 stage_gate() { ./dev test; }
@@ -73,6 +73,8 @@ run_trials() {
 }
 
 stage_cluster() { run_trials cluster_partition cluster_stream history; }
+
+stage_faults() { run_trials cluster_faults; }
 
 stage_upgrade() { run_trials cluster_upgrade; }
 
