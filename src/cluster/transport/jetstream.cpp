@@ -253,6 +253,18 @@ void JetStream::list_followers(Done<std::vector<Replica>> done) {
   work_->ask<std::vector<Replica>>("$SYS.REQ.SERVER.PING.JSZ", {}, R"({"leader_only": true})", read, std::move(done));
 }
 
+void JetStream::check_server(const std::string& name, std::string_view stream, Done<void> done) {
+  const auto read = [](const Said& said) -> Result<void> {
+    const JsonValue& health = member_of(said.json, "data");
+    if (words_in(health, "status") == "ok") return {};
+    return health.is_object()
+               ? Error(ErrorCode::unavailable, words_in(health, "status") + ": " + words_in(health, "error"))
+               : said.error();
+  };
+  const JsonValue query{{"server_name", name}, {"account", stream.empty() ? "" : "$G"}, {"stream", stream}};
+  work_->ask<void>("$SYS.REQ.SERVER.PING.HEALTHZ", {}, query.dump(), read, std::move(done));
+}
+
 void JetStream::remove_server(const std::string& id, Done<void> done) {
   const auto read = [](const Said& said) { return said.code == 0 ? Result<void>() : said.error(); };
   work_->ask<void>("$JS.API.SERVER.REMOVE", {}, JsonValue{{"peer_id", id}}.dump(), read, std::move(done));

@@ -57,6 +57,8 @@ class JetStream final : public Stream {
   // For a user of the system's account.
   /// The servers of the cluster, but for their leader.
   void list_followers(Done<std::vector<Replica>> done);
+  /// Runs the health check of the server `name`: for its replica of `stream`, or for everything if that is empty.
+  void check_server(const std::string& name, std::string_view stream, Done<void> done);
   /// Its replicas go to another server.
   void remove_server(const std::string& id, Done<void> done);
 
