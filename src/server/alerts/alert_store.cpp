@@ -64,11 +64,6 @@ void AlertStore::add(hosting::Alerts alerts) {
 }
 
 Result<void> AlertStore::take(std::vector<hosting::Alerts> all) {
-  if (options_.history == nullptr) {
-    for (hosting::Alerts& alerts : all) add(std::move(alerts));
-    write();
-    return {};
-  }
   AlertChange change = empty_change();
   for (hosting::Alerts& alerts : all) {
     if (std::optional<Waiting> next = addition_of(std::move(alerts))) change.additions.push_back(std::move(*next));
