@@ -121,7 +121,7 @@ Measurements measure(Services& services, std::string_view tenant) {
   all.process.server->connections = services.connections.numbers();
   if (services.cluster != nullptr) {
     all.process.cluster = measure_cluster(*services.cluster);
-    all.process.peers = measure_peers(services.cluster->parts().peers);
+    all.process.peers = measure_peers(services.cluster->parts().peers, services.cluster->health());
   } else add_machine(all.process, services.worker.own_numbers(), services.clock.now());
   if (services.exports) all.process.exports = services.exports();
   return all;

@@ -56,6 +56,10 @@ template <std::uint64_t PeerNumbers::* Member>
 void add_of_peers(const Everything& all, Samples& samples) {
   if (all.process.peers) samples.add({}, *all.process.peers.*Member);
 }
+void add_store_probes(const Everything& all, Samples& samples) {
+  if (!all.process.peers) return;
+  for (const auto& [store, succeeds] : all.process.peers->probes) samples.add({{"store", store}}, succeeds ? 1U : 0U);
+}
 void add_coordinators(const Everything& all, Samples& samples) {
   if (!all.process.peers) return;
   for (const auto& [name, is_well] : all.process.peers->coordinators)
@@ -117,7 +121,7 @@ constexpr Metric cluster_metric_table[] = {
     cluster_metric<add_rounds>("varpulis_cluster_health_sweep_duration_seconds", MetricKind::histogram, "",
                                "Of the rounds in which the coordinator looks at all and decides."),
     cluster_metric<add_stream_state>("varpulis_cluster_jetstream_up", MetricKind::gauge, "",
-                                     "0: the stream of journals does not answer the coordinator."),
+                                     "0: the journal stream does not respond, or fails the leader's probe."),
     cluster_metric<add_of_stream<&StreamNumbers::bytes>>("varpulis_cluster_jetstream_bytes", MetricKind::gauge, "",
                                                          "Its size."),
     cluster_metric<add_of_stream<&StreamNumbers::bytes_max>>("varpulis_cluster_jetstream_max_bytes", MetricKind::gauge,
@@ -125,6 +129,11 @@ constexpr Metric cluster_metric_table[] = {
     cluster_metric<add_of_stream<&StreamNumbers::restarts>>(
         "varpulis_cluster_jetstream_restarts_total", MetricKind::counter, "",
         "How often the coordinator has had to start nats-server again."),
+    cluster_metric<add_of_stream<&StreamNumbers::replicas>>("varpulis_cluster_jetstream_replicas", MetricKind::gauge,
+                                                            "", "Configured number of replicas of each stream."),
+    cluster_metric<add_of_stream<&StreamNumbers::replicas_in_sync>>(
+        "varpulis_cluster_jetstream_replicas_in_sync", MetricKind::gauge, "",
+        "In-sync replicas of the stream that has the fewest; 0 while JetStream is down."),
     peer_metric<&PeerNumbers::role>(
         "varpulis_cluster_raft_role", MetricKind::gauge,
         "2: it leads; 1: it is about to; 0: it stands by, and has only the metrics from here on."),
@@ -138,8 +147,14 @@ constexpr Metric cluster_metric_table[] = {
      .name = "varpulis_cluster_coordinator_up",
      .kind = MetricKind::gauge,
      .labels = "coordinator",
-     .help = "0: that one does not answer this one, or has trouble with etcd.",
+     .help = "0: that one does not answer this one, or fails a health probe.",
      .of_process = &add_coordinators},
+    {.group = cluster_group,
+     .name = "varpulis_cluster_probe_success",
+     .kind = MetricKind::gauge,
+     .labels = "store",
+     .help = "1 if this coordinator wrote a value to `etcd` or `jetstream` and read it back within the last 9 seconds.",
+     .of_process = &add_store_probes},
 };
 
 }  // namespace

@@ -79,6 +79,7 @@ struct WorkerNumbers {
 struct StreamNumbers {
   bool is_up = false;
   std::uint64_t bytes = 0, bytes_max = 0, restarts = 0;
+  std::uint64_t replicas = 0, replicas_in_sync = 0;
 };
 
 /// What a coordinator knows of its cluster.
@@ -99,6 +100,7 @@ struct PeerNumbers {
   std::uint64_t role = 0;  // 0: it stands by; 1: it is about to lead; 2: it leads
   std::uint64_t term = 0, commit_index = 0, etcd_restarts = 0;
   std::vector<std::pair<std::string, bool>> coordinators = {};  // by name: whether it is well
+  std::vector<std::pair<std::string_view, bool>> probes = {};   // by store: whether the probe succeeds
 };
 
 struct ProcessNumbers {

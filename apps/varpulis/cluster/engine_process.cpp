@@ -8,6 +8,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "apps/varpulis/cluster/health/disk_space.h"
 #include "cluster/scheduler.h"
 
 namespace varpulis::app {
@@ -58,15 +59,27 @@ std::string find_engine(std::string_view name, const std::string& given) {
   return {};
 }
 
+EngineProcess::EngineProcess(Clock& clock, Options options) : clock_(clock), options_(std::move(options)) {
+  environment_.reserve(options_.environment.size());
+  for (std::string& variable : options_.environment) environment_.emplace_back(std::move(variable));
+}
+
 std::string EngineProcess::start() {
+  const Result<void> space = check_disk_space(options_.data_directory);
+  const bool was_waiting = std::exchange(waits_for_space_, !space);
+  if (!space) return was_waiting ? "" : fmt::format("{} cannot start: {}", options_.name, space.error().message());
+  std::vector<std::string> variables;
+  variables.reserve(environment_.size());
+  for (const Secret& variable : environment_) variables.emplace_back(variable.reveal());
   std::vector<std::string> words{options_.program};
   words.insert(words.end(), options_.arguments.begin(), options_.arguments.end());
-  const std::vector<char*> arguments = pointers_to(words), environment = pointers_to(options_.environment);
+  const std::vector<char*> arguments = pointers_to(words), environment = pointers_to(variables);
   const pid_t parent = ::getpid();
   started_at_ = clock_.now();
   ++starts_;
   pid_ = ::fork();
   if (pid_ == 0) become_engine(parent, options_.output, arguments.data(), environment.data());
+  for (std::string& variable : variables) zeroize(variable);
   if (pid_ > 0) return {};
   pid_ = 0;
   next_start_ = started_at_ + restart_pause_max;
@@ -91,7 +104,8 @@ std::string EngineProcess::notice_end() {
 
 std::string EngineProcess::look_after() {
   const std::string news = notice_end();
-  return pid_ == 0 && clock_.now() >= next_start_ ? news + start() : news;
+  const std::string failure = pid_ == 0 && clock_.now() >= next_start_ ? start() : std::string();
+  return news + (news.empty() || failure.empty() ? "" : "; ") + failure;
 }
 
 void EngineProcess::send(int signal) const {

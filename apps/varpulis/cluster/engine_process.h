@@ -3,6 +3,7 @@
 #include <sys/types.h>
 
 #include "base/clock.h"
+#include "base/secret.h"
 #include "cluster/scheduler.h"
 
 namespace varpulis::app {
@@ -22,9 +23,11 @@ class EngineProcess {
     /// Why it has given up, for the sentence about that; may be null.
     std::function<std::string()> last_words = nullptr;
     std::int64_t stop_patience = 10 * ns_per_s;  // from SIGTERM to SIGKILL
+    /// The child is not started while this directory's disk is full: its crash recovery rewrites files.
+    std::string data_directory = {};
   };
   /// Does not start it yet. `clock` outlives it.
-  EngineProcess(Clock& clock, Options options) : clock_(clock), options_(std::move(options)) {}
+  EngineProcess(Clock& clock, Options options);
   ~EngineProcess() { stop(); }
   EngineProcess(const EngineProcess&) = delete;
   EngineProcess& operator=(const EngineProcess&) = delete;
@@ -51,6 +54,8 @@ class EngineProcess {
 
   Clock& clock_;
   Options options_;
+  std::vector<Secret> environment_;  // moved out of the options, because it can contain keys
+  bool waits_for_space_ = false;
   pid_t pid_ = 0;
   int exit_code_ = 0;
   std::uint64_t starts_ = 0;

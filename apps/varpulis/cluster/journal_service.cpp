@@ -3,6 +3,9 @@
 #include <filesystem>
 
 #include "apps/varpulis/backup/backup_store.h"
+#include "apps/varpulis/cluster/health/disk_space.h"
+#include "apps/varpulis/cluster/health/round_trips.h"
+#include "apps/varpulis/server/server_parts.h"
 #include "apps/varpulis/server/server_settings.h"
 #include "cluster/transport/jetstream_store.h"
 #include "journal/small_objects.h"
@@ -70,9 +73,13 @@ Result<std::unique_ptr<JournalService>> JournalService::open(Parts parts, const 
   VARPULIS_CHECK(own->find_store(cluster_id));
   VARPULIS_CHECK(own->find_servers());
   const std::string bind = own->parts_.invocation.text("bind");
-  VARPULIS_TRY(own->storage_,
-               ClusterStorage::open(own->parts_.loop, own->parts_.threads, own->access_, cluster_id, own->parts_.folder,
-                                    bind == "0.0.0.0" || bind == "::" ? "127.0.0.1" : bind));
+  const std::string host = bind == "0.0.0.0" || bind == "::" ? "127.0.0.1" : bind;
+  VARPULIS_TRY(own->storage_, ClusterStorage::open(own->parts_.loop, own->parts_.threads, own->access_, cluster_id,
+                                                   own->parts_.folder, host));
+  if (!own->nats_) return own;
+  VARPULIS_TRY(std::vector<cluster::NatsServer> servers, servers_of(own->access_, own->parts_.folder, host));
+  own->system_ = std::make_unique<cluster::JetStream>(own->parts_.loop, own->nats_->as_system_user(std::move(servers)),
+                                                      random_digits(8));
   return own;
 }
 
@@ -129,7 +136,21 @@ std::string JournalService::lack() const {
   return parts_.member == nullptr ? std::string() : parts_.member->condition().lack;
 }
 
+server::CoordinatorHealth JournalService::health_of(const JournalService* journals, const std::string& directory) {
+  server::CoordinatorHealth health;
+  if (journals != nullptr) health.jetstream = journals->probe_->error();
+  if (const Result<void> space = check_disk_space(directory); !space) health.local = space.error().message();
+  return health;
+}
+
+void JournalService::start_probe() {
+  const auto round_trip = std::make_shared<JournalRoundTrip>(parts_.threads);
+  probe_.emplace(
+      parts_.clock, "JetStream", [this, round_trip] { return round_trip->run(storage_->stream()); }, parts_.tell);
+}
+
 Result<void> JournalService::start(server::Cluster& cluster) {
+  if (cluster.parts().peers == nullptr) start_probe();
   cluster::Threads& threads = parts_.threads;
   threads.spawn([this, &cluster] { watch(cluster); });
   // A new leader has other things to answer meanwhile.
@@ -192,6 +213,11 @@ Result<JournalService::Measures> JournalService::look_at_streams(std::string& tr
   return journals;
 }
 
+std::uint64_t JournalService::replicas_in_sync() const {
+  const std::uint64_t of_journals = journal_replicas_.count();
+  return storage_->checkpoints() == nullptr ? of_journals : std::min(of_journals, checkpoint_replicas_.count());
+}
+
 void JournalService::renew_access(server::Cluster& cluster) {
   const NatsMember::Condition condition = parts_.member->condition();
   nats_pid_ = condition.pid;
@@ -223,6 +249,8 @@ void JournalService::watch(server::Cluster& cluster) {
                        : "JetStream does not work, and the pipelines in it take no events: " + fill.error().message());
     status.is_up = fill.ok();
     if (status.trouble.empty()) status.trouble = fill ? trouble : fill.error().message();
+    status.replicas = replicas_of(parts_);
+    status.replicas_in_sync = fill ? replicas_in_sync() : 0;
     status.pid = nats_pid_;
     status.restarts = nats_restarts_;
     if (fill) status.bytes = fill->bytes;
@@ -242,13 +270,17 @@ void JournalService::watch(server::Cluster& cluster) {
 
 void JournalService::look_after() {
   if (!nats_) return;
-  if (const std::string news = nats_->look_after(); !news.empty()) parts_.tell(true, news + "; it is started again");
+  if (const std::string news = nats_->notice_end(); !news.empty()) parts_.tell(true, news + "; it is started again");
+  if (const std::string failure = nats_->look_after(); !failure.empty()) parts_.tell(true, failure);
+  if (const std::string message = nats_->kill_if_stuck(*system_); !message.empty()) parts_.tell(true, message);
   nats_pid_ = nats_->pid();
   nats_restarts_ = nats_->restarts();
 }
 
 void JournalService::close() {
   closed_->raise();
+  if (probe_) probe_->stop();
+  if (system_) system_->close();
   storage_->close();
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 // JetStream and the store of checkpoints, as the coordinator that leads sets them up and watches them.
 #include "apps/varpulis/cluster/cluster_storage.h"
+#include "apps/varpulis/cluster/health/periodic_probe.h"
 #include "apps/varpulis/cluster/nats_member.h"
 #include "cluster/transport/in_sync_replicas.h"
 #include "server/cluster/cluster.h"
@@ -30,6 +31,9 @@ class JournalService {
   [[nodiscard]] const cluster::Storage& storage() const { return storage_->storage(); }
   /// Why no pipeline can be deployed yet; empty: there is no such cause. Any thread.
   [[nodiscard]] std::string lack() const;
+  /// For a coordinator without peers. `journals` may be null, and `directory` empty. Thread-safe after start().
+  [[nodiscard]] static server::CoordinatorHealth health_of(const JournalService* journals,
+                                                           const std::string& directory);
 
   /// Errors: a server of our own cannot run. One that takes long, or is another one's, is waited for later.
   [[nodiscard]] Result<void> start(server::Cluster& cluster);
@@ -49,6 +53,8 @@ class JournalService {
   [[nodiscard]] Result<Measures> look_at(cluster::JetStream& stream, std::uint64_t bytes_max, const std::string& mark);
   /// Gives the journals; `trouble` gets what is wrong although they work.
   [[nodiscard]] Result<Measures> look_at_streams(std::string& trouble);
+  [[nodiscard]] std::uint64_t replicas_in_sync() const;
+  void start_probe();
   void renew_access(server::Cluster& cluster);
   void watch(server::Cluster& cluster);
 
@@ -56,6 +62,8 @@ class JournalService {
   cluster::StorageAccess access_;
   std::unique_ptr<NatsProcess> nats_;  // of a single coordinator without --nats
   std::unique_ptr<ClusterStorage> storage_;
+  std::unique_ptr<cluster::JetStream> system_;  // the system account of nats_
+  std::optional<PeriodicProbe> probe_;          // coordinators with peers have MemberProbes instead
   const std::shared_ptr<cluster::Signal> closed_ = parts_.threads.signal();
   std::set<std::string> set_up_;                                    // the marks of streams; of the thread that watches
   cluster::InSyncReplicas journal_replicas_, checkpoint_replicas_;  // of the same thread

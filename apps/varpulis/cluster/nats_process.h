@@ -2,12 +2,13 @@
 // The nats-server of a coordinator: it ends with the coordinator, however that does, and is started again when it ends first.
 #include "apps/varpulis/cluster/certificates.h"
 #include "apps/varpulis/cluster/engine_process.h"
+#include "apps/varpulis/cluster/health/nats_watchdog.h"
 
 namespace varpulis::app {
 
 /// `given`, or that of the package, or the one beside this program.
 [[nodiscard]] Result<std::string> find_nats_server(const std::string& given);
-/// Those of a single coordinator, which are made once.
+/// Those of a single coordinator, reissued if the stored ones are not valid now.
 [[nodiscard]] Result<Certificates> certificates_kept_in(const std::string& folder);
 /// `host:port`, of an address of either kind.
 [[nodiscard]] std::string with_port(const std::string& host, unsigned port);
@@ -27,7 +28,6 @@ class NatsProcess {
     std::string host;                 // at which the others reach it
     std::uint16_t port = 0;           // for them
     std::vector<std::string> routes;  // all servers, as with_port() gives them
-    std::string system_password;      // of the user `system`, who may take servers out
 
     bool operator==(const Peers&) const = default;
   };
@@ -40,6 +40,14 @@ class NatsProcess {
   [[nodiscard]] std::string look_after() { return process_.look_after(); }
   /// The same, but it is not started.
   [[nodiscard]] std::string notice_end() { return process_.notice_end(); }
+  /// Adds the credentials of this server's system account.
+  [[nodiscard]] std::vector<cluster::NatsServer> as_system_user(std::vector<cluster::NatsServer> servers) const;
+  /// Kills the server if it is stuck and returns a message about that; look_after() restarts it once its disk has space.
+  /// The arguments are those of NatsWatchdog::poll().
+  [[nodiscard]] std::string kill_if_stuck(cluster::JetStream& system,
+                                          const std::vector<std::string_view>& streams = {});
+  /// Why its replicas are not known to be in sync; empty if they are.
+  [[nodiscard]] std::string replica_error() const { return pid() == 0 ? "nats-server is down" : watchdog_.error(); }
   /// 0: it does not run.
   [[nodiscard]] pid_t pid() const { return process_.pid(); }
   [[nodiscard]] std::uint64_t restarts() const { return process_.restarts(); }
@@ -52,7 +60,11 @@ class NatsProcess {
   [[nodiscard]] std::string last_words() const;
 
   Options options_;
+  const Secret system_password_;
+  std::string name_;
   EngineProcess process_;
+  NatsWatchdog watchdog_;
+  pid_t watched_pid_ = 0;
 };
 
 }  // namespace varpulis::app

@@ -14,12 +14,12 @@ constexpr std::chrono::milliseconds peer_patience{5'000};
 
 void PeerWatch::set_secret(std::string secret) {
   const MutexLock lock(mutex_);
-  secret_ = std::move(secret);
+  secret_ = Secret(std::move(secret));
 }
 
 std::string PeerWatch::secret() const {
   const MutexLock lock(mutex_);
-  return secret_;
+  return std::string(secret_.reveal());
 }
 
 server::CoordinatorView PeerWatch::own_view(const Membership::Condition& condition,
@@ -48,7 +48,9 @@ server::PeerStanding PeerWatch::standing() const {
                                 .commit_index = condition.commit_index,
                                 .applied_index = condition.applied_index,
                                 .restarts = condition.restarts,
-                                .pid = condition.pid};
+                                .pid = condition.pid,
+                                .health = probes_.health()};
+  if (standing.own.trouble.empty()) standing.own.trouble = standing.health.error();
   const auto view_of = [&](const Member& member) {
     if (member.url == standing.own.url) return standing.own;
     const MutexLock lock(mutex_);

@@ -2,7 +2,9 @@
 // What a coordinator knows of the others: from the lease, from its membership, and by asking each one.
 #include <map>
 
+#include "apps/varpulis/cluster/health/member_probes.h"
 #include "apps/varpulis/cluster/members/membership.h"
+#include "base/secret.h"
 #include "cluster/election/election.h"
 #include "server/cluster/peers.h"
 #include "server/history/history.h"
@@ -14,8 +16,8 @@ class PeerWatch final : public server::Peers {
  public:
   /// All outlive it, and it outlives the answers of the pool.
   PeerWatch(const Membership& membership, const cluster::Election& election, const server::History& history,
-            cluster::HttpPool& pool, Clock& clock)
-      : membership_(membership), election_(election), history_(history), pool_(pool), clock_(clock) {}
+            const MemberProbes& probes, cluster::HttpPool& pool, Clock& clock)
+      : membership_(membership), election_(election), history_(history), probes_(probes), pool_(pool), clock_(clock) {}
 
   /// Asks those that are due. Several times a second.
   void look_after();
@@ -41,12 +43,13 @@ class PeerWatch final : public server::Peers {
   const Membership& membership_;
   const cluster::Election& election_;
   const server::History& history_;
+  const MemberProbes& probes_;
   cluster::HttpPool& pool_;
   Clock& clock_;
   std::atomic<bool> serves_ = false;
   mutable Mutex mutex_;
   std::map<std::string, Heard> heard_ VARPULIS_GUARDED_BY(mutex_);  // by URL
-  std::string secret_ VARPULIS_GUARDED_BY(mutex_);
+  Secret secret_ VARPULIS_GUARDED_BY(mutex_);
 };
 
 }  // namespace varpulis::app

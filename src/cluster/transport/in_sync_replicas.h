@@ -15,6 +15,8 @@ class InSyncReplicas {
 
   /// Takes each look at one stream. Gives why it does not survive the loss of a server; empty: it does.
   [[nodiscard]] std::string trouble(const std::vector<JetStream::Replica>& followers, std::uint64_t replicas);
+  /// As of the last call of trouble(), including the stream's leader.
+  [[nodiscard]] std::uint64_t count() const { return in_sync_.size() + 1; }
 
  private:
   std::set<std::string> in_sync_;  // names; a server that has lost its data comes back under a new one

@@ -1,5 +1,7 @@
 #include "server/cluster/cluster.h"
 
+#include "server/cluster/peers.h"
+
 namespace varpulis::server {
 
 Cluster::Cluster(const Parts& parts, Options options)
@@ -12,7 +14,8 @@ Cluster::Cluster(const Parts& parts, Options options)
                 .run = std::move(options.run)}),
       scaling_(std::move(options.scaling), parts.outside, coordinator_.options().tell),
       chat_(std::move(options.chat), parts.outside, parts.scheduler),
-      note_former_cluster_(std::move(options.note_former_cluster)) {
+      note_former_cluster_(std::move(options.note_former_cluster)),
+      health_(std::move(options.health)) {
   coordinator_.workloads().set_welcome(coordinator_.options().welcome);
 }
 
@@ -49,9 +52,21 @@ Result<void> Cluster::replace_directory(const std::string& origin,
                                });
 }
 
+CoordinatorHealth Cluster::health() const {
+  return parts_.peers != nullptr ? parts_.peers->standing().health : health_();
+}
+
 std::optional<EngineStatus> Cluster::engine() const {
+  if (coordinator_.options().storage == nullptr) return std::nullopt;
+  std::string probe_error = health().jetstream.value_or("");
   const MutexLock lock(mutex_);
-  return coordinator_.options().storage == nullptr ? std::nullopt : std::optional(engine_);
+  EngineStatus status = engine_;
+  if (status.is_up && !probe_error.empty()) {
+    status.is_up = false;
+    status.trouble = std::move(probe_error);
+    status.replicas_in_sync = 0;
+  }
+  return status;
 }
 
 void Cluster::set_engine(EngineStatus status) {

@@ -6,6 +6,7 @@
 #include "cluster/coordinator/remote_workers.h"
 #include "cluster/coordinator/shares.h"
 #include "server/cluster/chat.h"
+#include "server/cluster/coordinator_health.h"
 #include "server/cluster/scaling.h"
 #include "server/compiler.h"
 #include "tenancy/directory.h"
@@ -22,6 +23,7 @@ struct EngineStatus {
   std::uint64_t bytes = 0, bytes_max = 0;
   std::int64_t pid = 0;  // 0: the coordinator does not run it
   std::uint64_t restarts = 0;
+  std::uint64_t replicas = 0, replicas_in_sync = 0;
 };
 
 /// Any thread.
@@ -35,6 +37,8 @@ class Cluster {
     ChatSettings chat = {};
     /// Keeps an id for Coordinator::Options::former_clusters of the next start. May wait.
     std::function<Result<void>(const std::string& id)> note_former_cluster = nullptr;
+    /// Required for a coordinator without peers. Thread-safe.
+    std::function<CoordinatorHealth()> health = nullptr;
   };
   /// All outlive it. `outside` is for what is no machine of the cluster.
   struct Parts {
@@ -67,6 +71,7 @@ class Cluster {
   /// None: the cluster has none.
   [[nodiscard]] std::optional<EngineStatus> engine() const;
   void set_engine(EngineStatus status);
+  [[nodiscard]] CoordinatorHealth health() const;
 
   [[nodiscard]] const Parts& parts() const { return parts_; }
   [[nodiscard]] cluster::Coordinator& coordinator() { return coordinator_; }
@@ -121,6 +126,7 @@ class Cluster {
   Scaling scaling_;
   Chat chat_;
   const std::function<Result<void>(const std::string& id)> note_former_cluster_;
+  const std::function<CoordinatorHealth()> health_;
   std::atomic<bool> ends_soon_ = false;
   mutable Mutex mutex_;
   EngineStatus engine_ VARPULIS_GUARDED_BY(mutex_);

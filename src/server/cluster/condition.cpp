@@ -36,7 +36,10 @@ Condition add_cluster_health(Cluster& cluster, JsonObject& text, bool names_mach
                                   .set("draining", counts.draining));
   const std::optional<EngineStatus> engine = cluster.engine();
   if (counts.ready + counts.draining == 0 || (engine && !engine->is_up)) return Condition::down;
-  return counts.unhealthy > 0 ? Condition::degraded : Condition::up;
+  const CoordinatorHealth health = cluster.health();
+  if (health.etcd && !health.etcd->empty()) return Condition::down;
+  const bool lacks_replicas = engine && engine->replicas_in_sync < engine->replicas;
+  return counts.unhealthy > 0 || lacks_replicas || !health.local.empty() ? Condition::degraded : Condition::up;
 }
 
 std::string_view survival_of(const tenancy::Placement& placement) {
@@ -75,8 +78,12 @@ telemetry::ClusterNumbers measure_cluster(Cluster& cluster) {
     numbers.waiting += cluster::trouble_of(each, view.machine(each.record->machine)).empty() ? 0U : 1U;
   }
   if (const std::optional<EngineStatus> engine = cluster.engine())
-    numbers.stream = {
-        .is_up = engine->is_up, .bytes = engine->bytes, .bytes_max = engine->bytes_max, .restarts = engine->restarts};
+    numbers.stream = {.is_up = engine->is_up,
+                      .bytes = engine->bytes,
+                      .bytes_max = engine->bytes_max,
+                      .restarts = engine->restarts,
+                      .replicas = engine->replicas,
+                      .replicas_in_sync = engine->replicas_in_sync};
   return numbers;
 }
 

@@ -34,6 +34,7 @@ std::string raft_metrics_json(const Peers* peers) {
   text.set("last_applied", standing.applied_index)
       .set("last_log_index", standing.commit_index)
       .set("membership", membership);
+  if (!standing.health.summary().empty()) text.set("reason", standing.health.summary());
   return text.set("healthy", standing.own.trouble.empty()).text();
 }
 
@@ -41,10 +42,12 @@ std::optional<CoordinatorView> peer_in_raft_metrics(const std::string& json) {
   const Json body = json_in(json);
   const auto* const state = std::ranges::find(raft_states, text_member(body, "state"));
   if (state == raft_states.end()) return std::nullopt;
+  const std::string reason(text_member(body, "reason"));
   return CoordinatorView{
       .role = static_cast<CoordinatorView::Role>(state - raft_states.begin()),
-      .trouble = member(body, "healthy") == true
-                     ? ""
+      .trouble = member(body, "healthy") == true ? ""
+                 : !reason.empty()
+                     ? reason + ". Hint: see its log"
                      : "it has trouble with etcd, the lease or its copy of alerts and audit log: see its log"};
 }
 
@@ -95,7 +98,7 @@ std::string coordinator_urls_json(const PeerStanding& standing) {
   return urls.text();
 }
 
-telemetry::PeerNumbers measure_peers(const Peers* peers) {
+telemetry::PeerNumbers measure_peers(const Peers* peers, const CoordinatorHealth& health) {
   const PeerStanding standing = standing_of(peers);
   const CoordinatorView::Role role = standing.own.role;
   telemetry::PeerNumbers numbers{.role = role == CoordinatorView::Role::leader      ? 2U
@@ -105,6 +108,8 @@ telemetry::PeerNumbers measure_peers(const Peers* peers) {
                                  .commit_index = standing.commit_index,
                                  .etcd_restarts = standing.restarts};
   for (const CoordinatorView& each : standing.all) numbers.coordinators.emplace_back(each.name, each.trouble.empty());
+  if (health.etcd) numbers.probes.emplace_back("etcd", health.etcd->empty());
+  if (health.jetstream) numbers.probes.emplace_back("jetstream", health.jetstream->empty());
   return numbers;
 }
 

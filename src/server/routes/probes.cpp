@@ -58,13 +58,16 @@ void answer_readiness(const Services& services, const Call& call) {
   const bool lacks_workers = services.cluster != nullptr && call.route->path != "/ready" &&
                              count_workers(services.cluster->coordinator().machines()).ready == 0;
   const bool is_full = services.cluster == nullptr && services.is_disk_full();
-  const bool is_open = services.is_ready, is_ready = is_open && !is_full && !lacks_workers;
+  const std::string_view failed_probe =
+      services.cluster == nullptr ? std::string_view() : services.cluster->health().reason_at(call.route->path);
+  const bool is_open = services.is_ready, is_ready = is_open && !is_full && !lacks_workers && failed_probe.empty();
   JsonObject text;
   text.set("status", is_ready ? "ready" : "not_ready").set("engine_loaded", is_open);
   if (!is_ready)
-    text.set("reason", !is_open  ? "pipelines are still being opened, or the server stops"
-                       : is_full ? "the disk of --state-dir is full"
-                                 : "no ready workers");
+    text.set("reason", !is_open        ? "pipelines are still being opened, or the server stops"
+                       : is_full       ? "the disk of --state-dir is full"
+                       : lacks_workers ? "no ready workers"
+                                       : failed_probe);
   if (services.cluster != nullptr) text.set("role", "coordinator");
   text.set("streams_count", streams).set("events_processed", events).set("output_events_emitted", outputs);
   call.answer(is_ready ? 200 : 503, text.text());

@@ -10,7 +10,19 @@ constexpr std::uint64_t wasted_bytes_min = std::uint64_t{16} << 20U;
 
 }  // namespace
 
-Result<void> EtcdUpkeep::round() {
+bool EtcdUpkeep::has_space_alarm() {
+  // The status lists the alarms of all members, and unlike an alarm request it adds no Raft entry.
+  const auto request = [this](const auto& done) { client_.call("/v3/maintenance/status", "{}", done); };
+  const Result<std::string> status = scheduler_.awaited<std::string>(request);
+  return status && status->find("NOSPACE") != std::string::npos;
+}
+
+Result<void> EtcdUpkeep::tick(bool is_leader) {
+  const bool was_alarmed = std::exchange(is_alarmed_, has_space_alarm());
+  if (is_alarmed_ && !was_alarmed)
+    log_(true, "etcd raised a NOSPACE alarm: compacting its data and clearing the alarm");
+  if (!is_alarmed_ && (!is_leader || scheduler_.now() - last_round_ < interval_)) return {};
+  last_round_ = scheduler_.now();
   VARPULIS_CHECK(compact());
   return defragment_one();
 }
@@ -41,6 +53,8 @@ Result<void> EtcdUpkeep::defragment_one() {
   for (const EtcdAdmin::Peer& peer : peers) {
     if (peer.is_learner) continue;
     const Result<EtcdAdmin::Status> status = admin_.status(peer.client_url);
+    // During an alarm there is no availability to protect.
+    if (!status && is_alarmed_) continue;
     if (!status) return {};
     if (status->file_bytes > status->used_bytes + std::max(wasted_bytes_min, status->used_bytes / 2))
       wasteful = peer.client_url;

@@ -55,12 +55,15 @@ void show_cluster_status(Services& services, const CallPtr& call) {
       .set_json("workers", workers.text())
       .set_json("pipelines", pipelines.text());
   if (const Peers* const peers = services.cluster->parts().peers) add_coordinators(peers->standing(), text);
+  else if (const std::string error = services.cluster->health().local; !error.empty()) text.set("trouble", error);
   if (const std::optional<EngineStatus> engine = services.cluster->engine()) {
     JsonObject stream;
     stream.set("up", engine->is_up)
         .set("bytes", engine->bytes)
         .set("max_bytes", engine->bytes_max)
-        .set("restarts", engine->restarts);
+        .set("restarts", engine->restarts)
+        .set("replicas", engine->replicas)
+        .set("replicas_in_sync", engine->replicas_in_sync);
     if (engine->pid != 0) stream.set("pid", engine->pid);
     if (!engine->trouble.empty()) stream.set("trouble", engine->trouble);
     text.set("jetstream", stream);
@@ -158,11 +161,12 @@ void show_pipeline_metrics(Services& services, const CallPtr& call) {
 }
 
 void show_prometheus(Services& services, const CallPtr& call) {
-  const telemetry::ProcessNumbers process{.version = services.version,
-                                          .now = {},
-                                          .usage = telemetry::process_usage(),
-                                          .cluster = measure_cluster(*services.cluster),
-                                          .peers = measure_peers(services.cluster->parts().peers)};
+  const telemetry::ProcessNumbers process{
+      .version = services.version,
+      .now = {},
+      .usage = telemetry::process_usage(),
+      .cluster = measure_cluster(*services.cluster),
+      .peers = measure_peers(services.cluster->parts().peers, services.cluster->health())};
   call->client->answer(*call, {.status = 200,
                                .body = telemetry::metrics_text({}, process),
                                .headers = call->headers,
