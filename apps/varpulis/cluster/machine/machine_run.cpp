@@ -4,6 +4,7 @@
 
 #include <unistd.h>
 
+#include "apps/varpulis/cluster/health/disk_space.h"
 #include "apps/varpulis/cluster/members/member_file.h"
 #include "cluster/scheduler.h"
 
@@ -73,7 +74,10 @@ Result<void> MachineRun::go() {
 
 Result<void> MachineRun::look_after(EngineProcess& child) {
   const std::string news = child.notice_end();
-  if (!news.empty() && child.exit_code() != 0 && child.restarts() == 0 && clock_.now() - began_at_ < machine_start_time)
+  // A child that failed on a full disk is not misconfigured.
+  was_disk_full_ = was_disk_full_ || !check_disk_space(folder_);
+  if (!news.empty() && !was_disk_full_ && child.exit_code() != 0 && child.restarts() == 0 &&
+      clock_.now() - began_at_ < machine_start_time)
     return Error(ErrorCode::unavailable, news + ", for the reason above");
   if (!news.empty()) tell(news + "; it is started again");
   if (const std::string more = child.look_after(); !more.empty()) tell(more);

@@ -29,6 +29,7 @@ class MachineRun {
   Clock& clock_;
   Session& session_;
   const std::int64_t began_at_;
+  bool was_disk_full_ = false;
   const MachineChildren children_{machine_, folder_, session_};
   std::optional<EngineProcess> coordinator_;  // none: the machine has a worker alone
   EngineProcess worker_;

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "apps/varpulis/cli/random_text.h"
+#include "apps/varpulis/cluster/health/disk_space.h"
 #include "apps/varpulis/cluster/machine/machine_run.h"
 #include "apps/varpulis/cluster/machine/seats.h"
 #include "apps/varpulis/cluster/members/member_file.h"
@@ -82,7 +83,7 @@ class MachineSetup {
     else if (action_ == "init") machine_.has_joined = true;
     else VARPULIS_CHECK(join());
     if (session_.interrupted) return {};
-    VARPULIS_CHECK(write_machine_file(folder_, machine_));
+    VARPULIS_CHECK(save_when_disk_has_space());
     // Every user could read the token, or the key, in the command line of this process.
     if (invocation_.positionals.size() > 1 || gave_key()) return start_anew(folder_, session_);
     return MachineRun(machine_, folder_, clock_, session_).go();
@@ -205,6 +206,15 @@ class MachineSetup {
                       "{}/coordinator can be removed",
                       *successor, folder_));
       machine_.node = 0;
+    }
+  }
+
+  Result<void> save_when_disk_has_space() {
+    for (bool has_noted = false;; static_cast<void>(clock_.wait_until(clock_.now() + join_pause))) {
+      const Result<void> space = check_disk_space(folder_);
+      Result<void> saved = write_machine_file(folder_, machine_);
+      if (saved || space || session_.interrupted) return saved;
+      if (!std::exchange(has_noted, true)) note("waiting to start: " + space.error().message());
     }
   }
 
