@@ -92,6 +92,7 @@ Result<std::unique_ptr<Coordination>> Coordination::open(const Parts& parts, con
   options.coordinator.tell = [raw = own.get()](bool is_trouble, const std::string& sentence) {
     raw->tell(is_trouble, sentence);
   };
+  options.health = [raw = own.get()] { return JournalService::health_of(raw->journals_.get(), raw->folder_); };
   options.check_connectors = [parts, permissions = std::move(permissions)](const plan::Plan& plan) {
     return hosting::check_connectors(plan, parts.catalog, parts.clock, permissions);
   };

@@ -5,6 +5,7 @@
 #include "apps/varpulis/cli/temporary_folder.h"
 #include "apps/varpulis/cli/version.h"
 #include "apps/varpulis/cluster/foreign_etcd.h"
+#include "apps/varpulis/cluster/health/disk_space.h"
 #include "apps/varpulis/cluster/history_options.h"
 #include "apps/varpulis/cluster/kubernetes_options.h"
 #include "apps/varpulis/cluster/members/member_settings.h"
@@ -21,6 +22,12 @@ namespace {
 
 constexpr std::int64_t standby_interval = 25 * ns_per_ms;
 constexpr std::int64_t standby_answering_share = 3;  // of --drain-timeout, as in a server
+
+/// Includes a full etcd and a full disk.
+bool is_temporary_leader_error(const Error& error, const std::string& directory) {
+  return error.code() == ErrorCode::unavailable || error.code() == ErrorCode::limit_exceeded ||
+         !check_disk_space(directory);
+}
 
 }  // namespace
 
@@ -88,6 +95,7 @@ CoordinatorRun::~CoordinatorRun() {
   if (history_) history_->stop();
   history_threads_.join();
   pool_.close();
+  health_.reset();
   nats_.reset();
   membership_.reset();
   threads_.join();
@@ -109,7 +117,7 @@ int CoordinatorRun::go() {
     const Result<int> code = lead(tenure);
     if (session_.interrupted) return code ? *code : exit_fine;
     // What is wrong with this machine or its options does not pass by waiting.
-    if (!code && code.error().code() != ErrorCode::unavailable && election_->tenure() == tenure) {
+    if (!code && !is_temporary_leader_error(code.error(), folder_) && election_->tenure() == tenure) {
       fine = code.error();
       break;
     }
@@ -177,7 +185,16 @@ Result<void> CoordinatorRun::open() {
                      tell(is_trouble, sentence);
                    }));
   VARPULIS_CHECK(open_election());
-  peers_.emplace(*membership_, *election_, *history_, pool_, engine_clock_);
+  health_.emplace(
+      MemberProbes::Parts{.invocation = invocation_,
+                          .clock = engine_clock_,
+                          .loop = loop_,
+                          .scheduler = threads_,
+                          .membership = *membership_,
+                          .nats = nats_.get(),
+                          .directory = fmt::format("{}/{}", folder_, coordinator_folder),
+                          .log = [this](bool is_warning, const std::string& message) { tell(is_warning, message); }});
+  peers_.emplace(*membership_, *election_, *history_, *health_, pool_, engine_clock_);
   settings_watch_.emplace(invocation_, session_);
   // The signal would end a process that does not watch it.
   if (session_.catch_question != nullptr) session_.catch_question();

@@ -61,6 +61,7 @@ class CoordinatorRun {
   std::optional<cluster::Election> election_;
   std::unique_ptr<Membership> membership_;
   std::unique_ptr<NatsMember> nats_;  // null: it runs no JetStream
+  std::optional<MemberProbes> health_;
   std::unique_ptr<journal::ObjectStore> shared_;
   cluster::Threads history_threads_{engine_clock_};  // which end before the membership
   std::optional<server::History> history_;

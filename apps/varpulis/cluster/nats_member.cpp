@@ -7,6 +7,7 @@
 #include "apps/varpulis/backup/backup_store.h"
 #include "apps/varpulis/cluster/cluster_storage.h"
 #include "apps/varpulis/server/server_parts.h"
+#include "cluster/transport/jetstream_store.h"
 #include "journal/small_objects.h"
 
 namespace varpulis::app {
@@ -35,8 +36,7 @@ std::string nats_url_of(const Member& member) {
 
 }  // namespace
 
-NatsMember::NatsMember(Parts parts)
-    : parts_(std::move(parts)), system_password_(random_digits(16)), threads_(parts_.clock) {}
+NatsMember::NatsMember(Parts parts) : parts_(std::move(parts)), threads_(parts_.clock) {}
 
 Result<std::unique_ptr<NatsMember>> NatsMember::open(Parts parts) {
   if (!parts.invocation.has("checkpoint-store") || parts.invocation.has("nats")) return std::unique_ptr<NatsMember>();
@@ -95,6 +95,7 @@ void NatsMember::keep_running() {
     const bool is_news = std::exchange(condition_.trouble, trouble) != trouble && !runs;
     condition_.pid = process_ ? process_->pid() : 0;
     condition_.restarts = process_ ? process_->restarts() : 0;
+    if (process_) condition_.replica_error = process_->replica_error();
     lock.unlock();
     if (is_news) parts_.tell(true, "nats-server cannot be set up: " + trouble);
   } while (!closed_->wait(nats_look_interval));
@@ -124,7 +125,8 @@ Result<void> NatsMember::look_after() {
     if (std::string failure = process_->look_after(); !failure.empty())
       return Error(ErrorCode::unavailable, std::move(failure));
   }
-  if (system_ && threads_.now() >= next_look_at_servers_) remove_replaced_server();
+  if (system_) check_health();
+  if (system_ && replicas() > 1 && threads_.now() >= next_look_at_servers_) remove_replaced_server();
   return configured;
 }
 
@@ -162,19 +164,26 @@ Result<void> NatsMember::configure(const std::vector<Member>& members) {
   const NatsProcess::Peers peers{.name = name_,
                                  .host = own.host,
                                  .port = static_cast<std::uint16_t>(own.ports + nats_route_offset),
-                                 .routes = routes,
-                                 .system_password = system_password_};
+                                 .routes = routes};
   VARPULIS_CHECK(process_->configure(now, replicas() > 1 ? std::optional(peers) : std::nullopt));
   const cluster::StorageAccess as_system{
       .servers = {nats_url_of(own)}, .authority = now.authority, .certificate = now.client, .key = now.client_key};
   VARPULIS_TRY(std::vector<cluster::NatsServer> servers, servers_of(as_system, parts_.folder, {}));
-  servers.front().user = "system";
-  servers.front().password = system_password_;
-  if (!system_ && replicas() > 1)
-    system_ = std::make_unique<cluster::JetStream>(parts_.loop, std::move(servers), random_digits(8));
+  servers = process_->as_system_user(std::move(servers));
+  if (!system_) system_ = std::make_unique<cluster::JetStream>(parts_.loop, std::move(servers), random_digits(8));
   routes_ = std::move(routes);
   configured_certificate_ = now.server;
   return {};
+}
+
+void NatsMember::check_health() {
+  std::vector streams{cluster::JetStream::journals.name};
+  if (parts_.invocation.text("checkpoint-store") == cluster::jetstream_place)
+    streams.push_back(cluster::JetStream::checkpoints.name);
+  // With more servers than replicas, this one may have none.
+  if (parts_.membership.size() > replicas()) streams.clear();
+  if (const std::string message = process_->kill_if_stuck(*system_, streams); !message.empty())
+    parts_.tell(true, message);
 }
 
 /// Where as many servers answer as there are coordinators, a further one is of a folder that is gone.

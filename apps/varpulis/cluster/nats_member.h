@@ -41,6 +41,7 @@ class NatsMember {
     std::string trouble = {};  // why this server does not run as it should
     std::int64_t pid = 0;
     std::uint64_t restarts = 0;
+    std::string replica_error = "nats-server has not started";  // as NatsProcess::replica_error()
   };
   [[nodiscard]] Condition condition() const;
 
@@ -52,10 +53,10 @@ class NatsMember {
   [[nodiscard]] Result<Certificates> certificates();
   [[nodiscard]] Result<std::string> find_name() const;
   [[nodiscard]] Result<void> configure(const std::vector<Member>& members);
+  void check_health();
   void remove_replaced_server();
 
   const Parts parts_;
-  const std::string system_password_;
   cluster::Threads threads_;
   const std::shared_ptr<cluster::Signal> closed_ = threads_.signal();
 

@@ -37,6 +37,7 @@ std::string table_of(
 
 std::vector<std::string> troubles_in(const data::Map& status) {
   std::vector<std::string> troubles;
+  if (!text_member(status, "trouble").empty()) troubles.push_back("the coordinator: " + text_member(status, "trouble"));
   const std::vector<data::Map> workers = objects_member(status, "workers");
   if (workers.empty())
     troubles.emplace_back("no worker has registered: `varpulis server --coordinator URL` starts one");

@@ -112,12 +112,13 @@ net::HttpAnswer StandbyFront::probe(const net::HttpRequest& request) {
                            .now = {},
                            .usage = telemetry::process_usage(),
                            .clock_jumps = clock_.jumps(),
-                           .peers = measure_peers(&peers_)});
+                           .peers = measure_peers(&peers_, peers_.standing().health)});
   }
   JsonObject text;
   if (request.path == "/health/live") return answer(200, text.set("status", "ok").text());
   if (request.path == "/health/started") return answer(200, text.set("status", "started").text());
-  const std::string why = ends_soon_ ? "it stops" : follow_leader();
+  std::string why = ends_soon_ ? "it stops" : follow_leader();
+  if (why.empty()) why = peers_.standing().health.reason_at(request.path);
   if (request.path == "/health") {
     const bool is_well = why.empty() && peers_.standing().own.trouble.empty();
     text.set("status", is_well ? "up" : "degraded").set("role", "standby").set("version", options_.version);

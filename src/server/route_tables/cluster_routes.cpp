@@ -12,7 +12,7 @@ constexpr Route cluster_table[] = {
      .summary = "Machines, pipelines of all tenants and JetStream, each with its trouble: what `varpulis cluster "
                 "status` shows.",
      .gives =
-         R"({id: text, workers: [Worker], pipelines: [{id: text, name: text, tenant_id: text, worker_id: text, status: text, survives: "its machine" | "its process", generation: int, events_processed: int, moves_to?: text, trouble?: text}], coordinators?: [{node: int, name: text, url: text, role: "leader" | "candidate" | "follower" | "learner" | "unknown", version: text, trouble?: text}], coordinators_wanted?: int, jetstream?: {up: bool, bytes: int, max_bytes: int, restarts: int, pid?: int, trouble?: text}})",
+         R"({id: text, workers: [Worker], pipelines: [{id: text, name: text, tenant_id: text, worker_id: text, status: text, survives: "its machine" | "its process", generation: int, events_processed: int, moves_to?: text, trouble?: text}], coordinators?: [{node: int, name: text, url: text, role: "leader" | "candidate" | "follower" | "learner" | "unknown", version: text, trouble?: text}], coordinators_wanted?: int, trouble?: text, jetstream?: {up: bool, bytes: int, max_bytes: int, restarts: int, replicas: int, replicas_in_sync: int, pid?: int, trouble?: text}})",
      .handle = &show_cluster_status},
     {.method = "GET",
      .path = "/api/v1/cluster/summary",
@@ -63,7 +63,7 @@ constexpr Route cluster_table[] = {
      .pace = Pace::quick,
      .summary = "How this coordinator is among the others; `current_leader` is null until one leads and answers.",
      .gives =
-         R"({id: int, state: "Leader" | "Candidate" | "Follower" | "Learner", current_term: int, current_leader?: int, last_applied: int, last_log_index: int, membership: any, healthy: bool})",
+         R"({id: int, state: "Leader" | "Candidate" | "Follower" | "Learner", current_term: int, current_leader?: int, last_applied: int, last_log_index: int, membership: any, reason?: text, healthy: bool})",
      .handle = &show_raft_metrics},
     {.method = "GET",
      .path = "/raft/member",

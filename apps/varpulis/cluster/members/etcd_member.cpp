@@ -80,10 +80,9 @@ void EtcdMember::keep_membership() {
 }
 
 void EtcdMember::keep_etcd_small() {
-  EtcdUpkeep upkeep(shared_, threads_);
-  while (!upkeep_ends_->wait(compaction_interval_)) {
-    if (!parts_.leads()) continue;
-    if (const Result<void> done = upkeep.round(); !done && !ends_)
+  EtcdUpkeep upkeep(shared_, threads_, compaction_interval_, parts_.tell);
+  while (!upkeep_ends_->wait(upkeep.tick_interval())) {
+    if (const Result<void> done = upkeep.tick(parts_.leads()); !done && !ends_)
       parts_.tell(true, "etcd could not be compacted, which is tried again: " + done.error().message());
   }
 }

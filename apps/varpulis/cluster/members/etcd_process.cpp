@@ -41,7 +41,8 @@ EtcdProcess::EtcdProcess(Clock& clock, Options options)
                        .program = options_.program,
                        .output = options_.folder + "/etcd.out",
                        .last_words = [this] { return last_words(); },
-                       .stop_patience = etcd_stop_patience}) {}
+                       .stop_patience = etcd_stop_patience,
+                       .data_directory = options_.data_folder}) {}
 
 bool EtcdProcess::has_data() const {
   std::error_code error;
