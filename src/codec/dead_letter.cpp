@@ -38,6 +38,24 @@ bool write_all(int descriptor, std::string_view bytes) {
   return true;
 }
 
+std::string letter_line(std::string_view head, std::string_view cause, std::string_view raw, std::optional<std::int64_t> date) {
+  std::string line = "{";
+  if (date) line += fmt::format("\"timestamp\": \"{}\", ", format_time(EventTime{*date}));
+  line += head;
+  line += ", \"cause\": ";
+  data::append_json_text(line, cause);
+  if (is_utf8(raw)) {
+    line += ", \"raw\": ";
+    data::append_json_text(line, raw);
+  } else {
+    line += ", \"raw_base64\": \"";
+    append_base64(line, raw);
+    line += '"';
+  }
+  line += '}';
+  return line;
+}
+
 }  // namespace
 
 DeadLetterFile::~DeadLetterFile() { static_cast<void>(close()); }
@@ -59,20 +77,30 @@ bool DeadLetterFile::open() {
   return descriptor_ >= 0;
 }
 
-void DeadLetterFile::add(const BadRecord& record) {
+std::string dead_letter_line(const BadRecord& record, std::optional<std::int64_t> date) {
   std::string head = "\"source\": ";
   data::append_json_text(head, is_utf8(record.source) ? record.source : "?");
   if (record.origin.empty()) head += fmt::format(", \"line\": {}, \"offset\": {}", record.line, record.offset);
   else head += fmt::format(", \"from\": {{{}}}", record.origin);
-  write(head, record.cause, record.raw);
+  return letter_line(head, record.cause, record.raw, date);
 }
 
-void DeadLetterFile::add_refused(const RefusedRow& row) {
+std::string dead_letter_line(const RefusedRow& row, std::optional<std::int64_t> date) {
   std::string head = "\"connector\": ";
   data::append_json_text(head, row.connector);
   if (!row.target.empty()) head += fmt::format(", \"target\": \"{}\"", row.target);
-  write(head, row.cause, row.record);
+  return letter_line(head, row.cause, row.record, date);
 }
+
+Error dead_letters_full(const std::string& path, std::uint64_t bytes_max) {
+  return Error(ErrorCode::limit_exceeded, fmt::format("{} is full with {} MB: `varpulis dlq` replays or drops what is in it", path, bytes_max / 1'000'000));
+}
+
+std::optional<std::int64_t> DeadLetterFile::date() const { return options_.date ? std::optional(options_.date()) : std::nullopt; }
+
+void DeadLetterFile::add(const BadRecord& record) { write(dead_letter_line(record, date())); }
+
+void DeadLetterFile::add_refused(const RefusedRow& row) { write(dead_letter_line(row, date())); }
 
 /// A full file has room again once records are taken out of it.
 bool DeadLetterFile::has_room() {
@@ -85,23 +113,10 @@ bool DeadLetterFile::has_room() {
   return !is_full_;
 }
 
-void DeadLetterFile::write(std::string_view head, std::string_view cause, std::string_view raw) {
+void DeadLetterFile::write(std::string_view line) {
   if (error_ || !has_room()) return;
   if (descriptor_ < 0 && !open()) return;
-  waiting_ += '{';
-  if (options_.date) waiting_ += fmt::format("\"timestamp\": \"{}\", ", format_time(EventTime{options_.date()}));
-  waiting_ += head;
-  waiting_ += ", \"cause\": ";
-  data::append_json_text(waiting_, cause);
-  if (is_utf8(raw)) {
-    waiting_ += ", \"raw\": ";
-    data::append_json_text(waiting_, raw);
-  } else {
-    waiting_ += ", \"raw_base64\": \"";
-    append_base64(waiting_, raw);
-    waiting_ += '"';
-  }
-  waiting_ += "}\n";
+  waiting_.append(line).push_back('\n');
   ++written_;
   if (waiting_.size() >= waiting_bytes_max) write_out();
 }
@@ -129,7 +144,7 @@ Result<void> DeadLetterFile::flush(bool to_disk) {
   if (descriptor_ >= 0 && to_disk && ::fsync(descriptor_) != 0 && errno != EINVAL && errno != EROFS && errno != ENOTSUP) fail("write");
   if (error_ && !std::exchange(has_told_, true)) return *error_;
   if (!is_full_ || std::exchange(has_told_full_, true)) return {};
-  return Error(ErrorCode::limit_exceeded, fmt::format("{} is full with {} MB: `varpulis dlq` replays or drops what is in it", path_, options_.bytes_max / 1'000'000));
+  return dead_letters_full(path_, options_.bytes_max);
 }
 
 Result<void> DeadLetterFile::close() {

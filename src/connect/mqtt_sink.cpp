@@ -108,7 +108,7 @@ class MqttSink final : public catalog::Sink {
         if (!number) return SinkAnswer{.outcome = SinkAnswer::Outcome::try_again, .taken = i, .cause = publisher_->state()};
         last_ = *number;
       } else {
-        refusals_.push_back({.record = std::string(record.text), .cause = why_not_});
+        refusals_.emplace_back(durable_ + numbers_.size(), catalog::Refusal{.record = std::string(record.text), .cause = why_not_});
       }
       numbers_.push_back(last_);
       rest.remove_prefix(end + 1);
@@ -123,7 +123,8 @@ class MqttSink final : public catalog::Sink {
   [[nodiscard]] std::string state() const override { return publisher_->state(); }
   [[nodiscard]] std::vector<catalog::Refusal> take_refusals() override {
     std::vector<catalog::Refusal> all = publisher_->take_refusals();
-    std::ranges::move(std::exchange(refusals_, {}), std::back_inserter(all));
+    // A row that is not confirmed yet would be rejected again after a crash.
+    for (; !refusals_.empty() && refusals_.front().first < durable_; refusals_.pop_front()) all.push_back(std::move(refusals_.front().second));
     return all;
   }
   [[nodiscard]] catalog::SinkHealth health() const override { return publisher_->health(); }
@@ -148,7 +149,7 @@ class MqttSink final : public catalog::Sink {
   std::uint64_t durable_ = 0;
   bool has_topic_ = false;
   std::string topic_, why_not_;  // of the last row
-  std::vector<catalog::Refusal> refusals_;
+  std::deque<std::pair<std::uint64_t, catalog::Refusal>> refusals_;  // with the index of the row
 };
 
 std::string topic_of(const catalog::ConnectorSettings& settings) {

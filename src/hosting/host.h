@@ -77,6 +77,7 @@ class Host {
   [[nodiscard]] const catalog::Catalog& catalog() const { return catalog_; }
   [[nodiscard]] const Options& options() const { return options_; }
   [[nodiscard]] journal::Journal* journal() const { return journal_.get(); }
+  [[nodiscard]] journal::SharedJournal* shared_journal() const { return shared_journal_.get(); }
 
  private:
   Host(const catalog::Catalog& catalog, Clock& clock, Options options);

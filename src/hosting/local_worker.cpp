@@ -224,6 +224,7 @@ void LocalWorker::add_run(const std::string& owner, const plan::Plan& plan, std:
   run.number = ++runs_;
   Entry& entry = entries_[run.program->who().id];
   entry.owner = owner;
+  entry.letters = run.program->dead_letters();
   entry.run = std::move(run);
 }
 
@@ -328,6 +329,7 @@ void LocalWorker::end_now(const std::string& id) {
     }
   }
   host_.end(id);
+  close_letters(id);
   if (pausing) pausing({});
 }
 

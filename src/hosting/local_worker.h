@@ -10,6 +10,10 @@
 #include "hosting/work_queue.h"
 #include "hosting/worker.h"
 
+namespace varpulis::letters {
+class LetterJournal;
+}
+
 namespace varpulis::hosting {
 
 class Host;
@@ -74,6 +78,8 @@ class LocalWorker final : public Worker {
   void list_checkpoints(std::string_view id, Done<std::vector<CheckpointFile>> done) override;
 
   // local_worker_letters.cpp
+  [[nodiscard]] bool stores_letters() const override { return keeps_state(); }
+  void open_letters(const Assignment& program) override;
   void count_letters(std::vector<std::string> ids, std::function<void(std::vector<std::uint64_t>)> done) override;
   void read_letters(const std::string& id, letters::Filter filter, std::size_t offset, std::size_t letters_max,
                     Done<letters::Letters::Page> done) override;
@@ -94,6 +100,7 @@ class LocalWorker final : public Worker {
   struct Entry {
     std::string owner;
     Run run = {};
+    std::shared_ptr<letters::LetterJournal> letters = nullptr;  // null: there is only the file
     std::function<void(std::vector<std::string>)> pausing = nullptr;  // waits for the last checkpoint
   };
 
@@ -115,6 +122,8 @@ class LocalWorker final : public Worker {
   void end_pause(const std::string& id, std::uint64_t run, const Result<void>& closed);
   void end_now(const std::string& id);
 
+  [[nodiscard]] std::shared_ptr<const letters::Letters> letters_of(const std::string& id) const;
+  void close_letters(const std::string& id);
   /// Calls `work` on a thread of chores_, once the file of dead letters has all that the program has found.
   void with_letters(const std::string& id, std::function<void(const letters::Letters&)> work);
   [[nodiscard]] Result<letters::Replayed> replay_now(const std::string& id, const Replay& replay,

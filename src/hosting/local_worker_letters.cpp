@@ -41,6 +41,35 @@ class Fates {
 
 }  // namespace
 
+void LocalWorker::open_letters(const Assignment& program) {
+  const std::shared_ptr<letters::LetterJournal> opened = letters_in(host_.folder_of(program.id), program.replica->journal_over(host_.shared_journal()->take(program.number), nullptr), clock_, true);
+  // Updates the file for count_letters(). After an error, the next request retries and reports it.
+  static_cast<void>(opened->letters().read({}, 0, 0));
+  close_letters(program.id);
+  const MutexLock lock(mutex_);
+  Entry& entry = entries_[program.id];
+  entry.owner = program.owner;
+  entry.letters = opened;
+}
+
+void LocalWorker::close_letters(const std::string& id) {
+  MutexLock lock(mutex_);
+  const auto found = entries_.find(id);
+  if (found == entries_.end() || !found->second.letters) return;
+  const std::shared_ptr<letters::LetterJournal> closed = found->second.letters;
+  // The replicated one stays, to reject requests that would otherwise see an outdated file.
+  if (!closed->is_replicated()) found->second.letters.reset();
+  lock.unlock();
+  closed->detach();
+}
+
+std::shared_ptr<const letters::Letters> LocalWorker::letters_of(const std::string& id) const {
+  const MutexLock lock(mutex_);
+  const auto found = entries_.find(id);
+  if (found == entries_.end() || !found->second.letters) return std::make_shared<letters::Letters>(host_.dead_letters_of(id));
+  return {found->second.letters, &found->second.letters->letters()};
+}
+
 void LocalWorker::count_letters(std::vector<std::string> ids, std::function<void(std::vector<std::uint64_t>)> done) {
   if (ids.empty() || !keeps_state()) return done(std::vector<std::uint64_t>(ids.size()));
   const std::string owner = owner_of(ids.front());
@@ -53,8 +82,11 @@ void LocalWorker::count_letters(std::vector<std::string> ids, std::function<void
 }
 
 void LocalWorker::with_letters(const std::string& id, std::function<void(const letters::Letters&)> work) {
-  const auto go_on = [this, owner = owner_of(id), path = host_.dead_letters_of(id), work = std::move(work)] {
-    chores_.add(owner, [path, work] { work(letters::Letters(path)); });
+  const auto go_on = [this, owner = owner_of(id), id, before = letters_of(id), work = std::move(work)] {
+    chores_.add(owner, [this, id, before, work] {
+      // The pipeline may have been started or removed since the request arrived.
+      work(*(run_of(id).program ? letters_of(id) : before));
+    });
   };
   const Run run = run_of(id);
   if (!run.program) return go_on();
@@ -115,7 +147,11 @@ Result<letters::Replayed> LocalWorker::replay_now(const std::string& id, const R
         // A bad record counts as accepted: it is among the dead letters once more, with what is wrong with it today.
         fates->set(i, {.is_accepted = taken.ok(), .cause = taken ? std::string() : taken.error().message()});
       };
-      take(id, {*event}, {}, note, nullptr);
+      // After a crash between the event and the removal of its letter, the next replay must not ingest it again.
+      const std::string key = "dead letter " + some[i].id;
+      live::RequestKeys keys;
+      if (some[i].is_unique) keys.events.push_back({.event = 0, .id = key});
+      take(id, {*event}, keys, note, nullptr);
     }
     return fates->wait(std::max<std::int64_t>(until - clock_.now(), ns_per_s));
   };
@@ -139,9 +175,9 @@ Result<letters::Replayed> LocalWorker::replay_now(const std::string& id, const R
     if (!letter) return {letters::Fate{.cause = letter.error().message()}};
     return give_away({*letter});
   };
-  Result<letters::Replayed> replayed = letters::replay(letters::Letters(host_.dead_letters_of(id)), replay.filter, give,
+  Result<letters::Replayed> replayed = letters::replay(*letters_of(id), replay.filter, give,
                                                        [&] { return !has_mended && may_go_on(); });
-  if (!replayed) return Error(ErrorCode::io, replayed.error().message());
+  if (!replayed && replayed.error().code() != ErrorCode::unavailable) return Error(ErrorCode::io, replayed.error().message());
   return replayed;
 }
 

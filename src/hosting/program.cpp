@@ -59,6 +59,7 @@ void Program::end() {
   static_cast<void>(release_changes());
   drop_state();
   instance_.reset();
+  if (dead_letters_) dead_letters_->detach();
   journal_.reset();
   account_.reset();
   do_asked();
@@ -72,18 +73,14 @@ Result<std::unique_ptr<Program>> Program::start(Identity who, std::shared_ptr<co
 }
 
 Result<void> Program::open() {
-  if (!who_.folder.empty()) {
-    dead_letters_ = std::make_unique<codec::DeadLetterFile>(
-        who_.folder + std::string(live::dead_letters_name),
-        codec::DeadLetterOptions{.date = [this] { return surroundings_.clock.date(); },
-                                 .bytes_max = codec::DeadLetterFile::state_bytes_max});
-    checkpoints_ = std::make_unique<live::CheckpointFolder>(who_.folder, checkpoints_name);
-  }
-  if (surroundings_.journal != nullptr) journal_ = surroundings_.journal->take(who_.number);
+  if (!who_.folder.empty()) checkpoints_ = std::make_unique<live::CheckpointFolder>(who_.folder, checkpoints_name);
   if (Replica* const replica = surroundings_.tenure.replica.get()) {
-    journal_ = replica->journal_over(std::move(journal_), [this] { wake(); });
+    journal_ = replica->journal_over(surroundings_.journal->take(who_.number), [this] { wake(); });
     replicated_ = std::make_unique<ReplicatedCheckpoints>(*checkpoints_, *replica, who_.folder);
+  } else if (surroundings_.journal != nullptr) {
+    journal_ = surroundings_.journal->take(who_.number);
   }
+  if (journal_ && checkpoints_) dead_letters_ = letters_in(who_.folder, journal_, surroundings_.clock, replicated_ != nullptr);
   const Result<live::Past> past =
       journal_ && checkpoints_ ? live::look_back(who_.folder, surroundings_.release, *journal_) : live::Past();
   const Result<void> may_go_on = past ? judge(*past) : past.error();

@@ -10,7 +10,6 @@
 #include <vector>
 
 #include "base/mutex.h"
-#include "codec/dead_letter.h"
 #include "engine/engine.h"
 #include "hosting/alert_collector.h"
 #include "hosting/allowance.h"
@@ -19,6 +18,7 @@
 #include "hosting/lend.h"
 #include "hosting/memory_budget.h"
 #include "hosting/memory_watch.h"
+#include "hosting/program_letters.h"
 #include "hosting/replica.h"
 #include "hosting/results.h"
 #include "hosting/saver.h"
@@ -171,6 +171,8 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   /// Why it has stopped.
   [[nodiscard]] std::string failure() const;
   [[nodiscard]] const std::shared_ptr<live::RecentInput>& recent_input() const { return surroundings_.recent_input; }
+  /// Null without a state directory.
+  [[nodiscard]] const std::shared_ptr<letters::LetterJournal>& dead_letters() const { return dead_letters_; }
   [[nodiscard]] ResultFeed& results() { return results_; }
   [[nodiscard]] std::vector<std::string> stream_names() const;
   [[nodiscard]] std::uint64_t events() const { return events_; }
@@ -262,13 +264,13 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   std::atomic<std::uint64_t> to_follow_ = 0, followed_ = 0;  // positions; the latter plus 1, and 0 until it has loaded
 
   // Of the thread that runs it.
-  std::unique_ptr<codec::DeadLetterFile> dead_letters_;
+  std::shared_ptr<letters::LetterJournal> dead_letters_;
   std::unique_ptr<live::CheckpointFolder> checkpoints_;
   std::unique_ptr<live::CheckpointStore> replicated_;  // over these; null: there is no replica
   live::Meter meter_;
   std::optional<AlertCollector> alerts_;  // none: they are not stored
   StreamSamples samples_;
-  std::unique_ptr<journal::ProgramJournal> journal_;  // null: nothing is kept
+  std::shared_ptr<journal::ProgramJournal> journal_;  // null: nothing is kept
   std::unique_ptr<Sink> sink_;
   std::unique_ptr<Saver> saver_;
   std::optional<MemoryBudget::Account> account_;  // none: it has ended

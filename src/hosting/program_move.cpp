@@ -52,6 +52,7 @@ Result<live::Handover> Program::hand_over() {
     is_replaced_ = true;
   }
   Result<live::Handover> handover = instance_->hand_over(rows_patience);
+  if (handover) dead_letters_->suspend();
   if (handover) answer_unread();
   else end_change(false);
   return handover;

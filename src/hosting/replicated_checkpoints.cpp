@@ -1,7 +1,5 @@
 #include "hosting/replicated_checkpoints.h"
 
-#include <filesystem>
-
 #include "base/text_file.h"
 #include "hosting/program.h"
 
@@ -12,9 +10,9 @@ Result<void> ReplicatedCheckpoints::save(const live::Checkpoint& checkpoint) {
   VARPULIS_TRY(const std::optional<live::CheckpointFolder::Stored> stored, local_.latest_stored());
   if (!stored) return Error(ErrorCode::io, fmt::format("the checkpoint in {} cannot be read again", local_.path()));
   const auto text_of = [this](std::string_view name) {
-    std::error_code error;
-    const std::string path = folder_ + std::string(name);
-    return std::filesystem::exists(path, error) ? read_file(path) : std::string();
+    Result<std::string> text = read_file(folder_ + std::string(name));
+    if (!text && text.error().code() == ErrorCode::not_found) text = std::string();
+    return text;
   };
   VARPULIS_TRY(const std::string memory, text_of(state_size_name));
   VARPULIS_TRY(const std::string letters, text_of(live::dead_letters_name));

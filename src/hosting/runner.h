@@ -47,6 +47,11 @@ class Runner {
   /// Ends it, and removes all that it has kept, whether it runs or not. `number` as in its Assignment.
   virtual void remove(const std::string& id, std::uint32_t number, Done<void> done) = 0;
 
+  /// Whether it stores dead letters itself.
+  [[nodiscard]] virtual bool stores_letters() const { return false; }
+  /// Serves the dead letters of a replicated pipeline that is not running, until end(). Its state has been imported. Blocks.
+  virtual void open_letters(const Assignment& /*program*/) {}
+
   // Transfers, which need Worker::keeps_state() and end before the worker. The caller sees to it that the program is neither
   // started, changed nor paused meanwhile.
 

@@ -10,6 +10,8 @@
 namespace varpulis::letters {
 namespace {
 
+constexpr std::string_view tag_begin = R"(, "tag": ")", tag_end = R"("})";
+
 /// The beginning of a text, up to the end of a character.
 std::string_view beginning(std::string_view text, std::size_t bytes_max) {
   if (text.size() <= bytes_max) return text;
@@ -30,6 +32,18 @@ std::string id_of(std::string_view line) {
   return data::fingerprint(line).substr(0, digits);
 }
 
+void add_tag(std::string& line, std::string_view tag) {
+  line.pop_back();
+  line.append(tag_begin).append(tag).append(tag_end);
+}
+
+std::string_view tag_of(std::string_view line) {
+  if (!line.ends_with(tag_end)) return {};
+  line.remove_suffix(tag_end.size());
+  const std::size_t begin = line.rfind('"') + 1;
+  return line.substr(0, begin).ends_with(tag_begin) ? line.substr(begin) : std::string_view();
+}
+
 Letter letter_of(std::string_view line) {
   Letter letter{.id = id_of(line)};
   const nlohmann::ordered_json json = nlohmann::ordered_json::parse(line, nullptr, false);
@@ -47,6 +61,7 @@ Letter letter_of(std::string_view line) {
     const auto member = json.find(name);
     return member != json.end() && member->is_number_unsigned() ? member->get<std::uint64_t>() : 0;
   };
+  letter.is_unique = !tag_of(line).empty();
   letter.timestamp = text("timestamp");
   letter.connector = text("connector");
   letter.target = text("target");

@@ -18,6 +18,7 @@ struct Letter {
   std::string cause;
   std::string record;       // as it came, or was sent
   bool is_damaged = false;  // a process ended while it wrote this: `record` is what there is
+  bool is_unique = false;   // it has a tag, so no other letter has its id
 
   [[nodiscard]] bool is_refused() const { return !connector.empty(); }
 };
@@ -25,6 +26,10 @@ struct Letter {
 [[nodiscard]] Letter letter_of(std::string_view line);
 /// Its id alone.
 [[nodiscard]] std::string id_of(std::string_view line);
+/// Appends the member that identifies a journaled letter (letter_journal.h). `tag` needs no JSON escapes.
+void add_tag(std::string& line, std::string_view tag);
+/// Empty if the line has none.
+[[nodiscard]] std::string_view tag_of(std::string_view line);
 
 /// For people: `to Desk`, `from events.jsonl:4`, `from In, topic orders, partition 3, offset 17`. Nothing is escaped.
 [[nodiscard]] std::string way_of(const Letter& letter);

@@ -32,8 +32,23 @@ class Descriptor {
 
 Error failed(std::string_view what, const std::string& path) { return {ErrorCode::io, fmt::format("cannot {} {}: {}", what, path, std::strerror(errno))}; }
 
-/// Calls `see` with each line. Without `with_last` one that has no end yet is left out: the program may be writing it.
-Result<void> read_lines(const Descriptor& file, const std::string& path, bool with_last, const std::function<Result<void>(std::string_view line)>& see) {
+void sync_directory_of(const std::string& path) {
+  const std::string folder = path.substr(0, path.rfind('/') + 1);
+  const Descriptor opened(::open(folder.empty() ? "." : folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (opened.is_open()) static_cast<void>(::fsync(opened.number()));
+}
+
+bool write_text(const Descriptor& file, std::string_view text) {
+  while (!text.empty()) {
+    const ssize_t count = ::write(file.number(), text.data(), text.size());
+    if (count < 0 && errno != EINTR) return false;
+    text.remove_prefix(static_cast<std::size_t>(std::max<ssize_t>(count, 0)));
+  }
+  return true;
+}
+
+/// Calls `see` with each line. Without `with_last`, an unterminated last line is only returned: it may still be written.
+Result<std::string> read_lines(const Descriptor& file, const std::string& path, bool with_last, const std::function<Result<void>(std::string_view line)>& see) {
   std::string text;
   for (;;) {
     const std::size_t before = text.size();
@@ -48,7 +63,8 @@ Result<void> read_lines(const Descriptor& file, const std::string& path, bool wi
     }
     text.erase(0, begin);
   }
-  return text.empty() || !with_last ? Result<void>() : see(text);
+  if (with_last && !text.empty()) VARPULIS_CHECK(see(text));
+  return text;
 }
 
 /// What replaces the file, until it does.
@@ -76,20 +92,14 @@ class Successor {
     if (::fsync(file_.number()) != 0) return failed("write", own_path_);
     if (::rename(own_path_.c_str(), path_.c_str()) != 0) return failed("replace", path_);
     is_there_ = true;
-    const std::string folder = path_.substr(0, path_.rfind('/') + 1);
-    const Descriptor opened(::open(folder.empty() ? "." : folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-    if (opened.is_open()) static_cast<void>(::fsync(opened.number()));
+    sync_directory_of(path_);
     return {};
   }
 
  private:
   Result<void> write() {
     if (!file_.is_open()) return failed("write", own_path_);
-    for (std::string_view rest = text_; !rest.empty();) {
-      const ssize_t count = ::write(file_.number(), rest.data(), rest.size());
-      if (count < 0 && errno != EINTR) return failed("write", own_path_);
-      rest.remove_prefix(static_cast<std::size_t>(std::max<ssize_t>(count, 0)));
-    }
+    if (!write_text(file_, text_)) return failed("write", own_path_);
     text_.clear();
     return {};
   }
@@ -103,28 +113,74 @@ class Successor {
 
 }  // namespace
 
-Result<Letters::Page> Letters::read(const Filter& filter, std::size_t offset, std::size_t letters_max) const {
-  Page page;
+std::vector<std::string_view> lines_of(std::string_view text) {
+  std::vector<std::string_view> lines;
+  for (; !text.empty(); text.remove_prefix(std::min(text.size(), lines.back().size() + 1)))
+    lines.push_back(text.substr(0, text.find('\n')));
+  return lines;
+}
+
+Result<std::string> Letters::scan(const std::function<void(std::string_view line)>& visit) const {
   const Descriptor file(::open(path_.c_str(), O_RDONLY | O_CLOEXEC));
-  if (!file.is_open() && errno == ENOENT) return page;
+  if (!file.is_open() && errno == ENOENT) return std::string();
   if (!file.is_open()) return failed("open", path_);
+  return read_lines(file, path_, false, [&visit](std::string_view line) {
+    visit(line);
+    return Result<void>();
+  });
+}
+
+Result<Letters::Page> Letters::read(const Filter& filter, std::size_t offset, std::size_t letters_max) const {
+  return read_with({}, filter, offset, letters_max);
+}
+
+Result<Letters::Page> Letters::read_with(std::string_view more, const Filter& filter, std::size_t offset, std::size_t letters_max) const {
+  Page page;
   const bool takes_all = filter.is_empty();
-  VARPULIS_CHECK(read_lines(file, path_, false, [&](std::string_view line) -> Result<void> {
+  const auto visit = [&](std::string_view line) {
     const bool is_shown = page.total >= offset && page.letters.size() < letters_max;
     if (!is_shown && takes_all) {
       ++page.total;
-      return {};
+      return;
     }
     Letter letter = letter_of(line);
-    if (!filter.takes(letter)) return {};
+    if (!filter.takes(letter)) return;
     ++page.total;
     if (is_shown) page.letters.push_back(std::move(letter));
-    return {};
-  }));
+  };
+  VARPULIS_CHECK(scan(visit));
+  for (const std::string_view line : lines_of(more)) visit(line);
   return page;
 }
 
-Result<std::uint64_t> Letters::remove_lines(const std::function<bool(std::string_view line)>& goes) const {
+Result<void> Letters::append(std::string_view lines) const {
+  if (lines.empty()) return {};
+  for (;;) {
+    const Descriptor file(::open(path_.c_str(), O_RDWR | O_APPEND | O_CREAT | O_CLOEXEC, 0666));
+    if (!file.is_open()) return failed("open", path_);
+    if (!codec::lock_file(file.number(), path_)) continue;
+    const off_t size = ::lseek(file.number(), 0, SEEK_END);
+    char last = '\n';
+    if (size < 0 || (size > 0 && ::pread(file.number(), &last, 1, size - 1) < 0)) return failed("read", path_);
+    if ((last == '\n' || write_text(file, "\n")) && write_text(file, lines)) return {};
+    const Error error = failed("write", path_);
+    return ::ftruncate(file.number(), size) == 0 ? error : failed("truncate", path_);
+  }
+}
+
+Result<void> Letters::sync() const {
+  const Descriptor file(::open(path_.c_str(), O_RDONLY | O_CLOEXEC));
+  if (file.is_open() ? ::fsync(file.number()) != 0 : errno != ENOENT) return failed("sync", path_);
+  sync_directory_of(path_);
+  return {};
+}
+
+std::uint64_t Letters::bytes() const {
+  struct stat status{};
+  return ::stat(path_.c_str(), &status) == 0 ? static_cast<std::uint64_t>(status.st_size) : 0;
+}
+
+Result<std::uint64_t> Letters::remove_lines(const LineTest& goes) const {
   for (;;) {
     const Descriptor file(::open(path_.c_str(), O_RDONLY | O_CLOEXEC));
     if (!file.is_open() && errno == ENOENT) return std::uint64_t{0};
@@ -140,6 +196,7 @@ Result<std::uint64_t> Letters::remove_lines(const std::function<bool(std::string
     if (gone == 0) return gone;
     if (kept > 0) VARPULIS_CHECK(successor.replace());
     else if (::unlink(path_.c_str()) != 0) return failed("remove", path_);
+    else sync_directory_of(path_);
     return gone;
   }
 }

@@ -13,22 +13,35 @@ namespace varpulis::letters {
 class Letters {
  public:
   explicit Letters(std::string path) : path_(std::move(path)) {}
+  virtual ~Letters() = default;
 
   struct Page {
     std::vector<Letter> letters;
     std::uint64_t total = 0;  // that the filter takes
   };
   /// The oldest first. Cost: the whole file is read.
-  [[nodiscard]] Result<Page> read(const Filter& filter, std::size_t offset, std::size_t letters_max) const;
+  [[nodiscard]] virtual Result<Page> read(const Filter& filter, std::size_t offset, std::size_t letters_max) const;
+  /// As if the lines of `more` followed those of the file.
+  [[nodiscard]] Result<Page> read_with(std::string_view more, const Filter& filter, std::size_t offset, std::size_t letters_max) const;
   /// Takes out all that the filter takes; gives their number. After an error, or a crash, the file is as it was.
   [[nodiscard]] Result<std::uint64_t> remove(const Filter& filter) const;
   /// Takes out one for each id: an id that stands there twice is that of two equal letters.
   [[nodiscard]] Result<std::uint64_t> remove(const std::vector<std::string>& ids) const;
 
- private:
-  [[nodiscard]] Result<std::uint64_t> remove_lines(const std::function<bool(std::string_view line)>& goes) const;
+  using LineTest = std::function<bool(std::string_view line)>;
+  [[nodiscard]] virtual Result<std::uint64_t> remove_lines(const LineTest& goes) const;
+  /// Visits each complete line, and returns the text after the last one.
+  [[nodiscard]] Result<std::string> scan(const std::function<void(std::string_view line)>& visit) const;
+  /// Appends all of the lines or, on error, none.
+  [[nodiscard]] Result<void> append(std::string_view lines) const;
+  [[nodiscard]] Result<void> sync() const;
+  [[nodiscard]] std::uint64_t bytes() const;
 
+ private:
   std::string path_;
 };
+
+/// Without their line feeds.
+[[nodiscard]] std::vector<std::string_view> lines_of(std::string_view text);
 
 }  // namespace varpulis::letters

@@ -24,7 +24,7 @@ Result<std::unique_ptr<Instance>> Instance::open(std::shared_ptr<const plan::Pla
         *around.journal, AnswerJournal::Options{.reads = asks_others(*made->plan_), .keeps = keeps});
     // Answers stand in the journal in the order of their epochs only if threads do not run ahead.
     how.steps.answers_at_once = true;
-    if (keeps) made->receipts_.emplace(*around.journal, *around.clock);
+    if (keeps) made->receipts_.emplace(*around.journal, *around.clock, around.dead_letters);
   }
   if (around.tell) how.engine.late_observer = &made->late_events_;
   if (how.steps.is_live) made->late_renewed_at_ = around.clock->now();
@@ -41,7 +41,7 @@ Result<std::unique_ptr<Instance>> Instance::open(std::shared_ptr<const plan::Pla
 Result<std::unique_ptr<Intake>> Instance::open_intake(const plan::Plan& plan) {
   Intake::Options options = *options_.intake;
   use_declarations(options.input, plan);
-  options.input.bad_records = is_standby() ? nullptr : surroundings_.dead_letters;
+  options.input.bad_records = options.dead_letters = is_standby() ? nullptr : surroundings_.dead_letters;
   options.is_replay = options.is_replay || is_standby();
   options.journal = surroundings_.journal;
   options.host = {.identity = surroundings_.identity, .permissions = surroundings_.permissions};
@@ -104,7 +104,7 @@ std::vector<SinkStatistics> Instance::sink_statistics() {
 std::vector<std::string> Instance::losses() const { return ports_ ? ports_->losses() : std::vector<std::string>(); }
 
 void Instance::write_dead_letters(bool to_disk) {
-  codec::DeadLetterFile* const file = surroundings_.dead_letters;
+  codec::DeadLetters* const file = surroundings_.dead_letters;
   if (ports_) ports_->hand_over_refused(file);
   if (file == nullptr) return;
   // Those that cannot be kept are no reason to stop: they are counted, and that is told once.

@@ -31,7 +31,7 @@ class Instance {
     Outlets* console = nullptr;                 // where the driver writes `results`: only passed on and secured
     CheckpointStore* checkpoints = nullptr;
     journal::ProgramJournal* journal = nullptr;
-    codec::DeadLetterFile* dead_letters = nullptr;
+    codec::DeadLetters* dead_letters = nullptr;
     std::string identity = {};     // identity.h; empty: nothing is kept
     std::uint64_t generation = 0;  // as in catalog::SinkHost
     catalog::PermissionsPtr permissions = nullptr;

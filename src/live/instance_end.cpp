@@ -31,7 +31,7 @@ Result<Instance::Closed> Instance::close(bool saves) {
     ports_->give_up(is_kept);
     ports_->hand_over_refused(surroundings_.dead_letters);
   }
-  codec::DeadLetterFile* const letters = surroundings_.dead_letters;
+  codec::DeadLetters* const letters = surroundings_.dead_letters;
   const Result<void> are_written = letters == nullptr ? Result<void>() : letters->close();
   if (!is_saved) return is_saved.error();
   if (!lost.empty()) return Error(ErrorCode::unavailable, fmt::format("{}", fmt::join(lost, "; ")));

@@ -72,6 +72,7 @@ Result<bool> Instance::Exit::secure(std::uint64_t position) {
   }
   if (instance_.ports_) VARPULIS_CHECK(instance_.ports_->settle());
   instance_.write_dead_letters(true);
+  if (const codec::DeadLetters* const letters = instance_.surroundings_.dead_letters) VARPULIS_CHECK(letters->check());
   return true;
 }
 

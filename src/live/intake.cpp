@@ -223,6 +223,7 @@ Result<void> Intake::begin() {
   }
   if (!reader) return lacking(reader.error().message());
   journalled_ = std::move(*reader);
+  if (options_.dead_letters != nullptr) VARPULIS_CHECK(options_.dead_letters->recover(first));
   // Answers stand behind the messages that they are about.
   return options_.answers == nullptr ? Result<void>() : options_.answers->go_on_from(std::max(first, first_answers_));
 }

@@ -15,6 +15,7 @@
 #include "base/clock.h"
 #include "base/mutex.h"
 #include "catalog/catalog.h"
+#include "codec/dead_letter.h"
 #include "codec/input_time_parser.h"
 #include "codec/reader.h"
 #include "codec/text_decoder.h"
@@ -74,6 +75,7 @@ class Intake final : public codec::EventReader, journal::ProgramJournal::Waiter 
     std::function<void()> wake =
         nullptr;  // any thread: there may be something to read, for drivers that do not wait in read()
     const Receipts* receipts = nullptr;            // read() pauses no longer than until their sinks are to be asked again
+    codec::DeadLetters* dead_letters = nullptr;    // if set, the same object as `input.bad_records`
     AnswerJournal* answers = nullptr;              // places() say from which entry a later run needs them
     Taking* taking = nullptr;                      // is kept up to date
   };

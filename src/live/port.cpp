@@ -40,7 +40,7 @@ void RefusedRows::add(RefusedRows others) {
   std::ranges::move(others.waiting_, std::back_inserter(waiting_));
 }
 
-void RefusedRows::hand_over(std::string_view connector, std::string_view target, codec::DeadLetterFile* file) {
+void RefusedRows::hand_over(std::string_view connector, std::string_view target, codec::DeadLetters* file) {
   for (const catalog::Refusal& refusal : waiting_) {
     if (file == nullptr) break;
     const std::uint64_t before = file->written();

@@ -42,7 +42,7 @@ class RefusedRows {
   void add(std::string_view lines, std::string_view cause);
   void add(RefusedRows others);
   /// Writes those since the last call to the file, which its owner flushes. Null: they are only counted.
-  void hand_over(std::string_view connector, std::string_view target, codec::DeadLetterFile* file);
+  void hand_over(std::string_view connector, std::string_view target, codec::DeadLetters* file);
   [[nodiscard]] std::uint64_t count() const { return count_; }
   [[nodiscard]] std::uint64_t kept() const { return kept_; }
   /// The first cause, and where they are kept.
@@ -92,7 +92,7 @@ class Port {
   virtual void give_up(bool /*is_kept*/) {}
 
   /// Rows that never arrive go to this file, with the mark of where they were to go (sink_target.h); null: they are only counted.
-  virtual void hand_over_refused(std::string_view target, codec::DeadLetterFile* file) = 0;
+  virtual void hand_over_refused(std::string_view target, codec::DeadLetters* file) = 0;
   /// What did not arrive, a line each.
   [[nodiscard]] virtual std::vector<std::string> losses() const = 0;
   [[nodiscard]] virtual SinkStatistics statistics() = 0;

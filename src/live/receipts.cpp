@@ -20,6 +20,7 @@ constexpr std::int64_t looks_in_a_pause =
 constexpr std::string_view place_mark = "\nreceipts ";
 
 /// An entry of the kind receipt_entry. One without bytes says that the refusals in all before it are dead letters.
+/// letters/change.h uses the same layout with a reserved mark.
 struct Receipt {
   std::string mark;                        // of the sink
   std::string place;                       // its own, behind these rows
@@ -89,20 +90,20 @@ class Receipts::Sink final : public catalog::Sink {
   Result<std::uint64_t> make_durable() override {
     VARPULIS_TRY(std::uint64_t durable, sink_->make_durable());
     if (durable == durable_) return passed_ + durable_;
-    // The sink goes on meanwhile: its place counts once nothing has arrived between two looks.
+    // The sink runs concurrently: its place and refusals match the count once that is equal before and after.
+    std::string reached;
     for (std::uint64_t before = durable_; std::exchange(before, durable) != durable;) {
-      VARPULIS_TRY(place_, sink_->place());
+      VARPULIS_TRY(reached, sink_->place());
+      std::ranges::move(sink_->take_refusals(), std::back_inserter(for_receipt_));
       VARPULIS_TRY(durable, sink_->make_durable());
     }
-    keep_receipt(durable - durable_);
-    durable_ = durable;
+    keep_receipt(durable - durable_, std::move(reached));
     return passed_ + durable_;
   }
 
   [[nodiscard]] bool delivers_later() const override { return true; }
   [[nodiscard]] std::string state() const override { return sink_->state(); }
   [[nodiscard]] std::vector<catalog::Refusal> take_refusals() override {
-    note_refusals();
     receipts_.untaken_ -= refusals_.size();
     return std::exchange(refusals_, {});
   }
@@ -138,12 +139,14 @@ class Receipts::Sink final : public catalog::Sink {
     std::size_t passed = 0;  // rows
   };
 
-  void note_refusals() {
-    for (catalog::Refusal& refusal : sink_->take_refusals()) {
-      for_receipt_.push_back(refusal);
-      refusals_.push_back(std::move(refusal));
-      ++receipts_.untaken_;
+  /// Passes the refusals of the receipt with this entry number to the port.
+  void release(std::uint64_t entry, std::vector<catalog::Refusal> refusals) {
+    for (std::size_t i = 0; i < refusals.size() && receipts_.letters_ != nullptr; ++i) {
+      receipts_.letters_->note_receipt({.connector = {}, .target = mark_, .cause = {}, .record = refusals[i].record}, {.entry = entry, .index = i});
     }
+    receipts_.has_refusals_ = receipts_.has_refusals_ || !refusals.empty();
+    receipts_.untaken_ += refusals.size();
+    std::ranges::move(refusals, std::back_inserter(refusals_));
   }
 
   /// Before the sink gets its first row.
@@ -168,16 +171,20 @@ class Receipts::Sink final : public catalog::Sink {
     return true;
   }
 
-  /// Of the first `count` rows that were on their way.
-  void keep_receipt(std::uint64_t count) {
-    note_refusals();
-    Receipt receipt{.mark = mark_, .place = *place_, .hashes = {}, .refusals = std::exchange(for_receipt_, {})};
+  /// Confirms the first `count` rows in flight, unless the journal is full: after a gap in the receipts, recovery would
+  /// resend all later rows and duplicate their dead letters.
+  void keep_receipt(std::uint64_t count, std::string reached) {
+    Receipt receipt{.mark = mark_, .place = std::move(reached), .hashes = {}, .refusals = for_receipt_};
+    for (std::size_t i = 0; i < count; ++i)
+      receipt.hashes.append(reinterpret_cast<const char*>(&on_the_way_[i]), sizeof(std::uint64_t));
+    const std::optional<std::uint64_t> entry = receipts_.append(receipt.bytes());
+    if (!entry) return;
+    place_ = std::move(receipt.place);
+    durable_ += count;
+    on_the_way_.erase(on_the_way_.begin(), on_the_way_.begin() + static_cast<std::ptrdiff_t>(count));
     receipts_.on_the_way_ -= count;
     receipts_.moved_at_ = receipts_.clock_.now();
-    for (; count > 0; --count, on_the_way_.pop_front())
-      receipt.hashes.append(reinterpret_cast<const char*>(&on_the_way_.front()), sizeof(std::uint64_t));
-    receipts_.append(receipt.bytes());
-    receipts_.has_refusals_ = receipts_.has_refusals_ || !receipt.refusals.empty();
+    release(*entry, std::exchange(for_receipt_, {}));
   }
 
   /// As far as they can be read. The sink then goes on behind the last one, so that the rows after these keep their numbers.
@@ -189,21 +196,19 @@ class Receipts::Sink final : public catalog::Sink {
     if (first == 0 || first >= receipts_.journal_.next_number()) return;
     const auto reader = receipts_.journal_.read_from(first);
     if (!reader) return;
-    std::vector<catalog::Refusal> refusals;
+    std::vector<std::pair<std::uint64_t, std::vector<catalog::Refusal>>> refusals;  // by entry
     for (auto entry = (*reader)->next(); entry && *entry; entry = (*reader)->next()) {
       if ((*entry)->kind != receipt_entry) continue;
-      if ((*entry)->bytes.empty()) refusals.clear();
+      if ((*entry)->bytes.empty() && receipts_.trusts_letter_file()) refusals.clear();
       Result<Receipt> receipt = Receipt::of((*entry)->bytes);
       if (!receipt || receipt->mark != mark_) continue;
       place_ = std::move(receipt->place);
-      std::ranges::move(receipt->refusals, std::back_inserter(refusals));
+      if (!receipt->refusals.empty()) refusals.emplace_back((*entry)->number, std::move(receipt->refusals));
       const std::size_t skipped = (*entry)->number == first ? passed : 0;
       if (skipped < receipt->hashes.size() / sizeof(std::uint64_t))
         earlier_.push_back({.entry = (*entry)->number, .hashes = std::move(receipt->hashes), .passed = skipped});
     }
-    receipts_.has_refusals_ = receipts_.has_refusals_ || !refusals.empty();
-    receipts_.untaken_ += refusals.size();
-    std::ranges::move(refusals, std::back_inserter(refusals_));
+    for (auto& [number, rows] : refusals) release(number, std::move(rows));
   }
 
   Receipts& receipts_;
@@ -221,8 +226,11 @@ std::unique_ptr<catalog::Sink> Receipts::kept_for(std::unique_ptr<catalog::Sink>
 }
 
 /// A journal that fails says so when the next event is put into it.
-void Receipts::append(std::string_view bytes) {
-  if (journal_.append(receipt_entry, bytes)) static_cast<void>(journal_.write());
+std::optional<std::uint64_t> Receipts::append(std::string_view bytes) {
+  const Result<std::optional<std::uint64_t>> number = journal_.append(receipt_entry, bytes);
+  if (!number) return 0;
+  static_cast<void>(journal_.write());
+  return *number;
 }
 
 void Receipts::note_letters_kept() {

@@ -11,6 +11,7 @@
 
 #include "base/clock.h"
 #include "catalog/sink.h"
+#include "codec/dead_letter.h"
 #include "journal/program_journal.h"
 
 namespace varpulis::live {
@@ -19,7 +20,7 @@ namespace varpulis::live {
 class Receipts {
  public:
   /// All arguments outlive this, and this outlives its sinks.
-  Receipts(journal::ProgramJournal& journal, Clock& clock) : journal_(journal), clock_(clock) {}
+  Receipts(journal::ProgramJournal& journal, Clock& clock, codec::DeadLetters* letters = nullptr) : journal_(journal), clock_(clock), letters_(letters) {}
   Receipts(const Receipts&) = delete;
   Receipts& operator=(const Receipts&) = delete;
 
@@ -30,15 +31,19 @@ class Receipts {
   [[nodiscard]] std::optional<std::int64_t> looks_at() const;
   /// Receipts have refused rows, too, and give them again after a crash. True: the ports have taken all of them, and note_letters_kept() is due once
   /// their dead letters are on the disk.
-  [[nodiscard]] bool awaits_letters() const { return has_refusals_ && untaken_ == 0; }
+  [[nodiscard]] bool awaits_letters() const { return has_refusals_ && untaken_ == 0 && trusts_letter_file(); }
   void note_letters_kept();
 
  private:
   class Sink;
-  void append(std::string_view bytes);
+  /// The entry number. 0: the journal has failed. None: it is full.
+  std::optional<std::uint64_t> append(std::string_view bytes);
+  /// A failover loses the file, so the refusals in a replicated journal stay valid until the next checkpoint.
+  [[nodiscard]] bool trusts_letter_file() const { return letters_ == nullptr || !letters_->is_replicated(); }
 
   journal::ProgramJournal& journal_;
   Clock& clock_;
+  codec::DeadLetters* letters_;
   std::uint64_t on_the_way_ = 0;  // rows, of all sinks
   std::int64_t moved_at_ = 0;     // when one of them arrived, or the first one left
   bool has_refusals_ = false;     // in receipts behind the last note_letters_kept()

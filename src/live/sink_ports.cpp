@@ -207,7 +207,7 @@ std::vector<std::string> SinkPort::losses() const {
   return {fmt::format("{} {} refused by the connector {}: {}", refused_.count(), refused_.count() == 1 ? "row was" : "rows were", connector_, refused_.why())};
 }
 
-void SinkPort::hand_over_refused(std::string_view target, codec::DeadLetterFile* file) {
+void SinkPort::hand_over_refused(std::string_view target, codec::DeadLetters* file) {
   take_answers();
   refused_.hand_over(connector_, target, file);
 }
@@ -434,16 +434,16 @@ void SinkPorts::give_up(bool is_kept) {
   }
 }
 
-void SinkPorts::hand_over_refused(codec::DeadLetterFile* file) {
+void SinkPorts::hand_over_refused(codec::DeadLetters* file) {
   for (const Named& each : ports_) each.port->hand_over_refused(each.mark, file);
   for (Left& each : left_) each.rows.hand_over(each.connector, each.mark, file);
   orphans_.hand_over("alerts", {}, file);
 }
 
-Result<void> SinkPorts::flush_letters(codec::DeadLetterFile& file, bool to_disk) {
+Result<void> SinkPorts::flush_letters(codec::DeadLetters& file, bool to_disk) {
   const bool are_awaited = receipts_ != nullptr && receipts_->awaits_letters();
   VARPULIS_CHECK(file.flush(to_disk || are_awaited));
-  if (are_awaited) receipts_->note_letters_kept();
+  if (are_awaited && file.check()) receipts_->note_letters_kept();
   return {};
 }
 

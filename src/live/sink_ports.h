@@ -37,7 +37,7 @@ class SinkPort final : public Port {
   void take_up(std::string_view unsent) override;
   void withhold(bool withholds) override { withholds_ = withholds; }
   [[nodiscard]] RefusedRows take_refused() override { return std::exchange(refused_, {}); }
-  void hand_over_refused(std::string_view target, codec::DeadLetterFile* file) override;
+  void hand_over_refused(std::string_view target, codec::DeadLetters* file) override;
   [[nodiscard]] std::vector<std::string> losses() const override;
   [[nodiscard]] SinkStatistics statistics() override;
 
@@ -134,9 +134,9 @@ class SinkPorts {
   /// After the last checkpoint; `is_kept`: there is one.
   void give_up(bool is_kept);
   /// Rows that never arrive go to this file, which its owner flushes; null: they are only counted.
-  void hand_over_refused(codec::DeadLetterFile* file);
+  void hand_over_refused(codec::DeadLetters* file);
   /// Then brings the file up to date: on the disk where `to_disk` says so, or where receipts wait for that.
-  [[nodiscard]] Result<void> flush_letters(codec::DeadLetterFile& file, bool to_disk);
+  [[nodiscard]] Result<void> flush_letters(codec::DeadLetters& file, bool to_disk);
   [[nodiscard]] std::vector<std::string> losses() const;
   [[nodiscard]] std::vector<SinkStatistics> statistics();
 

@@ -28,6 +28,11 @@ std::optional<letters::Filter> filter_in(const Call& call) {
   return std::nullopt;
 }
 
+void refuse_letter_access(const Call& call, std::string_view code, const Error& error) {
+  if (error.code() == ErrorCode::unavailable) call.refuse(503, "unavailable", error.message(), "Retry-After: 5\r\n");
+  else call.refuse(500, code, error.message());
+}
+
 void refuse_replay(const Call& call, const tenancy::Program& program, const Error& error) {
   if (error.code() == ErrorCode::io) return call.refuse(500, "dlq_read_error", error.message());
   if (error.code() != ErrorCode::limit_exceeded) return refuse_for(call, program, error);
@@ -71,7 +76,7 @@ void list_letters(Services& services, const CallPtr& call) {
   services.worker.read_letters(
       program->id, *filter, page->offset, page->limit,
       [call, is_kept, filter = *filter, page = *page](const Result<letters::Letters::Page>& found) {
-        if (!found) return call->refuse(500, "dlq_read_error", found.error().message());
+        if (!found) return refuse_letter_access(*call, "dlq_read_error", found.error());
         JsonList entries;
         for (const letters::Letter& letter : found->letters)
           entries.add_json(letters::to_json(letter, filter.ids.size() == 1 ? record_bytes_whole : record_bytes_shown));
@@ -124,7 +129,7 @@ void clear_letters(Services& services, const CallPtr& call) {
   const std::optional<letters::Filter> filter = filter_in(*call);
   if (!filter) return;
   services.worker.remove_letters(program->id, *filter, [call](const Result<std::uint64_t>& removed) {
-    if (!removed) return call->refuse(500, "dlq_clear_error", removed.error().message());
+    if (!removed) return refuse_letter_access(*call, "dlq_clear_error", removed.error());
     call->entry->detail = fmt::format("{} removed", *removed);
     call->answer(200, JsonObject().set("cleared", true).set("removed", *removed).text());
   });
