@@ -41,7 +41,7 @@ class Planner {
     if (!placement.may_try) return std::nullopt;
     const bool is_stuck = owner->is_cut_off || (owner->lacks_disk() && placement.wish == Task::Wish::run) ||
                           (placement.at_owner && placement.at_owner->journal_wait >= policy_.timeout);
-    const bool is_spent = placement.is_in(Phase::spent) && placement.wish == Task::Wish::run;
+    const bool is_spent = placement.is_in(Phase::spent) && placement.wish != Task::Wish::rest;
     std::optional<Action> action;
     if (record.is_replicated && (is_stuck || (is_spent && placement.failures + 1 >= failures_to_give_up)))
       action = elsewhere(placement, Strategy::least_loaded, Reason::failover);

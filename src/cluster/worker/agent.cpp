@@ -61,6 +61,11 @@ bool Agent::takes_events(const std::string& program) const {
   return !is_frozen_ && holding && holding->takes_events();
 }
 
+bool Agent::serves_letters(const std::string& program) const {
+  const std::shared_ptr<Holding> holding = holding_of(program);
+  return holding && holding->serves_letters();
+}
+
 std::string Agent::trouble() const {
   const MutexLock lock(mutex_);
   return trouble_;

@@ -37,6 +37,7 @@ class Agent {
 
   void pull(PullCall call, Done<PullCall::Answer> done);
   [[nodiscard]] bool takes_events(const std::string& program) const;
+  [[nodiscard]] bool serves_letters(const std::string& program) const;
   /// Why the coordinator has not answered the last report; empty: it has.
   [[nodiscard]] std::string trouble() const;
 

@@ -5,6 +5,10 @@
 namespace varpulis::cluster {
 namespace {
 
+Error letters_not_loaded() {
+  return {ErrorCode::unavailable, "the worker has not loaded the pipeline's dead letters. Hint: retry in a few seconds"};
+}
+
 void answer_call(const CallService& service, const TakeCall& call, const Done<TakeCall::Answer>& done) {
   if (!service.agent.takes_events(call.program))
     return done(Error(ErrorCode::unavailable, "it is on its way to another worker"));
@@ -47,10 +51,12 @@ void answer_call(const CallService& service, const CountLettersCall& call, const
   service.worker.count_letters(call.programs, done);
 }
 void answer_call(const CallService& service, const ReadLettersCall& call, const Done<ReadLettersCall::Answer>& done) {
+  if (!service.agent.serves_letters(call.program)) return done(letters_not_loaded());
   service.worker.read_letters(call.program, call.filter, call.offset, call.letters_max, done);
 }
 void answer_call(const CallService& service, const RemoveLettersCall& call,
                  const Done<RemoveLettersCall::Answer>& done) {
+  if (!service.agent.serves_letters(call.program)) return done(letters_not_loaded());
   service.worker.remove_letters(call.program, call.filter, done);
 }
 void answer_call(const CallService& service, const ReplayLettersCall& call,

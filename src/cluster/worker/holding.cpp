@@ -113,6 +113,7 @@ Result<bool> Holding::step_as_owner(const Task& task) {
   if (task.leaves_as != 0) return false;
   if (task.wish != Task::Wish::run) {
     if (task.wish == Task::Wish::pause && is_running_) return pause(), true;
+    if (task.wish == Task::Wish::pause && task.is_replicated && parts_.runner.stores_letters()) return hold_paused(task);
     if (task.wish == Task::Wish::rest && is_with_runner_) return end_run(), true;
     note([](TaskReport& report) { report.phase = Phase::idle; });
     return false;
@@ -163,7 +164,7 @@ std::optional<TaskReport> Holding::report() const {
   lock.unlock();
   if (!report || (report->phase != Phase::open && report->phase != Phase::idle)) return report;
   report->status = parts_.runner.status(program_);
-  if (report->phase != Phase::open) return report;
+  if (report->phase != Phase::open && (!own || own->check())) return report;
   if (const Result<void> goes_on = own ? own->check() : Result<void>(); !goes_on) {
     report->failure = Failure::of(goes_on.error());
   } else if (report->status && report->status->lacked_disk) {
@@ -287,6 +288,7 @@ void Holding::open(const Task& task) {
                         started);
   });
   is_running_ = opened.ok();
+  open_letters(task);
   if (!opened) return note_failure(Phase::failed, opened.error());
   note([](TaskReport& report) { report.phase = Phase::open; });
 }
@@ -308,6 +310,7 @@ void Holding::end_run() {
         [this](const auto& done) { parts_.runner.end(program_, [done] { done({}); }); }));
   const MutexLock lock(mutex_);
   journal_.reset();
+  has_letters_ = is_held_paused_ = false;
   is_handed_over_ = false;
 }
 

@@ -43,6 +43,7 @@ class Holding final : public std::enable_shared_from_this<Holding> {
   [[nodiscard]] std::optional<TaskReport> report() const;
   [[nodiscard]] bool is_over() const;
   [[nodiscard]] bool takes_events() const;
+  [[nodiscard]] bool serves_letters() const;
 
  private:
   using Phase = TaskReport::Phase;
@@ -78,6 +79,11 @@ class Holding final : public std::enable_shared_from_this<Holding> {
   [[nodiscard]] Result<void> drop_state();
   void reload(const Task& task);
 
+  // holding_letters.cpp
+  void open_letters(const Task& task);
+  /// False: there was nothing to do.
+  [[nodiscard]] bool hold_paused(const Task& task);
+
   // holding_move.cpp
   void arrive(const Task& task);
   void take_over(const Task& task);
@@ -94,6 +100,7 @@ class Holding final : public std::enable_shared_from_this<Holding> {
   std::optional<Task> held_;  // as it was when its generation began here, with the text that runs
   bool is_used_ = false;      // that generation: each is good for one start
   bool is_with_runner_ = false, is_running_ = false;
+  bool is_held_paused_ = false;
   std::uint64_t last_proposal_ = 0;
   std::unique_ptr<hosting::StateImport> arrival_;  // it is complete
   std::optional<Departure> departure_;
@@ -105,6 +112,7 @@ class Holding final : public std::enable_shared_from_this<Holding> {
   std::shared_ptr<StreamJournal> journal_ VARPULIS_GUARDED_BY(mutex_);  // of the generation in the report
   bool is_stream_full_ VARPULIS_GUARDED_BY(mutex_) = false;
   bool is_handed_over_ VARPULIS_GUARDED_BY(mutex_) = false;
+  bool has_letters_ VARPULIS_GUARDED_BY(mutex_) = false;
   bool is_busy_ VARPULIS_GUARDED_BY(mutex_) = false, has_news_ VARPULIS_GUARDED_BY(mutex_) = false;
   bool is_frozen_ VARPULIS_GUARDED_BY(mutex_) = false, is_released_ VARPULIS_GUARDED_BY(mutex_) = false;
 };
