@@ -38,7 +38,8 @@ bool write_all(int descriptor, std::string_view bytes) {
   return true;
 }
 
-std::string letter_line(std::string_view head, std::string_view cause, std::string_view raw, std::optional<std::int64_t> date) {
+std::string letter_line(std::string_view head, std::string_view cause, std::string_view raw,
+                        std::optional<std::int64_t> date) {
   std::string line = "{";
   if (date) line += fmt::format("\"timestamp\": \"{}\", ", format_time(EventTime{*date}));
   line += head;
@@ -93,10 +94,14 @@ std::string dead_letter_line(const RefusedRow& row, std::optional<std::int64_t> 
 }
 
 Error dead_letters_full(const std::string& path, std::uint64_t bytes_max) {
-  return Error(ErrorCode::limit_exceeded, fmt::format("{} is full with {} MB: `varpulis dlq` replays or drops what is in it", path, bytes_max / 1'000'000));
+  return Error(
+      ErrorCode::limit_exceeded,
+      fmt::format("{} is full with {} MB: `varpulis dlq` replays or drops what is in it", path, bytes_max / 1'000'000));
 }
 
-std::optional<std::int64_t> DeadLetterFile::date() const { return options_.date ? std::optional(options_.date()) : std::nullopt; }
+std::optional<std::int64_t> DeadLetterFile::date() const {
+  return options_.date ? std::optional(options_.date()) : std::nullopt;
+}
 
 void DeadLetterFile::add(const BadRecord& record) { write(dead_letter_line(record, date())); }
 

@@ -108,7 +108,8 @@ class MqttSink final : public catalog::Sink {
         if (!number) return SinkAnswer{.outcome = SinkAnswer::Outcome::try_again, .taken = i, .cause = publisher_->state()};
         last_ = *number;
       } else {
-        refusals_.emplace_back(durable_ + numbers_.size(), catalog::Refusal{.record = std::string(record.text), .cause = why_not_});
+        refusals_.emplace_back(durable_ + numbers_.size(),
+                               catalog::Refusal{.record = std::string(record.text), .cause = why_not_});
       }
       numbers_.push_back(last_);
       rest.remove_prefix(end + 1);
@@ -124,7 +125,8 @@ class MqttSink final : public catalog::Sink {
   [[nodiscard]] std::vector<catalog::Refusal> take_refusals() override {
     std::vector<catalog::Refusal> all = publisher_->take_refusals();
     // A row that is not confirmed yet would be rejected again after a crash.
-    for (; !refusals_.empty() && refusals_.front().first < durable_; refusals_.pop_front()) all.push_back(std::move(refusals_.front().second));
+    for (; !refusals_.empty() && refusals_.front().first < durable_; refusals_.pop_front())
+      all.push_back(std::move(refusals_.front().second));
     return all;
   }
   [[nodiscard]] catalog::SinkHealth health() const override { return publisher_->health(); }

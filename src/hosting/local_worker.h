@@ -100,7 +100,7 @@ class LocalWorker final : public Worker {
   struct Entry {
     std::string owner;
     Run run = {};
-    std::shared_ptr<letters::LetterJournal> letters = nullptr;  // null: there is only the file
+    std::shared_ptr<letters::LetterJournal> letters = nullptr;        // null: there is only the file
     std::function<void(std::vector<std::string>)> pausing = nullptr;  // waits for the last checkpoint
   };
 

@@ -42,7 +42,9 @@ class Fates {
 }  // namespace
 
 void LocalWorker::open_letters(const Assignment& program) {
-  const std::shared_ptr<letters::LetterJournal> opened = letters_in(host_.folder_of(program.id), program.replica->journal_over(host_.shared_journal()->take(program.number), nullptr), clock_, true);
+  const std::shared_ptr<letters::LetterJournal> opened =
+      letters_in(host_.folder_of(program.id),
+                 program.replica->journal_over(host_.shared_journal()->take(program.number), nullptr), clock_, true);
   // Updates the file for count_letters(). After an error, the next request retries and reports it.
   static_cast<void>(opened->letters().read({}, 0, 0));
   close_letters(program.id);
@@ -66,7 +68,8 @@ void LocalWorker::close_letters(const std::string& id) {
 std::shared_ptr<const letters::Letters> LocalWorker::letters_of(const std::string& id) const {
   const MutexLock lock(mutex_);
   const auto found = entries_.find(id);
-  if (found == entries_.end() || !found->second.letters) return std::make_shared<letters::Letters>(host_.dead_letters_of(id));
+  if (found == entries_.end() || !found->second.letters)
+    return std::make_shared<letters::Letters>(host_.dead_letters_of(id));
   return {found->second.letters, &found->second.letters->letters()};
 }
 
@@ -175,9 +178,10 @@ Result<letters::Replayed> LocalWorker::replay_now(const std::string& id, const R
     if (!letter) return {letters::Fate{.cause = letter.error().message()}};
     return give_away({*letter});
   };
-  Result<letters::Replayed> replayed = letters::replay(*letters_of(id), replay.filter, give,
-                                                       [&] { return !has_mended && may_go_on(); });
-  if (!replayed && replayed.error().code() != ErrorCode::unavailable) return Error(ErrorCode::io, replayed.error().message());
+  Result<letters::Replayed> replayed =
+      letters::replay(*letters_of(id), replay.filter, give, [&] { return !has_mended && may_go_on(); });
+  if (!replayed && replayed.error().code() != ErrorCode::unavailable)
+    return Error(ErrorCode::io, replayed.error().message());
   return replayed;
 }
 

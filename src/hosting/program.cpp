@@ -80,7 +80,8 @@ Result<void> Program::open() {
   } else if (surroundings_.journal != nullptr) {
     journal_ = surroundings_.journal->take(who_.number);
   }
-  if (journal_ && checkpoints_) dead_letters_ = letters_in(who_.folder, journal_, surroundings_.clock, replicated_ != nullptr);
+  if (journal_ && checkpoints_)
+    dead_letters_ = letters_in(who_.folder, journal_, surroundings_.clock, replicated_ != nullptr);
   const Result<live::Past> past =
       journal_ && checkpoints_ ? live::look_back(who_.folder, surroundings_.release, *journal_) : live::Past();
   const Result<void> may_go_on = past ? judge(*past) : past.error();

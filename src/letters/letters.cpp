@@ -48,7 +48,8 @@ bool write_text(const Descriptor& file, std::string_view text) {
 }
 
 /// Calls `see` with each line. Without `with_last`, an unterminated last line is only returned: it may still be written.
-Result<std::string> read_lines(const Descriptor& file, const std::string& path, bool with_last, const std::function<Result<void>(std::string_view line)>& see) {
+Result<std::string> read_lines(const Descriptor& file, const std::string& path, bool with_last,
+                               const std::function<Result<void>(std::string_view line)>& see) {
   std::string text;
   for (;;) {
     const std::size_t before = text.size();
@@ -134,7 +135,8 @@ Result<Letters::Page> Letters::read(const Filter& filter, std::size_t offset, st
   return read_with({}, filter, offset, letters_max);
 }
 
-Result<Letters::Page> Letters::read_with(std::string_view more, const Filter& filter, std::size_t offset, std::size_t letters_max) const {
+Result<Letters::Page> Letters::read_with(std::string_view more, const Filter& filter, std::size_t offset,
+                                         std::size_t letters_max) const {
   Page page;
   const bool takes_all = filter.is_empty();
   const auto visit = [&](std::string_view line) {

@@ -33,7 +33,9 @@ class AlertPort final : public Port {
   void take_up(std::string_view unsent) override;
   void give_up(bool is_kept) override;
   [[nodiscard]] RefusedRows take_refused() override { return std::exchange(refused_, {}); }
-  void hand_over_refused(std::string_view target, codec::DeadLetters* file) override { refused_.hand_over(connector_, target, file); }
+  void hand_over_refused(std::string_view target, codec::DeadLetters* file) override {
+    refused_.hand_over(connector_, target, file);
+  }
   [[nodiscard]] std::vector<std::string> losses() const override;
   [[nodiscard]] SinkStatistics statistics() override;
 

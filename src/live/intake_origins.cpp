@@ -19,12 +19,14 @@ std::unique_ptr<codec::BadRecords> Intake::with_origins(codec::BadRecords& to) {
       placed.origin = origin;
       if (intake.options_.dead_letters == nullptr || intake.lines_.empty()) return to.add(placed);
       const Lines& lines = intake.lines_.front();
-      intake.options_.dead_letters->add_input(placed, {.entry = lines.number, .index = offset_in_batch(lines, record.raw)});
+      intake.options_.dead_letters->add_input(placed,
+                                              {.entry = lines.number, .index = offset_in_batch(lines, record.raw)});
     }
     /// Independent of epochs and checkpoints. A record that was copied is the first unread line.
     static std::uint64_t offset_in_batch(const Lines& lines, std::string_view raw) {
       const std::string& text = *static_cast<const std::string*>(lines.owner.get());
-      const bool is_inside = !std::less<>()(raw.data(), text.data()) && std::less<>()(raw.data(), text.data() + text.size());
+      const bool is_inside =
+          !std::less<>()(raw.data(), text.data()) && std::less<>()(raw.data(), text.data() + text.size());
       return static_cast<std::uint64_t>((is_inside ? raw.data() : lines.text.data()) - text.data());
     }
     Intake& intake;

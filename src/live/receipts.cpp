@@ -142,7 +142,8 @@ class Receipts::Sink final : public catalog::Sink {
   /// Passes the refusals of the receipt with this entry number to the port.
   void release(std::uint64_t entry, std::vector<catalog::Refusal> refusals) {
     for (std::size_t i = 0; i < refusals.size() && receipts_.letters_ != nullptr; ++i) {
-      receipts_.letters_->note_receipt({.connector = {}, .target = mark_, .cause = {}, .record = refusals[i].record}, {.entry = entry, .index = i});
+      receipts_.letters_->note_receipt({.connector = {}, .target = mark_, .cause = {}, .record = refusals[i].record},
+                                       {.entry = entry, .index = i});
     }
     receipts_.has_refusals_ = receipts_.has_refusals_ || !refusals.empty();
     receipts_.untaken_ += refusals.size();

@@ -20,7 +20,8 @@ namespace varpulis::live {
 class Receipts {
  public:
   /// All arguments outlive this, and this outlives its sinks.
-  Receipts(journal::ProgramJournal& journal, Clock& clock, codec::DeadLetters* letters = nullptr) : journal_(journal), clock_(clock), letters_(letters) {}
+  Receipts(journal::ProgramJournal& journal, Clock& clock, codec::DeadLetters* letters = nullptr)
+      : journal_(journal), clock_(clock), letters_(letters) {}
   Receipts(const Receipts&) = delete;
   Receipts& operator=(const Receipts&) = delete;
 

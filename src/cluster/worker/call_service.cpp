@@ -6,7 +6,8 @@ namespace varpulis::cluster {
 namespace {
 
 Error letters_not_loaded() {
-  return {ErrorCode::unavailable, "the worker has not loaded the pipeline's dead letters. Hint: retry in a few seconds"};
+  return {ErrorCode::unavailable,
+          "the worker has not loaded the pipeline's dead letters. Hint: retry in a few seconds"};
 }
 
 void answer_call(const CallService& service, const TakeCall& call, const Done<TakeCall::Answer>& done) {

@@ -113,7 +113,8 @@ Result<bool> Holding::step_as_owner(const Task& task) {
   if (task.leaves_as != 0) return false;
   if (task.wish != Task::Wish::run) {
     if (task.wish == Task::Wish::pause && is_running_) return pause(), true;
-    if (task.wish == Task::Wish::pause && task.is_replicated && parts_.runner.stores_letters()) return hold_paused(task);
+    if (task.wish == Task::Wish::pause && task.is_replicated && parts_.runner.stores_letters())
+      return hold_paused(task);
     if (task.wish == Task::Wish::rest && is_with_runner_) return end_run(), true;
     note([](TaskReport& report) { report.phase = Phase::idle; });
     return false;
