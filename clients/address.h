@@ -27,22 +27,23 @@ inline std::string decoded(std::string_view text) {
 }
 
 struct Address {
-  std::string user, password, host, port, name;  // empty where the address does not say them
+  std::string user, host, port, name;  // empty where the address does not say them
+  Secret password;
   std::vector<std::pair<std::string, std::string>> parameters;
 
   Address() = default;
   /// The connector's `username` and `password` win over those in its `url`. Passwords that were not encoded are understood as far as
   /// they can be told from the rest.
   explicit Address(const Settings& settings) {
-    const std::string url = settings.get("url");
-    std::string_view rest = url;
+    const Secret url(settings.get("url"));
+    std::string_view rest = url.reveal();
     if (const std::size_t scheme = rest.find("://"); scheme != std::string_view::npos) rest.remove_prefix(scheme + 3);
     take_parameters(rest);
     if (const std::size_t at = rest.rfind('@'); at != std::string_view::npos) {
       const std::string_view credentials = rest.substr(0, at);
       const std::size_t colon = credentials.find(':');
       user = decoded(credentials.substr(0, colon));
-      if (colon != std::string_view::npos) password = decoded(credentials.substr(colon + 1));
+      if (colon != std::string_view::npos) password = Secret(decoded(credentials.substr(colon + 1)));
       rest.remove_prefix(at + 1);
     }
     if (const std::size_t slash = rest.find('/'); slash != std::string_view::npos) {
@@ -55,7 +56,7 @@ struct Address {
     if (colon != std::string_view::npos) port = rest.substr(colon + 1);
     host = bracket == std::string_view::npos ? decoded(rest.substr(0, colon)) : std::string(rest.substr(1, bracket - 1));
     if (const std::string given = settings.get("username"); !given.empty()) user = given;
-    if (const std::string given = settings.get("password"); !given.empty()) password = given;
+    if (const Secret given(settings.get("password")); !given.empty()) password = given;
   }
 
  private:

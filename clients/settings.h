@@ -5,27 +5,41 @@
 #include <string>
 #include <string_view>
 
+#include "base/secret.h"
 #include "client/lookup_abi.h"
 
 namespace varpulis::clients {
+
+/// A null-terminated copy of a secret, for C libraries.
+class SecretCString {
+ public:
+  explicit SecretCString(const Secret& secret) : text_(secret.reveal()) {}
+  SecretCString(const SecretCString&) = delete;
+  SecretCString& operator=(const SecretCString&) = delete;
+  ~SecretCString() { zeroize(text_); }
+  [[nodiscard]] const std::string& reveal() const { return text_; }
+
+ private:
+  std::string text_;
+};
 
 class Settings {
  public:
   Settings(const varpulis_setting* settings, std::size_t count) {
     for (std::size_t i = 0; i < count; ++i) {
       values_.emplace(std::string(settings[i].name.data, settings[i].name.size),
-                      std::string(settings[i].value.data, settings[i].value.size));
+                      std::string_view(settings[i].value.data, settings[i].value.size));
     }
   }
   /// The parameter, or `otherwise`.
   [[nodiscard]] std::string get(const std::string& name, std::string_view otherwise = {}) const {
     const auto found = values_.find(name);
-    return found == values_.end() ? std::string(otherwise) : found->second;
+    return std::string(found == values_.end() ? otherwise : found->second.reveal());
   }
-  [[nodiscard]] const std::map<std::string, std::string>& all() const { return values_; }
+  [[nodiscard]] const std::map<std::string, Secret>& all() const { return values_; }
 
  private:
-  std::map<std::string, std::string> values_;
+  std::map<std::string, Secret> values_;
 };
 
 /// Where a request leaves its text.

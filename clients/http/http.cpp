@@ -154,7 +154,7 @@ class Connection {
     }
     if (is_trusted && !user_.empty()) {
       curl_easy_setopt(curl, CURLOPT_USERNAME, user_.c_str());
-      curl_easy_setopt(curl, CURLOPT_PASSWORD, password_.c_str());
+      curl_easy_setopt(curl, CURLOPT_PASSWORD, SecretCString(password_).reveal().c_str());
     }
     return curl_easy_perform(curl);
   }
@@ -192,13 +192,13 @@ class Connection {
   /// Those in the address are taken out of it, since a redirect does not repeat them.
   void set_credentials() {
     user_ = settings_.get("username");
-    password_ = settings_.get("password");
+    password_ = Secret(settings_.get("password"));
     const ParsedAddress address = parsed(url_);
     const std::string user = part(address, CURLUPART_USER, CURLU_URLDECODE), password = part(address, CURLUPART_PASSWORD, CURLU_URLDECODE);
     if (user.empty() && password.empty()) return;
     if (user_.empty()) {
       user_ = user;
-      password_ = password;
+      password_ = Secret(password);
     }
     curl_url_set(address.get(), CURLUPART_USER, nullptr, 0);
     curl_url_set(address.get(), CURLUPART_PASSWORD, nullptr, 0);
@@ -222,7 +222,8 @@ class Connection {
   Egress egress_;
   std::unique_ptr<CURL, FreeHandle> handle_;
   Headers own_headers_, plain_headers_;
-  std::string url_, user_, password_, body_;
+  std::string url_, user_, body_;
+  Secret password_;
   std::string host_, refusal_;  // the request's host; why an address may not be reached
   std::array<char, CURL_ERROR_SIZE> error_{};
   bool posts_ = false;

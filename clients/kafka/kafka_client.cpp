@@ -103,7 +103,7 @@ bool add_settings(rd_kafka_conf_t& configuration, const Settings& settings, Clie
       cause = "`" + parameter + "` is not for programs to decide: it would make them lose messages";
       return false;
     }
-    if (!set(configuration, parameter, option, value, cause)) return false;
+    if (!set(configuration, parameter, option, SecretCString(value).reveal(), cause)) return false;
   }
   return add_sign_in(configuration, settings, cause);
 }

@@ -44,7 +44,7 @@ void pack_members(std::string& to, const rd_kafka_message_t& message) {
 
 std::unique_ptr<Source> Source::open(const std::vector<Settings>& subscriptions, const Host& host, const std::vector<Place>& places, std::string& cause) {
   const auto shared = [](const Settings& subscription) {
-    std::map<std::string, std::string> all = subscription.all();
+    std::map<std::string, Secret> all = subscription.all();
     for (const std::string_view name : of_subscription) all.erase(std::string(name));
     return all;
   };

@@ -51,7 +51,9 @@ std::string MysqlConnection::connect(std::int64_t timeout_ms) {
   }
   const unsigned long options = CLIENT_MULTI_RESULTS /* for CALL */ | (hosts.size() > 1 ? CLIENT_REMEMBER_OPTIONS : 0UL);
   const auto connects = [&](const std::string& host) {
-    return mysql_real_connect(connection, text(host), text(address_.user), text(address_.password), text(address_.name), port, text(socket), options) != nullptr;
+    return mysql_real_connect(connection, text(host), text(address_.user),
+                              text(SecretCString(address_.password).reveal()), text(address_.name), port, text(socket),
+                              options) != nullptr;
   };
   if (std::ranges::none_of(hosts, connects)) return refused(mysql_error(connection));
   // The library goes on in clear with a server that has no TLS, even where it is told to enforce it.

@@ -61,7 +61,7 @@ void NatsConnection::add_server(const Settings& settings, std::string_view url) 
                       .port = address.port.empty() ? "4222" : address.port,
                       .user = has_token ? "" : address.user,
                       .password = address.password,
-                      .token = has_token && !address.user.empty() ? address.user : token_,
+                      .token = has_token && !address.user.empty() ? Secret(address.user) : token_,
                       .is_encrypted = is_encrypted_ || scheme == "tls"});
 }
 
@@ -118,8 +118,9 @@ Outcome NatsConnection::connect(const Server& server) {
 natsStatus NatsConnection::sign_in(natsOptions* options, const Server& server, const std::string& nkey) const {
   if (!credentials_.empty()) return natsOptions_SetUserCredentialsFromFiles(options, credentials_.c_str(), nullptr);
   if (!nkey_file_.empty()) return natsOptions_SetNKeyFromSeed(options, nkey.c_str(), nkey_file_.c_str());
-  if (!server.user.empty()) return natsOptions_SetUserInfo(options, server.user.c_str(), server.password.c_str());
-  return server.token.empty() ? NATS_OK : natsOptions_SetToken(options, server.token.c_str());
+  if (!server.user.empty())
+    return natsOptions_SetUserInfo(options, server.user.c_str(), SecretCString(server.password).reveal().c_str());
+  return server.token.empty() ? NATS_OK : natsOptions_SetToken(options, SecretCString(server.token).reveal().c_str());
 }
 
 natsStatus NatsConnection::encrypt(natsOptions* options) const {

@@ -44,7 +44,8 @@ class NatsConnection {
 
  private:
   struct Server {
-    std::string host, port, user, password, token;
+    std::string host, port, user;
+    Secret password, token;
     bool is_encrypted = false;
   };
   using Options = std::unique_ptr<natsOptions, NatsDestroy<&natsOptions_Destroy>>;
@@ -55,7 +56,9 @@ class NatsConnection {
   [[nodiscard]] natsStatus encrypt(natsOptions* options) const;
 
   const Egress egress_;
-  const std::string name_, token_, credentials_, nkey_file_, ca_file_, certificate_file_, key_file_;
+  const std::string name_;
+  const Secret token_;
+  const std::string credentials_, nkey_file_, ca_file_, certificate_file_, key_file_;
   const bool is_encrypted_;
   std::vector<Server> servers_;
   std::size_t next_ = 0;

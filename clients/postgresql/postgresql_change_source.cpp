@@ -20,7 +20,7 @@ Address address_of(const Settings& settings) {
   address.port = settings.get("port");
   address.name = settings.get("dbname");
   address.user = settings.get("user");
-  address.password = settings.get("password");
+  address.password = Secret(settings.get("password"));
   for (const auto& [parameter, name] : {std::pair("sslmode", "sslmode"), std::pair("ca_file", "sslrootcert")}) {
     if (const std::string value = settings.get(parameter); !value.empty()) address.parameters.emplace_back(name, value);
   }

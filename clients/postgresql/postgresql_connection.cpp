@@ -31,7 +31,8 @@ PostgresConnection::End PostgresConnection::connect(const std::string& settings)
   add("port", address_.port);
   add("dbname", address_.name);
   add("user", address_.user);
-  add("password", address_.password);
+  const SecretCString password(address_.password);
+  add("password", password.reveal());
   for (const auto& [name, value] : address_.parameters) add(name.c_str(), value);
   for (const auto& [name, value] : more_) add(name.c_str(), value);
   if (egress_.is_limited()) {

@@ -60,7 +60,10 @@ bool RedisConnection::open() {
     fail();
     return false;
   }
-  if (!address_.password.empty() && !(address_.user.empty() ? is_accepted({"AUTH", address_.password}) : is_accepted({"AUTH", address_.user, address_.password}))) return false;
+  if (!address_.password.empty() &&
+      !(address_.user.empty() ? is_accepted({"AUTH", address_.password.reveal()})
+                              : is_accepted({"AUTH", address_.user, address_.password.reveal()})))
+    return false;
   return address_.name.empty() || is_accepted({"SELECT", address_.name});
 }
 

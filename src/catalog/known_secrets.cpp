@@ -43,14 +43,13 @@ void KnownSecrets::add(std::string_view secret) {
     if (secret.starts_with(scheme) && secret.size() >= scheme.size() + bytes_min) secret.remove_prefix(scheme.size());
   }
   const MutexLock lock(mutex_);
-  if (secret.size() < bytes_min || std::ranges::find(secrets_, secret) != secrets_.end()) return;
+  if (secret.size() < bytes_min || std::ranges::find(secrets_, secret, &Secret::reveal) != secrets_.end()) return;
   secrets_.emplace_back(secret);
-  std::ranges::stable_sort(secrets_, std::greater{}, &std::string::size);
+  std::ranges::stable_sort(secrets_, std::greater{}, [](const Secret& each) { return each.reveal().size(); });
   for (const std::size_t before : {0U, 1U, 2U}) {
-    const std::string inner = inner_digits(secret, before, Alphabet::standard);
+    const Secret inner(inner_digits(secret, before, Alphabet::standard));
     encoded_.push_back(inner);
-    if (std::string other = inner_digits(secret, before, Alphabet::url); other != inner)
-      encoded_.push_back(std::move(other));
+    if (Secret other(inner_digits(secret, before, Alphabet::url)); other != inner) encoded_.push_back(std::move(other));
   }
 }
 
@@ -70,11 +69,13 @@ bool KnownSecrets::empty() const {
 std::string KnownSecrets::hidden(std::string_view text) const {
   const MutexLock lock(mutex_);
   std::string result(text);
-  for (const std::string& secret : secrets_) {
+  for (const Secret& each : secrets_) {
+    const std::string_view secret = each.reveal();
     for (auto part = find_secret(result, secret, 0); part; part = find_secret(result, secret, part->begin + 3))
       result.replace(part->begin, part->end - part->begin, "***");
   }
-  for (const std::string& encoded : encoded_) {
+  for (const Secret& each : encoded_) {
+    const std::string_view encoded = each.reveal();
     for (auto part = find_secret(result, encoded, 0); part; part = find_secret(result, encoded, part->begin + 3)) {
       // All of it goes: the rest would tell its neighbours, and how long it is.
       auto& [at, end] = *part;

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "base/mutex.h"
+#include "base/secret.h"
 #include "catalog/connector.h"
 
 namespace varpulis::catalog {
@@ -23,9 +24,9 @@ class KnownSecrets {
  private:
   static constexpr std::size_t bytes_min = 4;
   mutable Mutex mutex_;
-  std::vector<std::string> secrets_ VARPULIS_GUARDED_BY(mutex_);  // the longest first: one may contain another
+  std::vector<Secret> secrets_ VARPULIS_GUARDED_BY(mutex_);  // the longest first: one may contain another
   // What base64 makes of them, wherever they stand in the text that it encodes.
-  std::vector<std::string> encoded_ VARPULIS_GUARDED_BY(mutex_);
+  std::vector<Secret> encoded_ VARPULIS_GUARDED_BY(mutex_);
 };
 
 }  // namespace varpulis::catalog

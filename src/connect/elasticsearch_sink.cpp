@@ -45,7 +45,7 @@ class Documents {
     peer.headers.set("Content-Type", "application/x-ndjson");
     std::string path = peer.target;
     while (path.ends_with('/')) path.pop_back();
-    head_ = fmt::format("POST {}/_bulk HTTP/1.1\r\n{}", path, peer.headers.text());
+    head_ = Secret(fmt::format("POST {}/_bulk HTTP/1.1\r\n{}", path, peer.headers.text()));
   }
 
   void set_run(std::string_view run) { run_ = run; }
@@ -89,7 +89,8 @@ class Documents {
       body.resize(before);
       break;
     }
-    Result<HttpExchange::Answer> answer = exchange_.ask(fmt::format("{}Content-Length: {}\r\n\r\n{}", head_, body.size(), body));
+    Result<HttpExchange::Answer> answer =
+        exchange_.ask(fmt::format("{}Content-Length: {}\r\n\r\n{}", head_.reveal(), body.size(), body));
     if (!answer) {
       // Some servers hang up on a request that is too large before their answer can be read, and a slow network does not carry it in time.
       if (body.size() > unanswered_bytes_min) request_bytes_ = body.size() / 2;
@@ -138,7 +139,8 @@ class Documents {
     return {.is_done = false, .is_refused = code != timed_out && code != too_many && code < not_yet, .cause = std::move(cause)};
   }
 
-  std::string server_, head_, run_;
+  std::string server_, run_;
+  Secret head_;  // includes the credentials
   HttpExchange exchange_;
   std::vector<Outcome> answered_;  // rows of the last request
   std::uint64_t answered_from_ = 0;
@@ -155,15 +157,18 @@ const varpulis_sink_client elasticsearch_client = {
       return new Documents(std::move(*peer), number_of(settings, "timeout", timeout_ms));
     },
     // The ids keep rows from coming twice: the server need not be asked.
-    .last_number = [](void* sink, varpulis_text run, std::uint64_t* /*last*/, varpulis_take_text /*take*/, void* /*to*/) {
-      static_cast<Documents*>(sink)->set_run(text_of(run));
-      return varpulis_fine;
-    },
-    .send = [](void* sink, const varpulis_record* records, std::size_t count, std::uint64_t first, std::size_t* taken, varpulis_take_text take, void* to) {
-      std::string cause;
-      const varpulis_result result = static_cast<Documents*>(sink)->send(records, count, first, *taken, cause);
-      return cause.empty() ? result : say(result, cause, take, to);
-    },
+    .last_number =
+        [](void* sink, varpulis_text run, std::uint64_t* /*last*/, varpulis_take_text /*take*/, void* /*to*/) {
+          static_cast<Documents*>(sink)->set_run(text_of(run));
+          return varpulis_fine;
+        },
+    .send =
+        [](void* sink, const varpulis_record* records, std::size_t count, std::uint64_t first, std::size_t* taken,
+           varpulis_take_text take, void* to) {
+          std::string cause;
+          const varpulis_result result = static_cast<Documents*>(sink)->send(records, count, first, *taken, cause);
+          return cause.empty() ? result : say(result, cause, take, to);
+        },
     .close = [](void* sink) { delete static_cast<Documents*>(sink); },
     .records_max = 5'000,
     .gather_ms = 200,

@@ -58,7 +58,7 @@ Result<EmailSettings> email_settings(const catalog::ConnectorSettings& settings)
   if (encryption == "tls") address.tls = tls;
   if (encryption == "starttls") result.server.start_tls = tls;
   result.server.user = text_of(settings, "username");
-  result.server.password = text_of(settings, "password");
+  result.server.password = Secret(text_of(settings, "password"));
   result.server.timeout = std::max(duration_of(settings, "timeout", result.server.timeout), std::chrono::milliseconds(1));
   VARPULIS_TRY(result.from, address_of(text_of(settings, "from")));
   for (const std::string& each : listed(settings.find("to"))) {

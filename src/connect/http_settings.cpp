@@ -51,7 +51,9 @@ Error wrong_http_setting(const catalog::ConnectorSettings& settings, std::string
   return Error(ErrorCode::invalid_argument, fmt::format("the connector {}: {}", settings.connector, why));
 }
 
-void RequestHeaders::set(std::string_view name, std::string_view value) { lines_[in_small_letters(name)] = fmt::format("{}: {}\r\n", name, value); }
+void RequestHeaders::set(std::string_view name, std::string_view value) {
+  lines_[in_small_letters(name)] = Secret(fmt::format("{}: {}\r\n", name, value));
+}
 
 void RequestHeaders::set_if_missing(std::string_view name, std::string_view value) {
   if (!has(in_small_letters(name))) set(name, value);
@@ -59,7 +61,7 @@ void RequestHeaders::set_if_missing(std::string_view name, std::string_view valu
 
 std::string RequestHeaders::text() const {
   std::string all;
-  for (const auto& [name, line] : lines_) all += line;
+  for (const auto& [name, line] : lines_) all += line.reveal();
   return all;
 }
 
@@ -82,7 +84,7 @@ Result<HttpPeer> http_peer(const catalog::ConnectorSettings& settings) {
   std::string_view user = text_of(settings, "username"), password = text_of(settings, "password");
   if (user.empty() && password.empty()) {
     user = url->user;
-    password = url->password;
+    password = url->password.reveal();
   }
   if (!user.empty() || !password.empty()) peer.headers.set("Authorization", net::basic_authorization(user, password));
   if (const std::string_view token = text_of(settings, "token"); !token.empty()) peer.headers.set("Authorization", fmt::format("Bearer {}", token));

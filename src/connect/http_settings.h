@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/secret.h"
 #include "catalog/lookup.h"
 #include "net/address.h"
 
@@ -25,7 +26,7 @@ class RequestHeaders {
   [[nodiscard]] std::string text() const;
 
  private:
-  std::map<std::string, std::string> lines_;  // by name in small letters
+  std::map<std::string, Secret> lines_;  // by name in small letters
 };
 
 struct HttpPeer {

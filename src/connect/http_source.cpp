@@ -25,8 +25,8 @@ struct HookSettings {
   net::HttpServer::Options server;
   std::string path;
   std::vector<std::string> topics;  // below the path
-  std::vector<std::string> keys;    // each lets in
-  std::string authorization;        // the same for a user with a password
+  std::vector<Secret> keys;         // each lets in
+  Secret authorization;             // the same for a user with a password
   bool takes_whole = false;         // a body is one message, in a format that the program reads itself
   [[nodiscard]] bool is_open() const { return keys.empty() && authorization.empty(); }
 };
@@ -61,10 +61,10 @@ Result<HookSettings> hook_settings(const std::vector<catalog::ConnectorSettings>
   hook.path = fmt::format("/{}", without_slashes(text("path", "events")));
   for (const catalog::ConnectorSettings& each : subscriptions) hook.topics.emplace_back(without_slashes(text_of(each, "topic")));
   for (const std::string_view name : {"api_key", "token"}) {
-    if (std::string key = text(name); !key.empty()) hook.keys.push_back(std::move(key));
+    if (std::string key = text(name); !key.empty()) hook.keys.emplace_back(std::move(key));
   }
   if (const std::string user = text("username"), password = text("password"); !user.empty() || !password.empty()) {
-    hook.authorization = net::basic_authorization(user, password);
+    hook.authorization = Secret(net::basic_authorization(user, password));
   }
   if (const std::string certificate = text("certificate_file"); !certificate.empty()) {
     address.tls = net::Tls{.ca_file = {}, .certificate_file = certificate, .key_file = text("key_file")};
@@ -192,8 +192,8 @@ class WebHook final : public catalog::Source, net::HttpHandler {
     const std::string_view authorization = headers["Authorization"];
     std::string_view key = headers["X-API-Key"];
     if (key.empty() && equals_ignoring_case(authorization.substr(0, bearer.size()), bearer)) key = authorization.substr(bearer.size());
-    bool is_known = !settings_.authorization.empty() && net::is_same_secret(authorization, settings_.authorization);
-    for (const std::string& each : settings_.keys) is_known = net::is_same_secret(key, each) || is_known;
+    bool is_known = !settings_.authorization.empty() && settings_.authorization.matches(authorization);
+    for (const Secret& each : settings_.keys) is_known = each.matches(key) || is_known;
     return is_known;
   }
 

@@ -96,7 +96,7 @@ TEST(HttpUrl, has_its_parts) {
   EXPECT_TRUE(url->server.tls.has_value());
   EXPECT_EQ(url->host, "[::1]:8443");
   EXPECT_EQ(url->target, "/a%20b?c");
-  EXPECT_EQ(url->user + " " + url->password, "me a@b");
+  EXPECT_EQ(url->user + " " + std::string(url->password.reveal()), "me a@b");
   EXPECT_EQ(net::HttpUrl::parse("http://host")->target, "/");
   EXPECT_EQ(net::HttpUrl::parse("http://host?a")->target, "/?a");
   for (const std::string_view wrong : {"host", "ftp://host", "http://", "http://host:0", "http://ho st/", "http://host:1x"}) EXPECT_FALSE(net::HttpUrl::parse(wrong).ok()) << wrong;

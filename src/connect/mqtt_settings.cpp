@@ -39,7 +39,7 @@ Result<void> take_url(const catalog::ConnectorSettings& settings, std::string_vi
   if (const std::size_t at = url.rfind('@'); at != std::string_view::npos) {
     const std::size_t colon = std::min(url.find(':'), at);
     options.username = net::without_escapes(url.substr(0, colon));
-    if (colon < at) options.password = net::without_escapes(url.substr(colon + 1, at - colon - 1));
+    if (colon < at) options.password = Secret(net::without_escapes(url.substr(colon + 1, at - colon - 1)));
     url.remove_prefix(at + 1);
   }
   const std::size_t bracket = url.starts_with('[') ? url.find(']') : std::string_view::npos;
@@ -77,7 +77,8 @@ Result<mqtt::ClientOptions> mqtt_options(const catalog::ConnectorSettings& setti
     if (!has_port) options.port = tls_port;
   }
   if (const std::string_view user = text_of(settings, "username"); !user.empty()) options.username = user;
-  if (const std::string_view password = text_of(settings, "password"); !password.empty()) options.password = password;
+  if (const std::string_view password = text_of(settings, "password"); !password.empty())
+    options.password = Secret(password);
   const std::int64_t version = number_of(settings, "version").value_or(4);
   if (version != 3 && version != 4 && version != 5) return wrong(settings, fmt::format("there is no MQTT {}: version is 3 (3.1.1) or 5", version));
   options.version = version == 5 ? 5 : 4;

@@ -28,7 +28,9 @@ void GithubProvider::finish(std::string_view query, std::string_view cookie, std
             [this, done = std::move(done)](const Result<WebRequests::Answer>& answer) {
               const Result<UntrustedJson> tokens = object_in(answer, "a token");
               if (!tokens) return done(tokens.error());
-              web_.send({.url = settings_.api + "/user", .authorization = "Bearer " + tokens->text_if_any("access_token"), .form = {}},
+              web_.send({.url = settings_.api + "/user",
+                         .authorization = Secret("Bearer " + tokens->text_if_any("access_token")),
+                         .form = {}},
                         [this, done](const Result<WebRequests::Answer>& user) { done(user_in(user)); });
             });
 }

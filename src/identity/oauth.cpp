@@ -58,8 +58,13 @@ std::string code_challenge(std::string_view verifier) {
 }
 
 std::string authorization_address(std::string_view endpoint, const ClientSettings& client, const PendingSignIn& attempt, std::string_view scope, FormFields more) {
-  const std::string fields = form_text({{"response_type", "code"}, {"client_id", client.client_id}, {"redirect_uri", client.callback}, {"scope", scope}, {"state", attempt.state},
-                                        {"code_challenge", code_challenge(attempt.verifier)}, {"code_challenge_method", "S256"}});
+  const std::string fields = form_text({{"response_type", "code"},
+                                        {"client_id", client.client_id},
+                                        {"redirect_uri", client.callback},
+                                        {"scope", scope},
+                                        {"state", attempt.state},
+                                        {"code_challenge", code_challenge(attempt.verifier.reveal())},
+                                        {"code_challenge_method", "S256"}});
   const char before = endpoint.find('?') == std::string_view::npos ? '?' : '&';
   return fmt::format("{}{}{}{}{}", endpoint, before, fields, more.size() == 0 ? "" : "&", form_text(more));
 }
@@ -91,13 +96,18 @@ Result<PendingSignIn> attempt_of(const Callback& callback, std::string_view cook
 WebRequest token_request(std::string_view endpoint, const ClientSettings& client, const PendingSignIn& attempt, std::string_view code, bool in_header) {
   WebRequest request{.url = std::string(endpoint),
                      .authorization = {},
-                     .form = form_text({{"grant_type", "authorization_code"}, {"code", code}, {"redirect_uri", client.callback}, {"code_verifier", attempt.verifier}})};
+                     .form = form_text({{"grant_type", "authorization_code"},
+                                        {"code", code},
+                                        {"redirect_uri", client.callback},
+                                        {"code_verifier", attempt.verifier.reveal()}})};
   if (in_header && !client.client_secret.empty()) {
-    request.authorization = net::basic_authorization(form_escaped(client.client_id), form_escaped(client.client_secret));
+    request.authorization =
+        Secret(net::basic_authorization(form_escaped(client.client_id), form_escaped(client.client_secret.reveal())));
     return request;
   }
   *request.form += "&" + form_text({{"client_id", client.client_id}});
-  if (!client.client_secret.empty()) *request.form += "&" + form_text({{"client_secret", client.client_secret}});
+  if (!client.client_secret.empty())
+    *request.form += "&" + form_text({{"client_secret", client.client_secret.reveal()}});
   return request;
 }
 

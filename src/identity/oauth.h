@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/result.h"
+#include "base/secret.h"
 #include "identity/pending_sign_ins.h"
 #include "identity/untrusted_json.h"
 #include "identity/web_requests.h"
@@ -25,7 +26,7 @@ using FormFields = std::initializer_list<std::pair<std::string_view, std::string
 /// Where we are known to a provider, and as which client.
 struct ClientSettings {
   std::string client_id;
-  std::string client_secret;  // empty: none
+  Secret client_secret;  // empty: none
   std::string callback;       // the address of ours to which the provider sends the browser back
 };
 

@@ -30,13 +30,14 @@ TEST(OAuth, RefusesOtherCallbacks) {
 }
 
 TEST(OAuth, SendsTheSecretWhereTheProviderWantsIt) {
-  const ClientSettings client{.client_id = "a:b", .client_secret = "c d", .callback = "https://here.example.com/back"};
-  const PendingSignIn attempt{.state = "s", .cookie = "c", .nonce = "n", .verifier = "v", .begun = {}};
+  const ClientSettings client{
+      .client_id = "a:b", .client_secret = Secret("c d"), .callback = "https://here.example.com/back"};
+  const PendingSignIn attempt{.state = "s", .cookie = "c", .nonce = "n", .verifier = Secret("v"), .begun = {}};
   const WebRequest header = token_request("https://login.example.com/token", client, attempt, "x&y", true);
-  EXPECT_EQ(header.authorization, "Basic YSUzQWI6YyUyMGQ=");  // a%3Ab:c%20d
+  EXPECT_EQ(header.authorization.reveal(), "Basic YSUzQWI6YyUyMGQ=");  // a%3Ab:c%20d
   EXPECT_EQ(header.form, "grant_type=authorization_code&code=x%26y&redirect_uri=https%3A%2F%2Fhere.example.com%2Fback&code_verifier=v");
   const WebRequest body = token_request("https://login.example.com/token", client, attempt, "x", false);
-  EXPECT_EQ(body.authorization, "");
+  EXPECT_EQ(body.authorization.reveal(), "");
   EXPECT_TRUE(body.form->ends_with("&client_id=a%3Ab&client_secret=c%20d")) << *body.form;
 }
 

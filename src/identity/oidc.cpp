@@ -15,7 +15,7 @@ using Next = std::function<void(const Result<void>&)>;
 struct Attempt {
   PendingSignIn pending;
   Callback callback;
-  std::string id_token, access_token;
+  Secret id_token, access_token;
   std::function<void(Result<ExternalUser>)> done;
 };
 using SharedAttempt = std::shared_ptr<Attempt>;
@@ -111,14 +111,14 @@ struct OidcProvider::Work {
              [this, attempt](const Result<WebRequests::Answer>& answer) {
                const Result<UntrustedJson> tokens = object_in(answer, "a token");
                if (!tokens) return attempt->done(tokens.error());
-               attempt->id_token = tokens->text_if_any("id_token");
-               attempt->access_token = tokens->text_if_any("access_token");
+               attempt->id_token = Secret(tokens->text_if_any("id_token"));
+               attempt->access_token = Secret(tokens->text_if_any("access_token"));
                if (is_newer(keys_read, published_kept)) return check_token(attempt);
                with_new_keys(on_success(attempt, [this, attempt] { check_token(attempt); }));
              });
   }
   void check_token(const SharedAttempt& attempt) {
-    const Result<UntrustedJson> claims = checked_id_token(attempt->id_token, keys,
+    const Result<UntrustedJson> claims = checked_id_token(attempt->id_token.reveal(), keys,
                                                           {.issuer = settings.issuer,
                                                            .client_id = settings.client.client_id,
                                                            .nonce = attempt->pending.nonce,
@@ -133,7 +133,9 @@ struct OidcProvider::Work {
     const bool is_complete = claims.has("name") && claims.has("email") && claims.has(settings.groups_claim);
     if (is_complete || metadata.user_info.empty() || attempt->access_token.empty()) return attempt->done(user_of(claims, {}));
     web.send(
-        {.url = metadata.user_info, .authorization = "Bearer " + attempt->access_token, .form = {}},
+        {.url = metadata.user_info,
+         .authorization = Secret(fmt::format("Bearer {}", attempt->access_token.reveal())),
+         .form = {}},
         [this, attempt, claims](const Result<WebRequests::Answer>& answer) {
           const Result<UntrustedJson> more = object_in(answer, "your name");
           if (!more) return attempt->done(more.error());

@@ -9,7 +9,11 @@ const PendingSignIn& PendingSignIns::begin(std::chrono::sys_seconds now, const R
     by_state_.erase(by_age_.front().state);
     by_age_.pop_front();
   }
-  by_age_.push_back({.state = unguessable_name(random), .cookie = unguessable_name(random), .nonce = unguessable_name(random), .verifier = unguessable_name(random), .begun = now});
+  by_age_.push_back({.state = unguessable_name(random),
+                     .cookie = unguessable_name(random),
+                     .nonce = unguessable_name(random),
+                     .verifier = Secret(unguessable_name(random)),
+                     .begun = now});
   by_state_.emplace(by_age_.back().state, std::prev(by_age_.end()));
   return by_age_.back();
 }

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "base/result.h"
+#include "base/secret.h"
 #include "identity/random_bytes.h"
 
 namespace varpulis::identity {
@@ -16,7 +17,7 @@ struct PendingSignIn {
   std::string state;     // goes through the browser and the provider, and names the attempt
   std::string cookie;    // stays with the browser
   std::string nonce;     // comes back in the provider's token
-  std::string verifier;  // shows to the provider that the code is ours (RFC 7636)
+  Secret verifier;       // shows to the provider that the code is ours (RFC 7636)
   std::chrono::sys_seconds begun;
 };
 

@@ -22,23 +22,23 @@ Result<TokenClaims> read(const UntrustedJson& claims) {
 
 }  // namespace
 
-Result<TokenSigner> TokenSigner::with(std::string secret) {
+Result<TokenSigner> TokenSigner::with(std::string_view secret) {
   if (secret.size() < token_secret_bytes_min) {
     return Error(ErrorCode::invalid_argument, fmt::format("the secret that signs tokens has {} bytes, and needs {}: `openssl rand -hex 32` makes one", secret.size(), token_secret_bytes_min));
   }
-  return TokenSigner(std::move(secret));
+  return TokenSigner(Secret(secret));
 }
 
 std::string TokenSigner::sign(const TokenClaims& claims) const {
   return signed_token(json_text({{"sub", claims.subject}, {"name", claims.name}, {"email", claims.email}, {"iat", seconds(claims.issued)}, {"exp", seconds(claims.expires)},
                                  {"user_id", claims.user_id}, {"org_id", claims.org_id}, {"role", claims.role}, {"session_id", claims.session_id},
                                  {"auth_method", claims.auth_method}}),
-                      secret_);
+                      secret_.reveal());
 }
 
 Result<TokenClaims> TokenSigner::check(std::string_view text, std::chrono::sys_seconds now) const {
   VARPULIS_TRY(const CompactToken token, CompactToken::parse(text));
-  VARPULIS_CHECK(check_signature(token, secret_));
+  VARPULIS_CHECK(check_signature(token, secret_.reveal()));
   Result<UntrustedJson> payload = UntrustedJson::parse(token.payload);
   if (!payload) return Error(ErrorCode::permission_denied, fmt::format("the token's payload cannot be read: {}", payload.error().message()));
   VARPULIS_CHECK(check_times(*payload, now));

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "base/result.h"
+#include "base/secret.h"
 
 namespace varpulis::identity {
 
@@ -25,15 +26,15 @@ inline constexpr std::size_t token_secret_bytes_min = 32;  // as many as the sig
 class TokenSigner {
  public:
   /// Errors: a secret that is too short.
-  [[nodiscard]] static Result<TokenSigner> with(std::string secret);
+  [[nodiscard]] static Result<TokenSigner> with(std::string_view secret);
 
   [[nodiscard]] std::string sign(const TokenClaims& claims) const;
   /// Errors: anything that this server would not have signed, and what has expired.
   [[nodiscard]] Result<TokenClaims> check(std::string_view token, std::chrono::sys_seconds now) const;
 
  private:
-  explicit TokenSigner(std::string secret) : secret_(std::move(secret)) {}
-  std::string secret_;
+  explicit TokenSigner(Secret secret) : secret_(std::move(secret)) {}
+  Secret secret_;
 };
 
 }  // namespace varpulis::identity

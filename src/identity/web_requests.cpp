@@ -68,7 +68,7 @@ void WebRequests::send(const WebRequest& request, Done done) {
   if (url->server.tls) url->server.tls->ca_file = state_->ca_file;
   std::string text = fmt::format("{} {} HTTP/1.1\r\nHost: {}\r\nUser-Agent: varpulis\r\nAccept: application/json\r\nConnection: close\r\n", request.form ? "POST" : "GET",
                                  url->target, url->host);
-  if (!request.authorization.empty()) text += fmt::format("Authorization: {}\r\n", request.authorization);
+  if (!request.authorization.empty()) text += fmt::format("Authorization: {}\r\n", request.authorization.reveal());
   if (request.form) text += fmt::format("Content-Type: application/x-www-form-urlencoded\r\nContent-Length: {}\r\n", request.form->size());
   text += "\r\n" + request.form.value_or("");
   const std::uint64_t number = ++state_->last;

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "base/result.h"
+#include "base/secret.h"
 #include "net/http_client.h"
 
 namespace varpulis::identity {
@@ -16,7 +17,7 @@ namespace varpulis::identity {
 
 struct WebRequest {
   std::string url;
-  std::string authorization;        // the header of that name; may be empty
+  Secret authorization;             // the header of that name; may be empty
   std::optional<std::string> form;  // sent by POST
 };
 

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/secret.h"
 #include "net/address.h"
 #include "net/loop.h"
 
@@ -30,7 +31,8 @@ struct ClientOptions {
   std::optional<Tls> tls;
   std::shared_ptr<const net::Egress> egress = nullptr;  // as net::Address::egress
   std::string client_id;                // empty: the broker gives one, and keeps no session
-  std::string username, password;       // the password is never shown
+  std::string username;
+  Secret password;
   int version = 4;                      // 4: MQTT 3.1.1, 5: MQTT 5
   bool keeps_session = false;           // the broker keeps what comes while we are away
   /// A later client is to know the messages with QoS 2 that come again: see ClientEvents::noted().

@@ -55,7 +55,7 @@ void Session::begin() {
   packet.client_id = options_.client_id;
   // Version 3.1.1 allows no password without a user name.
   if (!options_.username.empty() || !options_.password.empty()) packet.username = options_.username;
-  if (!options_.password.empty()) packet.password = options_.password;
+  if (!options_.password.empty()) packet.password = options_.password.reveal();
   if (options_.will)
     packet.will =
         Connect::Will{options_.will->topic, options_.will->payload, options_.will->qos, options_.will->retain, {}};

@@ -51,7 +51,7 @@ Result<HttpUrl> HttpUrl::parse(std::string_view url) {
     const std::string_view user = host.substr(0, at);
     const std::size_t colon = std::min(user.find(':'), user.size());
     result.user = without_escapes(user.substr(0, colon));
-    if (colon < user.size()) result.password = without_escapes(user.substr(colon + 1));
+    if (colon < user.size()) result.password = Secret(without_escapes(user.substr(colon + 1)));
     host.remove_prefix(at + 1);
   }
   result.host = host;

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "base/result.h"
+#include "base/secret.h"
 #include "net/address.h"
 #include "net/http_message.h"
 #include "net/loop.h"
@@ -18,7 +19,8 @@ struct HttpUrl {
   Address server;             // with `tls` for https
   std::string host;           // for the header of that name
   std::string target;         // path and query, as requests name them
-  std::string user, password;
+  std::string user;
+  Secret password;
 
   /// Errors: not http or https, no host, no port.
   [[nodiscard]] static Result<HttpUrl> parse(std::string_view url);

@@ -96,7 +96,7 @@ void MailDelivery::take(const Reply& reply) {
       if (reply.is_fine()) return say(Step::password, to_base64(server_.user));
       break;
     case Step::password:
-      if (reply.is_fine()) return say(Step::sign_in, to_base64(server_.password));
+      if (reply.is_fine()) return say(Step::sign_in, to_base64(server_.password.reveal()));
       break;
     case Step::sign_in:
       if (reply.is_fine()) return say(Step::sender, fmt::format("MAIL FROM:<{}>", mail_.sender));
@@ -136,8 +136,8 @@ void MailDelivery::take_hello(const Reply& reply) {
     secret += '\0';
     secret += server_.user;
     secret += '\0';
-    secret += server_.password;
-    return say(Step::sign_in, "AUTH PLAIN " + to_base64(secret));
+    secret += server_.password.reveal();
+    return say(Step::sign_in, "AUTH PLAIN " + to_base64(Secret(std::move(secret)).reveal()));
   }
   if (has_word(sign_in, "LOGIN")) return say(Step::user, "AUTH LOGIN");
   finish({.kind = MailOutcome::Kind::try_again, .cause = fmt::format("{} takes no user name and password{}", server_.address.text(), is_secure_ ? "" : " without encryption")});

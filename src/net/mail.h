@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/secret.h"
 #include "net/connection.h"
 #include "net/timer.h"
 
@@ -16,7 +17,8 @@ namespace varpulis::net {
 struct MailServer {
   Address address;               // with `tls`: it speaks TLS from the first byte
   std::optional<Tls> start_tls;  // it has to change to TLS before it is told anything
-  std::string user, password;    // no user: no signing in
+  std::string user;              // empty: no authentication
+  Secret password;
   std::chrono::milliseconds timeout{30'000};  // for each answer but the one to the whole mail
 };
 

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "net/credentials.h"
 #include "server/origin.h"
 #include "server/request_text.h"
 #include "server/services.h"
@@ -70,10 +69,10 @@ std::optional<net::HttpAnswer> check_right(const Services& services, const Route
   return refusal(403, "forbidden", "Insufficient permissions for this operation");
 }
 
-std::optional<net::HttpAnswer> check_administrator_key(std::string_view expected, std::string_view key, Call& call) {
+std::optional<net::HttpAnswer> check_administrator_key(const Secret& expected, std::string_view key, Call& call) {
   if (expected.empty()) return refusal(403, "admin_disabled", "Admin API is disabled (no --api-key configured)");
   if (key.empty()) return refusal(401, "invalid_admin_key", "Missing X-Admin-Key header");
-  if (!net::is_same_secret(key, expected)) return refusal(401, "invalid_admin_key", "Invalid admin key");
+  if (!expected.matches(key)) return refusal(401, "invalid_admin_key", "Invalid admin key");
   call.is_administrator = true;
   return std::nullopt;
 }
@@ -119,7 +118,8 @@ bool administers_server(const Services& services, const Call& call) {
 
 void refuse_tenant_key(const Call& call) { call.refuse(403, "forbidden", for_own_key); }
 
-std::optional<net::HttpAnswer> check_caller(const Services& services, std::string_view administrator_key, const Route& route, const net::HttpRequest& request, Call& call) {
+std::optional<net::HttpAnswer> check_caller(const Services& services, const Secret& administrator_key,
+                                            const Route& route, const net::HttpRequest& request, Call& call) {
   using Access = Route::Access;
   if (route.access == Access::open) return std::nullopt;
   if (route.access == Access::ticket) return check_ticket(services, route, request.headers[ticket_header], call);

@@ -3,6 +3,7 @@
 #include <optional>
 #include <string_view>
 
+#include "base/secret.h"
 #include "net/http_server.h"
 #include "server/call.h"
 #include "server/route.h"
@@ -20,6 +21,8 @@ void refuse_tenant_key(const Call& call);
 
 /// Fills in the caller as far as known, even if refused. No result: admitted. `administrator_key` is the server's own;
 /// empty: it has none. On the network thread.
-[[nodiscard]] std::optional<net::HttpAnswer> check_caller(const Services& services, std::string_view administrator_key, const Route& route, const net::HttpRequest& request, Call& call);
+[[nodiscard]] std::optional<net::HttpAnswer> check_caller(const Services& services, const Secret& administrator_key,
+                                                          const Route& route, const net::HttpRequest& request,
+                                                          Call& call);
 
 }  // namespace varpulis::server

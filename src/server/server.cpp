@@ -128,8 +128,7 @@ std::string Server::client_of(const net::HttpRequest& request) const {
   if (const std::string_view shown = services_.cluster == nullptr ? "" : request.headers[proxy_key_header];
       !shown.empty()) {
     const Peers* const peers = services_.cluster->parts().peers;
-    if (net::is_same_secret(shown, options_.administrator_key) ||
-        (peers != nullptr && net::is_same_secret(shown, peers->secret())))
+    if (options_.administrator_key.matches(shown) || (peers != nullptr && net::is_same_secret(shown, peers->secret())))
       return std::string(request.headers[client_address_header]);
   }
   return client_address(request.peer, request.headers.all("X-Forwarded-For"), options_.settings.proxies);

@@ -6,6 +6,7 @@
 #include <unordered_map>
 
 #include "base/mutex.h"
+#include "base/secret.h"
 #include "net/http_server.h"
 #include "net/ip_address.h"
 #include "net/loop.h"
@@ -28,7 +29,7 @@ class Server final : net::HttpHandler, Client {
   };
   struct Options {
     net::HttpServer::Options http;
-    std::string administrator_key = {};  // for x-admin-key; empty: there is no administration
+    Secret administrator_key = {};  // for x-admin-key; empty: there is no administration
     Settings settings = {};
     ConnectionShares::Limits connections = {};
     bool is_for_this_machine = false;  // clients need no key

@@ -47,7 +47,7 @@ SignIn::SignIn(tenancy::Directory& directory, Clock& clock, const tenancy::Chanc
     : directory_(directory), clock_(clock), chance_(chance), random_(random_bytes_by(chance)), signer_(std::move(signer)), settings_(std::move(settings)), sessions_(std::move(sessions)) {}
 
 Result<std::unique_ptr<SignIn>> SignIn::open(tenancy::Directory& directory, Clock& clock, const tenancy::Chance& chance, identity::Sessions sessions, Settings settings) {
-  VARPULIS_TRY(identity::TokenSigner signer, identity::TokenSigner::with(settings.secret));
+  VARPULIS_TRY(identity::TokenSigner signer, identity::TokenSigner::with(settings.secret.reveal()));
   return std::unique_ptr<SignIn>(new SignIn(directory, clock, chance, std::move(signer), std::move(sessions), std::move(settings)));
 }
 
@@ -129,7 +129,7 @@ SignIn::SignedIn SignIn::signed_in(const UserPtr& user, const identity::Session&
                                      .auth_method = session.auth_method,
                                      .issued = date(),
                                      .expires = session.begun + settings_.limits.absolute};
-  return {.user = user, .session_id = session.id, .token = signer_.sign(claims)};
+  return {.user = user, .session_id = session.id, .token = Secret(signer_.sign(claims))};
 }
 
 Result<SignIn::Known> SignIn::use(std::string_view token) {
@@ -195,7 +195,7 @@ Result<void> SignIn::change(const tenancy::User& user, const Change& change, std
   tenancy::ChangeUser command{.id = user.id, .name = {}, .email = {}, .password_hash = {}, .role = change.role, .is_disabled = change.is_disabled};
   if (change.password) {
     if (is_external(user)) return Error(ErrorCode::invalid_argument, "this user signs in with a provider, and has no password here");
-    VARPULIS_TRY(command.password_hash, stored(*change.password));
+    VARPULIS_TRY(command.password_hash, stored(change.password->reveal()));
   }
   VARPULIS_CHECK(directory_.apply_and_wait(command));
   if (change.password || change.is_disabled.value_or(false)) return end_all(user.id, kept_session);
@@ -205,10 +205,10 @@ Result<void> SignIn::change(const tenancy::User& user, const Change& change, std
 Result<void> SignIn::change_password(const tenancy::User& user, std::string_view current, const std::string& next, std::string_view kept_session) {
   VARPULIS_TRY(const bool is_right, identity::is_password(current, user.password_hash));
   if (!is_right) return Error(ErrorCode::permission_denied, "the current password is another one");
-  return change(user, {.role = {}, .is_disabled = {}, .password = next}, kept_session);
+  return change(user, {.role = {}, .is_disabled = {}, .password = Secret(next)}, kept_session);
 }
 
-Result<void> SignIn::keep_administrator(const std::string& password) {
+Result<void> SignIn::keep_administrator(std::string_view password) {
   using Role = tenancy::User::Role;
   const UserPtr user = directory_.user_named(administrator);
   if (!user) {
@@ -217,7 +217,9 @@ Result<void> SignIn::keep_administrator(const std::string& password) {
   }
   if (!user->tenant.empty()) return Error(ErrorCode::already_exists, fmt::format("a tenant has a user `{}`, which is the name for --admin-password: remove that user first", administrator));
   VARPULIS_TRY(const bool is_same, identity::is_password(password, user->password_hash));
-  return change(*user, {.role = Role::admin, .is_disabled = false, .password = is_same ? std::optional<std::string>() : password});
+  return change(
+      *user,
+      {.role = Role::admin, .is_disabled = false, .password = is_same ? std::optional<Secret>() : Secret(password)});
 }
 
 Result<void> SignIn::keep() {

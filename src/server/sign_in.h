@@ -8,6 +8,7 @@
 
 #include "base/clock.h"
 #include "base/mutex.h"
+#include "base/secret.h"
 #include "identity/password.h"
 #include "identity/sessions.h"
 #include "identity/sign_in.h"
@@ -30,7 +31,7 @@ class SignIn {
   static constexpr std::string_view administrator = "admin";
 
   struct Settings {
-    std::string secret;  // signs tokens
+    Secret secret;  // signs tokens
     identity::SessionLimits limits;
     /// Keeps them for the next start.
     std::function<Result<void>(const std::string& text)> keep = nullptr;
@@ -46,7 +47,7 @@ class SignIn {
   struct SignedIn {
     UserPtr user;
     std::string session_id;
-    std::string token;
+    Secret token;
   };
   /// Zero: the next attempt may come. Else try again after that time.
   [[nodiscard]] std::chrono::seconds wait(std::string_view address, std::string_view name) { return attempts_.take(address, name, clock_.now()); }
@@ -82,13 +83,13 @@ class SignIn {
   struct Change {
     std::optional<tenancy::User::Role> role;
     std::optional<bool> is_disabled;
-    std::optional<std::string> password;
+    std::optional<Secret> password;
   };
   [[nodiscard]] Result<void> change(const tenancy::User& user, const Change& change, std::string_view kept_session = {});
   /// Errors: permission_denied, `current` is not the password.
   [[nodiscard]] Result<void> change_password(const tenancy::User& user, std::string_view current, const std::string& next, std::string_view kept_session);
   /// There is an `admin` of the server with this password.
-  [[nodiscard]] Result<void> keep_administrator(const std::string& password);
+  [[nodiscard]] Result<void> keep_administrator(std::string_view password);
 
   /// Now and then, and at the end with `at_once`: keeps when sessions were last used. Why something was not kept since the last call; empty: all was.
   [[nodiscard]] std::string look_after(bool at_once = false);

@@ -35,13 +35,15 @@ std::size_t rejected(std::string_view answer) {
 
 }  // namespace
 
-OtlpChannel::OtlpChannel(net::Loop& loop, const OtlpSettings& settings, std::string_view version, Clock& clock, Counts& counts, Options options)
+OtlpChannel::OtlpChannel(net::Loop& loop, const OtlpSettings& settings, std::string_view version, Clock& clock,
+                         Counts& counts, Options options)
     : clock_(clock),
       counts_(counts),
       options_(std::move(options)),
       address_(settings.collector.server.text()),
-      head_(fmt::format("POST {}v1/{} HTTP/1.1\r\nHost: {}\r\nUser-Agent: varpulis/{}\r\nContent-Type: application/json\r\n{}",
-                        settings.collector.target, options_.kind, settings.collector.host, version, settings.headers)),
+      head_(fmt::format(
+          "POST {}v1/{} HTTP/1.1\r\nHost: {}\r\nUser-Agent: varpulis/{}\r\nContent-Type: application/json\r\n{}",
+          settings.collector.target, options_.kind, settings.collector.host, version, settings.headers.reveal())),
       backoff_(retry_first, retry_last),
       timer_(loop),
       client_(loop, settings.collector.server, timeout, *this) {}
@@ -77,7 +79,7 @@ void OtlpChannel::go_on(bool is_due) {
 void OtlpChannel::send() {
   timer_.stop();
   state_ = State::sending;
-  client_.send(fmt::format("{}Content-Length: {}\r\n\r\n{}", head_, message_.body.size(), message_.body));
+  client_.send(fmt::format("{}Content-Length: {}\r\n\r\n{}", head_.reveal(), message_.body.size(), message_.body));
 }
 
 void OtlpChannel::answered(const net::HttpResponse& response) {

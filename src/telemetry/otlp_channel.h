@@ -54,7 +54,8 @@ class OtlpChannel final : net::HttpClient::Events {
   Clock& clock_;
   Counts& counts_;
   Options options_;
-  std::string address_, head_;  // of all requests
+  std::string address_;
+  Secret head_;  // of all requests, with the credentials
   State state_ = State::idle;
   bool is_finishing_ = false;
   bool is_in_trouble_ = false;  // and has told so

@@ -57,10 +57,12 @@ Result<std::optional<OtlpSettings>> OtlpSettings::read(const std::function<std::
 
   VARPULIS_TRY(const auto headers, pairs_of(headers_variable, value_of(headers_variable)));
   if (!settings.collector.user.empty())
-    settings.headers = fmt::format("Authorization: {}\r\n", net::basic_authorization(settings.collector.user, settings.collector.password));
+    settings.headers =
+        Secret(fmt::format("Authorization: {}\r\n",
+                           net::basic_authorization(settings.collector.user, settings.collector.password.reveal())));
   for (const auto& [name, value] : headers) {
     if (!is_header(name, value)) return wrong(headers_variable, fmt::format("`{}` is no header, or its value has line ends", name));
-    settings.headers += fmt::format("{}: {}\r\n", name, value);
+    settings.headers = Secret(fmt::format("{}{}: {}\r\n", settings.headers.reveal(), name, value));
   }
 
   VARPULIS_TRY(const auto resource, pairs_of(resource_variable, value_of(resource_variable)));

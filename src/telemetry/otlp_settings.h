@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "base/secret.h"
 #include "net/http_client.h"
 #include "telemetry/record.h"
 #include "telemetry/sampler.h"
@@ -15,7 +16,7 @@ namespace varpulis::telemetry {
 
 struct OtlpSettings {
   net::HttpUrl collector;           // its target ends with `/`
-  std::string headers;              // of requests, each with its line end
+  Secret headers;                   // of requests, each with its line end
   std::vector<Attribute> resource;  // describes this process
   Sampler sampler;
 

@@ -57,18 +57,18 @@ TEST_F(DirectoryTest, has_one_tenant_with_the_name_of_the_server) {
 TEST_F(DirectoryTest, knows_a_tenant_by_the_key_that_was_shown_once) {
   const Made plant = make_tenant("Plant", "pro", Tiers().quota_of("pro"), march, chance_);
   apply(plant);
-  EXPECT_EQ(plant.secret.size(), 68U);
-  EXPECT_TRUE(plant.secret.starts_with("vpl_"));
+  EXPECT_EQ(plant.secret.reveal().size(), 68U);
+  EXPECT_TRUE(plant.secret.reveal().starts_with("vpl_"));
   for (int start = 0; start < 2; ++start) {
-    const std::optional<Caller> caller = directory_->caller_of(plant.secret, march);
+    const std::optional<Caller> caller = directory_->caller_of(plant.secret.reveal(), march);
     ASSERT_TRUE(caller);
     EXPECT_EQ(caller->tenant, plant.id);
     EXPECT_EQ(caller->rights, Rights::all());
-    EXPECT_FALSE(directory_->caller_of(plant.secret + "0", march));
+    EXPECT_FALSE(directory_->caller_of(std::string(plant.secret.reveal()) + "0", march));
     EXPECT_FALSE(directory_->caller_of("", march));
     const auto keys = directory_->keys(plant.id);
     ASSERT_EQ(keys.size(), 1U);
-    EXPECT_EQ(keys[0]->prefix, plant.secret.substr(0, 12));
+    EXPECT_EQ(keys[0]->prefix, plant.secret.reveal().substr(0, 12));
     EXPECT_EQ(directory_->tenant(plant.id)->quota.programs_max, 20U);
     open();
   }
@@ -88,18 +88,18 @@ TEST_F(DirectoryTest, a_key_ends_when_it_expires_is_revoked_or_its_tenant_is_clo
   const std::string plant = add_tenant("Plant");
   const Made gate = make_key({.tenant = plant, .name = "gate", .rights = *Rights::parse("inject"), .expires_at = march + second}, march, chance_);
   apply(gate);
-  EXPECT_TRUE(directory_->caller_of(gate.secret, march + second - 1)->rights.has(Right::inject));
-  EXPECT_FALSE(directory_->caller_of(gate.secret, march)->rights.has(Right::deploy));
-  EXPECT_FALSE(directory_->caller_of(gate.secret, march + second));
+  EXPECT_TRUE(directory_->caller_of(gate.secret.reveal(), march + second - 1)->rights.has(Right::inject));
+  EXPECT_FALSE(directory_->caller_of(gate.secret.reveal(), march)->rights.has(Right::deploy));
+  EXPECT_FALSE(directory_->caller_of(gate.secret.reveal(), march + second));
 
   apply(ChangeTenant{.id = plant, .state = Tenant::State::suspended});
-  EXPECT_FALSE(directory_->caller_of(gate.secret, march));
+  EXPECT_FALSE(directory_->caller_of(gate.secret.reveal(), march));
   apply(ChangeTenant{.id = plant, .state = Tenant::State::trial, .trial_ends_at = march + 5});
-  EXPECT_TRUE(directory_->caller_of(gate.secret, march + 4));
-  EXPECT_FALSE(directory_->caller_of(gate.secret, march + 5));
+  EXPECT_TRUE(directory_->caller_of(gate.secret.reveal(), march + 4));
+  EXPECT_FALSE(directory_->caller_of(gate.secret.reveal(), march + 5));
 
   apply(RevokeKey{.id = gate.id, .revoked_at = march + 1});
-  EXPECT_FALSE(directory_->caller_of(gate.secret, march));
+  EXPECT_FALSE(directory_->caller_of(gate.secret.reveal(), march));
   apply(RevokeKey{.id = gate.id, .revoked_at = march + 2});
   EXPECT_EQ(directory_->key(gate.id)->revoked_at, march + 1);
 }
@@ -163,7 +163,7 @@ TEST_F(DirectoryTest, a_tenant_takes_along_what_is_its_own) {
   apply(RemoveTenant{plant.id});
   for (int start = 0; start < 2; ++start) {
     EXPECT_FALSE(directory_->tenant(plant.id));
-    EXPECT_FALSE(directory_->caller_of(plant.secret, march));
+    EXPECT_FALSE(directory_->caller_of(plant.secret.reveal(), march));
     EXPECT_FALSE(directory_->program(heat));
     EXPECT_FALSE(directory_->user(ada));
     EXPECT_FALSE(directory_->user_named("ada"));

@@ -55,7 +55,7 @@ Made make_tenant(std::string name, std::string tier, const Quota& quota, std::in
                     .key = {.id = new_id(chance), .tenant = id, .name = "first", .rights = Rights::all(), .created_at = now}};
   std::string secret = make_secret(command.key, chance, chosen_key);
   command.key_hash = hash_of(secret);
-  return {.command = std::move(command), .id = id, .secret = std::move(secret)};
+  return {.command = std::move(command), .id = id, .secret = Secret(std::move(secret))};
 }
 
 Made make_sub_tenant(const Tenant& parent, std::string name, std::int64_t now, const Chance& chance) {
@@ -76,7 +76,9 @@ Made make_key(Key key, std::int64_t now, const Chance& chance, std::string_view 
   key.created_at = now;
   std::string secret = make_secret(key, chance, chosen_key);
   std::string id = key.id;
-  return {.command = AddKey{.key = std::move(key), .hash = hash_of(secret)}, .id = std::move(id), .secret = std::move(secret)};
+  return {.command = AddKey{.key = std::move(key), .hash = hash_of(secret)},
+          .id = std::move(id),
+          .secret = Secret(std::move(secret))};
 }
 
 Made make_program(Program program, std::int64_t now, const Chance& chance) {

@@ -2,6 +2,7 @@
 #include <functional>
 #include <span>
 
+#include "base/secret.h"
 #include "tenancy/command.h"
 
 namespace varpulis::tenancy {
@@ -12,7 +13,7 @@ using Chance = std::function<void(std::span<std::uint8_t> bytes)>;
 struct Made {
   Command command;
   std::string id;      // of the new record
-  std::string secret;  // of a new key, to be shown once: only its hash is kept
+  Secret secret;       // of a new key, to be shown once: only its hash is kept
 };
 
 /// SHA-256 in hexadecimal digits: what a directory keeps of a key.

@@ -252,14 +252,18 @@ class Parser {
 
 std::string Invocation::text(std::string_view option) const {
   const auto found = values_.find(option);
-  if (found != values_.end()) return found->second.back();
+  if (found != values_.end()) return std::string(found->second.back().reveal());
   const Option* described = find_long(command, option);
   return described == nullptr ? std::string() : std::string(described->default_value);
 }
 
 std::vector<std::string> Invocation::all(std::string_view option) const {
   const auto found = values_.find(option);
-  return found == values_.end() ? std::vector<std::string>() : found->second;
+  std::vector<std::string> texts;
+  if (found == values_.end()) return texts;
+  texts.reserve(found->second.size());
+  for (const Secret& value : found->second) texts.emplace_back(value.reveal());
+  return texts;
 }
 
 std::int64_t Invocation::integer(std::string_view option) const {

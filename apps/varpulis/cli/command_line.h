@@ -7,6 +7,7 @@
 #include <string>
 
 #include "apps/varpulis/cli/command.h"
+#include "base/secret.h"
 
 namespace varpulis::app {
 
@@ -37,7 +38,7 @@ class Invocation {
   [[nodiscard]] double real(std::string_view option) const;
   [[nodiscard]] std::int64_t duration_ns(std::string_view option) const;
 
-  void set(std::string_view option, std::string value) { values_[std::string(option)].push_back(std::move(value)); }
+  void set(std::string_view option, std::string value) { values_[std::string(option)].emplace_back(std::move(value)); }
   void set_from_config(std::string_view option, std::string value) {
     from_config_.emplace(option);
     set(option, std::move(value));
@@ -45,7 +46,7 @@ class Invocation {
 
  private:
   std::set<std::string, std::less<>> from_config_;
-  std::map<std::string, std::vector<std::string>, std::less<>> values_;
+  std::map<std::string, std::vector<Secret>, std::less<>> values_;  // any URL may contain a password
 };
 
 /// Understands `arguments` (without the program's name). What is not given comes from the environment, else from the

@@ -44,7 +44,7 @@ server::Cluster::Options cluster_options_of(const Invocation& invocation) {
                       .webhook = invocation.text("scaling-webhook-url")},
           .chat = {.endpoint = invocation.text("llm-endpoint"),
                    .model = invocation.text("llm-model"),
-                   .key = invocation.text("llm-api-key"),
+                   .key = Secret(invocation.text("llm-api-key")),
                    .provider = invocation.text("llm-provider")}};
 }
 

@@ -87,8 +87,9 @@ std::size_t scalar_end(std::string_view text, std::size_t begin) {
 
 Result<CredentialsFile> read_credentials(const std::string& path) {
   VARPULIS_CHECK(check_rights(path));
-  VARPULIS_TRY(const std::string text, read_file(path));
+  VARPULIS_TRY(std::string text, read_file(path));
   Result<CredentialsFile> file = CredentialsFile::parse(text);
+  zeroize(text);
   if (!file) return Error(file.error().code(), fmt::format("{}: {}", path, file.error().message()));
   return file;
 }
@@ -148,12 +149,13 @@ Result<sema::CredentialProfile> credentials_of(const std::string& name, const Se
       return Error(ErrorCode::invalid_data, fmt::format("its `{}` is not encrypted, and the file says `require_encryption: true`; `varpulis encrypt-credentials` does it", property));
     }
     if (is_sealed(value)) {
-      const auto opened = [&]() -> Result<std::string> {
+      auto opened = [&]() -> Result<std::string> {
         VARPULIS_TRY(const MasterKey key, master_key_of(session));
         return unseal(value, key);
       }();
       if (!opened) return Error(opened.error().code(), fmt::format("its `{}` is encrypted, and {}", property, opened.error().message()));
       value = *opened;
+      zeroize(*opened);
     }
     if (is_key_file(property)) VARPULIS_CHECK(check_rights(value));
   }
@@ -161,12 +163,13 @@ Result<sema::CredentialProfile> credentials_of(const std::string& name, const Se
 }
 
 Result<MasterKey> master_key_of(const Session& session) {
-  if (const std::optional<std::string> key = session.environment(key_variable)) return read_master_key(*key);
+  if (std::optional<std::string> key = session.environment(key_variable))
+    return read_master_key(Secret(std::move(*key)).reveal());
   const std::optional<std::string> path = session.environment(key_file_variable);
   if (!path) return Error(ErrorCode::not_found, fmt::format("there is no master key: set {}, or {} to the path of a file with it", key_variable, key_file_variable));
   VARPULIS_CHECK(check_rights(*path));
-  VARPULIS_TRY(const std::string digits, read_file(*path));
-  Result<MasterKey> key = read_master_key(digits);
+  VARPULIS_TRY(std::string digits, read_file(*path));
+  Result<MasterKey> key = read_master_key(Secret(std::move(digits)).reveal());
   if (!key) return Error(key.error().code(), fmt::format("{}: {}", *path, key.error().message()));
   return key;
 }

@@ -12,7 +12,7 @@ namespace varpulis::app {
 namespace {
 
 constexpr std::string_view sealed_begin = "ENC[AES256-GCM,", sealed_end = "]";
-constexpr std::size_t nonce_bytes = 12, tag_bytes = 16;
+constexpr std::size_t master_key_bytes = 32, nonce_bytes = 12, tag_bytes = 16;
 
 using Cipher = std::unique_ptr<EVP_CIPHER_CTX, decltype(&EVP_CIPHER_CTX_free)>;
 
@@ -25,22 +25,23 @@ Error no_chance() { return Error(ErrorCode::unavailable, "this machine gives no 
 
 Result<MasterKey> read_master_key(std::string_view digits) {
   while (!digits.empty() && std::string_view(" \t\r\n").find(digits.back()) != std::string_view::npos) digits.remove_suffix(1);
-  MasterKey key{};
+  std::string key(master_key_bytes, '\0');
   const auto wrong = [&] { return Error(ErrorCode::invalid_argument, fmt::format("the master key has to be {} hexadecimal digits; `varpulis generate-master-key` makes one", 2 * key.size())); };
   if (digits.size() != 2 * key.size()) return wrong();
   for (std::size_t i = 0; i < key.size(); ++i) {
     const char* const pair = digits.data() + 2 * i;
-    const auto [end, error] = std::from_chars(pair, pair + 2, key[i], 16);
+    const auto [end, error] = std::from_chars(pair, pair + 2, *bytes_of(key, i), 16);
     if (error != std::errc() || end != pair + 2) return wrong();
   }
-  return key;
+  return MasterKey(std::move(key));
 }
 
 Result<std::string> make_master_key() {
-  MasterKey key{};
-  if (RAND_bytes(key.data(), static_cast<int>(key.size())) != 1) return no_chance();
+  std::string key(master_key_bytes, '\0');
+  if (RAND_bytes(bytes_of(key), static_cast<int>(key.size())) != 1) return no_chance();
   std::string digits;
-  for (const unsigned char byte : key) digits += fmt::format("{:02x}", byte);
+  for (const char byte : key) digits += fmt::format("{:02x}", static_cast<unsigned char>(byte));
+  zeroize(key);
   return digits;
 }
 
@@ -51,10 +52,13 @@ Result<std::string> seal(std::string_view secret, const MasterKey& key) {
   if (RAND_bytes(bytes_of(bytes), nonce_bytes) != 1) return no_chance();
   const Cipher cipher(EVP_CIPHER_CTX_new(), &EVP_CIPHER_CTX_free);
   int size = 0;
-  const bool is_done = EVP_EncryptInit_ex(cipher.get(), EVP_aes_256_gcm(), nullptr, key.data(), bytes_of(bytes)) == 1 &&
-                       EVP_EncryptUpdate(cipher.get(), bytes_of(bytes, nonce_bytes), &size, bytes_of(secret), static_cast<int>(secret.size())) == 1 &&
-                       EVP_EncryptFinal_ex(cipher.get(), bytes_of(bytes, nonce_bytes + secret.size()), &size) == 1 &&
-                       EVP_CIPHER_CTX_ctrl(cipher.get(), EVP_CTRL_GCM_GET_TAG, tag_bytes, bytes_of(bytes, nonce_bytes + secret.size())) == 1;
+  const bool is_done =
+      EVP_EncryptInit_ex(cipher.get(), EVP_aes_256_gcm(), nullptr, bytes_of(key.reveal()), bytes_of(bytes)) == 1 &&
+      EVP_EncryptUpdate(cipher.get(), bytes_of(bytes, nonce_bytes), &size, bytes_of(secret),
+                        static_cast<int>(secret.size())) == 1 &&
+      EVP_EncryptFinal_ex(cipher.get(), bytes_of(bytes, nonce_bytes + secret.size()), &size) == 1 &&
+      EVP_CIPHER_CTX_ctrl(cipher.get(), EVP_CTRL_GCM_GET_TAG, tag_bytes,
+                          bytes_of(bytes, nonce_bytes + secret.size())) == 1;
   if (!is_done) return Error(ErrorCode::unavailable, "OpenSSL does not encrypt with AES-256-GCM here");
   return fmt::format("{}{}{}", sealed_begin, to_base64(bytes), sealed_end);
 }
@@ -70,10 +74,13 @@ Result<std::string> unseal(std::string_view value, const MasterKey& key) {
   const Cipher cipher(EVP_CIPHER_CTX_new(), &EVP_CIPHER_CTX_free);
   int size = 0;
   unsigned char rest[tag_bytes];
-  const bool is_done = EVP_DecryptInit_ex(cipher.get(), EVP_aes_256_gcm(), nullptr, key.data(), bytes_of(bytes)) == 1 &&
-                       EVP_DecryptUpdate(cipher.get(), bytes_of(secret), &size, bytes_of(bytes, nonce_bytes), static_cast<int>(secret.size())) == 1 &&
-                       EVP_CIPHER_CTX_ctrl(cipher.get(), EVP_CTRL_GCM_SET_TAG, tag_bytes, bytes_of(bytes, nonce_bytes + secret.size())) == 1 &&
-                       EVP_DecryptFinal_ex(cipher.get(), rest, &size) == 1;
+  const bool is_done =
+      EVP_DecryptInit_ex(cipher.get(), EVP_aes_256_gcm(), nullptr, bytes_of(key.reveal()), bytes_of(bytes)) == 1 &&
+      EVP_DecryptUpdate(cipher.get(), bytes_of(secret), &size, bytes_of(bytes, nonce_bytes),
+                        static_cast<int>(secret.size())) == 1 &&
+      EVP_CIPHER_CTX_ctrl(cipher.get(), EVP_CTRL_GCM_SET_TAG, tag_bytes,
+                          bytes_of(bytes, nonce_bytes + secret.size())) == 1 &&
+      EVP_DecryptFinal_ex(cipher.get(), rest, &size) == 1;
   if (!is_done) return Error(ErrorCode::invalid_data, "the master key does not open it: it was encrypted with another one, or changed since");
   return secret;
 }

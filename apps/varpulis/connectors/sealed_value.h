@@ -1,14 +1,14 @@
 #pragma once
 // Encrypted values in files of credentials: `ENC[AES256-GCM,...]`, with nonce, cipher text and tag in base64.
-#include <array>
 #include <string>
 #include <string_view>
 
 #include "base/result.h"
+#include "base/secret.h"
 
 namespace varpulis::app {
 
-using MasterKey = std::array<unsigned char, 32>;
+using MasterKey = Secret;  // 32 bytes
 
 /// 64 hexadecimal digits.
 [[nodiscard]] Result<MasterKey> read_master_key(std::string_view digits);

@@ -28,8 +28,7 @@ TEST(SealedValue, is_another_text_each_time_and_opens_again) {
 TEST(SealedValue, does_not_open_when_anything_is_wrong) {
   const MasterKey key = read_master_key(digits).value();
   const std::string sealed = seal("geheim", key).value();
-  MasterKey other = key;
-  other[31] ^= 1;
+  const MasterKey other = read_master_key("1" + digits.substr(1)).value();
   EXPECT_FALSE(unseal(sealed, other).ok());
   for (std::size_t i = 15; i + 3 < sealed.size(); i += 5) {
     std::string changed = sealed;

@@ -37,7 +37,7 @@ net::HttpAnswer refusal(int status, std::string_view why, std::string headers = 
 /// Requests come on the network thread, and wait for the one that answers them.
 class Requests final : public net::HttpHandler {
  public:
-  Requests(std::string key, bool is_for_this_machine) : key_(std::move(key)), is_for_this_machine_(is_for_this_machine) {}
+  Requests(Secret key, bool is_for_this_machine) : key_(std::move(key)), is_for_this_machine_(is_for_this_machine) {}
 
   /// The next one; none: there was none for a while.
   [[nodiscard]] std::optional<Request> next() {
@@ -78,10 +78,10 @@ class Requests final : public net::HttpHandler {
   [[nodiscard]] bool has_key(std::string_view authorization) const {
     constexpr std::size_t scheme_length = std::string_view("Bearer ").size();
     const std::string_view scheme = authorization.substr(0, scheme_length);
-    return (scheme == "Bearer " || scheme == "bearer ") && net::is_same_secret(authorization.substr(scheme_length), key_);
+    return (scheme == "Bearer " || scheme == "bearer ") && key_.matches(authorization.substr(scheme_length));
   }
 
-  const std::string key_;
+  const Secret key_;
   const bool is_for_this_machine_;
   const server::Origins origins_;  // pages of this machine
   Mutex mutex_;
@@ -98,8 +98,8 @@ int serve_mcp_by_http(const Invocation& invocation, Session& session, McpServer&
   if (!tls) return fail(session, tls.error());
   const Result<bool> is_local = net::is_loopback(address->host);
   if (!is_local) return fail(session, is_local.error());
-  const std::string given = invocation.has("key") ? invocation.text("key") : std::string(), key = given.empty() ? random_text() : given;
-  if (session.secrets != nullptr) session.secrets->add(key);
+  const Secret given(invocation.text("key")), key = given.empty() ? Secret(random_text()) : given;
+  if (session.secrets != nullptr) session.secrets->add(key.reveal());
   if (!*is_local && !*tls) session.error.write("note: without --tls-cert the key, and all that is said, can be read on its way\n");
   address->tls = std::move(*tls);
 
@@ -113,7 +113,8 @@ int serve_mcp_by_http(const Invocation& invocation, Session& session, McpServer&
   address->port = http.port();
   http.start();
   session.out.write(fmt::format("varpulis {} speaks the Model Context Protocol at {}://{}{}\n", version(), address->tls ? "https" : "http", address->text(), mcp_path));
-  session.out.write(given.empty() ? fmt::format("  key: {}   (made up for this time; --key sets one)\n", key) : std::string("  key: the one that was given\n"));
+  session.out.write(given.empty() ? fmt::format("  key: {}   (made up for this time; --key sets one)\n", key.reveal())
+                                  : std::string("  key: the one that was given\n"));
   session.out.flush();
   while (!session.interrupted) {
     const std::optional<Request> request = requests.next();

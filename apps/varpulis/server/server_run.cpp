@@ -316,7 +316,9 @@ Result<void> ServerRun::make_own_tenant() {
     if (each->name == tenancy::own_tenant_name) tenant = each;
   }
   if (!tenant) {
-    const tenancy::Made made = tenancy::make_tenant(std::string(tenancy::own_tenant_name), "enterprise", quotas_->tiers.quota_of("enterprise"), now, &fill_by_chance, administrator_key_);
+    const tenancy::Made made =
+        tenancy::make_tenant(std::string(tenancy::own_tenant_name), "enterprise", quotas_->tiers.quota_of("enterprise"),
+                             now, &fill_by_chance, administrator_key_.reveal());
     VARPULIS_CHECK(directory_->apply_and_wait(made.command));
     tenant = directory_->tenant(made.id);
   }
@@ -331,7 +333,8 @@ Result<void> ServerRun::find_own_key() {
     services_->anonymous_tenant = tenant->id;
     return {};
   }
-  if (const auto caller = directory_->caller_of(administrator_key_, now); caller && caller->tenant == tenant->id) {
+  if (const auto caller = directory_->caller_of(administrator_key_.reveal(), now);
+      caller && caller->tenant == tenant->id) {
     services_->own_key = caller->key_id;
     return {};
   }
@@ -342,9 +345,9 @@ Result<void> ServerRun::find_own_key() {
   }
   VARPULIS_CHECK(directory_->apply_and_wait(
       tenancy::make_key({.tenant = tenant->id, .name = std::string(default_key), .rights = tenancy::Rights::all()}, now,
-                        &fill_by_chance, administrator_key_)
+                        &fill_by_chance, administrator_key_.reveal())
           .command));
-  if (const auto caller = directory_->caller_of(administrator_key_, now)) services_->own_key = caller->key_id;
+  if (const auto caller = directory_->caller_of(administrator_key_.reveal(), now)) services_->own_key = caller->key_id;
   return {};
 }
 

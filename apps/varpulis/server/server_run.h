@@ -10,6 +10,7 @@
 #include "apps/varpulis/server/server_parts.h"
 #include "apps/varpulis/server/server_settings.h"
 #include "apps/varpulis/server/server_telemetry.h"
+#include "base/secret.h"
 #include "hosting/host.h"
 #include "hosting/local_worker.h"
 #include "library/run_clock.h"
@@ -80,7 +81,8 @@ class ServerRun {
   const Invocation& invocation_;
   Session& session_;
   const Role role_;
-  std::string administrator_key_, own_tenant_;
+  Secret administrator_key_;
+  std::string own_tenant_;
   RunClock clock_;  // for waiting until the server is stopped
   std::atomic<bool> never_ = false;
   RunClock program_clock_;  // for programs, which save their last checkpoints after that

@@ -94,7 +94,7 @@ Result<identity::RoleRules> roles_of(const Invocation& invocation, std::string_v
 void hide(const Invocation& invocation, Session& session) {
   if (session.secrets == nullptr) return;
   for (const std::string_view option : {"admin-password", "jwt-secret", "oidc-client-secret", "github-client-secret"}) {
-    if (invocation.has(option)) session.secrets->add(invocation.text(option));
+    if (invocation.has(option)) session.secrets->add(Secret(invocation.text(option)).reveal());
   }
 }
 
@@ -136,7 +136,8 @@ Result<std::unique_ptr<server::SignIn>> open_sign_in(const Invocation& invocatio
   hide(invocation, session);
   server::SignIn::Settings settings;
   server::SignInShelf* const shelf = shelf_of(services);
-  VARPULIS_TRY(settings.secret, token_secret(invocation, chance, shelf));
+  VARPULIS_TRY(std::string secret, token_secret(invocation, chance, shelf));
+  settings.secret = Secret(std::move(secret));
   settings.limits = {.idle = seconds_of(invocation, "session-idle-timeout"),
                      .absolute = seconds_of(invocation, "session-absolute-timeout"),
                      .per_user_max = static_cast<std::size_t>(invocation.integer("max-sessions"))};
@@ -157,7 +158,8 @@ Result<std::unique_ptr<server::SignIn>> open_sign_in(const Invocation& invocatio
   }
   VARPULIS_TRY(std::unique_ptr<server::SignIn> sign_in, server::SignIn::open(services.directory, services.clock, chance, std::move(sessions), std::move(settings)));
   if (invocation.has("admin-password")) {
-    if (Result<void> kept = sign_in->keep_administrator(invocation.text("admin-password")); !kept) return std::move(kept).error().during("--admin-password is applied");
+    if (Result<void> kept = sign_in->keep_administrator(Secret(invocation.text("admin-password")).reveal()); !kept)
+      return std::move(kept).error().during("--admin-password is applied");
   }
   return sign_in;
 }
@@ -173,7 +175,9 @@ Result<std::unique_ptr<server::SignInProviders>> open_providers(const Invocation
   const identity::Surroundings surroundings{.date = [&clock = services.clock] { return std::chrono::sys_seconds(std::chrono::seconds(clock.date() / ns_per_s)); }, .random = server::random_bytes_by(chance)};
   if (has_oidc) {
     identity::OidcSettings settings{.issuer = invocation.text("oidc-issuer"),
-                                    .client = {.client_id = invocation.text("oidc-client-id"), .client_secret = invocation.text("oidc-client-secret"), .callback = services.public_url + "/auth/oidc/callback"},
+                                    .client = {.client_id = invocation.text("oidc-client-id"),
+                                               .client_secret = Secret(invocation.text("oidc-client-secret")),
+                                               .callback = services.public_url + "/auth/oidc/callback"},
                                     .scope = invocation.text("oidc-scope")};
     VARPULIS_TRY(settings.roles, roles_of(invocation, "oidc-roles"));
     VARPULIS_CHECK(providers->add("oidc", [&](net::Loop& there) -> Result<std::unique_ptr<identity::SignInProvider>> {
@@ -182,7 +186,9 @@ Result<std::unique_ptr<server::SignInProviders>> open_providers(const Invocation
     }));
   }
   if (has_github) {
-    identity::GithubSettings settings{.client = {.client_id = invocation.text("github-client-id"), .client_secret = invocation.text("github-client-secret"), .callback = services.public_url + "/auth/github/callback"}};
+    identity::GithubSettings settings{.client = {.client_id = invocation.text("github-client-id"),
+                                                 .client_secret = Secret(invocation.text("github-client-secret")),
+                                                 .callback = services.public_url + "/auth/github/callback"}};
     VARPULIS_TRY(settings.roles, roles_of(invocation, "github-roles"));
     if (invocation.has("github-url")) {
       settings.site = invocation.text("github-url");

@@ -43,7 +43,7 @@ Result<NatsServer> NatsServer::of(std::string_view url) {
   const bool has_host = !rest.starts_with(':');
   const Result<net::HttpUrl> parts = net::HttpUrl::parse(fmt::format("http://{}{}", has_host ? "" : "none", rest));
   if (!parts) return wrong;
-  NatsServer server{.address = parts->server, .user = parts->user, .password = parts->password};
+  NatsServer server{.address = parts->server, .user = parts->user, .password = std::string(parts->password.reveal())};
   if (!has_host) server.address.host.clear();
   if (parts->host.ends_with(']') || parts->host.find(':') == std::string::npos) server.address.port = 4222;
   if (is_secure) server.address.tls.emplace();

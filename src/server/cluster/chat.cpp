@@ -51,7 +51,8 @@ struct Dialect {
       messages.insert(messages.begin(), Json{{"role", "system"}, {"content", chat_instructions}});
     }
     if (!settings.key.empty())
-      headers += fmt::format("{}{}\r\n", is_anthropic ? "x-api-key: " : "Authorization: Bearer ", settings.key);
+      headers +=
+          fmt::format("{}{}\r\n", is_anthropic ? "x-api-key: " : "Authorization: Bearer ", settings.key.reveal());
     body["messages"] = std::move(messages);
     const std::string url = settings.endpoint.substr(0, settings.endpoint.find_last_not_of('/') + 1);
     return {.url = url,

@@ -6,13 +6,15 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include "base/mutex.h"
+#include "base/secret.h"
 #include "cluster/transport/http_pool.h"
 
 namespace varpulis::server {
 
 struct ChatSettings {
   std::string endpoint = {};  // empty: there is no model
-  std::string model = {}, key = {};
+  std::string model = {};
+  Secret key = {};
   std::string provider = "openai-compatible";  // or `anthropic`
 };
 

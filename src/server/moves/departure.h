@@ -10,6 +10,7 @@
 #include <optional>
 #include <string>
 
+#include "base/secret.h"
 #include "journal/frames.h"
 #include "server/moves/move_parts.h"
 
@@ -27,7 +28,8 @@ class Departure {
       : parts_(parts), move_(std::move(move)), progress_(progress) {}
 
   struct Request {
-    std::string target, key;    // the other server, and a key of it; may be empty
+    std::string target;
+    Secret key;                 // for the target server; may be empty
     std::string source;         // this server, as the other one reaches it
     bool is_trusted = false;    // as in Move
     bool with_account = false;  // the pipeline stays with its tenant, which goes along

@@ -22,7 +22,7 @@ PeerNetwork::~PeerNetwork() {
 }
 
 struct Peer::Work final : net::HttpClient::Events {
-  Work(PeerNetwork& given_network, std::string given_address, net::HttpUrl given_url, std::string given_credential)
+  Work(PeerNetwork& given_network, std::string given_address, net::HttpUrl given_url, Secret given_credential)
       : network(given_network),
         address(std::move(given_address)),
         url(std::move(given_url)),
@@ -59,7 +59,7 @@ struct Peer::Work final : net::HttpClient::Events {
   PeerNetwork& network;
   std::string address;
   net::HttpUrl url;
-  std::string credential;  // a header, with its line end
+  Secret credential;  // a header, with its line end
   // Of the network thread.
   std::unique_ptr<net::HttpClient> client;
   std::function<void(Result<std::string>)> done;
@@ -75,17 +75,17 @@ Result<std::string> Peer::address_of(std::string_view url) {
 }
 
 Result<std::unique_ptr<Peer>> Peer::open(PeerNetwork& network, const tenancy::Move& move,
-                                         const std::optional<std::string>& key) {
+                                         const std::optional<Secret>& key) {
   VARPULIS_TRY(net::HttpUrl url, net::HttpUrl::parse(move.target));
   if (url.target == "/") url.target.clear();
   if (!move.is_trusted) url.server.egress = network.egress;
-  if (key && !std::ranges::all_of(*key, [](char c) { return c > 0x20 && c < 0x7f; }))
+  if (key && !std::ranges::all_of(key->reveal(), [](char c) { return c > 0x20 && c < 0x7f; }))
     return Error(ErrorCode::invalid_argument, "the key for the other server has a character that keys do not have");
   std::string credential = !key           ? fmt::format("{}: {}\r\n", ticket_header, move.ticket)
                            : key->empty() ? std::string()
-                                          : fmt::format("x-api-key: {}\r\n", *key);
+                                          : fmt::format("x-api-key: {}\r\n", key->reveal());
   return std::unique_ptr<Peer>(
-      new Peer(std::make_shared<Work>(network, move.target, std::move(url), std::move(credential))));
+      new Peer(std::make_shared<Work>(network, move.target, std::move(url), Secret(std::move(credential)))));
 }
 
 Peer::~Peer() {
@@ -98,7 +98,7 @@ Peer::~Peer() {
 void Peer::send(std::string_view path, std::string_view body, std::function<void(Result<std::string>)> done) {
   std::string request = fmt::format(
       "POST {}{} HTTP/1.1\r\nHost: {}\r\n{}Content-Type: application/octet-stream\r\nContent-Length: {}\r\n\r\n",
-      work_->url.target, path, work_->url.host, work_->credential, body.size());
+      work_->url.target, path, work_->url.host, work_->credential.reveal(), body.size());
   request += body;
   work_->network.loop.post([work = work_, request = std::move(request), done = std::move(done)]() mutable {
     if (!work->client)

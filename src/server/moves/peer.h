@@ -8,6 +8,7 @@
 
 #include "base/clock.h"
 #include "base/result.h"
+#include "base/secret.h"
 #include "net/loop.h"
 #include "tenancy/records.h"
 
@@ -38,7 +39,7 @@ class Peer {
   [[nodiscard]] static Result<std::string> address_of(std::string_view url);
   /// Shows `key`, or without one the ticket of the move. `network` outlives the peer. Errors: the key cannot be one.
   [[nodiscard]] static Result<std::unique_ptr<Peer>> open(PeerNetwork& network, const tenancy::Move& move,
-                                                          const std::optional<std::string>& key = std::nullopt);
+                                                          const std::optional<Secret>& key = std::nullopt);
   /// A request that is under way gets no answer.
   ~Peer();
   Peer(const Peer&) = delete;

@@ -10,8 +10,11 @@ namespace {
 void answer_signed_in(const Services& services, const Call& call, int status, const Result<SignIn::SignedIn>& signed_in) {
   if (!signed_in && signed_in.error().code() == ErrorCode::permission_denied) return call.refuse(401, "invalid_credentials", signed_in.error().message());
   if (!signed_in) return call.refuse(signed_in.error());
-  const JsonObject answer = JsonObject().set("ok", true).set("user", user_object(services, *signed_in->user)).set("token", signed_in->token);
-  call.answer(status, answer.text(), set_session_cookie(signed_in->token));
+  const JsonObject answer = JsonObject()
+                                .set("ok", true)
+                                .set("user", user_object(services, *signed_in->user))
+                                .set("token", signed_in->token.reveal());
+  call.answer(status, answer.text(), set_session_cookie(signed_in->token.reveal()));
 }
 
 /// False: too many attempts, and the call was refused.

@@ -57,7 +57,7 @@ void add_key(Services& services, const CallPtr& call) {
   const tenancy::Made made = tenancy::make_key(*wanted, now, services.chance);
   services.change(call, made.command, [&services, call, made, wanted] {
     call->entry->detail = fmt::format("{}: {}", wanted->name, wanted->rights.text());
-    call->answer(201, description(*services.directory.key(made.id)).set("api_key", made.secret).text());
+    call->answer(201, description(*services.directory.key(made.id)).set("api_key", made.secret.reveal()).text());
   });
 }
 

@@ -65,7 +65,7 @@ void move_program(Services& services, const CallPtr& call) {
   if (!program || !check_state_is_kept(services, *call)) return;
   const Result<std::string> id =
       services.departures.begin(*program, {.target = text("to"),
-                                           .key = text("api_key"),
+                                           .key = Secret(text("api_key")),
                                            .source = text("from").empty() ? services.own_url : text("from"),
                                            .is_trusted = administers_server(services, *call),
                                            .with_account = !tenant.empty()});

@@ -50,7 +50,9 @@ void come_back(Services& services, const CallPtr& call, std::string_view method)
       tenancy::AuditEntry entry = entry_of(*call, "login", {});
       entry.actor = signed_in->user->name;
       services.audit.add(std::move(entry), [call, method, token = signed_in->token] {
-        call->answer(303, "{}", fmt::format("Location: /\r\n{}{}", set_session_cookie(token), set_attempt_cookie(method, {}, {})));
+        call->answer(
+            303, "{}",
+            fmt::format("Location: /\r\n{}{}", set_session_cookie(token.reveal()), set_attempt_cookie(method, {}, {})));
       });
     });
     if (!is_taken) call->refuse(503, "unavailable", "the server is busy: sign in again", "Retry-After: 1\r\n");

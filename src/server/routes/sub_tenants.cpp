@@ -33,7 +33,7 @@ Result<tenancy::Made> add_with_administrator(Services& services, const Call& cal
 void answer_new_tenant(Services& services, const Call& call, const tenancy::Made& made) {
   services.global_programs.give_to(made.id);
   const tenancy::Tenant& tenant = std::get<tenancy::AddTenant>(made.command).tenant;
-  call.answer(201, organisation_object(tenant).set("api_key", made.secret).text());
+  call.answer(201, organisation_object(tenant).set("api_key", made.secret.reveal()).text());
 }
 
 }  // namespace

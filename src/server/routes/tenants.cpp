@@ -68,7 +68,7 @@ void add_tenant(Services& services, const CallPtr& call) {
   if (const Result<void> added = services.directory.apply_and_wait(made.command); !added)
     return call->refuse(added.error());
   services.global_programs.give_to(made.id);
-  call->answer(201, description(std::get<tenancy::AddTenant>(made.command).tenant, made.secret).text());
+  call->answer(201, description(std::get<tenancy::AddTenant>(made.command).tenant, made.secret.reveal()).text());
 }
 
 void list_tenants(Services& services, const CallPtr& call) {

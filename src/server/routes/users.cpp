@@ -27,13 +27,14 @@ std::vector<UserPtr> users_for(const Services& services, const Call& call) {
 /// What the body of add_user() says.
 struct NewUser {
   tenancy::User user;
-  std::string password;
+  Secret password;
 };
 Result<NewUser> new_user_in(const Call& call) {
   VARPULIS_TRY(const Body body, Body::parse(call.body));
   NewUser made;
   VARPULIS_TRY(made.user.name, body.text("username"));
-  VARPULIS_TRY(made.password, body.text("password"));
+  VARPULIS_TRY(std::string password, body.text("password"));
+  made.password = Secret(std::move(password));
   VARPULIS_TRY(const std::optional<std::string> email, body.text_if_given("email"));
   VARPULIS_TRY(const std::optional<tenancy::User::Role> role, role_in(body));
   VARPULIS_TRY(const std::optional<std::string> tenant, body.text_if_given("org_id"));
@@ -49,7 +50,8 @@ Result<SignIn::Change> change_in(const Call& call) {
   SignIn::Change change;
   VARPULIS_TRY(change.role, role_in(body));
   VARPULIS_TRY(change.is_disabled, body.truth_if_given("disabled"));
-  VARPULIS_TRY(change.password, body.text_if_given("password"));
+  VARPULIS_TRY(std::optional<std::string> password, body.text_if_given("password"));
+  if (password) change.password.emplace(std::move(*password));
   return change;
 }
 
@@ -73,7 +75,7 @@ void list_users(Services& services, const CallPtr& call) {
 void add_user(Services& services, const CallPtr& call) {
   Result<NewUser> asked = new_user_in(*call);
   if (!asked) return call->refuse(asked.error());
-  const Result<UserPtr> user = services.sign_in->add(std::move(asked->user), asked->password);
+  const Result<UserPtr> user = services.sign_in->add(std::move(asked->user), asked->password.reveal());
   if (!user) return call->refuse(user.error());
   call->answer(201, user_object(services, **user).text());
 }

@@ -83,10 +83,10 @@ void change_chat_settings(Services& services, const CallPtr& call) {
   const Json body = json_in(call->body);
   ChatSettings settings{.endpoint = text_member(body, "endpoint"),
                         .model = text_member(body, "model"),
-                        .key = text_member(body, "api_key"),
+                        .key = Secret(text_member(body, "api_key")),
                         .provider = text_member(body, "provider")};
   if (const Result<net::HttpUrl> url = net::HttpUrl::parse(settings.endpoint); !url) return call->refuse(url.error());
-  if (settings.key.find_first_of("\r\n") != std::string::npos)
+  if (settings.key.reveal().find_first_of("\r\n") != std::string::npos)
     return call->refuse(400, "invalid_request", "`api_key` has one line");
   services.cluster->chat().change(std::move(settings));
   call->answer(200, R"({"status": "ok"})");
