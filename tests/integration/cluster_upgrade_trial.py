@@ -15,6 +15,7 @@ from typing import Any
 
 from clusters import Cluster
 from connectors import wait_until
+from durable_letters_test import Letters
 from machine_test import Host
 from program import main
 from upgrades import KEY, OLDER, TO_HOOK, Upgrades
@@ -92,6 +93,28 @@ class UpgradeTrial(Upgrades):
         status = self.status(urls[0])
         self.assertEqual([each["version"] for each in status["coordinators"] + status["workers"]], [self.release] * 6)
         self.assertEqual(sorted(each["worker_id"] for each in status["pipelines"]), ["a", "b", "c"])
+
+
+class MixedReleases(Letters):
+    built_from = UpgradeTrial.built_from
+
+    def test_a_worker_without_journaled_dead_letters_takes_over(self) -> None:
+        newest, older = self.program, self.built_from("11c6489b")
+        self.deploy(cluster := Cluster(self, workers=1))
+        self.program = older
+        cluster.add_worker()
+        self.program = newest
+        saved = self.add()
+        self.pause_and_resume(cluster)
+        added = self.add()
+        first = self.fail_over(cluster)
+        found = self.letters(len(added))
+        self.assertEqual(found[:len(saved)], saved)
+        self.assertCountEqual([each["record"] for each in found], [each["record"] for each in added])
+        self.assertEqual(len(self.desk.requests), 20)
+        first.start()
+        self.fail_over(cluster)
+        self.assert_letters(added)
 
 
 if __name__ == "__main__":
