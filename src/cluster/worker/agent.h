@@ -41,6 +41,7 @@ class Agent {
   void note_probe() { options_.leader_watch.confirm(parts_.scheduler.now()); }
   void forward(ForwardCall call, Done<ForwardCall::Answer> done);
   [[nodiscard]] bool takes_events(const std::string& program) const;
+  [[nodiscard]] bool serves_letters(const std::string& program) const;
   /// Why the coordinator has not answered the last report; empty: it has.
   [[nodiscard]] std::string trouble() const;
 
