@@ -86,9 +86,18 @@ Result<std::unique_ptr<Listener>> Listener::open(Loop& loop, const Address& addr
   VARPULIS_TRY(const boost::asio::ip::address own, own_address(address.host));
   const auto state = std::make_shared<State>(loop, address.tls);
   if (address.tls) { VARPULIS_TRY(state->tls, server_context(*address.tls)); }
-  const tcp::endpoint endpoint(own, address.port);
+  tcp::endpoint endpoint(own, address.port);
   boost::system::error_code error;
   state->acceptor.open(endpoint.protocol(), error);
+  // `::` means all addresses of both families, whatever net.ipv6.bindv6only says, and also on a kernel without IPv6.
+  if (own.is_v6() && own.is_unspecified()) {
+    if (error == boost::asio::error::address_family_not_supported) {
+      endpoint = tcp::endpoint(tcp::v4(), address.port);
+      state->acceptor.open(endpoint.protocol(), error);
+    } else if (!error) {
+      state->acceptor.set_option(boost::asio::ip::v6_only(false), error);
+    }
+  }
   // A program that was killed comes back while its old connections are still remembered.
   if (!error) state->acceptor.set_option(tcp::acceptor::reuse_address(true), error);
   if (!error) state->acceptor.bind(endpoint, error);
