@@ -8,6 +8,7 @@
 #include "apps/varpulis/cluster/history_options.h"
 #include "apps/varpulis/cluster/kubernetes_options.h"
 #include "apps/varpulis/cluster/members/member_settings.h"
+#include "apps/varpulis/cluster/nats_process.h"
 #include "apps/varpulis/server/server_limits.h"
 #include "apps/varpulis/server/server_run.h"
 #include "cluster/election/etcd_lease.h"
@@ -226,9 +227,9 @@ void CoordinatorRun::close_fronts(std::int64_t patience) {
 }
 
 void CoordinatorRun::greet() {
-  session_.out.write(fmt::format("varpulis {} serves at {}://{}:{}\n", version(),
-                                 invocation_.has("tls-cert") ? "https" : "http", invocation_.text("bind"),
-                                 invocation_.integer("port")));
+  session_.out.write(
+      fmt::format("varpulis {} serves at {}://{}\n", version(), invocation_.has("tls-cert") ? "https" : "http",
+                  with_port(invocation_.text("bind"), static_cast<unsigned>(invocation_.integer("port")))));
   session_.out.write(fmt::format("  cluster: {}, one of several coordinators\n", membership_->own().name));
   session_.out.write(invocation_.has("state-dir")
                          ? fmt::format("  state:  {}\n", invocation_.text("state-dir"))

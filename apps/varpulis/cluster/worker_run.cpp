@@ -9,6 +9,7 @@
 #include "apps/varpulis/cli/version.h"
 #include "apps/varpulis/cluster/coordination.h"
 #include "apps/varpulis/cluster/members/own_addresses.h"
+#include "apps/varpulis/cluster/nats_process.h"
 #include "apps/varpulis/cluster/watched_worker.h"
 #include "apps/varpulis/server/server_limits.h"
 #include "apps/varpulis/server/server_parts.h"
@@ -314,16 +315,16 @@ Result<void> WorkerRun::fetch_models(const cluster::Task& task) {
 }
 
 void WorkerRun::greet() {
-  session_.out.write(fmt::format("varpulis {} serves at {}://{}:{}\n", version(),
-                                 invocation_.has("tls-cert") ? "https" : "http", invocation_.text("bind"),
-                                 front_->port()));
+  session_.out.write(fmt::format("varpulis {} serves at {}://{}\n", version(),
+                                 invocation_.has("tls-cert") ? "https" : "http",
+                                 with_port(invocation_.text("bind"), front_->port())));
   session_.out.write(fmt::format("  worker: {} of {}\n", id_, fmt::join(urls_of_coordinators(invocation_), ", ")));
   session_.out.write(invocation_.has("state-dir")
                          ? fmt::format("  state:  {}\n", folder_)
                          : std::string("  state:  in a folder that is removed at the end: --state-dir keeps it\n"));
   if (probes_)
     session_.out.write(
-        fmt::format("  metrics: http://{}:{}/metrics\n", invocation_.text("metrics-bind"), probes_->port()));
+        fmt::format("  metrics: http://{}/metrics\n", with_port(invocation_.text("metrics-bind"), probes_->port())));
   session_.out.flush();
 }
 

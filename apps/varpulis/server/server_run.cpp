@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "apps/varpulis/cli/version.h"
+#include "apps/varpulis/cluster/nats_process.h"
 #include "apps/varpulis/server/quota_file.h"
 #include "apps/varpulis/server/server_limits.h"
 #include "apps/varpulis/server/server_sign_in.h"
@@ -358,7 +359,7 @@ Result<void> ServerRun::let_people_sign_in() {
 }
 
 void ServerRun::greet() {
-  const std::string address = fmt::format("{}:{}", invocation_.text("bind"), server_->port());
+  const std::string address = with_port(invocation_.text("bind"), server_->port());
   session_.out.write(fmt::format("varpulis {} serves at {}://{}\n", version(), invocation_.has("tls-cert") ? "https" : "http", address));
   session_.out.write(services_->anonymous_tenant.empty() ? "  keys:   needed (x-api-key)\n" : "  keys:   none: whoever works on this machine may deploy programs\n");
   session_.out.write(fmt::format("  people: {}\n", who_can_sign_in(invocation_, *directory_)));
@@ -366,7 +367,9 @@ void ServerRun::greet() {
                          ? fmt::format("  state:  {}\n", invocation_.text("state-dir"))
                          : std::string("  state:  in memory: --state-dir keeps pipelines and what they know\n"));
   if (coordination_) session_.out.write(fmt::format("  cluster: {}\n", coordination_->survival()));
-  if (probes_) session_.out.write(fmt::format("  metrics: http://{}:{}/metrics\n", invocation_.text("metrics-bind"), probes_->port()));
+  if (probes_)
+    session_.out.write(
+        fmt::format("  metrics: http://{}/metrics\n", with_port(invocation_.text("metrics-bind"), probes_->port())));
   session_.out.flush();
 }
 
@@ -375,7 +378,7 @@ void ServerRun::tell_start() {
   const auto megabytes = [](std::uint64_t bytes) { return static_cast<std::int64_t>(bytes >> 20U); };
   telemetry_->log().write(telemetry::LogLevel::info, "server", fmt::format("varpulis {} starts", version()),
                           {{"pid", std::int64_t{::getpid()}},
-                           {"address", fmt::format("{}:{}", invocation_.text("bind"), server_->port())},
+                           {"address", with_port(invocation_.text("bind"), server_->port())},
                            {"state", services_->state},
                            {"max_memory", megabytes(memory.server)},
                            {"max_tenant_memory", megabytes(memory.tenant)},
