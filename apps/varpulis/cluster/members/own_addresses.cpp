@@ -2,9 +2,17 @@
 
 #include <arpa/inet.h>
 #include <ifaddrs.h>
+#include <linux/if_addr.h>
 #include <net/if.h>
 #include <netdb.h>
 #include <unistd.h>
+
+#include <algorithm>
+#include <bit>
+#include <cerrno>
+#include <fstream>
+#include <set>
+#include <span>
 
 #include "net/ip_address.h"
 
@@ -19,15 +27,62 @@ bool can_bind(const std::string& host, unsigned port) {
   addrinfo* found = nullptr;
   if (::getaddrinfo(host.c_str(), std::to_string(port).c_str(), &wanted, &found) != 0) return false;
   const int socket = ::socket(found->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0), yes = 1;
+  const bool lacks_ipv6 = socket < 0 && errno == EAFNOSUPPORT;
   // As the engines do: what is left of closed connections is no obstacle.
   const bool is_free = socket >= 0 && ::setsockopt(socket, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes) == 0 &&
                        ::bind(socket, found->ai_addr, found->ai_addrlen) == 0;
   if (socket >= 0) ::close(socket);
   ::freeaddrinfo(found);
-  return is_free;
+  return lacks_ipv6 && host == "::" ? can_bind("0.0.0.0", port) : is_free;
 }
 
-in_addr number_in(const sockaddr* address) { return reinterpret_cast<const sockaddr_in*>(address)->sin_addr; }
+struct InterfaceAddress {
+  net::IpNetwork network;
+  bool is_loopback = false;
+};
+
+std::span<const std::uint8_t> socket_address_bytes(const sockaddr* address) {
+  if (address->sa_family == AF_INET6) return reinterpret_cast<const sockaddr_in6*>(address)->sin6_addr.s6_addr;
+  const in_addr& number = reinterpret_cast<const sockaddr_in*>(address)->sin_addr;
+  return {reinterpret_cast<const std::uint8_t*>(&number), sizeof number};
+}
+
+net::IpNetwork interface_network(const ifaddrs& entry) {
+  net::IpNetwork network{.address = net::IpAddress().inner_v4()};
+  std::ranges::copy_backward(socket_address_bytes(entry.ifa_addr), network.address.bytes.end());
+  for (const std::uint8_t mask : socket_address_bytes(entry.ifa_netmask))
+    network.bits -= static_cast<unsigned>(std::countr_zero(mask));
+  return network;
+}
+
+/// IPv6 addresses that cannot identify a node: link-local ones need a zone, and temporary ones expire within days.
+std::set<std::string> unsuitable_ipv6_addresses() {
+  constexpr unsigned link_scope = 0x20, unstable = IFA_F_TEMPORARY | IFA_F_DEPRECATED | IFA_F_DADFAILED;
+  std::set<std::string> found;
+  std::ifstream table("/proc/net/if_inet6");
+  std::string digits, device;
+  for (unsigned index = 0, prefix = 0, scope = 0, flags = 0;
+       table >> std::hex >> digits >> index >> prefix >> scope >> flags >> device;) {
+    if (scope == link_scope || (flags & unstable) != 0) found.insert(digits);
+  }
+  return found;
+}
+
+std::vector<InterfaceAddress> interface_addresses() {
+  ifaddrs* first = nullptr;
+  if (::getifaddrs(&first) != 0) return {};
+  const std::unique_ptr<ifaddrs, decltype(&::freeifaddrs)> owner(first, &::freeifaddrs);
+  const std::set<std::string> unsuitable = unsuitable_ipv6_addresses();
+  std::vector<InterfaceAddress> found;
+  for (const ifaddrs* each = first; each != nullptr; each = each->ifa_next) {
+    if (each->ifa_addr == nullptr || each->ifa_netmask == nullptr || (each->ifa_flags & IFF_UP) == 0) continue;
+    if (each->ifa_addr->sa_family != AF_INET && each->ifa_addr->sa_family != AF_INET6) continue;
+    const net::IpNetwork network = interface_network(*each);
+    if (!unsuitable.contains(fmt::format("{:02x}", fmt::join(network.address.bytes, ""))))
+      found.push_back({.network = network, .is_loopback = (each->ifa_flags & IFF_LOOPBACK) != 0});
+  }
+  return found;
+}
 
 }  // namespace
 
@@ -37,21 +92,15 @@ std::string own_host_name() {
 }
 
 std::string own_address_near(const std::string& other) {
-  ifaddrs* first = nullptr;
-  if (::getifaddrs(&first) != 0) return {};
-  const std::unique_ptr<ifaddrs, decltype(&::freeifaddrs)> owner(first, &::freeifaddrs);
-  in_addr wanted{};
-  const bool is_number = ::inet_pton(AF_INET, other.c_str(), &wanted) == 1;
-  std::string best;
-  for (const ifaddrs* each = first; each != nullptr; each = each->ifa_next) {
-    if (each->ifa_addr == nullptr || each->ifa_addr->sa_family != AF_INET || (each->ifa_flags & IFF_UP) == 0) continue;
-    const in_addr own = number_in(each->ifa_addr);
-    std::array<char, INET_ADDRSTRLEN> text{};
-    ::inet_ntop(AF_INET, &own, text.data(), text.size());
-    if (is_number && ((own.s_addr ^ wanted.s_addr) & number_in(each->ifa_netmask).s_addr) == 0) return text.data();
-    if (best.empty() && (each->ifa_flags & IFF_LOOPBACK) == 0) best = text.data();
+  const std::optional<net::IpAddress> peer = net::IpAddress::parse(other);
+  const bool prefers_v4 = !peer || peer->is_v4();
+  std::string preferred, fallback;
+  for (const auto& [network, is_loopback] : interface_addresses()) {
+    if (peer && network.contains(*peer)) return network.address.text();
+    std::string& first = network.address.is_v4() == prefers_v4 ? preferred : fallback;
+    if (first.empty() && !is_loopback) first = network.address.text();
   }
-  return best;
+  return preferred.empty() ? fallback : preferred;
 }
 
 bool is_own_address(const std::string& host) { return net::IpAddress::parse(host) && can_bind(host, 0); }

@@ -9,7 +9,8 @@ namespace varpulis::app {
 
 [[nodiscard]] std::string own_host_name();
 
-/// Of IPv4: the one in the network of `other`, else the first that is not for this machine alone. Empty: there is none.
+/// The address in the subnet of `other`, else the first that is not a loopback address. Prefers IPv4 unless `other` is
+/// an IPv6 address. Empty if there is none.
 [[nodiscard]] std::string own_address_near(const std::string& other);
 /// Whether these are numbers at which this machine can listen.
 [[nodiscard]] bool is_own_address(const std::string& host);
