@@ -43,7 +43,8 @@ class KubernetesLease final : public cluster::Lease {
   Result<Record> read() override {
     VARPULIS_TRY(const cluster::HttpPool::Answer answer, ask("GET", path_, {}));
     if (answer.status != 200 && answer.status != 404) return refused(answer);
-    seen_ = answer.status == 200 ? json_in(answer.body) : Json();
+    if (answer.status == 200) seen_ = json_in(answer.body);
+    else mark_deleted();
     return lease_record_of(seen_);
   }
 
@@ -58,6 +59,17 @@ class KubernetesLease final : public cluster::Lease {
   }
 
  private:
+  /// A deleted Lease keeps its holder until it expires, since that coordinator may still lead. The next write recreates
+  /// it with the labels and annotations by which Helm recognizes its objects.
+  void mark_deleted() {
+    seen_.merge_patch({{"metadata",
+                        {{"resourceVersion", nullptr},
+                         {"uid", nullptr},
+                         {"creationTimestamp", nullptr},
+                         {"deletionTimestamp", nullptr},
+                         {"finalizers", nullptr}}}});
+  }
+
   /// Labels and annotations of others stay.
   [[nodiscard]] Json object_of(const Record& record) const {
     const std::string now = micro_time(scheduler_.date());
