@@ -79,6 +79,15 @@ groups:
           description: "{{ $labels.instance }} {{ $labels.pipeline }}: the others run on."
           runbook: docs/runbook/alerts.md#varpulisprogramstopped
 
+      - alert: VarpulisPipelineStalled
+        expr: varpulis_pipeline_stalled == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: A pipeline is cut off from its input or journal
+          description: "{{ $labels.instance }} {{ $labels.pipeline }}: its timers are held, so windows and absence alerts are delayed."
+          runbook: docs/runbook/alerts.md#varpulispipelinestalled
+
       - alert: VarpulisNoEventsReceived
         expr: sum by (job, instance, tenant_id, pipeline) (rate(varpulis_events_processed_total[5m])) == 0
         for: 10m
@@ -174,6 +183,24 @@ groups:
           summary: JetStream does not answer
           description: "{{ $labels.instance }}: pipelines that survive their machine take no events."
           runbook: docs/runbook/alerts.md#varpulisjetstreamdown
+
+      - alert: VarpulisClusterProbeFailing
+        expr: varpulis_cluster_probe_success == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: A coordinator's write probe fails
+          description: "{{ $labels.instance }} cannot write to {{ $labels.store }} and read the value back."
+          runbook: docs/runbook/alerts.md#varpulisclusterprobefailing
+
+      - alert: VarpulisClusterReplicaOutOfSync
+        expr: varpulis_cluster_jetstream_replicas_in_sync < varpulis_cluster_jetstream_replicas
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: A JetStream replica is offline or lagging
+          description: "{{ $labels.instance }}: replicas in sync: {{ $value }}. Another failure or restart may lose the quorum."
+          runbook: docs/runbook/alerts.md#varpulisclusterreplicaoutofsync
 
       - alert: VarpulisJetStreamNearlyFull
         expr: varpulis_cluster_jetstream_bytes / (varpulis_cluster_jetstream_max_bytes > 0) > 0.6
@@ -330,6 +357,30 @@ groups:
           description: "{{ $labels.instance }}: nobody answers, or not in time."
           runbook: docs/runbook/alerts.md#varpulisdown
 
+      # A pod that is Pending or deleted leaves service discovery, and has no `up` series to compare.
+      - alert: VarpulisAbsent
+        expr: absent(up{job="varpulis"})
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: Prometheus has no Varpulis target
+          description: "No process is being monitored."
+          runbook: docs/runbook/alerts.md#varpulisabsent
+
+      # absent() cannot know which roles an installation needs: expect those of the last day, and coordinators wherever there are workers.
+      - alert: VarpulisRoleAbsent
+        expr: |
+          (
+            group by (job, namespace, role) (max_over_time(up{job="varpulis",role!=""}[1d]))
+              or label_replace(group by (job, namespace) (up{job="varpulis",role="worker"}), "role", "coordinator", "", "")
+          ) unless on (job, namespace, role) up{job="varpulis"}
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: All targets of a role are missing
+          description: "Prometheus has no {{ $labels.role }} target{{ with $labels.namespace }} in namespace {{ . }}{{ end }}."
+          runbook: docs/runbook/alerts.md#varpulisroleabsent
+
       - alert: VarpulisClockJumped
         expr: increase(varpulis_clock_jumps_total[15m]) > 0
         labels: {severity: warning}
@@ -338,22 +389,31 @@ groups:
           description: "{{ $labels.instance }}: its time of day has moved by more than 5 seconds at once."
           runbook: docs/runbook/alerts.md#varpulisclockjumped
 
+      # A coordinator shares its container's limit with etcd and nats-server, so the last clause uses the kubelet's and kube-state-metrics' series.
       - alert: VarpulisHighMemoryUsage
-        expr: process_resident_memory_bytes{job="varpulis"} > 2e9
+        expr: |
+          process_resident_memory_bytes{job="varpulis"} > 0.8 * varpulis_memory_limit_bytes
+            or (process_resident_memory_bytes{job="varpulis"} > 2e9 unless varpulis_memory_limit_bytes)
+            or max by (namespace, pod) (container_memory_working_set_bytes{container="varpulis",pod=~".+-coordinator-[0-9]+"})
+              > 0.8 * max by (namespace, pod) (kube_pod_container_resource_limits{container="varpulis",resource="memory"})
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The process takes more than 2 GB
-          description: "{{ $labels.instance }}: {{ $value | humanize1024 }}B."
+          summary: Memory usage is above 80 % of the limit, or 2 GB without a limit
+          description: "{{ or $labels.instance $labels.pod }}: {{ $value | humanize1024 }}B."
           runbook: docs/runbook/alerts.md#varpulishighmemoryusage
 
       - alert: VarpulisCriticalMemoryUsage
-        expr: process_resident_memory_bytes{job="varpulis"} > 4e9
+        expr: |
+          process_resident_memory_bytes{job="varpulis"} > 0.9 * varpulis_memory_limit_bytes
+            or (process_resident_memory_bytes{job="varpulis"} > 4e9 unless varpulis_memory_limit_bytes)
+            or max by (namespace, pod) (container_memory_working_set_bytes{container="varpulis",pod=~".+-coordinator-[0-9]+"})
+              > 0.9 * max by (namespace, pod) (kube_pod_container_resource_limits{container="varpulis",resource="memory"})
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: The process takes more than 4 GB
-          description: "{{ $labels.instance }}: {{ $value | humanize1024 }}B."
+          summary: Memory usage is above 90 % of the limit, or 4 GB without a limit
+          description: "{{ or $labels.instance $labels.pod }}: {{ $value | humanize1024 }}B."
           runbook: docs/runbook/alerts.md#varpuliscriticalmemoryusage
 
       - alert: VarpulisMemoryNearLimit

@@ -50,10 +50,16 @@ def of_cluster(name: str, worker: str = "") -> str:
 
 
 COORDINATOR, READY, FAILURES = 'up{role="coordinator"}', of_cluster('workers_total{status="ready"}'), of_cluster('migrations_total{result="failure"}')
+ETCD_PROBE, JETSTREAM_PROBE = of_cluster('probe_success{store="etcd"}'), of_cluster('probe_success{store="jetstream"}')
+STALLED = 'varpulis_pipeline_stalled{pipeline="rules"}'
+ENDS = "1+0x30 stale"  # a target that leaves service discovery
 HEALTHY_CLUSTER: Series = {
     COORDINATOR: stays(1), READY: stays(2), of_cluster("deployments_total"): stays(70), of_cluster("pipelines_waiting"): stays(0),
     of_cluster("jetstream_up"): stays(1), of_cluster("jetstream_bytes"): stays(1e9), of_cluster("jetstream_max_bytes"): stays(4e9),
     of_cluster("raft_role"): stays(2), of_cluster("raft_term"): "1+0x40 2+0x19", of_cluster('coordinator_up{coordinator="c2"}'): stays(1),
+    # A rolling restart that begins as the rules are evaluated.
+    ETCD_PROBE: stays(1), JETSTREAM_PROBE: "1+0x49 0 1+0x9",
+    of_cluster("jetstream_replicas"): stays(3), of_cluster("jetstream_replicas_in_sync"): "3+0x48 2 2 3+0x9", STALLED: "0+0x49 1 0+0x9",
     # One restart and two failures, shortly before the rules are asked.
     of_cluster("jetstream_restarts_total"): "0+0x44 1+0x15", FAILURES: "0+0x44 2+0x15",
     **{of_cluster(name, worker): stays(value) for worker in ("w1", "w2") for name, value in (("worker_up", 1), ("worker_reaches_jetstream", 1), ("worker_max_pipelines", 100))},
@@ -117,6 +123,11 @@ TROUBLE: list[tuple[Series, set[str]]] = [
     ({of_cluster("jetstream_bytes"): stays(3e9)}, {"JetStreamNearlyFull"}),
     ({of_cluster("jetstream_restarts_total"): "0+0x44 2+0x15"}, {"JetStreamRestarting"}),
     ({of_cluster("worker_reaches_jetstream", "w1"): stays(0)}, {"WorkerCutOffFromJetStream"}),
+    ({ETCD_PROBE: stays(0)}, {"ClusterProbeFailing"}),
+    ({JETSTREAM_PROBE: stays(0)}, {"ClusterProbeFailing"}),
+    ({of_cluster("jetstream_replicas_in_sync"): stays(2)}, {"ClusterReplicaOutOfSync"}),
+    ({STALLED: stays(1)}, {"PipelineStalled"}),
+    ({"up": ENDS, COORDINATOR: ENDS}, {"Absent", "RoleAbsent"}),
 ]
 # Objectives: what burns the budget of each more than 14.4 times too fast.
 BURNING: dict[str, Series] = {
@@ -191,6 +202,33 @@ class Rules(Program):
         self.assertEqual({f"Varpulis{alert}" for alert in fired}, {rule["alert"] for rule in rules() if "alert" in rule and "Budget" not in rule["alert"]})
         self.check_tests(RULES[0], tests)
 
+    def check_cases(self, cases: list[tuple[Series, set[str]]]) -> None:
+        self.check_tests(RULES[0], [{"interval": "1m", "name": str(series), "input_series": of_instance(series),
+                                     "promql_expr_test": [firing("alertname", "50m", {f'alertname="Varpulis{alert}"' for alert in alerts})]} for series, alerts in cases])
+
+    def test_targets_that_leave_service_discovery(self) -> None:
+        worker = 'up{role="worker"}'
+        self.check_cases([
+            ({}, {"Absent"}),
+            ({'up{role="server"}': stays(1)}, set()),
+            ({'up{role="server",namespace="a"}': ENDS, 'up{role="server",namespace="b"}': stays(1)}, {"RoleAbsent"}),
+            ({COORDINATOR: ENDS, worker: stays(1)}, {"RoleAbsent"}),
+            ({COORDINATOR: stays(1), worker: ENDS}, {"RoleAbsent"}),
+            ({worker: stays(1)}, {"RoleAbsent"}),
+            ({COORDINATOR: stays(1), worker: stays(1), 'up{role="worker",pod="scaled-down"}': ENDS}, set())])
+
+    def test_memory_alerts_fire_below_the_limits_of_the_chart(self) -> None:
+        values = yaml.safe_load((DEPLOY / "helm/varpulis/values.yaml").read_text())
+        pod = 'container="varpulis",namespace="plant",pod="varpulis-coordinator-2"'
+        process = ("process_resident_memory_bytes", "varpulis_memory_limit_bytes")
+        container = (f"container_memory_working_set_bytes{{{pod}}}", f'kube_pod_container_resource_limits{{{pod},resource="memory"}}')
+        cases: list[tuple[Series, set[str]]] = [({"up": stays(1), process[0]: stays(5e9), process[1]: stays(64e9)}, set())]
+        for role, (used, limit) in (("server", process), ("worker", process), ("coordinator", container)):
+            size = int(values[role]["resources"]["limits"]["memory"].removesuffix("Gi")) << 30
+            for share, alerts in ((0.5, set[str]()), (0.85, {"HighMemoryUsage"}), (0.95, {"HighMemoryUsage", "CriticalMemoryUsage"})):
+                cases.append(({"up": stays(1), used: stays(share * size), limit: stays(size)}, alerts))
+        self.check_cases(cases)
+
     def test_each_objective_has_a_budget(self) -> None:
         inputs = of_instance(HEALTHY, "healthy")
         for objective, different in BURNING.items():
@@ -251,7 +289,7 @@ class Scraped(Program):
         self.assertIn("metrics are at", said)
         prometheus = Prometheus("prometheus.yml", {"127.0.0.1:9090": said.split("//")[1].split("/")[0]})
         self.addCleanup(prometheus.close)
-        wanted = filled_in(DASHBOARD)
+        wanted = {query for query in filled_in(DASHBOARD) if "varpulis_pipeline_stalled" not in query}  # only servers export it
         end = time.monotonic() + 15
         while wanted and time.monotonic() < end:
             run.stdin.write('{"type": "Order", "id": 1, "total": 15}\n')
@@ -276,7 +314,10 @@ class Scraped(Program):
             """Those that wait for their time, too."""
             return {each["labels"]["alertname"] for each in prometheus.ask("alerts")["alerts"]} - {"VarpulisNoEventsReceived"}
 
+        # Targets count as absent until their first scrape.
+        wait_until(lambda: not alerts() & {"VarpulisAbsent", "VarpulisRoleAbsent"}, "the first scrapes")
         self.assertEqual(alerts(), set())
+        wait_until(lambda: len(prometheus.ask("query", query='process_resident_memory_bytes{role="worker"} < varpulis_memory_limit_bytes')["result"]) == 2, "the memory limits")
         cluster.owner().kill()
         wait_until(lambda: "VarpulisWorkerSilent" in alerts(), "the alert")
         self.assertEqual([rule for group in prometheus.ask("rules")["groups"] for rule in group["rules"] if rule["health"] == "err"], [])
