@@ -97,6 +97,8 @@ metadata:
     app.kubernetes.io/version: "0.3.0"
 rules:
   - {apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [varpulis-coordinator-leader], verbs: [get, update]}
+  # To restore a deleted Lease. RBAC cannot restrict `create` by name.
+  - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [create]}
 ---
 # Source: varpulis/templates/accounts.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -186,9 +188,9 @@ spec:
   replicas: 3
   ordinals: {start: 1} # as --raft-node-id counts
   minReadySeconds: 30
-  # No coordinator is ready before a second one runs. An upgrade still takes one pod at a time.
+  # No coordinator of a new cluster is ready before all three run, so OrderedReady would deadlock.
   podManagementPolicy: Parallel
-  persistentVolumeClaimRetentionPolicy: {whenDeleted: Delete, whenScaled: Retain}
+  persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}
   selector:
     matchLabels:
       app.kubernetes.io/name: varpulis
@@ -214,6 +216,16 @@ spec:
         runAsUser: 1000
         seccompProfile:
           type: RuntimeDefault
+      # The spread constraint alone ignores cordoned nodes, so a drain would put two coordinators on one node.
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/name: varpulis
+                  app.kubernetes.io/instance: "varpulis"
+                  app.kubernetes.io/component: coordinator
       topologySpreadConstraints:
         - topologyKey: kubernetes.io/hostname
           maxSkew: 1
@@ -245,10 +257,10 @@ spec:
             - --engine-port=9120
             - --checkpoint-store=jetstream
             - --ha
-            - --bind=0.0.0.0
+            - "--bind=::"
             - --state-dir=/var/lib/varpulis/state
             - --metrics
-            - --metrics-bind=0.0.0.0
+            - "--metrics-bind=::"
             - --log-format=text
             - --drain-timeout=30s
             - --drain-delay=5s
@@ -305,9 +317,9 @@ spec:
   serviceName: varpulis-worker
   replicas: 3
   minReadySeconds: 10
-  # No coordinator is ready before a second one runs. An upgrade still takes one pod at a time.
+  # No coordinator of a new cluster is ready before all three run, so OrderedReady would deadlock.
   podManagementPolicy: Parallel
-  persistentVolumeClaimRetentionPolicy: {whenDeleted: Delete, whenScaled: Retain}
+  persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}
   selector:
     matchLabels:
       app.kubernetes.io/name: varpulis
@@ -359,10 +371,10 @@ spec:
           args:
             - --coordinator=http://varpulis-coordinator-1.varpulis-coordinator:9100,http://varpulis-coordinator-2.varpulis-coordinator:9100,http://varpulis-coordinator-3.varpulis-coordinator:9100
             - --advertise-address=http://$(POD_NAME).varpulis-worker:9000
-            - --bind=0.0.0.0
+            - "--bind=::"
             - --state-dir=/var/lib/varpulis/state
             - --metrics
-            - --metrics-bind=0.0.0.0
+            - "--metrics-bind=::"
             - --log-format=text
             - --drain-timeout=30s
           env:
@@ -410,7 +422,7 @@ apiVersion: coordination.k8s.io/v1
 kind: Lease
 metadata:
   name: varpulis-coordinator-leader
+  # No version label: a coordinator that restores the Lease owns its labels, and changing one would be an apply conflict.
   labels:
     app.kubernetes.io/name: varpulis
     app.kubernetes.io/instance: "varpulis"
-    app.kubernetes.io/version: "0.3.0"

@@ -94,9 +94,9 @@ metadata:
 spec:
   serviceName: varpulis-server
   replicas: 1
-  # No coordinator is ready before a second one runs. An upgrade still takes one pod at a time.
+  # No coordinator of a new cluster is ready before all three run, so OrderedReady would deadlock.
   podManagementPolicy: Parallel
-  persistentVolumeClaimRetentionPolicy: {whenDeleted: Delete, whenScaled: Retain}
+  persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}
   selector:
     matchLabels:
       app.kubernetes.io/name: varpulis
@@ -129,10 +129,10 @@ spec:
           command: [tini, --, varpulis]
           args:
             - server
-            - --bind=0.0.0.0
+            - "--bind=::"
             - --state-dir=/var/lib/varpulis/state
             - --metrics
-            - --metrics-bind=0.0.0.0
+            - "--metrics-bind=::"
             - --log-format=text
             - --drain-timeout=30s
             - --drain-delay=5s

@@ -15,11 +15,11 @@ from counted_load import Load, call
 from followed_pages import Page
 from images import ROOT, Image, main_with_image
 from kubernetes_api import API_SERVER
-from kubernetes_nodes import NODES, SPACE, Kubernetes
+from kubernetes_control_plane import LEASE, NODES, SPACE
+from kubernetes_nodes import Kubernetes
 from upgrades import OLDER
 
 CHART, URL = "deploy/helm/varpulis", "http://127.0.0.1:9000"
-LEASE = "/apis/coordination.k8s.io/v1/namespaces/varpulis/leases/varpulis-coordinator-leader"
 # Not the operator's own definition, which no distribution has: it takes any fields.
 SERVICE_MONITORS = {"metadata": {"name": "servicemonitors.monitoring.coreos.com"}, "spec": {
     "group": "monitoring.coreos.com", "scope": "Namespaced", "names": {"kind": "ServiceMonitor", "plural": "servicemonitors"},
@@ -74,6 +74,7 @@ class Chart(ContainerTest):
         self.assertEqual(call(f"{URL}/health")["version"], self.release)
         load.check()
         self.page.follow("Remove")
+        self.page.follow("Deleting the volumes")
         self.check_nothing_is_left()
 
         self.page.follow("One server")
@@ -125,6 +126,7 @@ class Chart(ContainerTest):
         for load in loads:
             load.check()
         self.page.follow("Remove")
+        self.page.follow("Deleting the volumes")
         self.check_nothing_is_left()
 
         self.assertIn("3 of 3 workers are ready", self.page.follow("Or a cluster"))
@@ -172,7 +174,7 @@ class Chart(ContainerTest):
 
     def test_a_cluster_goes_on_from_volumes_that_were_kept(self) -> None:
         """All pods stop at once, and the next Lease is a new one, or none."""
-        install = f"helm install varpulis {CHART} --set mode=cluster,persistence.whenDeleted=Retain --wait --timeout 10m"
+        install = f"helm install varpulis {CHART} --set mode=cluster --wait --timeout 10m"
         self.page.run(install)
         loads = [Load(self, URL, name) for name in "abc"]
         for options in ("", "--set coordinator.lease=false"):
@@ -191,6 +193,7 @@ class Chart(ContainerTest):
                           f"--for 'jsonpath={{.status.readyReplicas}}={1 if role == 'server' else 3}'\n" for role in roles))
             self.check_first_alert()
             self.page.run(f"kubectl delete -f deploy/kubernetes/{mode}.yaml")
+            self.page.follow("Deleting the volumes")
             self.check_nothing_is_left()
 
 

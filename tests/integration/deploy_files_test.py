@@ -4,6 +4,7 @@ import re
 import subprocess
 import unittest
 
+import yaml
 from program import Program, main
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -20,7 +21,7 @@ class Files(Program):
     def test_the_program_has_the_options_that_they_give(self) -> None:
         known = set(re.findall(r"--[a-z-]+", self.run_program("server", "--help").stdout + self.run_program("coordinator", "--help").stdout))
         for file in (*ROOT.glob("deploy/compose/*.yml"), *ROOT.glob("deploy/kubernetes/*.yaml")):
-            given = set(re.findall(r"^ +- (--[a-z-]+)", file.read_text(), re.MULTILINE))
+            given = set(re.findall(r'^ +- "?(--[a-z-]+)', file.read_text(), re.MULTILINE))
             self.assertTrue(given, file)
             self.assertEqual(given - known, set(), file)
 
@@ -40,7 +41,7 @@ class Chart(Program):
     def test_the_manifests_are_those_of_the_chart(self) -> None:
         for mode in ("server", "cluster"):
             self.assertEqual(self.helm("lint", "--strict", CHART, "--set", f"mode={mode}").returncode, 0)
-            made, kept = self.helm("template", "varpulis", CHART, "--set", f"mode={mode}").stdout, (ROOT / f"deploy/kubernetes/{mode}.yaml").read_text()
+            made, kept = self.helm("template", "varpulis", CHART, "--no-hooks", "--set", f"mode={mode}").stdout, (ROOT / f"deploy/kubernetes/{mode}.yaml").read_text()
             # Releases of Helm differ in empty lines.
             self.assertEqual(made.split(), kept.split(), "deploy/README.md has the command that regenerates them")
 
@@ -48,6 +49,20 @@ class Chart(Program):
         for value, message in (("mode=clustre", "mode"), ("worker.replica=4", "replica"), ("worker.autoscaling.enabled=true", "set mode=cluster"), ("ingress.enabled=true", "ingress.host")):
             done = self.helm("template", "varpulis", CHART, "--set", value)
             self.assertEqual((done.returncode, message in done.stderr), (1, True), done.stderr)
+
+    def test_worker_settings_need_an_explicit_mode(self) -> None:
+        self.assertIn("worker.replicas: the default mode is a single server", self.helm("template", CHART, "--set", "worker.replicas=4").stderr)
+        for values in ("worker.replicas=3", "worker.replicas=4,mode=server", "worker.replicas=4,mode=cluster"):
+            self.assertEqual(self.helm("template", CHART, "--set", values).stderr, "")
+
+    def test_every_role_has_an_annotated_service_account(self) -> None:
+        for values in ("mode=server", "mode=cluster", "mode=cluster,coordinator.lease=false"):
+            done = self.helm("template", CHART, "--set", values, "--set", r"serviceAccount.annotations.eks\.amazonaws\.com/role-arn=backup")
+            self.assertEqual(done.returncode, 0, done.stderr)
+            objects = list(yaml.safe_load_all(done.stdout))
+            accounts = {each["metadata"]["name"]: each["metadata"]["annotations"] for each in objects if each["kind"] == "ServiceAccount"}
+            self.assertEqual(accounts, {each["spec"]["template"]["spec"]["serviceAccountName"]: {"eks.amazonaws.com/role-arn": "backup"}
+                                        for each in objects if each["kind"] == "StatefulSet"})
 
 
 if __name__ == "__main__":

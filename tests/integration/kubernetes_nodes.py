@@ -1,12 +1,10 @@
 """Kubernetes with its own controllers and scheduler, and three nodes that this test plays: it runs pods as containers, probes them and reports on them."""
 import base64
 import contextlib
-import datetime
 import json
 import os
 import pathlib
 import re
-import subprocess
 import threading
 import traceback
 import urllib.request
@@ -14,36 +12,20 @@ from collections.abc import Mapping
 from typing import Any
 
 from containers import GATEWAY, Bridge, Container, forward, open_folder
-from coordinators import Etcd
 from images import Image
-from kubernetes_api import API_SERVER, ApiServer
+from kubernetes_control_plane import SPACE, ControlPlane, now
 from program import Program
 
-SPACE = "/api/v1/namespaces/varpulis"
-NODES = ("node-a", "node-b", "node-c")
 
-
-def now() -> str:
-    return datetime.datetime.now(datetime.UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
-
-
-class Kubernetes(ApiServer):
+class Kubernetes(ControlPlane):
     """`images` are by their tags. `troubles` has what a node would restart or kill a container for. The Service `varpulis` is also at 127.0.0.1:9000."""
 
     def __init__(self, test: Program, images: Mapping[str, Image]) -> None:
-        super().__init__(test, Etcd(test, "--unsafe-no-fsync"))
+        super().__init__(test)
         self.images, self.bridge, self.ends = images, Bridge(test), threading.Event()
         self.containers: dict[str, Container] = {}
         self.troubles: list[str] = []
         self.pods: dict[str, Any] = {}  # by their ids, as last seen
-        self.config = test.path("kubeconfig", json.dumps({
-            "apiVersion": "v1", "kind": "Config", "current-context": "test", "contexts": [{"name": "test", "context": {"cluster": "test", "user": "test"}}],
-            "clusters": [{"name": "test", "cluster": {"server": f"https://127.0.0.1:{self.port}", "certificate-authority": self.authority}}],
-            "users": [{"name": "test", "user": {"token": self.token}}]}))
-        # Nodes that send no heartbeat would be taken out.
-        self.run_beside("kube-controller-manager", "--controllers=*,-node-lifecycle-controller", f"--root-ca-file={self.authority}")
-        self.run_beside("kube-scheduler")
-        self.add_nodes()
         self.bridge.name(GATEWAY, ["kubernetes", "varpulis"])
         forward(test, (GATEWAY, 443), lambda: ("127.0.0.1", self.port))
         for address in (GATEWAY, "127.0.0.1"):
@@ -52,31 +34,6 @@ class Kubernetes(ApiServer):
         watcher.start()
         test.addCleanup(watcher.join)
         test.addCleanup(self.ends.set)
-
-    def run_beside(self, name: str, *options: str) -> None:
-        assert API_SERVER is not None
-        with open(self.test.path(f"{name}.log"), "w") as log:
-            process = subprocess.Popen([pathlib.Path(API_SERVER).with_name(name), f"--kubeconfig={self.config}", "--leader-elect=false", "--secure-port=0", *options],
-                                       stdin=subprocess.DEVNULL, stdout=log, stderr=log, env={})
-        self.test.addCleanup(process.wait)
-        self.test.addCleanup(process.kill)
-
-    def get(self, path: str) -> Any:
-        return json.loads(self.call("GET", path))
-
-    def patch(self, path: str, change: Any) -> None:
-        self.call("PATCH", path, change, "application/merge-patch+json")
-
-    def add_nodes(self) -> None:
-        # The first is the largest, which the scheduler prefers unless it has to spread.
-        for name, cores in zip(NODES, (256, 4, 4), strict=True):
-            room = {"cpu": str(cores), "memory": f"{2 * cores}Gi", "pods": "110"}
-            self.call("POST", "/api/v1/nodes", {"metadata": {"name": name, "labels": {"kubernetes.io/hostname": name}},
-                                                "status": {"capacity": room, "allocatable": room, "conditions": [{"type": "Ready", "status": "True"}]}})
-            self.patch(f"/api/v1/nodes/{name}", {"spec": {"taints": None}})
-        for number in range(16):
-            self.call("POST", "/api/v1/persistentvolumes", {"metadata": {"name": f"volume-{number}"}, "spec": {
-                "capacity": {"storage": "30Gi"}, "accessModes": ["ReadWriteOnce"], "hostPath": {"path": self.test.path(f"volume-{number}")}}})
 
     def endpoint(self) -> tuple[str, int] | None:
         slices = self.get("/apis/discovery.k8s.io/v1/namespaces/varpulis/endpointslices?labelSelector=kubernetes.io/service-name=varpulis")["items"]
@@ -96,6 +53,9 @@ class Kubernetes(ApiServer):
         name, (spec,) = pod["metadata"]["name"], pod["spec"]["containers"]
         try:
             container = self.containers[name] = self.start(pod, spec)
+            if pod["spec"]["restartPolicy"] == "Never":
+                self.report_exit(name, container.process.wait())
+                return
             has_started, was_ready = False, None
             while "deletionTimestamp" not in self.pods[uid]["metadata"] and not self.ends.wait(spec["readinessProbe"]["periodSeconds"]):
                 assert container.process.poll() is None, container.said()
@@ -128,13 +88,14 @@ class Kubernetes(ApiServer):
         def expanded(text: str) -> str:
             return re.sub(r"\$\((\w+)\)", lambda found: variables.get(found[1], found[0]), text)
 
-        for each in spec["env"]:
+        for each in spec.get("env", []):
             value = expanded(each["value"]) if "value" in each else self.value_from(pod, each["valueFrom"])
             if value is not None:
                 variables[each["name"]] = value
-        volumes = {each["name"]: self.folder_of(pod, each) for each in pod["spec"]["volumes"]}
-        mounts = {each["mountPath"]: (volumes[each["name"]], each.get("readOnly", False)) for each in spec["volumeMounts"]}
-        return Container(self.bridge, self.images[spec["image"].split(":")[-1]], [name, f"{pod['spec']['hostname']}.{pod['spec']['subdomain']}"],
+        volumes = {each["name"]: self.folder_of(pod, each) for each in pod["spec"].get("volumes", [])}
+        mounts = {each["mountPath"]: (volumes[each["name"]], each.get("readOnly", False)) for each in spec.get("volumeMounts", [])}
+        names = [name, f"{pod['spec']['hostname']}.{pod['spec']['subdomain']}"] if "subdomain" in pod["spec"] else [name]
+        return Container(self.bridge, self.images[spec["image"].split(":")[-1]], names,
                          [expanded(word) for word in spec["command"] + spec["args"]], variables, mounts, f"{rights['runAsUser']}:{rights['runAsGroup']}:{rights['fsGroup']}")
 
     def secret(self, name: str) -> dict[str, str]:

@@ -1,5 +1,6 @@
-# server: one pod. cluster: three coordinators and some workers; a namespace can have one cluster. It cannot be changed by an upgrade.
-mode: server
+# server (the default): one pod. cluster: three coordinators and some workers, at most one cluster per namespace.
+# An upgrade that would change the mode is rejected.
+mode: ""
 
 image:
   repository: varpulis
@@ -17,6 +18,8 @@ secrets:
 # What connectors may reach beside the public network, such as 10.0.0.0/8 for brokers in Kubernetes.
 allowNetwork: []
 logFormat: text
+# Listen address of all ports. "::" accepts IPv4 and IPv6, and also works on nodes without IPv6; 0.0.0.0 accepts only IPv4.
+bindAddress: "::"
 
 # For all pods, as in a container's `env` and `envFrom`.
 env: []
@@ -29,8 +32,12 @@ shutdown:
 
 persistence:
   storageClass: "" # without it the default one
-  # What becomes of the volumes, with all pipelines and their states, at `helm uninstall`: Delete or Retain.
-  whenDeleted: Delete
+  # Delete makes `helm uninstall` delete the volumes, with all pipelines and their state.
+  whenDeleted: Retain
+
+serviceAccount:
+  # For the accounts of all roles, such as eks.amazonaws.com/role-arn.
+  annotations: {}
 
 server:
   args: [] # further options of `varpulis server`
@@ -45,6 +52,9 @@ coordinator:
   args: [] # further options of `varpulis coordinator`
   # The Lease varpulis-coordinator-leader says who leads. With false etcd does, and no pod needs rights in Kubernetes.
   lease: true
+  # required: one coordinator per node, which needs three nodes. preferred: they may share a node, for test clusters.
+  # auto: required, except in an upgrade of coordinators that already share a node.
+  antiAffinity: auto
   # Has to hold the journals and checkpoints of all pipelines: 4 GB and 16 GB, unless `args` say otherwise.
   storage: 30Gi
   # Between two restarts of an upgrade, for etcd and JetStream to catch up.
@@ -101,3 +111,6 @@ serviceMonitor:
   enabled: false
   interval: 15s
   labels: {}
+
+# Do not set this. It is missing when --reuse-values substitutes the defaults of an older chart for this file.
+defaultsVersion: 2

@@ -3,8 +3,9 @@
 {{- $values := .root.Values -}}
 {{- $name := include "varpulis.name" .root -}}
 {{- $program := ternary "varpulis-worker" "varpulis" (eq .role "worker") -}}
+{{- $bind := $values.bindAddress | default "::" -}}
 name: varpulis
-image: {{ printf "%s:%s" $values.image.repository ($values.image.tag | default .root.Chart.AppVersion) | quote }}
+image: {{ include "varpulis.image" .root }}
 imagePullPolicy: {{ $values.image.pullPolicy }}
 {{- if $values.secrets.credentials }}
 # The files of a Secret are readable by the group, and Varpulis takes credentials only from a file that is its user's alone.
@@ -29,10 +30,10 @@ args:
   - --coordinator={{ include "varpulis.coordinators" .root }}
   - --advertise-address=http://$(POD_NAME).{{ $name }}-worker:9000
   {{- end }}
-  - --bind=0.0.0.0
+  - "--bind={{ $bind }}"
   - --state-dir=/var/lib/varpulis/state
   - --metrics
-  - --metrics-bind=0.0.0.0
+  - "--metrics-bind={{ $bind }}"
   - --log-format={{ $values.logFormat }}
   - --drain-timeout={{ $values.shutdown.timeoutSeconds }}s
   {{- if ne .role "worker" }}

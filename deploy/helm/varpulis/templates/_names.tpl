@@ -25,6 +25,10 @@ app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
 {{ include "varpulis.roles" . | splitList " " | first }}
 {{- end }}
 
+{{- define "varpulis.image" -}}
+{{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+{{- end }}
+
 {{- define "varpulis.port" -}}
 {{ ternary 9100 9000 (eq . "coordinator") }}
 {{- end }}

@@ -5,6 +5,9 @@ kind: ServiceAccount
 metadata:
   name: {{ $name }}
   labels: {{- include "varpulis.labels" . | nindent 4 }}
+  {{- with (.Values.serviceAccount).annotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
 automountServiceAccountToken: false
 {{- if and (eq .Values.mode "cluster") .Values.coordinator.lease }}
 ---
@@ -13,6 +16,9 @@ kind: ServiceAccount
 metadata:
   name: {{ $name }}-coordinator
   labels: {{- include "varpulis.labels" . | nindent 4 }}
+  {{- with (.Values.serviceAccount).annotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -21,6 +27,8 @@ metadata:
   labels: {{- include "varpulis.labels" . | nindent 4 }}
 rules:
   - {apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [varpulis-coordinator-leader], verbs: [get, update]}
+  # To restore a deleted Lease. RBAC cannot restrict `create` by name.
+  - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [create]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -36,5 +44,6 @@ apiVersion: coordination.k8s.io/v1
 kind: Lease
 metadata:
   name: varpulis-coordinator-leader
-  labels: {{- include "varpulis.labels" . | nindent 4 }}
+  # No version label: a coordinator that restores the Lease owns its labels, and changing one would be an apply conflict.
+  labels: {{- include "varpulis.selector" . | nindent 4 }}
 {{- end }}

@@ -27,9 +27,9 @@ spec:
   {{- with $own.minReadySeconds }}
   minReadySeconds: {{ . }}
   {{- end }}
-  # No coordinator is ready before a second one runs. An upgrade still takes one pod at a time.
+  # No coordinator of a new cluster is ready before all three run, so OrderedReady would deadlock.
   podManagementPolicy: Parallel
-  persistentVolumeClaimRetentionPolicy: {whenDeleted: {{ $.Values.persistence.whenDeleted }}, whenScaled: Retain}
+  persistentVolumeClaimRetentionPolicy: {whenDeleted: {{ include "varpulis.whenDeleted" $ }}, whenScaled: Retain}
   selector:
     matchLabels: {{- $selector | nindent 6 }}
   template:
@@ -45,18 +45,15 @@ spec:
       # They would be variables that begin with VARPULIS_.
       enableServiceLinks: false
       terminationGracePeriodSeconds: {{ add $shutdown.timeoutSeconds (ternary $shutdown.handoverSeconds $shutdown.delaySeconds (eq $role "worker")) 20 }}
-      securityContext: {{- toYaml $.Values.podSecurityContext | nindent 8 }}
-      {{- with $.Values.image.pullSecrets }}
-      imagePullSecrets:
-        {{- range . }}
-        - name: {{ quote . }}
-        {{- end }}
-      {{- end }}
-      {{- with $own.nodeSelector }}
-      nodeSelector: {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with $own.tolerations }}
-      tolerations: {{- toYaml . | nindent 8 }}
+      {{- include "varpulis.podSettings" (dict "root" $ "role" $role) | nindent 6 }}
+      {{- if and (eq $role "coordinator") (eq (include "varpulis.antiAffinity" $) "required") }}
+      # The spread constraint alone ignores cordoned nodes, so a drain would put two coordinators on one node.
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {{- $selector | nindent 18 }}
       {{- end }}
       {{- if ne $role "server" }}
       topologySpreadConstraints:
