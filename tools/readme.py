@@ -33,6 +33,7 @@ SERVED = {"docs/guide/three-machines.md": "tests/integration/guide_three_machine
 # Their `sh` blocks are for those who operate a server, and are run at one. By page: what runs them.
 OPERATED = {f"docs/runbook/{page}.md": "tests/integration/runbook_test.py" for page in ("backup", "does-not-start", "full-disk", "lost-keys", "memory", "way-back")}
 OPERATED |= {"docs/guide/kubernetes.md": "tests/integration/chart_trial.py", "docs/guide/containers.md": "tests/integration/compose_trial.py"}
+OPERATED |= {"docs/runbook/dead-node.md": "tests/integration/chart_operations_trial.py"}
 # Written by the program itself, and tested with it.
 GENERATED = {"docs/guide/cli.md", "docs/reference/operators.md", *(f"docs/reference/connectors/{file.name}" for file in (ROOT / "docs/reference/connectors").glob("*.md"))}
 

@@ -23,7 +23,7 @@ if [ ${#trials[@]} -gt 0 ]; then
   require build clients test trials
   cluster_servers
   build "$preset" product
-  [[ ! ${trials[*]} =~ (compose|chart|kubernetes)_trial ]] || container_tools
+  [[ ! ${trials[*]} =~ (compose|chart|chart_operations|kubernetes)_trial ]] || container_tools
   [[ ${trials[*]} != *cluster_upgrade_trial* ]] || require clang
   if [[ ${trials[*]} =~ (image|compose|chart|from_source)_trial ]] && [ "$(id -u)" = 0 ]; then
     require images

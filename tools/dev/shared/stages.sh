@@ -78,7 +78,7 @@ stage_upgrade() { run_trials cluster_upgrade; }
 
 stage_containers() {
   ./dev package
-  VARPULIS_PACKAGES_BUILT=1 run_trials image compose chart kubernetes
+  VARPULIS_PACKAGES_BUILT=1 run_trials image compose chart chart_operations kubernetes
 }
 
 stage_from_source() { run_trials from_source; }
