@@ -74,6 +74,7 @@ struct HttpClient::Work final : Connection::Events {
   void send(std::string text) {
     request = std::move(text);
     is_waiting = true;
+    was_resent = false;
     is_sent = false;
     timer.start(timeout, [this] { fail(fmt::format("{} did not answer within {:.3g} s", server.text(), std::chrono::duration<double>(timeout).count())); });
     if (connection) connection->wake();
@@ -156,7 +157,7 @@ struct HttpClient::Work final : Connection::Events {
       if (!failure) return succeed();
     }
     if (!has_served || parser) return fail(cause);
-    is_sent = false;
+    was_resent = std::exchange(is_sent, false);
     connect();
   }
 
@@ -168,6 +169,7 @@ struct HttpClient::Work final : Connection::Events {
   std::string request;
   bool is_waiting = false;  // for an answer
   bool is_sent = false;     // the request, over this connection
+  bool was_resent = false;  // the request
   bool has_served = false;  // the connection
   std::unique_ptr<ResponseParser> parser;  // since the first byte of the answer
   std::unique_ptr<Connection> connection;
@@ -183,6 +185,7 @@ void HttpClient::Events::progressed(const HttpResponse& /*response*/, std::strin
 }
 
 void HttpClient::send(std::string request) { work_->send(std::move(request)); }
+bool HttpClient::was_resent() const { return work_->was_resent; }
 void HttpClient::wait_for_ever() { work_->timer.stop(); }
 void HttpClient::give_up(const std::string& cause) { work_->fail(cause); }
 void HttpClient::set_reading(bool is_reading) {

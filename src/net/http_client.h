@@ -56,6 +56,8 @@ class HttpClient {
   /// Sends a whole request, with headers and body. The one before has been answered, or has failed. Servers close connections that were idle for
   /// a while: a request that meets that is sent a second time at once.
   void send(std::string request);
+  /// Whether that happened to the last request, which the server may therefore have received twice.
+  [[nodiscard]] bool was_resent() const;
   /// The answer that has begun may take as long as it likes.
   void wait_for_ever();
   /// Ends the request that is under way, as if it had failed. In progressed() nothing may follow it.
