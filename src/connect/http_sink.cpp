@@ -26,6 +26,7 @@ namespace {
 using catalog::SinkAnswer;
 
 constexpr std::chrono::seconds retry_after_max{3'600};
+constexpr int conflict_timeouts = 10;  // how long a receiver may work on an unanswered request, in units of `timeout`
 
 /// Where requests go, and what is the same in all of them.
 struct Destination {
@@ -109,6 +110,7 @@ class Poster final : net::HttpClient::Events {
   void go_on_from(std::string run, std::uint64_t number) {
     run_ = std::move(run);
     before_ = number;
+    previous_run_ends_ = std::chrono::steady_clock::now() + to_.timeout;
   }
 
  private:
@@ -135,16 +137,33 @@ class Poster final : net::HttpClient::Events {
     if (response.status < redirects) return settle({});
     std::string cause = fmt::format("{} answered {} {}", to_.server.text(), response.status, response.reason);
     if (const std::string line = codec::excerpt(response.body.substr(0, response.body.find('\n'))); !line.empty()) cause += fmt::format(": {}", line);
-    if (response.status == timed_out || response.status == too_many || response.status >= not_yet) {
+    static constexpr int conflict = 409, bad_gateway = 502, gateway_timeout = 504;
+    if (client_->was_resent() || response.status == bad_gateway || response.status == gateway_timeout)
+      was_unanswered_ = true;
+    if (response.status == timed_out || response.status == too_many || response.status >= not_yet ||
+        (response.status == conflict && may_be_in_progress())) {
       return try_again(cause, wanted_pause(response.headers["Retry-After"]));
     }
     if (const std::string_view place = response.headers["Location"]; !place.empty()) cause += fmt::format(": name the address to which it leads, {}", place);
     settle(cause);
   }
-  void failed(const std::string& cause) override { try_again(cause, {}); }
+  void failed(const std::string& cause) override {
+    was_unanswered_ = true;
+    try_again(cause, {});
+  }
+
+  /// A receiver responds with 409 while it processes an earlier request with the same Idempotency-Key.
+  bool may_be_in_progress() {
+    const auto time = std::chrono::steady_clock::now();
+    if (!was_unanswered_) return time < previous_run_ends_;
+    if (!conflict_ends_) conflict_ends_ = time + conflict_timeouts * to_.timeout;
+    return time < *conflict_ends_;
+  }
 
   void settle(const std::string& refusal) {
     queue_.settle(std::exchange(under_way_, 0), refusal);
+    was_unanswered_ = false;
+    conflict_ends_.reset();
     if (std::exchange(has_failed_, false)) backoff_ = net::Backoff(retry_first, retry_last);
     attend();
   }
@@ -162,12 +181,15 @@ class Poster final : net::HttpClient::Events {
   RecordQueue queue_;
   std::string run_ = random_name();
   std::uint64_t before_ = 0;  // records of earlier runs of that name
+  std::chrono::steady_clock::time_point previous_run_ends_;  // until then its last request may be in progress
   std::atomic<bool> is_called_ = false;
 
   // Of the network thread.
   std::size_t under_way_ = 0;  // of the records in front
   std::string request_;        // with them
   bool has_failed_ = false;    // since the last answer that counts
+  bool was_unanswered_ = false;  // an attempt of this request
+  std::optional<std::chrono::steady_clock::time_point> conflict_ends_;
   net::Backoff backoff_{retry_first, retry_last};
   std::optional<net::Timer> pause_;
   std::optional<net::HttpClient> client_;
