@@ -1,10 +1,7 @@
 #include "connect/aws_service.h"
 
 #include <chrono>
-#include <cstdlib>
 
-#include "codec/bad_record.h"
-#include "codec/utf8.h"
 #include "connect/loaded_lookup.h"
 #include "connect/own_client.h"
 #include "net/http_client.h"
@@ -14,64 +11,36 @@ namespace {
 
 constexpr std::int64_t timeout_ms = 30'000;
 
-/// A tenant's program may not read the variables of this process.
-std::string from_environment(const char* name, bool may_read) {
-  const char* const value = may_read ? std::getenv(name) : nullptr;
-  return value == nullptr ? std::string() : std::string(value);
-}
-
-EventTime now() { return EventTime{std::chrono::duration_cast<std::chrono::nanoseconds>(std::chrono::system_clock::now().time_since_epoch()).count()}; }
-
-std::string without_entities(std::string_view text) {
-  static constexpr std::pair<std::string_view, char> known[] = {{"&amp;", '&'}, {"&lt;", '<'}, {"&gt;", '>'}, {"&quot;", '"'}, {"&apos;", '\''}};
-  std::string result;
-  while (!text.empty()) {
-    const auto entity = std::ranges::find_if(known, [text](const auto& each) { return text.starts_with(each.first); });
-    if (entity != std::end(known)) {
-      result += entity->second;
-      text.remove_prefix(entity->first.size());
-    } else if (const std::size_t end = text.find(';'); text.starts_with("&#") && end != std::string_view::npos) {
-      const bool is_hexadecimal = text.starts_with("&#x");
-      const unsigned long code = std::strtoul(std::string(text.substr(is_hexadecimal ? 3 : 2, end)).c_str(), nullptr, is_hexadecimal ? 16 : 10);
-      if (code < 0xd800 || (code > 0xdfff && code <= 0x10ffff)) codec::append_utf8(result, static_cast<char32_t>(code));
-      text.remove_prefix(end + 1);
-    } else {
-      result += text.front();
-      text.remove_prefix(1);
-    }
-  }
-  return result;
+std::string aws_error_hint(std::string_view code, std::string_view region) {
+  if (code == "NoSuchBucket") return "; make the bucket first";
+  if (code == "ResourceNotFoundException") return "; make the stream first";
+  if (code == "InvalidAccessKeyId" || code == "SignatureDoesNotMatch") return "; check `access_key` and `secret_key`";
+  if (code == "AccessDenied") return "; allow these keys to list, read and write there";
+  if (code == "RequestTimeTooSkewed") return "; set the clock of this machine";
+  if (code == "PermanentRedirect" || code == "AuthorizationHeaderMalformed")
+    return fmt::format("; check `region`, which is {}", region);
+  if (code.starts_with("ExpiredToken"))
+    return " Hint: use web identity, or keep current keys in the shared credentials file";
+  return {};
 }
 
 }  // namespace
-
-std::optional<std::string> next_element(std::string_view xml, std::string_view tag, std::size_t& at) {
-  const std::string open = fmt::format("<{}>", tag), close = fmt::format("</{}>", tag);
-  const std::size_t begin = xml.find(open, at);
-  if (begin == std::string_view::npos) return std::nullopt;
-  const std::size_t end = xml.find(close, begin);
-  if (end == std::string_view::npos) return std::nullopt;
-  at = end + close.size();
-  const std::string_view text = xml.substr(begin + open.size(), end - begin - open.size());
-  return text.find('<') == std::string_view::npos ? without_entities(text) : std::string(text);
-}
 
 Result<std::unique_ptr<AwsService>> AwsService::open(const catalog::ConnectorSettings& settings, std::string_view service, std::string_view host, std::shared_ptr<const net::Egress> egress) {
   std::unique_ptr<AwsService> result(new AwsService());
   result->service_ = service;
   const bool may_read = egress == nullptr;
   result->region_ = text_of(settings, "region");
-  for (const char* const name : {"AWS_REGION", "AWS_DEFAULT_REGION"}) {
-    if (result->region_.empty()) result->region_ = from_environment(name, may_read);
-  }
-  if (result->region_.empty()) result->region_ = "us-east-1";
-  result->credentials_ = {.access_key = std::string(text_of(settings, "access_key")), .secret_key = std::string(text_of(settings, "secret_key")), .session_token = std::string(text_of(settings, "session_token"))};
-  if (result->credentials_.access_key.empty() && result->credentials_.secret_key.empty()) {
-    result->credentials_ = {.access_key = from_environment("AWS_ACCESS_KEY_ID", may_read), .secret_key = from_environment("AWS_SECRET_ACCESS_KEY", may_read), .session_token = from_environment("AWS_SESSION_TOKEN", may_read)};
-  }
-  if (result->credentials_.access_key.empty() || result->credentials_.secret_key.empty()) {
-    return Error(ErrorCode::invalid_argument, may_read ? "there are no credentials: give it `access_key` and `secret_key`, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
-                                                       : "there are no credentials: give it `access_key` and `secret_key`");
+  const AwsEnvironment environment(may_read);
+  if (result->region_.empty()) result->region_ = environment.get({"AWS_REGION", "AWS_DEFAULT_REGION"}, "us-east-1");
+  AwsCredentials given{.access_key = std::string(text_of(settings, "access_key")),
+                       .secret_key = Secret(text_of(settings, "secret_key")),
+                       .session_token = Secret(text_of(settings, "session_token"))};
+  result->credentials_ = AwsCredentialProvider::find(std::move(given), environment, result->region_);
+  if (!result->credentials_) {
+    return Error(ErrorCode::permission_denied,
+                 fmt::format("there are no credentials. Hint: set `access_key` and `secret_key`{}",
+                             may_read ? fmt::format(", or {}", aws_credential_sources) : ""));
   }
   std::string url(text_of(settings, "url"));
   if (url.empty()) {
@@ -89,31 +58,47 @@ Result<std::unique_ptr<AwsService>> AwsService::open(const catalog::ConnectorSet
   return result;
 }
 
-Result<HttpExchange::Answer> AwsService::ask(AwsRequest request) {
+AwsFailure AwsService::ask(AwsRequest request, HttpExchange::Answer& answer, const AwsRetry& retry) {
   request.path = path_ + request.path;
   request.headers.emplace_back("host", host_);
-  request.headers.emplace_back("x-amz-date", aws_time(now()));
   if (service_ == "s3") request.headers.emplace_back("x-amz-content-sha256", sha256(request.body));
-  if (!credentials_.session_token.empty()) request.headers.emplace_back("x-amz-security-token", credentials_.session_token);
-  std::string text = fmt::format("{} {} HTTP/1.1\r\n", request.method, request.target());
-  for (const auto& [name, value] : request.headers) text += fmt::format("{}: {}\r\n", name, value);
-  text += fmt::format("authorization: {}\r\nuser-agent: varpulis\r\ncontent-length: {}\r\n\r\n", aws_authorization(request, credentials_, region_, service_), request.body.size());
-  text += request.body;
-  return exchange_->ask(std::move(text));
+  AwsFailure failure;
+  retry.run([&] {
+    failure = attempt(request, answer, retry);
+    return failure.fault;
+  });
+  return failure;
 }
 
-std::string AwsService::complaint(const HttpExchange::Answer& answer) const {
-  std::size_t at = 0;
-  const std::string code = next_element(answer.body, "Code", at).value_or("");
-  at = 0;
-  const std::string message = next_element(answer.body, "Message", at).value_or(codec::excerpt(std::string_view(answer.body).substr(0, answer.body.find('\n'))));
-  std::string text = fmt::format("{} answered {} {}", place_, answer.status, answer.reason);
-  if (!message.empty()) text += fmt::format(": {}", message);
-  if (code == "NoSuchBucket") text += "; make the bucket first";
-  else if (code == "InvalidAccessKeyId" || code == "SignatureDoesNotMatch") text += "; check `access_key` and `secret_key`";
-  else if (code == "AccessDenied") text += "; allow these keys to list, read and write there";
-  else if (code == "RequestTimeTooSkewed") text += "; set the clock of this machine";
-  else if (code == "PermanentRedirect" || code == "AuthorizationHeaderMalformed") text += fmt::format("; check `region`, which is {}", region_);
+AwsFailure AwsService::attempt(AwsRequest& request, HttpExchange::Answer& answer, const AwsRetry& retry) {
+  AwsFailure failure;
+  const std::optional<AwsCredentials> credentials = credentials_->get(retry, failure);
+  if (!credentials) return failure;
+  Result<HttpExchange::Answer> reply = exchange_->ask(signed_text(request, *credentials), retry.is_cancelled);
+  if (!reply) return {.fault = AwsFault::transient, .cause = reply.error().message()};
+  answer = std::move(*reply);
+  // S3 sends the status of CompleteMultipartUpload before it knows the outcome.
+  const bool has_late_error =
+      service_ == "s3" && request.method == "POST" && answer.body.find("<Error>") != std::string::npos;
+  if (answer.is_fine() && !has_late_error) return {};
+  failure = parse_aws_error(answer, place_);
+  failure.cause += aws_error_hint(failure.code, region_);
+  if (failure.fault == AwsFault::credentials && !credentials_->reject(*credentials))
+    failure.fault = AwsFault::permanent;
+  return failure;
+}
+
+std::string AwsService::signed_text(AwsRequest& request, const AwsCredentials& credentials) const {
+  const std::size_t common_headers = request.headers.size();
+  request.headers.emplace_back("x-amz-date", aws_time(aws_now()));
+  if (!credentials.session_token.empty())
+    request.headers.emplace_back("x-amz-security-token", credentials.session_token.reveal());
+  std::string text = fmt::format("{} {} HTTP/1.1\r\n", request.method, request.target());
+  for (const auto& [name, value] : request.headers) text += fmt::format("{}: {}\r\n", name, value);
+  text += fmt::format("authorization: {}\r\nuser-agent: varpulis\r\ncontent-length: {}\r\n\r\n",
+                      aws_authorization(request, credentials, region_, service_), request.body.size());
+  text += request.body;
+  request.headers.resize(common_headers);
   return text;
 }
 

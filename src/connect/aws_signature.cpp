@@ -1,9 +1,12 @@
 #include "connect/aws_signature.h"
 
 #include <algorithm>
+#include <chrono>
 
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
+
+#include "base/base64.h"
 
 namespace varpulis::connect {
 namespace {
@@ -58,6 +61,21 @@ std::string sha256(std::string_view bytes) {
   return in_digits({reinterpret_cast<const char*>(result), size});
 }
 
+std::string content_md5(std::string_view body) {
+  unsigned char result[EVP_MAX_MD_SIZE];
+  unsigned size = 0;
+  if (::EVP_Digest(body.data(), body.size(), result, &size, ::EVP_md5(), nullptr) != 1) return {};
+  return to_base64({reinterpret_cast<const char*>(result), size});
+}
+
+std::string aws_escaped(std::string_view text) { return escaped(text, false); }
+
+EventTime aws_now() {
+  return EventTime{
+      std::chrono::duration_cast<std::chrono::nanoseconds>(std::chrono::system_clock::now().time_since_epoch())
+          .count()};
+}
+
 std::string aws_time(EventTime time) {
   const CivilTime civil = civil_time(time);
   return fmt::format("{:04}{:02}{:02}T{:02}{:02}{:02}Z", civil.year, civil.month, civil.day, civil.hour, civil.minute, civil.second);
@@ -76,8 +94,11 @@ std::string aws_authorization(const AwsRequest& request, const AwsCredentials& c
   const std::string day = time.substr(0, 8);
   const std::string scope = fmt::format("{}/{}/{}/aws4_request", day, region, service);
   const std::string to_sign = fmt::format("{}\n{}\n{}\n{}", algorithm, time, scope, sha256(canonical));
-  const std::string key = hmac(hmac(hmac(hmac("AWS4" + credentials.secret_key, day), region), service), "aws4_request");
-  return fmt::format("{} Credential={}/{}, SignedHeaders={}, Signature={}", algorithm, credentials.access_key, scope, names, in_digits(hmac(key, to_sign)));
+  Secret key(fmt::format("AWS4{}", credentials.secret_key.reveal()));
+  for (const std::string_view part : {std::string_view(day), region, service, std::string_view("aws4_request")})
+    key = Secret(hmac(key.reveal(), part));
+  return fmt::format("{} Credential={}/{}, SignedHeaders={}, Signature={}", algorithm, credentials.access_key, scope,
+                     names, in_digits(hmac(key.reveal(), to_sign)));
 }
 
 }  // namespace varpulis::connect

@@ -5,13 +5,17 @@
 #include <utility>
 #include <vector>
 
+#include "base/secret.h"
 #include "base/time.h"
 
 namespace varpulis::connect {
 
 struct AwsCredentials {
-  std::string access_key, secret_key;
-  std::string session_token;  // of temporary ones; empty: they are not
+  std::string access_key;  // an identifier, which every request shows
+  Secret secret_key;
+  Secret session_token;  // empty unless they are temporary
+
+  [[nodiscard]] bool is_complete() const { return !access_key.empty() && !secret_key.empty(); }
 };
 
 struct AwsRequest {
@@ -27,6 +31,12 @@ struct AwsRequest {
 
 /// In hexadecimal digits.
 [[nodiscard]] std::string sha256(std::string_view bytes);
+/// The value of the header `Content-MD5`. Empty if OpenSSL has no MD5, as in FIPS mode.
+[[nodiscard]] std::string content_md5(std::string_view body);
+/// Percent-encodes a value of a query or a form.
+[[nodiscard]] std::string aws_escaped(std::string_view text);
+/// The system time, to which signatures and expiry times refer.
+[[nodiscard]] EventTime aws_now();
 /// `20130524T000000Z`
 [[nodiscard]] std::string aws_time(EventTime time);
 

@@ -12,7 +12,9 @@ std::string signature(const AwsRequest& request, const AwsCredentials& credentia
 
 /// From Amazon's test suite for signature version 4.
 TEST(aws_authorization, signs_as_the_test_suite_has_it) {
-  const AwsCredentials example{.access_key = "AKIDEXAMPLE", .secret_key = "wJalrXUtnFEMI/K7MDENG+bPxRfiCYEXAMPLEKEY", .session_token = {}};
+  const AwsCredentials example{.access_key = "AKIDEXAMPLE",
+                               .secret_key = Secret("wJalrXUtnFEMI/K7MDENG+bPxRfiCYEXAMPLEKEY"),
+                               .session_token = {}};
   AwsRequest request{.query = {}, .headers = {{"x-amz-date", "20150830T123600Z"}, {"host", "example.amazonaws.com"}}, .body = {}};
   EXPECT_EQ(aws_authorization(request, example, "us-east-1", "service"),
             "AWS4-HMAC-SHA256 Credential=AKIDEXAMPLE/20150830/us-east-1/service/aws4_request, SignedHeaders=host;x-amz-date, "
@@ -23,7 +25,9 @@ TEST(aws_authorization, signs_as_the_test_suite_has_it) {
 
 /// The examples of the S3 manual, "Signature Calculations for the Authorization Header".
 TEST(aws_authorization, signs_as_the_manual_of_s3_has_it) {
-  const AwsCredentials example{.access_key = "AKIAIOSFODNN7EXAMPLE", .secret_key = "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY", .session_token = {}};
+  const AwsCredentials example{.access_key = "AKIAIOSFODNN7EXAMPLE",
+                               .secret_key = Secret("wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY"),
+                               .session_token = {}};
   const auto request = [](std::string method, std::string path, std::string body, std::vector<std::pair<std::string, std::string>> more) {
     AwsRequest result{.method = std::move(method), .path = std::move(path), .query = {}, .headers = std::move(more), .body = std::move(body)};
     result.headers.emplace_back("host", "examplebucket.s3.amazonaws.com");

@@ -34,13 +34,21 @@ struct HttpExchange::Work final : net::HttpClient::Events {
     const MutexLock lock(mutex);
     failure = cause;
     is_done = true;
+    ++finished;
     changed.notify_all();
+  }
+  void cancel(std::uint64_t number) {
+    MutexLock lock(mutex);
+    if (number != finished) return;
+    lock.unlock();
+    client->give_up("the request was cancelled");
   }
 
   std::optional<net::HttpClient> client;  // of the network thread
   Mutex mutex;
   std::condition_variable changed;
   bool is_done VARPULIS_GUARDED_BY(mutex) = false;
+  std::uint64_t finished VARPULIS_GUARDED_BY(mutex) = 0;  // requests
   Answer answer;  // of the network thread until is_done
   std::string failure VARPULIS_GUARDED_BY(mutex);
 };
@@ -58,7 +66,7 @@ HttpExchange::~HttpExchange() {
   gone->get_future().wait();
 }
 
-Result<HttpExchange::Answer> HttpExchange::ask(std::string request) {
+Result<HttpExchange::Answer> HttpExchange::ask(std::string request, const std::function<bool()>& is_cancelled) {
   {
     const MutexLock lock(work_->mutex);
     work_->is_done = false;
@@ -66,7 +74,11 @@ Result<HttpExchange::Answer> HttpExchange::ask(std::string request) {
   }
   network().post([work = work_.get(), text = std::move(request)] { work->client->send(text); });
   MutexLock lock(work_->mutex);
-  work_->changed.wait(lock, [this]() VARPULIS_REQUIRES(work_->mutex) { return work_->is_done; });
+  const auto is_done = [this]() VARPULIS_REQUIRES(work_->mutex) { return work_->is_done; };
+  while (!work_->changed.wait_for(lock, std::chrono::seconds(1), is_done)) {
+    if (is_cancelled && is_cancelled())
+      network().post([work = work_.get(), number = work_->finished] { work->cancel(number); });
+  }
   if (!work_->failure.empty()) return Error(ErrorCode::unavailable, work_->failure);
   return std::move(work_->answer);
 }

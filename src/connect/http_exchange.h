@@ -1,6 +1,7 @@
 #pragma once
 // Asks a web server and waits for the answer: for threads that have nothing else to do meanwhile.
 #include <chrono>
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -27,7 +28,8 @@ class HttpExchange {
   HttpExchange& operator=(const HttpExchange&) = delete;
 
   /// `request` is whole, with headers and body. Errors: no answer came, or a longer one than body_bytes_max.
-  [[nodiscard]] Result<Answer> ask(std::string request);
+  /// `is_cancelled` is first polled after a second, so that a request that cleans up can still complete.
+  [[nodiscard]] Result<Answer> ask(std::string request, const std::function<bool()>& is_cancelled = {});
 
  private:
   struct Work;

@@ -27,25 +27,20 @@ bool KinesisStream::ask(std::string_view operation, std::string_view members, da
   }
   body += members;
   body += '}';
-  const Result<HttpExchange::Answer> reply = service_->ask({.method = "POST", .path = "/", .query = {}, .headers = {{"content-type", "application/x-amz-json-1.1"}, {"x-amz-target", fmt::format("Kinesis_20131202.{}", operation)}}, .body = std::move(body)});
-  failure = {};
-  if (!reply) {
-    failure.cause = reply.error().message();
-    return false;
-  }
-  Result<data::Map> content = read_answer(reply->body);
-  if (reply->is_fine() && content) {
-    answer = std::move(*content);
-    return true;
-  }
-  failure.cause = service_->complaint(*reply);
-  if (!content) return false;
-  failure.kind = text_in(*content, "__type");
-  failure.kind.erase(0, failure.kind.find('#') + 1);
-  const std::string_view message = text_in(*content, text_in(*content, "message").empty() ? "Message" : "message");
-  failure.cause = fmt::format("{}: {}{}", service_->place(), failure.kind, message.empty() ? std::string() : fmt::format(": {}", message));
-  if (failure.kind == "ResourceNotFoundException") failure.cause += "; make the stream first";
-  return false;
+  AwsRequest request{.method = "POST",
+                     .path = "/",
+                     .query = {},
+                     .headers = {{"content-type", "application/x-amz-json-1.1"},
+                                 {"x-amz-target", fmt::format("Kinesis_20131202.{}", operation)}},
+                     .body = std::move(body)};
+  HttpExchange::Answer reply;
+  const AwsFailure outcome = service_->ask(std::move(request), reply, AwsRetry());
+  failure = {.kind = outcome.code, .cause = outcome.cause};
+  if (outcome.fault != AwsFault::none) return false;
+  Result<data::Map> content = read_answer(reply.body);
+  if (content) answer = std::move(*content);
+  else failure.cause = fmt::format("the response of {} is not a JSON object. Hint: check `url`", place());
+  return content.ok();
 }
 
 std::string_view text_in(const data::Map& map, std::string_view name) {

@@ -7,8 +7,10 @@
 
 namespace varpulis::connect {
 
-Result<std::unique_ptr<S3Store>> S3Store::open(const catalog::ConnectorSettings& settings, std::shared_ptr<const net::Egress> egress) {
+Result<std::unique_ptr<S3Store>> S3Store::open(const catalog::ConnectorSettings& settings,
+                                               std::shared_ptr<const net::Egress> egress, AwsRetry retry) {
   std::unique_ptr<S3Store> store(new S3Store());
+  store->retry_ = std::move(retry);
   const std::string_view bucket = text_of(settings, "bucket");
   if (bucket.empty()) return Error(ErrorCode::invalid_argument, "the name of the `bucket` is missing");
   // Certificates of Amazon's are for one name before the rest.
@@ -20,21 +22,22 @@ Result<std::unique_ptr<S3Store>> S3Store::open(const catalog::ConnectorSettings&
 }
 
 bool S3Store::ask(AwsRequest request, HttpExchange::Answer& answer, Failure& failure) {
-  Result<HttpExchange::Answer> reply = service_->ask(std::move(request));
-  failure = {};
-  if (!reply) {
-    failure.cause = reply.error().message();
-    return false;
-  }
-  answer = std::move(*reply);
-  if (answer.is_fine()) return true;
+  // Buckets with Object Lock reject uploads without a checksum.
+  if (std::string md5 = request.method == "PUT" ? content_md5(request.body) : ""; !md5.empty())
+    request.headers.emplace_back("content-md5", std::move(md5));
+  const AwsFailure outcome = service_->ask(std::move(request), answer, retry_);
+  failure = {.cause = outcome.cause};
+  if (outcome.fault == AwsFault::none) return true;
   constexpr int precondition_failed = 412, range_not_satisfiable = 416;
-  std::size_t at = 0;
-  const std::string code = next_element(answer.body, "Code", at).value_or("");
-  failure.cause = service_->complaint(answer);
-  if (code == "NoSuchKey") failure.kind = Failure::Kind::missing;
-  if (code == "InvalidObjectState") failure.kind = Failure::Kind::archived;
-  if (answer.status == precondition_failed || answer.status == range_not_satisfiable) failure.kind = Failure::Kind::replaced;
+  if (outcome.code == "NoSuchKey") failure.kind = Failure::Kind::missing;
+  if (outcome.code == "InvalidObjectState") failure.kind = Failure::Kind::archived;
+  if (outcome.status == precondition_failed || outcome.status == range_not_satisfiable)
+    failure.kind = Failure::Kind::replaced;
+  // An object or an upload that has changed meanwhile does not prevent the next operation.
+  const bool is_race = failure.kind == Failure::Kind::missing || failure.kind == Failure::Kind::replaced ||
+                       outcome.code == "NoSuchUpload";
+  if (outcome.fault != AwsFault::transient && !is_race) failure.code = ErrorCode::permission_denied;
+  if (retry_.cancelled()) failure.code = ErrorCode::cancelled;
   return false;
 }
 
@@ -129,16 +132,13 @@ bool S3Store::finish_upload(const Upload& upload, Failure& failure) {
                      .query = {{"uploadId", upload.id}},
                      .headers = {{"content-type", "application/xml"}},
                      .body = fmt::format("<CompleteMultipartUpload>{}</CompleteMultipartUpload>", parts)};
-  if (!ask(std::move(request), answer, failure)) return false;
-  // It answers 200 before it knows how that ends.
-  if (answer.body.find("<Error>") == std::string::npos) return true;
-  failure.cause = service_->complaint(answer);
-  return false;
+  return ask(std::move(request), answer, failure);
 }
 
-bool S3Store::abort_upload(const Upload& upload, Failure& failure) {
+void S3Store::abort_upload(const Upload& upload) {
   HttpExchange::Answer ignored;
-  return ask({.method = "DELETE", .path = path_of(upload.key), .query = {{"uploadId", upload.id}}}, ignored, failure);
+  static_cast<void>(service_->ask({.method = "DELETE", .path = path_of(upload.key), .query = {{"uploadId", upload.id}}},
+                                  ignored, {.is_cancelled = retry_.is_cancelled}));
 }
 
 }  // namespace varpulis::connect

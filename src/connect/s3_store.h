@@ -22,9 +22,12 @@ class S3Store {
     enum class Kind : std::uint8_t { other, missing, replaced, archived };  // but for the first, of one object
     std::string cause;
     Kind kind = Kind::other;
+    ErrorCode code = ErrorCode::unavailable;  // or `cancelled`, or `permission_denied` for any permanent rejection
   };
 
-  [[nodiscard]] static Result<std::unique_ptr<S3Store>> open(const catalog::ConnectorSettings& settings, std::shared_ptr<const net::Egress> egress);
+  [[nodiscard]] static Result<std::unique_ptr<S3Store>> open(const catalog::ConnectorSettings& settings,
+                                                             std::shared_ptr<const net::Egress> egress,
+                                                             AwsRetry retry = {});
 
   /// All objects whose key begins so, behind the key `after`; `objects_max` at most. False: it did not work.
   [[nodiscard]] bool list(std::string_view prefix, std::string_view after, std::size_t objects_max, std::vector<Object>& objects, Failure& failure);
@@ -43,7 +46,8 @@ class S3Store {
   /// All but the last one have 5 MiB at least.
   [[nodiscard]] bool upload_part(Upload& upload, std::string content, Failure& failure);
   [[nodiscard]] bool finish_upload(const Upload& upload, Failure& failure);
-  [[nodiscard]] bool abort_upload(const Upload& upload, Failure& failure);
+  /// Best effort, with few retries: it follows a failure.
+  void abort_upload(const Upload& upload);
 
   [[nodiscard]] const std::string& place() const { return service_->place(); }
 
@@ -53,6 +57,7 @@ class S3Store {
   [[nodiscard]] bool ask(AwsRequest request, HttpExchange::Answer& answer, Failure& failure);
 
   std::unique_ptr<AwsService> service_;
+  AwsRetry retry_;
   std::string bucket_path_;  // empty where the bucket is in the name of the host
 };
 

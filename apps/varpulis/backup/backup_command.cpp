@@ -54,7 +54,9 @@ Result<void> remove_old_backups(ObjectStore& store, const BackupName& newest, co
   return {};
 }
 
-Result<void> back_up(RemoteServer& server, ObjectStore& store, const Invocation& invocation, Session& session) {
+/// `is_denied`: the store, not the server, rejected the backup permanently.
+Result<void> back_up(RemoteServer& server, ObjectStore& store, const Invocation& invocation, Session& session,
+                     bool& is_denied) {
   const std::string tenant = invocation.text("tenant");
   const std::string body = invocation.has("tenant") ? fmt::format(R"({{"tenant": {}}})", json_quoted(tenant)) : "{}";
   VARPULIS_TRY(const data::Map begun, server.ask("POST", "/api/v1/backups", body));
@@ -63,7 +65,13 @@ Result<void> back_up(RemoteServer& server, ObjectStore& store, const Invocation&
   const BackupName name{.tenant = BackupName::label_of(tenant), .time = {time->ns - time->ns % ns_per_ms}};
   const std::string path = "/api/v1/backups/" + path_part(text_member(begun, "id"));
   BackupDownload download(server, path);
-  const Result<void> written = store.write(name.text(), [&download] { return download.next(); });
+  bool has_download_failed = false;
+  const Result<void> written = store.write(name.text(), [&] {
+    Result<std::string> bytes = download.next();
+    has_download_failed = !bytes;
+    return bytes;
+  });
+  is_denied = !written && !has_download_failed && written.error().code() == ErrorCode::permission_denied;
   static_cast<void>(server.ask("DELETE", path));  // else it ends after a minute
   VARPULIS_CHECK(written);
   session.out.write(fmt::format("Backup {} written: {} {}, {} bytes.\n", store.place_of(name.text()),
@@ -80,15 +88,17 @@ int run_backup(const Invocation& invocation, Session& session) {
   const Result<Remote> remote = open_remote(invocation, session);
   if (!remote) return fail(session, remote.error());
   const Result<std::unique_ptr<ObjectStore>> store =
-      open_object_store(invocation.positionals[0], invocation.text("s3-url"));
+      open_object_store(invocation.positionals[0], invocation.text("s3-url"), backup_retry(session.interrupted));
   if (!store) return fail(session, store.error());
   RunClock clock(session.interrupted);
   for (bool is_first = true;; is_first = false) {
     const std::int64_t begun = clock.now();
-    const Result<void> done = back_up(*remote->server, **store, invocation, session);
+    bool is_denied = false;
+    const Result<void> done = back_up(*remote->server, **store, invocation, session, is_denied);
     session.out.flush();
     if (!invocation.has("every")) return done ? exit_fine : fail(session, done.error());
     if (session.interrupted) return exit_fine;
+    if (is_denied && invocation.positionals[0].starts_with("s3://")) return fail(session, done.error());
     // A wrong key or folder is to be noticed now, and a server that is away is not.
     if (!done && is_first && done.error().code() != ErrorCode::unavailable) return fail(session, done.error());
     const std::int64_t every = invocation.duration_ns("every"), pause = done ? every : std::min(every, ns_per_minute);
@@ -109,8 +119,8 @@ Command backup_command() {
           .description =
               "One file has its tenants with their keys, users and files, and its pipelines with their versions, "
               "state and dead letters. It has all that was acknowledged before the command began. It takes the "
-              "key with which the server was started. For S3 the variables AWS_ACCESS_KEY_ID, "
-              "AWS_SECRET_ACCESS_KEY and AWS_REGION count.",
+              "key with which the server was started. S3 uses AWS_REGION, and credentials from AWS_ACCESS_KEY_ID and "
+              "AWS_SECRET_ACCESS_KEY, web identity or the shared credentials file.",
           .examples = {{"once", "varpulis backup backups/"},
                        {"as a service", "varpulis backup s3://vault/varpulis --every 6h --keep 30d"}},
           .positionals = {{.name = "PLACE",

@@ -12,9 +12,21 @@ Option s3_option() {
           .summary = "A store that speaks S3, in place of Amazon's"};
 }
 
-Result<std::unique_ptr<ObjectStore>> open_object_store(const std::string& place, const std::string& s3_url) {
+connect::AwsRetry backup_retry(const std::atomic<bool>& interrupted) {
+  // A server abandons a backup or a restore after a minute without a request.
+  return {.budget = std::chrono::seconds(55), .attempts_min = 3, .is_cancelled = [&interrupted] {
+            return interrupted.load();
+          }};
+}
+
+connect::AwsRetry checkpoint_retry(std::function<bool()> is_cancelled) {
+  return {.budget = std::chrono::seconds(10), .attempts_min = 2, .is_cancelled = std::move(is_cancelled)};
+}
+
+Result<std::unique_ptr<ObjectStore>> open_object_store(const std::string& place, const std::string& s3_url,
+                                                       connect::AwsRetry retry) {
   constexpr std::string_view scheme = "s3://";
-  constexpr std::int64_t request_ms = 300'000;  // for a part, on a slow line
+  constexpr std::string_view request_ms = "60000";  // for a part, on a slow line
   if (!place.starts_with(scheme)) {
     if (place.empty() || place.find("://") != std::string::npos)
       return Error(ErrorCode::invalid_argument, fmt::format("`{}` is neither a folder nor s3://BUCKET/PREFIX", place));
@@ -28,11 +40,11 @@ Result<std::unique_ptr<ObjectStore>> open_object_store(const std::string& place,
                                             .type = "s3",
                                             .parameters = {{"bucket", data::Value::text(bucket)},
                                                            {"url", data::Value::text(s3_url)},
-                                                           {"timeout", data::Value::integer(request_ms)}}};
-  Result<std::unique_ptr<connect::S3Store>> store = connect::S3Store::open(settings, nullptr);
-  if (!store && store.error().message().starts_with("there are no credentials"))
+                                                           {"timeout", data::Value::text(request_ms)}}};
+  Result<std::unique_ptr<connect::S3Store>> store = connect::S3Store::open(settings, nullptr, std::move(retry));
+  if (!store && store.error().code() == ErrorCode::permission_denied)
     return Error(ErrorCode::invalid_argument,
-                 "there are no credentials for S3: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
+                 fmt::format("there are no credentials for S3. Hint: {}", connect::aws_credential_sources));
   if (!store) return store.error();
   return bucket_store(std::move(*store), std::move(bucket), std::move(prefix));
 }

@@ -7,7 +7,9 @@ namespace {
 
 using connect::S3Store;
 
-constexpr std::size_t bucket_part_bytes = std::size_t{8} << 20U;  // S3 wants 5 MiB at least
+// Cloudflare R2 requires one size for all parts but the last, and the size of an object is not known in advance.
+constexpr std::size_t bucket_part_bytes = std::size_t{16} << 20U, bucket_parts_max = 10'000;
+constexpr std::size_t bucket_read_bytes = std::size_t{8} << 20U;
 
 class BucketStore final : public ObjectStore {
  public:
@@ -17,8 +19,7 @@ class BucketStore final : public ObjectStore {
   Result<void> write(const std::string& name, const Source& source) override {
     S3Store::Upload upload{.key = prefix_ + name};
     Result<void> written = write_parts(upload, source);
-    if (S3Store::Failure ignored; !written && !upload.id.empty())
-      static_cast<void>(bucket_->abort_upload(upload, ignored));
+    if (!written && !upload.id.empty()) bucket_->abort_upload(upload);
     return written;
   }
 
@@ -29,7 +30,7 @@ class BucketStore final : public ObjectStore {
     std::string bytes;
     for (std::uint64_t at = 0; at < found->size; at += bytes.size()) {
       VARPULIS_CHECK(
-          ask([&](S3Store::Failure& failure) { return bucket_->read(*found, at, bucket_part_bytes, bytes, failure); }));
+          ask([&](S3Store::Failure& failure) { return bucket_->read(*found, at, bucket_read_bytes, bytes, failure); }));
       VARPULIS_CHECK(sink(bytes));
     }
     return {};
@@ -52,15 +53,11 @@ class BucketStore final : public ObjectStore {
   }
 
  private:
-  /// Stores fail now and then, and mean "once more" by that.
   template <typename Request>
   [[nodiscard]] Result<void> ask(const Request& request) {
-    constexpr int attempts = 3;
     S3Store::Failure failure;
-    for (int attempt = 0; attempt < attempts; ++attempt) {
-      if (request(failure)) return {};
-    }
-    return Error(ErrorCode::unavailable, fmt::format("{}: {}", place_of({}), failure.cause));
+    if (request(failure)) return {};
+    return Error(failure.code, fmt::format("{}: {}", place_of({}), failure.cause));
   }
 
   [[nodiscard]] Result<std::vector<S3Store::Object>> list(const std::string& prefix) {
@@ -70,25 +67,33 @@ class BucketStore final : public ObjectStore {
     return objects;
   }
 
-  [[nodiscard]] Result<void> write_parts(S3Store::Upload& upload, const Source& source) {
-    for (bool has_ended = false; !has_ended;) {
-      // They grow, since an object has 10,000 parts at most.
-      const std::size_t wanted = bucket_part_bytes * (1 + upload.tags.size() / 500);
-      std::string part;
-      while (!has_ended && part.size() < wanted) {
-        VARPULIS_TRY(const std::string bytes, source());
-        part += bytes;
-        has_ended = bytes.empty();
-      }
-      if (has_ended && upload.id.empty())
-        return ask([&](S3Store::Failure& failure) {
-          return bucket_->write(upload.key, part, "application/octet-stream", failure);
-        });
-      if (upload.id.empty())
-        VARPULIS_CHECK(ask([&](S3Store::Failure& failure) { return bucket_->begin_upload(upload, failure); }));
-      if (!part.empty())
-        VARPULIS_CHECK(ask([&](S3Store::Failure& failure) { return bucket_->upload_part(upload, part, failure); }));
+  [[nodiscard]] Result<void> write_part(S3Store::Upload& upload, std::string_view part) {
+    if (upload.tags.size() == bucket_parts_max) {
+      return Error(ErrorCode::unsupported,
+                   fmt::format("s3://{}/{} exceeds the limit of {} GiB. Hint: write to a directory instead", name_,
+                               upload.key, (bucket_part_bytes * bucket_parts_max) >> 30U));
     }
+    if (upload.id.empty())
+      VARPULIS_CHECK(ask([&](S3Store::Failure& failure) { return bucket_->begin_upload(upload, failure); }));
+    return ask([&](S3Store::Failure& failure) { return bucket_->upload_part(upload, std::string(part), failure); });
+  }
+
+  [[nodiscard]] Result<void> write_parts(S3Store::Upload& upload, const Source& source) {
+    std::string pending;
+    for (;;) {
+      VARPULIS_TRY(const std::string bytes, source());
+      if (bytes.empty()) break;
+      pending += bytes;
+      std::size_t sent = 0;
+      for (; pending.size() - sent > bucket_part_bytes; sent += bucket_part_bytes)
+        VARPULIS_CHECK(write_part(upload, std::string_view(pending).substr(sent, bucket_part_bytes)));
+      pending.erase(0, sent);
+    }
+    if (upload.id.empty())
+      return ask([&](S3Store::Failure& failure) {
+        return bucket_->write(upload.key, std::move(pending), "application/octet-stream", failure);
+      });
+    VARPULIS_CHECK(write_part(upload, pending));
     return ask([&](S3Store::Failure& failure) { return bucket_->finish_upload(upload, failure); });
   }
 

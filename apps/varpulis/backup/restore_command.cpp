@@ -18,7 +18,7 @@ struct ChosenBackup {
   std::string name;
 };
 
-Result<ChosenBackup> choose_backup(const Invocation& invocation) {
+Result<ChosenBackup> choose_backup(const Invocation& invocation, const connect::AwsRetry& retry) {
   const std::string& place = invocation.positionals[0];
   std::error_code error;
   const bool is_object = place.starts_with("s3://");
@@ -28,11 +28,11 @@ Result<ChosenBackup> choose_backup(const Invocation& invocation) {
   if (is_object ? place.ends_with(BackupName::suffix) : std::filesystem::is_regular_file(place, error)) {
     const std::size_t slash = place.rfind('/');
     VARPULIS_TRY(chosen.store, open_object_store(slash == std::string::npos ? "." : place.substr(0, slash + 1),
-                                                 invocation.text("s3-url")));
+                                                 invocation.text("s3-url"), retry));
     chosen.name = place.substr(slash + 1);
     return chosen;
   }
-  VARPULIS_TRY(chosen.store, open_object_store(place, invocation.text("s3-url")));
+  VARPULIS_TRY(chosen.store, open_object_store(place, invocation.text("s3-url"), retry));
   VARPULIS_TRY(const std::vector<std::string> names, chosen.store->names());
   std::optional<BackupName> newest;
   std::string other;
@@ -108,7 +108,7 @@ std::string restored_table(const data::Map& report) {
 }
 
 Result<void> restore_backup(const Invocation& invocation, Session& session) {
-  VARPULIS_TRY(const ChosenBackup backup, choose_backup(invocation));
+  VARPULIS_TRY(const ChosenBackup backup, choose_backup(invocation, backup_retry(session.interrupted)));
   VARPULIS_TRY(const Remote remote, open_remote(invocation, session));
   VARPULIS_TRY(data::Map report, begin_restore(*remote.server, backup, invocation));
   RunClock clock(session.interrupted);
