@@ -8,11 +8,14 @@
 
 namespace varpulis::app {
 
-Result<void> check_store(const cluster::StorageAccess& access, const std::string& cluster_id) {
+Result<void> check_store(const cluster::StorageAccess& access, const std::string& cluster_id,
+                         std::function<bool()> is_cancelled) {
   if (access.checkpoints == cluster::jetstream_place) return {};
-  VARPULIS_TRY(const std::unique_ptr<ObjectStore> store, open_object_store(access.checkpoints, access.s3_url));
+  VARPULIS_TRY(const std::unique_ptr<ObjectStore> store,
+               open_object_store(access.checkpoints, access.s3_url, checkpoint_retry(std::move(is_cancelled))));
   const Result<std::string> owner = read_object(*store, std::string(store_marker));
   if (owner && *owner == cluster_id) return {};
+  if (!owner && owner.error().code() == ErrorCode::cancelled) return owner.error();
   return Error(ErrorCode::unavailable,
                fmt::format("{} is not the coordinator's --checkpoint-store on this machine ({}): mount the shared "
                            "folder there, or give this worker the credentials of S3",
@@ -56,9 +59,11 @@ ClusterStorage::ClusterStorage(net::Loop& loop, cluster::Scheduler& scheduler,
                .open_store = [this, first = access_,
                               cluster_id](const std::string& state) -> Result<std::unique_ptr<ObjectStore>> {
                  if (checkpoints_) return cluster::jetstream_store(*checkpoints_, storage_.scheduler, state);
+                 const auto is_closed = [this] { return is_closed_.load(); };
                  // Each time: where a folder is not mounted, checkpoints would count that no other machine has.
-                 VARPULIS_CHECK(check_store(first, cluster_id));
-                 return open_object_store(fmt::format("{}/{}", first.checkpoints, state), first.s3_url);
+                 VARPULIS_CHECK(check_store(first, cluster_id, is_closed));
+                 return open_object_store(fmt::format("{}/{}", first.checkpoints, state), first.s3_url,
+                                          checkpoint_retry(is_closed));
                },
                .scheduler = scheduler} {}
 
@@ -81,6 +86,7 @@ Result<void> ClusterStorage::renew(const cluster::StorageAccess& access) {
 }
 
 void ClusterStorage::close() {
+  is_closed_ = true;
   stream_.close();
   if (checkpoints_) checkpoints_->close();
 }

@@ -11,7 +11,8 @@ namespace varpulis::app {
 inline constexpr std::string_view store_marker = "varpulis-cluster";
 
 /// Errors: on this machine the place is not the store of that cluster.
-[[nodiscard]] Result<void> check_store(const cluster::StorageAccess& access, const std::string& cluster_id);
+[[nodiscard]] Result<void> check_store(const cluster::StorageAccess& access, const std::string& cluster_id,
+                                       std::function<bool()> is_cancelled = {});
 
 /// `folder` gets the keys; `coordinator` is its host.
 [[nodiscard]] Result<std::vector<cluster::NatsServer>> servers_of(const cluster::StorageAccess& access,
@@ -29,7 +30,7 @@ class ClusterStorage {
 
   /// For the next connections: other servers, or a renewed certificate. One thread at a time.
   [[nodiscard]] Result<void> renew(const cluster::StorageAccess& access);
-  /// As JetStream::close().
+  /// As JetStream::close(). Also cancels requests to S3.
   void close();
 
   [[nodiscard]] cluster::JetStream& stream() { return stream_; }
@@ -43,6 +44,7 @@ class ClusterStorage {
                  std::string coordinator);
 
   const std::string folder_, coordinator_;
+  std::atomic<bool> is_closed_ = false;
   cluster::StorageAccess access_;
   cluster::JetStream stream_;
   const std::unique_ptr<cluster::JetStream> checkpoints_;

@@ -218,7 +218,7 @@ Result<cluster::Welcome> WorkerRun::enrol(const cluster::Registration& registrat
 Result<void> WorkerRun::open_storage(const cluster::Welcome& welcome) {
   if (!welcome.storage) return {};
   const cluster::StorageAccess& access = *welcome.storage;
-  VARPULIS_CHECK(check_store(access, welcome.cluster));
+  VARPULIS_CHECK(check_store(access, welcome.cluster, [this] { return session_.interrupted.load(); }));
   VARPULIS_TRY(const net::HttpUrl coordinator, net::HttpUrl::parse(uplink_.url()));
   VARPULIS_TRY(storage_, ClusterStorage::open(loop_, threads_, access, welcome.cluster,
                                               fmt::format("{}/{}", folder_, worker_folder), coordinator.server.host));

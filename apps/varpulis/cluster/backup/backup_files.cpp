@@ -15,8 +15,9 @@ std::string state_file(const std::string& state) { return "state-" + state; }
 
 }  // namespace
 
-Result<ClusterBackupFiles> ClusterBackupFiles::open(const std::string& place, const std::string& s3_url) {
-  VARPULIS_TRY(std::unique_ptr<ObjectStore> store, open_object_store(place, s3_url));
+Result<ClusterBackupFiles> ClusterBackupFiles::open(const std::string& place, const std::string& s3_url,
+                                                    const std::atomic<bool>& interrupted) {
+  VARPULIS_TRY(std::unique_ptr<ObjectStore> store, open_object_store(place, s3_url, backup_retry(interrupted)));
   return ClusterBackupFiles(std::move(store));
 }
 

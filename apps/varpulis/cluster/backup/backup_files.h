@@ -1,5 +1,7 @@
 #pragma once
 // The files of a backup of a cluster: one for each state, and last the one that makes it whole. Each is a value in frames.
+#include <atomic>
+
 #include "cluster/backup/cluster_copy.h"
 #include "cluster/backup/state_copy.h"
 #include "journal/object_store.h"
@@ -9,7 +11,8 @@ namespace varpulis::app {
 class ClusterBackupFiles {
  public:
   /// `place` and `s3_url` as for open_object_store().
-  [[nodiscard]] static Result<ClusterBackupFiles> open(const std::string& place, const std::string& s3_url);
+  [[nodiscard]] static Result<ClusterBackupFiles> open(const std::string& place, const std::string& s3_url,
+                                                       const std::atomic<bool>& interrupted);
 
   /// Errors: it has a whole backup, or cannot be read.
   [[nodiscard]] Result<void> check_free();

@@ -81,7 +81,7 @@ Result<void> hand_in(RemoteServer& server, const cluster::RestorePlan& plan, Sta
 
 Result<int> restore_cluster(RemoteServer& server, const Invocation& invocation, Session& session) {
   VARPULIS_TRY(ClusterBackupFiles files,
-               ClusterBackupFiles::open(invocation.positionals[1], invocation.text("s3-url")));
+               ClusterBackupFiles::open(invocation.positionals[1], invocation.text("s3-url"), session.interrupted));
   VARPULIS_TRY(cluster::ClusterCopy backup, files.read_cluster());
   if (invocation.has("tenant")) { VARPULIS_TRY(backup, cluster::part_of(backup, invocation.text("tenant"))); }
   VARPULIS_TRY(const tenancy::Contents saved, cluster::contents_in(backup));

@@ -103,7 +103,8 @@ std::string unreplicated_in(const tenancy::Contents& contents) {
 
 Result<int> back_up_cluster(RemoteServer* server, const Invocation& invocation, Session& session) {
   const std::string& place = invocation.positionals[1];
-  VARPULIS_TRY(ClusterBackupFiles files, ClusterBackupFiles::open(place, invocation.text("s3-url")));
+  VARPULIS_TRY(ClusterBackupFiles files,
+               ClusterBackupFiles::open(place, invocation.text("s3-url"), session.interrupted));
   VARPULIS_CHECK(files.check_free());
   LastMachine last(session);
   std::optional<cluster::OfferedCopy> rescued;
