@@ -13,12 +13,47 @@ namespace {
 
 constexpr std::int64_t members_interval = 500 * ns_per_ms;
 
+struct EtcdEndpoint {
+  std::string url;  // without credentials, because messages show it
+  cluster::EtcdClient::Login login;
+};
+
+/// A URL without credentials gets those of the preceding one.
+Result<std::vector<EtcdEndpoint>> etcd_endpoints_of(const Invocation& invocation) {
+  const bool has_credentials = invocation.text("etcd").find('@') != std::string::npos;
+  std::vector<EtcdEndpoint> endpoints;
+  cluster::EtcdClient::Login login;
+  for (std::string& each : listed(invocation, "etcd")) {
+    const Secret given(std::move(each));
+    const std::string_view text = given.reveal();
+    Result<net::HttpUrl> url = net::HttpUrl::parse(text);
+    if (!url && !has_credentials) return Error(ErrorCode::invalid_argument, "--etcd: " + url.error().message());
+    // Any part of a malformed URL may belong to a password.
+    if (!url || text.find('@', text.find_first_of("/?#", text.find("//") + 2)) != std::string_view::npos) {
+      return Error(ErrorCode::invalid_argument,
+                   fmt::format("--etcd: URL number {} is invalid. Hint: use https://USER:PASSWORD@HOST:PORT, and "
+                               "percent-encode special characters in the password",
+                               endpoints.size() + 1));
+    }
+    if (!url->user.empty()) login = {.user = url->user, .password = Secret(std::move(url->password))};
+    std::string plain = fmt::format("{}://{}{}", url->server.tls ? "https" : "http", url->host, url->target);
+    plain.erase(plain.find_last_not_of('/') + 1);
+    endpoints.push_back({.url = std::move(plain), .login = login});
+  }
+  return endpoints;
+}
+
 class ForeignEtcd final : public Membership {
  public:
-  ForeignEtcd(Parts parts, Member own, std::vector<std::string> urls)
+  ForeignEtcd(Parts parts, Member own, const std::vector<EtcdEndpoint>& endpoints)
       : parts_(std::move(parts)),
         etcd_(parts_.loop, machine_tls_of(parts_.invocation), parts_.invocation.text("etcd-prefix")),
         own_(std::move(own)) {
+    std::vector<std::string> urls;
+    for (const EtcdEndpoint& each : endpoints) {
+      urls.push_back(each.url);
+      if (!each.login.user.empty()) etcd_.set_login(each.url, each.login);
+    }
     etcd_.set_members(std::move(urls));
     thread_ = std::thread([this] { keep_reading(); });
   }
@@ -96,15 +131,10 @@ Result<std::unique_ptr<Membership>> open_foreign_etcd(Membership::Parts parts) {
     return misused("with --etcd the coordinators find each other there: leave out --raft-peers and its fellows");
   if (invocation.has("checkpoint-store") && !invocation.has("nats"))
     return misused("with --etcd the coordinators run no JetStream: name its servers by --nats");
-  std::vector<std::string> urls = listed(invocation, "etcd");
-  for (std::string& each : urls) {
-    each.erase(each.find_last_not_of('/') + 1);
-    if (const Result<net::HttpUrl> url = net::HttpUrl::parse(each); !url)
-      return misused("--etcd: " + url.error().message());
-  }
-  if (urls.empty()) return misused("--etcd wants addresses such as https://10.0.0.1:2379");
+  VARPULIS_TRY(const std::vector<EtcdEndpoint> endpoints, etcd_endpoints_of(invocation));
+  if (endpoints.empty()) return misused("--etcd wants addresses such as https://10.0.0.1:2379");
   VARPULIS_TRY(Member own, own_member(invocation));
-  return std::unique_ptr<Membership>(std::make_unique<ForeignEtcd>(std::move(parts), std::move(own), std::move(urls)));
+  return std::unique_ptr<Membership>(std::make_unique<ForeignEtcd>(std::move(parts), std::move(own), endpoints));
 }
 
 }  // namespace varpulis::app
