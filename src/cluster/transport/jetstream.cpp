@@ -1,6 +1,7 @@
 #include "cluster/transport/jetstream.h"
 
 #include <charconv>
+#include <deque>
 #include <future>
 #include <list>
 
@@ -15,7 +16,9 @@ using Reply = NatsClient::Reply;
 using JsonValue = nlohmann::json;
 
 constexpr std::chrono::milliseconds unknown_delay{100};
-constexpr std::size_t read_messages_max = 2'000, read_bytes_max = std::size_t{4} << 20U;
+constexpr std::size_t read_messages_max = 2'000, read_bytes_max = std::size_t{1} << 20U;
+// Per connection. nats-server drops a client that has 64 MiB pending, and acknowledgements wait behind those bytes.
+constexpr std::size_t reads_in_flight_max = 4;
 constexpr std::size_t published_bytes_max = std::size_t{512} << 10U, message_overhead = 1024;
 
 // What JetStream says in `err_code`.
@@ -73,6 +76,37 @@ struct JetStream::Work : std::enable_shared_from_this<Work> {
     });
   }
 
+  struct Read {
+    std::string subject, body;
+    NatsClient::Hear hear;
+  };
+
+  /// Like request(), for one with large replies. Any thread.
+  void queue_read(std::string subject, std::string body, NatsClient::Hear hear) {
+    loop.post([own = shared_from_this(), read = Read{std::move(subject), std::move(body), std::move(hear)}] {
+      own->queued_reads.push_back(read);
+      own->start_read();
+    });
+  }
+  void start_read() {
+    if (!client) return fail_queued_reads(Error(ErrorCode::cancelled, "this machine stops"));
+    if (queued_reads.empty() || reads_in_flight == reads_in_flight_max) return;
+    Read read = std::move(queued_reads.front());
+    queued_reads.pop_front();
+    ++reads_in_flight;
+    client->request(read.subject, {}, read.body, [this, hear = std::move(read.hear)](const Result<Reply>& reply) {
+      if (!hear(reply)) return false;
+      --reads_in_flight;
+      // During an outage the queued reads would time out one after the other.
+      if (reply) start_read();
+      else fail_queued_reads(reply.error());
+      return true;
+    });
+  }
+  void fail_queued_reads(const Error& error) {
+    for (const Read& each : std::exchange(queued_reads, {})) each.hear(error);
+  }
+
   /// `read` makes the result of what JetStream has said.
   template <typename T>
   void ask(std::string subject, std::string headers, std::string body, std::function<Result<T>(const Said&)> read,
@@ -110,6 +144,8 @@ struct JetStream::Work : std::enable_shared_from_this<Work> {
   std::unique_ptr<NatsClient> client;  // null: it is closed
   std::optional<net::Timer> timer;
   std::vector<std::function<void()>> delayed;
+  std::deque<Read> queued_reads;
+  std::size_t reads_in_flight = 0;
 };
 
 JetStream::JetStream(net::Loop& loop, std::vector<NatsServer> servers, std::string inbox, Kind kind)
@@ -188,20 +224,20 @@ void JetStream::read_matching(const std::string& subjects, std::uint64_t from, D
   const JsonValue asked{
       {"seq", from}, {"next_by_subj", subjects}, {"batch", read_messages_max}, {"max_bytes", read_bytes_max}};
   const auto messages = std::make_shared<std::vector<Message>>();
-  work_->request(api("DIRECT.GET"), {}, asked.dump(),
-                 [work = work_.get(), messages, done = std::move(done)](const Result<Reply>& reply) {
-                   if (!reply) return done(reply.error()), true;
-                   if (reply->status == 0) {
-                     const std::string_view digits = reply->header("Nats-Sequence");
-                     Message& message = messages->emplace_back(Message{
-                         .subject = std::string(reply->header("Nats-Subject")), .bytes = std::string(reply->body)});
-                     std::from_chars(digits.data(), digits.data() + digits.size(), message.sequence);
-                     return false;
-                   }
-                   if (reply->status == end_of_batch || reply->status == none_found) done(std::move(*messages));
-                   else work->answer<std::vector<Message>>(Work::no_responder(), done);
-                   return true;
-                 });
+  work_->queue_read(api("DIRECT.GET"), asked.dump(),
+                    [work = work_.get(), messages, done = std::move(done)](const Result<Reply>& reply) {
+                      if (!reply) return done(reply.error()), true;
+                      if (reply->status == 0) {
+                        const std::string_view digits = reply->header("Nats-Sequence");
+                        Message& message = messages->emplace_back(Message{
+                            .subject = std::string(reply->header("Nats-Subject")), .bytes = std::string(reply->body)});
+                        std::from_chars(digits.data(), digits.data() + digits.size(), message.sequence);
+                        return false;
+                      }
+                      if (reply->status == end_of_batch || reply->status == none_found) done(std::move(*messages));
+                      else work->answer<std::vector<Message>>(Work::no_responder(), done);
+                      return true;
+                    });
 }
 
 void JetStream::purge(const std::string& subject, std::uint64_t below, Done<void> done) {

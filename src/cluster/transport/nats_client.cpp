@@ -4,6 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "base/json_text.h"
 #include "net/http_client.h"
 
 namespace varpulis::cluster {
@@ -11,6 +12,9 @@ namespace {
 
 constexpr std::chrono::milliseconds nats_tick{100};
 constexpr auto patience_ticks = static_cast<std::uint64_t>(NatsClient::patience / nats_tick);
+// A server that pauses for 3 s is silent for at most 3.5 s, and keeps its connections.
+constexpr std::uint64_t nats_ping_ticks = 5, nats_silence_ticks = 45;
+constexpr std::uint64_t nats_connect_ticks = 10, nats_backlog_ticks = 100;
 constexpr std::size_t nats_line_bytes_max = 64 << 10, nats_message_bytes_max = 128 << 20;
 /// Of older ones two competing appends may both succeed.
 constexpr std::pair<unsigned, unsigned> oldest_server{2, 11};
@@ -37,13 +41,18 @@ std::size_t take_last_number(std::string_view& line) {
 Result<NatsServer> NatsServer::of(std::string_view url) {
   const bool is_secure = url.starts_with("tls://");
   const Error wrong(ErrorCode::invalid_argument,
-                    "the address of a server of NATS is nats://HOST:PORT or tls://HOST:PORT");
+                    "the address of a server of NATS is nats://HOST:PORT or tls://HOST:PORT. Hint: percent-encode "
+                    "special characters in a password");
   if (!is_secure && !url.starts_with("nats://")) return wrong;
   const std::string_view rest = url.substr(url.find("//") + 2);
   const bool has_host = !rest.starts_with(':');
-  const Result<net::HttpUrl> parts = net::HttpUrl::parse(fmt::format("http://{}{}", has_host ? "" : "none", rest));
+  // Otherwise the start of a password with one of these characters would be logged as the address.
+  if (rest.find('@', rest.find_first_of("/?#")) != std::string_view::npos) return wrong;
+  Result<net::HttpUrl> parts = net::HttpUrl::parse(fmt::format("http://{}{}", has_host ? "" : "none", rest));
   if (!parts) return wrong;
-  NatsServer server{.address = parts->server, .user = parts->user, .password = parts->password};
+  NatsServer server{.address = parts->server, .password = Secret(std::move(parts->password))};
+  if (server.password.empty()) server.password = Secret(std::move(parts->user));
+  else server.user = parts->user;
   if (!has_host) server.address.host.clear();
   if (parts->host.ends_with(']') || parts->host.find(':') == std::string::npos) server.address.port = 4222;
   if (is_secure) server.address.tls.emplace();
@@ -69,36 +78,45 @@ NatsClient::~NatsClient() {
 }
 
 void NatsClient::connect() {
+  // After set_servers(), the next one may be the one that has just failed.
+  if (servers_[attempts_ % servers_.size()].address.text() == server_.address.text()) ++attempts_;
   // The server speaks first, in the clear.
   server_ = servers_[attempts_++ % servers_.size()];
   net::Address address = server_.address;
   address.tls.reset();
   heard_at_ = connected_at_ = ticks_;
   doubted_since_ = 0;
-  is_securing_ = false;
+  is_securing_ = has_info_ = false;
   connection_ = std::make_unique<net::Connection>(loop_, std::move(address), static_cast<Events&>(*this));
 }
 
 void NatsClient::lose(const std::string& cause) {
   cause_ = cause;
   connection_.reset();
-  out_.clear();
-  health_->is_connected = false;
+  zeroize(out_);
+  is_mid_message_ = false;
+  failed_attempts_ = health_->is_connected.exchange(false) ? 0 : failed_attempts_ + 1;
   for (auto& [number, request] : requests_) {
     if (request.unsent.empty()) request.ends_at = ticks_;
   }
 }
 
+std::uint64_t NatsClient::silence_ticks_max() const {
+  if (health_->is_connected) return nats_silence_ticks;
+  if (servers_.size() == 1) return 3 * patience_ticks;
+  // If no server was quick enough, the network or the resolver may just be slow.
+  return has_info_ || failed_attempts_ >= servers_.size() ? patience_ticks : nats_connect_ticks;
+}
+
 void NatsClient::tick() {
   timer_.start(nats_tick, [this] { tick(); });
   ++ticks_;
-  const bool tries_next = !health_->is_connected && servers_.size() > 1;
-  if (connection_ && ticks_ - heard_at_ > (tries_next ? 1 : 3) * patience_ticks)
+  if (connection_ && ticks_ - heard_at_ > silence_ticks_max())
     lose(fmt::format("{} does not answer", server_.address.text()));
   if (connection_ && doubted_since_ != 0 && doubted_at_ - doubted_since_ >= patience_ticks && servers_.size() > 1)
     lose(fmt::format("{} does not reach JetStream", server_.address.text()));
   if (!connection_) connect();
-  else if (health_->is_connected && ticks_ - heard_at_ == patience_ticks) say("PING\r\n");
+  else if (health_->is_connected && ticks_ - heard_at_ == nats_ping_ticks) say("PING\r\n");
   fail_requests(false);
 }
 
@@ -117,9 +135,11 @@ void NatsClient::set_servers(std::vector<NatsServer> servers) {
 }
 
 void NatsClient::fail_requests(bool all) {
+  // On a slow link a reply may be queued behind the message that is arriving. A retry would lengthen that queue.
+  const std::uint64_t grace = is_mid_message_ && ticks_ - heard_at_ <= nats_ping_ticks ? nats_backlog_ticks : 0;
   std::vector<Hear> failed;
   std::erase_if(requests_, [&](auto& each) {
-    const bool is_over = all || each.second.ends_at <= ticks_;
+    const bool is_over = all || each.second.ends_at + grace <= ticks_;
     if (is_over) failed.push_back(each.second.hear);
     return is_over;
   });
@@ -151,17 +171,20 @@ void NatsClient::opened() {
 
 void NatsClient::sign_in() {
   const NatsServer& server = server_;
-  nlohmann::json options{
-      {"verbose", false}, {"headers", true}, {"no_responders", true}, {"protocol", 1}, {"name", "varpulis"}};
-  if (!server.user.empty()) options[server.password.empty() ? "auth_token" : "user"] = server.user;
-  if (!server.password.empty()) options["pass"] = server.password;
-  say(fmt::format("CONNECT {}\r\nSUB {}* 1\r\nPING\r\n",
-                  options.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace), inbox_));
+  out_ += R"(CONNECT {"verbose":false,"headers":true,"no_responders":true,"protocol":1,"name":"varpulis")";
+  const auto add = [this](std::string_view key, std::string_view value) {
+    if (value.empty()) return;
+    out_ += fmt::format(R"(,"{}":)", key);
+    append_json_text(out_, value, {.replaces_malformed = true});
+  };
+  add("user", server.user);
+  add(server.user.empty() ? "auth_token" : "pass", server.password.reveal());
+  say(fmt::format("}}\r\nSUB {}* 1\r\nPING\r\n", inbox_));
 }
 
 bool NatsClient::take_info(std::string_view json) {
   // Later ones tell of other servers.
-  if (health_->is_connected || is_securing_) return true;
+  if (std::exchange(has_info_, true)) return true;
   const NatsServer& server = server_;
   const nlohmann::json info = nlohmann::json::parse(json, nullptr, false);
   const bool is_info = info.is_object() && info.contains("version") && info["version"].is_string();
@@ -175,6 +198,8 @@ bool NatsClient::take_info(std::string_view json) {
   }
   if (info.contains("max_payload") && info["max_payload"].is_number_unsigned())
     health_->payload_bytes_max = info["max_payload"].get<std::size_t>();
+  if (!server.address.tls && info.contains("tls_required") && info["tls_required"] == true)
+    server_.address.tls.emplace();
   if (!server.address.tls) return sign_in(), connection_ != nullptr;
   is_securing_ = true;
   connection_->secure(*server.address.tls, server.certified_as);
@@ -205,6 +230,7 @@ void NatsClient::take_reply(std::string_view subject, std::string_view head, std
 
 std::size_t NatsClient::received(std::string_view bytes) {
   heard_at_ = ticks_;
+  is_mid_message_ = false;
   for (std::string_view rest = bytes;;) {
     const std::size_t end = rest.find("\r\n");
     if (end == std::string_view::npos && rest.size() <= nats_line_bytes_max) return bytes.size() - rest.size();
@@ -220,7 +246,8 @@ std::size_t NatsClient::received(std::string_view bytes) {
       if (!take_line(line)) return bytes.size();
       continue;
     }
-    if (rest.size() < end + size + 4) return bytes.size() - rest.size();
+    is_mid_message_ = rest.size() < end + size + 4;
+    if (is_mid_message_) return bytes.size() - rest.size();
     const std::string_view message = rest.substr(end + 2, size);
     rest.remove_prefix(end + size + 4);
     take_reply(line.substr(line.find(' ') + 1), message.substr(0, head), message.substr(head));

@@ -5,17 +5,19 @@
 #include <map>
 
 #include "base/result.h"
+#include "base/secret.h"
 #include "net/connection.h"
 #include "net/timer.h"
 
 namespace varpulis::cluster {
 
 struct NatsServer {
-  net::Address address;                  // with `tls` where the connection has to be encrypted
-  std::string user = {}, password = {};  // a user without a password is a token
-  std::string certified_as = {};         // the name in its certificate; empty: its host
+  net::Address address;  // with `tls` where the connection has to be encrypted
+  std::string user = {};
+  Secret password = {};           // a token if there is no user
+  std::string certified_as = {};  // the name in its certificate; empty: its host
 
-  /// `nats://user:password@host:4222`, or `tls://`; the host may be empty.
+  /// `nats://user:password@host:4222`, or `tls://`; the host may be empty. Errors never quote the URL.
   [[nodiscard]] static Result<NatsServer> of(std::string_view url);
 };
 
@@ -23,7 +25,7 @@ struct NatsServer {
 /// after the other.
 class NatsClient final : net::Connection::Events {
  public:
-  static constexpr std::chrono::milliseconds patience{2'000};  // for a reply, and for the answer to a ping
+  static constexpr std::chrono::milliseconds patience{2'000};  // for a reply
 
   struct Reply {
     int status = 0;            // in its head; 0: it has none
@@ -66,6 +68,7 @@ class NatsClient final : net::Connection::Events {
   void connect();
   void lose(const std::string& cause);
   void tick();
+  [[nodiscard]] std::uint64_t silence_ticks_max() const;
   void fail_requests(bool all);
   void say(std::string_view text);
   /// False: the connection is gone, or begins anew with TLS.
@@ -87,7 +90,10 @@ class NatsClient final : net::Connection::Events {
   net::Timer timer_;
   std::unique_ptr<net::Connection> connection_;
   std::size_t attempts_ = 0;
+  std::size_t failed_attempts_ = 0;  // since the last login
   bool is_securing_ = false;
+  bool has_info_ = false;
+  bool is_mid_message_ = false;
   std::string out_;
   std::string cause_ = "no connection stands yet";
   std::uint64_t ticks_ = 0, heard_at_ = 0, requests_made_ = 0;
