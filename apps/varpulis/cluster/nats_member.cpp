@@ -169,7 +169,7 @@ Result<void> NatsMember::configure(const std::vector<Member>& members) {
       .servers = {nats_url_of(own)}, .authority = now.authority, .certificate = now.client, .key = now.client_key};
   VARPULIS_TRY(std::vector<cluster::NatsServer> servers, servers_of(as_system, parts_.folder, {}));
   servers.front().user = "system";
-  servers.front().password = system_password_;
+  servers.front().password = Secret(system_password_);
   if (!system_ && replicas() > 1)
     system_ = std::make_unique<cluster::JetStream>(parts_.loop, std::move(servers), random_digits(8));
   routes_ = std::move(routes);
