@@ -6,6 +6,7 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/write.hpp>
 
+#include "net/member_tls.h"
 #include "net/resolver_asio.h"
 #include "net/stream_asio.h"
 #include "net/timer.h"
@@ -15,6 +16,8 @@ namespace {
 
 constexpr std::size_t buffer_bytes_min = 16 * 1024;
 constexpr std::size_t buffer_bytes_max = 512 * 1024;  // grows beyond it only while something longer comes in one piece
+
+constexpr char tls_handshake_record = 0x16;  // no HTTP request begins with this byte
 
 using Failure = boost::system::error_code;
 
@@ -39,6 +42,7 @@ struct Connection::State : std::enable_shared_from_this<State> {
   std::size_t end = 0;
   bool was_filled = false;  // the last read took all the room that there was
   std::string out;
+  char first_byte = 0;
 
   bool is_open = false;
   bool is_reading = false;
@@ -65,18 +69,34 @@ struct Connection::State : std::enable_shared_from_this<State> {
           if (self->events == nullptr) return;
           if (failure) return self->fail(failure);
           self->prepare();
+          if (self->needs_member_tls()) self->address.tls = self->address.members->files();
           if (!self->address.tls) return self->open();
           if (const Result<void> secured = self->stream.secure(*self->address.tls, self->address.host); !secured)
             return self->close(secured.error().message());
           self->shake_hands();
         });
   }
-  void accept(std::shared_ptr<boost::asio::ssl::context> tls) {
+  [[nodiscard]] bool needs_member_tls() const {
+    return address.members && !(address.tls && address.tls->expects_member) && address.members->connects();
+  }
+  void detect_tls(std::shared_ptr<boost::asio::ssl::context> members) {
+    stream.socket().async_receive(
+        boost::asio::buffer(&first_byte, 1), Stream::Socket::message_peek,
+        [self = shared_from_this(), context = std::move(members)](const Failure& failure, std::size_t) {
+          if (self->events == nullptr) return;
+          if (failure) return self->fail(failure);
+          if (self->first_byte != tls_handshake_record) return self->open();
+          self->stream.secure(nullptr, context);
+          self->shake_hands();
+        });
+  }
+  void accept(std::shared_ptr<boost::asio::ssl::context> tls, std::shared_ptr<boost::asio::ssl::context> members) {
     prepare();
     if (tls != nullptr) {
-      stream.secure(std::move(tls));
+      stream.secure(std::move(tls), std::move(members));
       return shake_hands();
     }
+    if (members != nullptr) return detect_tls(std::move(members));
     boost::asio::post(stream.get_executor(), [self = shared_from_this()] {
       if (self->events != nullptr) self->open();
     });
@@ -221,13 +241,16 @@ Connection::Connection(Loop& loop, Address address, Events& events)
 
 Connection::Connection(Loop& loop, std::shared_ptr<Accepted> accepted, Events& events)
     : state_(std::make_shared<State>(loop, *accepted, events)) {
-  state_->accept(std::move(accepted->tls));
+  state_->accept(std::move(accepted->tls), std::move(accepted->members));
 }
 
 Connection::~Connection() { state_->abandon(); }
 
 const std::string& Connection::host() const { return state_->address.host; }
 std::string Connection::certificate_name() const { return state_->stream.certificate_name(); }
+bool Connection::is_secure() const { return state_->stream.is_secure(); }
+bool Connection::serves_as_member() const { return state_->stream.serves_as_member(); }
+bool Connection::needs_member_tls() const { return state_->needs_member_tls(); }
 
 void Connection::wake() {
   const std::shared_ptr<State> state = state_;  // fill() may be the end of the Connection

@@ -43,6 +43,12 @@ class Connection {
   [[nodiscard]] const std::string& host() const;
   /// After opened(): the common name in the certificate of the other side, which was verified; empty: there is none.
   [[nodiscard]] std::string certificate_name() const;
+  /// After opened().
+  [[nodiscard]] bool is_secure() const;
+  /// After opened(), for an accepted connection: it uses the certificate and the authority of Address::members.
+  [[nodiscard]] bool serves_as_member() const;
+  /// The cluster has switched to mutual TLS since this connection was made.
+  [[nodiscard]] bool needs_member_tls() const;
   /// There is something to write: fill() is called as soon as the last write is done.
   void wake();
   /// In received(): from here on both sides speak TLS. When that stands, opened() is called anew; what had come already does not count.

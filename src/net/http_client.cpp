@@ -76,7 +76,7 @@ struct HttpClient::Work final : Connection::Events {
     is_waiting = true;
     is_sent = false;
     timer.start(timeout, [this] { fail(fmt::format("{} did not answer within {:.3g} s", server.text(), std::chrono::duration<double>(timeout).count())); });
-    if (connection) connection->wake();
+    if (connection && !connection->needs_member_tls()) connection->wake();
     else connect();
   }
   void connect() {

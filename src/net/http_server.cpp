@@ -7,6 +7,7 @@
 #include "base/assert.h"
 #include "net/http_session.h"
 #include "net/listener.h"
+#include "net/member_tls.h"
 #include "net/rate_limit.h"
 #include "net/timer.h"
 #include "net/websocket_handshake.h"
@@ -23,6 +24,7 @@ struct HttpServer::Work final : HttpSessions {
   std::unique_ptr<Listener> listener;
   std::optional<Timer> clock;
   bool is_ticking = false;
+  std::string member_version = options.address.members ? options.address.members->version() : std::string();
 
   void accept(std::shared_ptr<Accepted> accepted) {
     if (options.makes_room && sessions.size() >= options.connections_max) make_room();
@@ -50,8 +52,15 @@ struct HttpServer::Work final : HttpSessions {
     for (const Spare& each : spare) sessions.erase(each.number);
     handler.made_room(spare.size());
   }
+  /// An open connection must not outlast the authority of its certificate.
+  void reconnect_members() {
+    const std::string version = options.address.members->version();
+    if (std::exchange(member_version, version) != version)
+      for_each([](HttpSession& session) { session.expire_membership(); });
+  }
   void tick() {
     ++now;
+    if (options.address.members) reconnect_members();
     for_each([](HttpSession& session) {
       if (session.is_overdue()) session.give_up();
     });

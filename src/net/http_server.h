@@ -27,6 +27,12 @@ struct HttpRequest {
   /// In HttpHandler::check() alone. What the handler puts there lives until the answer has ended or the client has gone: by it the handler counts the
   /// connections of a client.
   std::shared_ptr<void>* seat = nullptr;
+  /// The cluster requires mutual TLS between its nodes, and this client has shown no member certificate.
+  bool is_outsider = false;
+  /// The port requires client certificates, and this client has none: it has connected to the cluster certificate.
+  bool lacks_certificate = false;
+  /// It came by HTTP, which is turned off.
+  bool lacks_tls = false;
 };
 
 struct HttpAnswer {

@@ -2,6 +2,7 @@
 
 #include "net/http_head.h"
 #include "net/http_request_reader.h"
+#include "net/member_tls.h"
 #include "net/websocket_handshake.h"
 
 namespace varpulis::net {
@@ -38,6 +39,7 @@ HttpSession::HttpSession(HttpSessions& all, std::uint64_t number, std::shared_pt
 
 void HttpSession::opened() {
   certificate_ = connection_.certificate_name();
+  is_member_ = connection_.serves_as_member() && !certificate_.empty();
   if (is_one_too_many_) return refuse(http_refusal(503, "too many connections", "Retry-After: 1\r\n"));
   ends_at_ = in(all_.options.idle_limit);
 }
@@ -186,8 +188,13 @@ bool HttpSession::check(HttpRequestReader& reader) {
 HttpRequest HttpSession::request(const HttpRequestReader& reader) const {
   HttpRequest request = reader.request();
   request.peer = connection_.host();
-  request.is_secure = all_.options.address.tls.has_value();
+  request.is_secure = connection_.is_secure();
   request.certificate = certificate_;
+  if (const Address& own = all_.options.address; own.members) {
+    request.is_outsider = !is_member_ && own.members->mode() == MemberTls::Mode::require;
+    request.lacks_certificate = !is_member_ && connection_.serves_as_member() && own.tls && !own.tls->ca_file.empty();
+    request.lacks_tls = !request.is_secure && own.members->rejects_http();
+  }
   return request;
 }
 
@@ -296,7 +303,7 @@ void HttpSession::refuse(HttpAnswer answer) {
 }
 
 void HttpSession::give(HttpAnswer answer, bool is_last) {
-  const bool ends = is_last || answer.is_last || all_.is_stopping;
+  const bool ends = is_last || answer.is_last || all_.is_stopping || (is_member_ && is_expired_);
   answers_.add(head_of(answer, {.length = answer.body.size(),
                                 .is_last = ends,
                                 .is_old = reader_ && reader_->has_headers() && reader_->is_old()}));

@@ -63,6 +63,8 @@ class HttpSession final : Connection::Events {
   [[nodiscard]] const std::string& peer() const { return connection_.host(); }
   /// Ends it if nothing is under way.
   void stop();
+  /// Ends the connection of a cluster member after its current or next response.
+  void expire_membership() { is_expired_ = true; }
   [[nodiscard]] bool is_overdue() const {
     return all_.now >= ends_at_ && (state_ == State::reading || answers_.empty());
   }
@@ -103,6 +105,7 @@ class HttpSession final : Connection::Events {
   std::uint64_t quiet_since_;
   std::shared_ptr<void> seat_;  // of the request
   std::string certificate_;
+  bool is_member_ = false, is_expired_ = false;
   std::shared_ptr<HttpRequestReader> reader_;  // of the request that is being read or answered
   bool is_checked_ = false;
   std::size_t body_bytes_max_ = SIZE_MAX;  // of this request

@@ -3,6 +3,7 @@
 #include <boost/asio/ip/address.hpp>
 #include <boost/asio/ip/v6_only.hpp>
 
+#include "net/member_tls.h"
 #include "net/stream_asio.h"
 #include "net/timer.h"
 
@@ -52,7 +53,18 @@ struct Listener::State : std::enable_shared_from_this<State> {
   std::shared_ptr<boost::asio::ssl::context> tls;
   std::function<void(std::shared_ptr<Accepted>)> accepted;  // null: no more calls
   std::optional<Timer> pause;
+  std::shared_ptr<MemberTls> members;
+  std::shared_ptr<boost::asio::ssl::context> member_tls;
+  std::string member_version;
 
+  Result<void> load_member_files() {
+    if (!members) return {};
+    std::string version = members->version();
+    if (member_tls && version == member_version) return {};
+    VARPULIS_TRY(member_tls, member_context(members->files()));
+    member_version = std::move(version);
+    return {};
+  }
   void accept() {
     acceptor.async_accept([self = shared_from_this()](const boost::system::error_code& failure, tcp::socket socket) {
       if (!self->accepted) return;
@@ -63,8 +75,13 @@ struct Listener::State : std::enable_shared_from_this<State> {
       boost::system::error_code gone;
       const tcp::endpoint peer = socket.remote_endpoint(gone);
       if (!gone) {
-        self->accepted(std::make_shared<Accepted>(Accepted{
-            .socket = std::move(socket), .peer = {.host = text_of(peer.address()), .port = peer.port(), .tls = std::nullopt}, .tls = self->tls}));
+        // Fails while the files are being replaced; the next connection retries.
+        static_cast<void>(self->load_member_files());
+        self->accepted(std::make_shared<Accepted>(
+            Accepted{.socket = std::move(socket),
+                     .peer = {.host = text_of(peer.address()), .port = peer.port(), .tls = std::nullopt},
+                     .tls = self->tls,
+                     .members = self->member_tls}));
       }
       if (self->accepted) self->accept();
     });
@@ -86,6 +103,8 @@ Result<std::unique_ptr<Listener>> Listener::open(Loop& loop, const Address& addr
   VARPULIS_TRY(const boost::asio::ip::address own, own_address(address.host));
   const auto state = std::make_shared<State>(loop, address.tls);
   if (address.tls) { VARPULIS_TRY(state->tls, server_context(*address.tls)); }
+  state->members = address.members;
+  VARPULIS_CHECK(state->load_member_files());
   const tcp::endpoint endpoint(own, address.port);
   boost::system::error_code error;
   state->acceptor.open(endpoint.protocol(), error);

@@ -6,6 +6,7 @@
 #include <boost/asio/ip/address.hpp>
 #include <boost/asio/ssl/error.hpp>
 
+#include "net/pins.h"
 #include "net/stream_asio.h"
 
 namespace varpulis::net {
@@ -63,6 +64,25 @@ Result<void> ask_for_certificates(::SSL_CTX* context, const Tls& tls) {
   return {};
 }
 
+/// The server name (SNI) by which a client requests the cluster certificate.
+constexpr const char* member_server_name = "member.varpulis.internal";
+
+int member_context_index() {
+  static const int index = SSL_get_ex_new_index(0, nullptr, nullptr, nullptr, nullptr);
+  return index;
+}
+
+int select_member_context(::SSL* ssl, int* /*alert*/, void* /*argument*/) {
+  auto* const members = static_cast<::SSL_CTX*>(::SSL_get_ex_data(ssl, member_context_index()));
+  const char* const requested = ::SSL_get_servername(ssl, TLSEXT_NAMETYPE_host_name);
+  if (members == nullptr || requested == nullptr || std::string_view(requested) != member_server_name)
+    return SSL_TLSEXT_ERR_NOACK;
+  if (::SSL_session_reused(ssl) == 1 || ::SSL_set_SSL_CTX(ssl, members) == nullptr) return SSL_TLSEXT_ERR_ALERT_FATAL;
+  ::SSL_set_verify(ssl, SSL_VERIFY_PEER, nullptr);
+  ::SSL_set_num_tickets(ssl, 0);
+  return SSL_TLSEXT_ERR_OK;
+}
+
 bool is_number(const std::string& host) {
   boost::system::error_code error;
   boost::asio::ip::make_address(host, error);
@@ -81,6 +101,11 @@ std::string certificate_cause(long verdict, const Address& address) {
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
     case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
+      if (address.tls && address.tls->expects_member)
+        return fmt::format(
+            "the certificate of {} is not from the expected cluster authority. Hint: check the address; after "
+            "`varpulis cluster rotate`, earlier pins and join tokens are invalid",
+            server);
       return fmt::format(
           "the certificate of {} comes from an authority that is not known here ({}): name the file with the "
           "certificate of that authority",
@@ -107,7 +132,9 @@ Result<void> Stream::secure(const Tls& tls, const std::string& host) {
   ::SSL_CTX* const context = authorities_->native_handle();
   ::SSL_CTX_set_min_proto_version(context, TLS1_2_VERSION);
   ::SSL_CTX_set_verify(context, SSL_VERIFY_PEER, nullptr);
-  if (tls.ca_file.empty()) {
+  if (!tls.pins.empty()) {
+    trust_pins(context, pins_ = tls.pins);
+  } else if (tls.ca_file.empty()) {
     believe_system(context);
   } else if (::SSL_CTX_load_verify_locations(context, tls.ca_file.c_str(), nullptr) != 1) {
     return unreadable("certificates of authorities", tls.ca_file);
@@ -115,7 +142,9 @@ Result<void> Stream::secure(const Tls& tls, const std::string& host) {
   if (!tls.certificate_file.empty()) VARPULIS_CHECK(use_certificate(context, tls));
   secure_.emplace(socket_, *authorities_);
   ::SSL* const ssl = secure_->native_handle();
-  if (is_number(host)) {
+  if (tls.expects_member) {
+    SSL_set_tlsext_host_name(ssl, member_server_name);
+  } else if (is_number(host)) {
     ::X509_VERIFY_PARAM_set1_ip_asc(::SSL_get0_param(ssl), host.c_str());
   } else {
     ::SSL_set1_host(ssl, host.c_str());
@@ -124,9 +153,17 @@ Result<void> Stream::secure(const Tls& tls, const std::string& host) {
   return {};
 }
 
-void Stream::secure(std::shared_ptr<boost::asio::ssl::context> own) {
+void Stream::secure(std::shared_ptr<boost::asio::ssl::context> own,
+                    std::shared_ptr<boost::asio::ssl::context> members) {
+  members_ = std::move(members);
   own_ = std::move(own);
+  if (!own_) own_ = members_;
   secure_.emplace(socket_, *own_);
+  if (members_) ::SSL_set_ex_data(secure_->native_handle(), member_context_index(), members_->native_handle());
+}
+
+bool Stream::serves_as_member() {
+  return members_ && ::SSL_get_SSL_CTX(secure_->native_handle()) == members_->native_handle();
 }
 
 Result<std::shared_ptr<boost::asio::ssl::context>> server_context(const Tls& tls) {
@@ -135,6 +172,13 @@ Result<std::shared_ptr<boost::asio::ssl::context>> server_context(const Tls& tls
   ::SSL_CTX_set_min_proto_version(context->native_handle(), TLS1_2_VERSION);
   VARPULIS_CHECK(use_certificate(context->native_handle(), tls));
   if (!tls.ca_file.empty()) VARPULIS_CHECK(ask_for_certificates(context->native_handle(), tls));
+  SSL_CTX_set_tlsext_servername_callback(context->native_handle(), &select_member_context);
+  return context;
+}
+
+Result<std::shared_ptr<boost::asio::ssl::context>> member_context(const Tls& tls) {
+  VARPULIS_TRY(auto context, server_context(tls));
+  ::SSL_CTX_set_verify(context->native_handle(), SSL_VERIFY_PEER, nullptr);
   return context;
 }
 
@@ -176,6 +220,7 @@ std::string Stream::cause(const boost::system::error_code& error, const Address&
   if (error.category() == failure::get_ssl_category()) {
     const int reason = ERR_GET_REASON(static_cast<unsigned long>(error.value()));
     if (reason == SSL_R_WRONG_VERSION_NUMBER) return fmt::format("{} does not speak TLS: check the port", server);
+    if (!address.tls) return fmt::format("TLS with the client {} failed: {}", server, error.message());
     const bool is_refusal =
         reason == SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED || reason == SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE ||
         reason == SSL_R_SSLV3_ALERT_BAD_CERTIFICATE || reason == SSL_R_TLSV1_ALERT_UNKNOWN_CA ||

@@ -27,8 +27,10 @@ class Stream {
 
   /// From here on it speaks TLS: the next thing is async_handshake(). `host` is the name that the certificate of the other side has to have.
   [[nodiscard]] Result<void> secure(const Tls& tls, const std::string& host);
-  /// The same for the side of the server.
-  void secure(std::shared_ptr<boost::asio::ssl::context> own);
+  /// The same for the side of the server. `members` serves the clients that request it, or all if `own` is null.
+  void secure(std::shared_ptr<boost::asio::ssl::context> own, std::shared_ptr<boost::asio::ssl::context> members);
+  /// After a server's handshake: it has shown the cluster certificate.
+  [[nodiscard]] bool serves_as_member();
   [[nodiscard]] bool is_secure() const { return secure_.has_value(); }
   template <typename Handler>
   void async_handshake(Handler&& handler) {
@@ -54,8 +56,9 @@ class Stream {
 
  private:
   Socket socket_;
+  std::string pins_;
   std::optional<boost::asio::ssl::context> authorities_;
-  std::shared_ptr<boost::asio::ssl::context> own_;  // of a server
+  std::shared_ptr<boost::asio::ssl::context> own_, members_;  // of a server
   std::optional<boost::asio::ssl::stream<Socket&>> secure_;
 };
 
@@ -64,9 +67,12 @@ struct Accepted {
   Stream::Socket socket;
   Address peer;
   std::shared_ptr<boost::asio::ssl::context> tls;  // null: in the clear
+  std::shared_ptr<boost::asio::ssl::context> members = nullptr;  // of Address::members
 };
 
 /// What all connections to a server with this certificate share.
 [[nodiscard]] Result<std::shared_ptr<boost::asio::ssl::context>> server_context(const Tls& tls);
+/// The same for MemberTls::files(). A client may omit its certificate; one that it sends has to be valid.
+[[nodiscard]] Result<std::shared_ptr<boost::asio::ssl::context>> member_context(const Tls& tls);
 
 }  // namespace varpulis::net

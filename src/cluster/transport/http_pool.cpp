@@ -24,7 +24,7 @@ class HttpPool::Work final : public std::enable_shared_from_this<Work> {
     Result<net::HttpUrl> url = net::HttpUrl::parse(request.url);
     if (is_closed_ || !url)
       return done(Error(ErrorCode::io, is_closed_ ? "this machine stops" : url.error().message()));
-    if (url->server.tls) url->server.tls = tls_;
+    url->server.use(tls_);
     Lines& lines = lines_[request.url];
     auto line = std::ranges::find_if(lines, [](const Line& each) { return !each.done; });
     if (line == lines.end()) line = lines.emplace(lines.end(), *this, request.url, url->server);

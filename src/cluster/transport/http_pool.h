@@ -27,7 +27,7 @@ class HttpPool {
     std::string body;
   };
 
-  /// `loop` outlives it. `tls` is for the addresses with https.
+  /// `loop` outlives it. `tls` is applied by net::Address::use().
   HttpPool(net::Loop& loop, net::Tls tls);
   ~HttpPool() { close(); }
   HttpPool(const HttpPool&) = delete;
