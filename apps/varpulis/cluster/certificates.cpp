@@ -8,6 +8,7 @@
 #include "apps/varpulis/cli/random_text.h"
 #include "base/time.h"
 #include "net/ip_address.h"
+#include "net/pins.h"
 
 namespace varpulis::app {
 namespace {
@@ -18,6 +19,9 @@ using CertificateExtensions = std::vector<std::pair<int, std::string>>;
 
 constexpr long seconds_per_day = 24L * 60 * 60;
 constexpr std::int64_t single_coordinator_life = 20L * 365 * seconds_per_day * ns_per_s;
+
+/// A certificate that was issued while the clock was ahead stays valid after the clock is corrected.
+constexpr const char* certificates_valid_from = "20000101000000Z";
 
 struct Certified {
   OwnedKey key{nullptr, &EVP_PKEY_free};
@@ -46,15 +50,18 @@ bool certify(const Certified& made, const Certified& issuer, std::uint64_t seria
 }
 
 /// Ed25519 takes any 32 bytes as a key and signs without chance: all machines make the same certificate, byte for byte.
-bool make_authority(Certified& made, const Authority& of) {
-  const std::string text = fmt::format("{} {}", of.engine, of.key);
+bool make_authority(Certified& made, std::string_view engine, const Secret& key) {
+  const Secret input(fmt::format("{} {}", engine, key.reveal()));
+  const std::string_view text = input.reveal();
   std::array<unsigned char, SHA256_DIGEST_LENGTH> seed{};
   if (EVP_Digest(text.data(), text.size(), seed.data(), nullptr, EVP_sha256(), nullptr) != 1) return false;
   made.key.reset(EVP_PKEY_new_raw_private_key(EVP_PKEY_ED25519, nullptr, seed.data(), seed.size()));
+  OPENSSL_cleanse(seed.data(), seed.size());
   X509* const own = made.certificate.get();
-  return own != nullptr && made.key && ASN1_TIME_set_string_X509(X509_getm_notBefore(own), "20000101000000Z") == 1 &&
+  return own != nullptr && made.key &&
+         ASN1_TIME_set_string_X509(X509_getm_notBefore(own), certificates_valid_from) == 1 &&
          ASN1_TIME_set_string_X509(X509_getm_notAfter(own), "99991231235959Z") == 1 &&
-         certify(made, made, 1, fmt::format("Varpulis cluster: {}", of.engine),
+         certify(made, made, 1, fmt::format("Varpulis cluster: {}", engine),
                  {{NID_basic_constraints, "critical,CA:TRUE"},
                   {NID_key_usage, "critical,keyCertSign"},
                   {NID_subject_key_identifier, "hash"}});
@@ -66,9 +73,8 @@ bool make_holder(Certified& made, const Certified& authority, std::int64_t life,
   extensions.emplace_back(NID_authority_key_identifier, "keyid");
   X509* const own = made.certificate.get();
   std::array<unsigned char, sizeof(std::uint64_t)> serial{};
-  // A day back: the clocks of machines differ.
   return own != nullptr && made.key && RAND_bytes(serial.data(), serial.size()) == 1 &&
-         X509_gmtime_adj(X509_getm_notBefore(own), -seconds_per_day) != nullptr &&
+         ASN1_TIME_set_string_X509(X509_getm_notBefore(own), certificates_valid_from) == 1 &&
          X509_gmtime_adj(X509_getm_notAfter(own), life / ns_per_s) != nullptr &&
          certify(made, authority, std::bit_cast<std::uint64_t>(serial) | 2U, name, extensions);
 }
@@ -79,48 +85,66 @@ std::string pem_by(const Write& write) {
   const std::unique_ptr<BIO, decltype(&BIO_free)> memory(BIO_new(BIO_s_mem()), &BIO_free);
   if (!memory || write(memory.get()) != 1) return {};
   std::string text(BIO_ctrl_pending(memory.get()), '\0');
-  return BIO_read(memory.get(), text.data(), static_cast<int>(text.size())) > 0 ? text : std::string();
+  if (BIO_read(memory.get(), text.data(), static_cast<int>(text.size())) <= 0) text.clear();
+  return text;
 }
 std::string certificate_text(const Certified& of) {
   return pem_by([&of](BIO* to) { return PEM_write_bio_X509(to, of.certificate.get()); });
 }
-std::string key_text(const Certified& of) {
-  return pem_by(
-      [&of](BIO* to) { return PEM_write_bio_PrivateKey(to, of.key.get(), nullptr, nullptr, 0, nullptr, nullptr); });
+Secret key_text(const Certified& of) {
+  return Secret(pem_by(
+      [&of](BIO* to) { return PEM_write_bio_PrivateKey(to, of.key.get(), nullptr, nullptr, 0, nullptr, nullptr); }));
 }
 
 }  // namespace
 
-Result<std::string> authority_key_of(std::string_view secret) {
+Result<Secret> authority_key_of(const Secret& secret) {
   constexpr std::uint64_t rounds = 1U << 15U, block_size = 8, memory_max = 64U << 20U;
   constexpr std::array<unsigned char, 8> salt{'v', 'a', 'r', 'p', 'u', 'l', 'i', 's'};
   std::array<unsigned char, 32> key{};
-  if (EVP_PBE_scrypt(secret.data(), secret.size(), salt.data(), salt.size(), rounds, block_size, 1, memory_max,
-                     key.data(), key.size()) != 1)
+  if (EVP_PBE_scrypt(secret.reveal().data(), secret.reveal().size(), salt.data(), salt.size(), rounds, block_size, 1,
+                     memory_max, key.data(), key.size()) != 1)
     return Error(ErrorCode::unavailable,
                  "the key of the cluster's authority cannot be derived: 32 MB of memory are missing");
-  return fmt::format("{:02x}", fmt::join(key, ""));
+  Secret digits(fmt::format("{:02x}", fmt::join(key, "")));
+  OPENSSL_cleanse(key.data(), key.size());
+  return digits;
+}
+
+Result<std::string> authority_pin(const Authority& authority) {
+  if (Certified made; make_authority(made, authority.engine, authority.keys.issuing))
+    return net::certificate_pin(made.certificate.get());
+  return Error(ErrorCode::internal, "OpenSSL cannot create the cluster authority");
+}
+
+std::string with_private_key(const std::string& certificate, const Secret& key) {
+  std::string text = certificate;
+  text += key.reveal();
+  return text;
 }
 
 Result<Certificates> issue_certificates(const Authority& authority, const std::string& host, std::int64_t life) {
   std::string names = fmt::format("DNS:{}", nats_certified_name);
   if (!host.empty()) names += fmt::format(",{}:{}", net::IpAddress::parse(host) ? "IP" : "DNS", host);
-  Certified issuer, server, client;
-  const bool are_made = make_authority(issuer, authority) &&
+  Certified issuer, other, server, client;
+  const AuthorityKeys& keys = authority.keys;
+  const bool are_made = make_authority(issuer, authority.engine, keys.issuing) &&
+                        (keys.also_trusted.empty() || make_authority(other, authority.engine, keys.also_trusted)) &&
                         make_holder(server, issuer, life, "Varpulis engine",
                                     {{NID_subject_alt_name, names}, {NID_ext_key_usage, "serverAuth,clientAuth"}}) &&
                         make_holder(client, issuer, life, "Varpulis machine", {{NID_ext_key_usage, "clientAuth"}});
   if (!are_made)
     return Error(ErrorCode::internal, fmt::format("OpenSSL cannot make the certificates for {}", authority.engine));
-  return Certificates{.authority = certificate_text(issuer),
+  return Certificates{.authority = certificate_text(issuer) + (other.key ? certificate_text(other) : std::string()),
                       .server = certificate_text(server),
                       .server_key = key_text(server),
                       .client = certificate_text(client),
-                      .client_key = key_text(client)};
+                      .client_key = key_text(client),
+                      .issuer = certificate_text(issuer)};
 }
 
 Result<Certificates> make_certificates() {
-  return issue_certificates({.key = random_text() + random_text(), .engine = "nats-server"}, {},
+  return issue_certificates({.keys = {.issuing = Secret(random_text() + random_text())}, .engine = "nats-server"}, {},
                             single_coordinator_life);
 }
 

@@ -6,6 +6,7 @@
 
 #include "apps/varpulis/backup/backup_store.h"
 #include "apps/varpulis/cluster/cluster_storage.h"
+#include "apps/varpulis/cluster/security/trust.h"
 #include "apps/varpulis/server/server_parts.h"
 #include "journal/small_objects.h"
 
@@ -60,9 +61,12 @@ NatsMember::~NatsMember() {
 Result<Certificates> NatsMember::certificates() {
   const MutexLock lock(mutex_);
   // By the date, which goes on while a machine sleeps.
-  if (const std::int64_t now = parts_.clock.date(); now >= renews_at_) {
+  const std::int64_t now = parts_.clock.date(), revision = parts_.membership.trust_revision();
+  if (now >= renews_at_ || now < issued_at_ || revision != issued_revision_) {
     VARPULIS_TRY(certificates_, parts_.membership.nats_certificates());
     renews_at_ = now + std::max(life_left_of(certificates_.server) / 3, ns_per_s);
+    issued_at_ = now;
+    issued_revision_ = revision;
   }
   return certificates_;
 }
@@ -70,8 +74,10 @@ Result<Certificates> NatsMember::certificates() {
 Result<cluster::StorageAccess> NatsMember::access() {
   VARPULIS_TRY(const Certificates now, certificates());
   const Member own = parts_.membership.own();
-  cluster::StorageAccess access{
-      .servers = {nats_url_of(own)}, .authority = now.authority, .certificate = now.client, .key = now.client_key};
+  cluster::StorageAccess access{.servers = {nats_url_of(own)},
+                                .authority = now.authority,
+                                .certificate = now.client,
+                                .key = std::string(now.client_key.reveal())};
   for (const Member& each : parts_.membership.members()) {
     if (each.node != own.node) access.servers.push_back(nats_url_of(each));
   }
@@ -89,7 +95,9 @@ NatsMember::Condition NatsMember::condition() const {
 
 void NatsMember::keep_running() {
   do {
-    const Result<void> runs = look_after();
+    const std::int64_t revision = parts_.membership.trust_revision();
+    Result<void> runs = look_after();
+    if (runs) runs = confirm_trust(revision);
     const std::string trouble = runs ? std::string() : runs.error().message();
     MutexLock lock(mutex_);
     const bool is_news = std::exchange(condition_.trouble, trouble) != trouble && !runs;
@@ -147,6 +155,7 @@ Result<void> NatsMember::configure(const std::vector<Member>& members) {
   routes.reserve(members.size());
   for (const Member& each : members) routes.push_back(with_port(each.host, each.ports + nats_route_offset));
   VARPULIS_TRY(const Certificates now, certificates());
+  drop_old_connections(now);
   // Before each start: the data may have gone since the last one.
   const std::string name_before = name_;
   if (!process_ || process_->pid() == 0) { VARPULIS_TRY(name_, find_name()); }
@@ -165,8 +174,10 @@ Result<void> NatsMember::configure(const std::vector<Member>& members) {
                                  .routes = routes,
                                  .system_password = system_password_};
   VARPULIS_CHECK(process_->configure(now, replicas() > 1 ? std::optional(peers) : std::nullopt));
-  const cluster::StorageAccess as_system{
-      .servers = {nats_url_of(own)}, .authority = now.authority, .certificate = now.client, .key = now.client_key};
+  const cluster::StorageAccess as_system{.servers = {nats_url_of(own)},
+                                         .authority = now.authority,
+                                         .certificate = now.client,
+                                         .key = std::string(now.client_key.reveal())};
   VARPULIS_TRY(std::vector<cluster::NatsServer> servers, servers_of(as_system, parts_.folder, {}));
   servers.front().user = "system";
   servers.front().password = system_password_;
@@ -174,6 +185,22 @@ Result<void> NatsMember::configure(const std::vector<Member>& members) {
     system_ = std::make_unique<cluster::JetStream>(parts_.loop, std::move(servers), random_digits(8));
   routes_ = std::move(routes);
   configured_certificate_ = now.server;
+  return {};
+}
+
+void NatsMember::drop_old_connections(const Certificates& now) {
+  const bool trusted_two = std::exchange(trusts_two_authorities_, now.authority != now.issuer);
+  if (!trusted_two || trusts_two_authorities_) return;
+  parts_.tell(false, "restarting nats-server: the old authority is no longer trusted");
+  system_.reset();
+  process_.reset();
+  routes_.clear();
+}
+
+Result<void> NatsMember::confirm_trust(std::int64_t revision) {
+  if (revision == confirmed_revision_ || (system_ && !system_->is_reachable())) return {};
+  VARPULIS_CHECK(write_engine_revision(parts_.folder, revision));
+  confirmed_revision_ = revision;
   return {};
 }
 

@@ -52,6 +52,9 @@ class NatsMember {
   [[nodiscard]] Result<Certificates> certificates();
   [[nodiscard]] Result<std::string> find_name() const;
   [[nodiscard]] Result<void> configure(const std::vector<Member>& members);
+  /// Stops a server that trusts a removed authority: a reload would keep its connections open.
+  void drop_old_connections(const Certificates& now);
+  [[nodiscard]] Result<void> confirm_trust(std::int64_t revision);
   void remove_replaced_server();
 
   const Parts parts_;
@@ -64,12 +67,15 @@ class NatsMember {
   std::unique_ptr<cluster::JetStream> system_;
   std::string name_, configured_certificate_;
   std::vector<std::string> routes_;
+  bool trusts_two_authorities_ = false;
+  std::int64_t confirmed_revision_ = 0;
   std::string replaced_;  // the id of a server that looks so
   std::int64_t replaced_since_ = 0, next_look_at_servers_ = 0;
 
   mutable Mutex mutex_;
   Certificates certificates_ VARPULIS_GUARDED_BY(mutex_);
   std::int64_t renews_at_ VARPULIS_GUARDED_BY(mutex_) = INT64_MIN;  // a date
+  std::int64_t issued_at_ VARPULIS_GUARDED_BY(mutex_) = 0, issued_revision_ VARPULIS_GUARDED_BY(mutex_) = 0;
   Condition condition_ VARPULIS_GUARDED_BY(mutex_);
 };
 

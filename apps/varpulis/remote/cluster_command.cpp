@@ -88,6 +88,8 @@ std::string status_text(const data::Map& status, const std::vector<std::string>&
     out += fmt::format("JetStream is {}, with {} of {} MB.\n", truth_member(*stream, "up") ? "up" : "down",
                        number_member(*stream, "bytes") >> 20U, number_member(*stream, "max_bytes") >> 20U);
   }
+  if (const std::string mode = text_member(status, "member_tls"); !mode.empty())
+    out += mode == "require" ? "Nodes use mutual TLS.\n" : "Nodes have not switched to mutual TLS yet.\n";
   for (const std::string& trouble : troubles) out += fmt::format("! {}\n", one_line(trouble));
   out += table_of(
       objects_member(status, "coordinators"),
@@ -202,8 +204,9 @@ Command cluster_command() {
       .summary = "Found or join a cluster, see how it is, empty a machine, or forget one",
       .description =
           "`init` founds a cluster on this machine, and `join TOKEN` adds this machine to one. Both go on to run its "
-          "worker, and on the first three machines a coordinator, as `start` does later. `token` prints the token "
-          "again.\n\n"
+          "worker, and on the first three machines a coordinator, as `start` does later. `token` creates a join "
+          "token; `token list` and `token revoke ID` manage them. `rotate` replaces the cluster secret and the "
+          "certificate authority while the cluster runs.\n\n"
           "`status` shows machines, pipelines and trouble. `drain WORKER` moves its pipelines away while they run, "
           "and waits for that. `forget WORKER` takes "
           "one out that is empty, or off for good. `move PIPELINE WORKER` and `rebalance` move pipelines, too. "
@@ -219,7 +222,7 @@ Command cluster_command() {
                        .summary = "What to do",
                        .required = true,
                        .choices = {"init", "join", "start", "token", "status", "drain", "forget", "move", "rebalance",
-                                   "backup", "restore", "upgrade"}},
+                                   "backup", "restore", "upgrade", "rotate"}},
                       {.name = "NAME",
                        .kind = ValueKind::text,
                        .summary =

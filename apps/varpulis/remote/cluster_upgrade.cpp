@@ -20,8 +20,7 @@ constexpr std::chrono::seconds upgrade_silence_max{10};
 class Upgrade {
  public:
   Upgrade(const Remote& remote, TroublesIn troubles_in, const Invocation& invocation, Session& session)
-      : key_(remote.key),
-        command_(invocation.text("run")),
+      : command_(invocation.text("run")),
         patience_(invocation.duration_ns("timeout")),
         troubles_in_(troubles_in),
         session_(session),
@@ -49,7 +48,7 @@ class Upgrade {
   [[nodiscard]] Result<void> upgrade(const UpgradeMachine& machine);
   [[nodiscard]] Result<void> rebalance();
 
-  const std::string key_, command_;
+  const std::string command_;
   const std::chrono::nanoseconds patience_;
   const TroublesIn troubles_in_;
   Session& session_;
@@ -93,8 +92,7 @@ Result<data::Map> Upgrade::ask(std::string_view method, const std::string& path,
                             : cause.code() == ErrorCode::unavailable || cause.code() == ErrorCode::invalid_data;
   if (!may_pass) return Error(ErrorCode::invalid_argument, cause.message());
   std::ranges::rotate(urls_, urls_.begin() + 1);
-  VARPULIS_TRY(other_server_,
-               RemoteServer::open({.url = urls_.front(), .key = key_, .origin = "this command"}, session_.interrupted));
+  VARPULIS_TRY(other_server_, server_->at(urls_.front()));
   server_ = other_server_.get();
   return Error(ErrorCode::unavailable, cause.message());
 }
@@ -280,7 +278,7 @@ std::vector<Option> with_upgrade_options(std::vector<Option> own) {
                  .kind = ValueKind::duration,
                  .value_name = "TIME",
                  .default_value = "5m",
-                 .summary = "For `upgrade`: how long it waits for each step"});
+                 .summary = "For `upgrade` and `rotate`: how long it waits for each step"});
   return own;
 }
 

@@ -6,9 +6,13 @@ namespace varpulis::app {
 namespace {
 
 Result<void> write(const Invocation& invocation, Session& session) {
-  const RemoteFile file{.url = invocation.text("server"), .key = invocation.text("api-key"), .program = invocation.text("name")};
+  const RemoteFile file{.url = invocation.text("server"),
+                        .key = Secret(invocation.text("api-key")),
+                        .pins = invocation.text("ca-pin"),
+                        .program = invocation.text("name")};
   // Whether they can be what they are meant to be. Nothing is sent.
-  VARPULIS_CHECK(RemoteServer::open({.url = file.url, .key = file.key, .origin = "--api-key"}, session.interrupted));
+  VARPULIS_CHECK(RemoteServer::open({.url = file.url, .key = file.key, .origin = "--api-key", .pins = file.pins},
+                                    session.interrupted));
   return write_remote_file(std::string(remote_file_name), file);
 }
 
@@ -39,6 +43,10 @@ Command init_command() {
                        .kind = ValueKind::text,
                        .value_name = "KEY",
                        .summary = "The key of a tenant there"},
+                      {.name = "ca-pin",
+                       .kind = ValueKind::text,
+                       .value_name = "PINS",
+                       .summary = "The pin of the cluster authority, as printed by `varpulis cluster init`"},
                       {.name = "name",
                        .letter = 'n',
                        .kind = ValueKind::text,

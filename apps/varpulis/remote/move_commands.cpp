@@ -42,11 +42,11 @@ Result<data::Map> wait_for_move(RemoteServer& server, data::Map move, Session& s
 
 Result<void> move_pipeline(const Invocation& invocation, const std::string& wanted, Session& session) {
   VARPULIS_TRY(const Remote remote, open_remote(invocation, session));
-  const std::string key = invocation.has("to-key") ? invocation.text("to-key") : remote.key;
-  if (session.secrets != nullptr) session.secrets->add(key);
-  const std::string body =
-      fmt::format(R"({{"to": {}, "from": {}, "api_key": {}, "tenant": {}}})", json_quoted(invocation.text("to")),
-                  json_quoted(invocation.text("from")), json_quoted(key), json_quoted(invocation.text("tenant")));
+  const Secret key = invocation.has("to-key") ? Secret(invocation.text("to-key")) : remote.key;
+  if (session.secrets != nullptr) session.secrets->add(std::string(key.reveal()));
+  const std::string body = fmt::format(R"({{"to": {}, "from": {}, "api_key": {}, "tenant": {}}})",
+                                       json_quoted(invocation.text("to")), json_quoted(invocation.text("from")),
+                                       json_quoted(key.reveal()), json_quoted(invocation.text("tenant")));
   VARPULIS_TRY(data::Map move,
                remote.server->ask("POST", fmt::format("/api/v1/pipelines/{}/move", path_part(wanted)), body));
   VARPULIS_TRY(move, wait_for_move(*remote.server, std::move(move), session));

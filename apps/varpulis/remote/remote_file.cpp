@@ -14,20 +14,28 @@
 namespace varpulis::app {
 namespace {
 
-struct Member {
+struct RemoteField {
   std::string_view section, name;
-  std::string RemoteFile::*place;
+  std::string RemoteFile::* place;  // null: the key
 };
-constexpr Member members[] = {{"remote", "url", &RemoteFile::url}, {"remote", "api_key", &RemoteFile::key}, {"deploy", "name", &RemoteFile::program}};
+constexpr RemoteField remote_fields[] = {{"remote", "url", &RemoteFile::url},
+                                         {"remote", "api_key", nullptr},
+                                         {"remote", "ca_pin", &RemoteFile::pins},
+                                         {"deploy", "name", &RemoteFile::program}};
 
 Result<void> read_section(const toml::table& section, std::string_view name, RemoteFile& file) {
   for (const auto& [key, node] : section) {
     const std::string_view given(key);
-    const auto* const member = std::ranges::find_if(members, [&](const Member& each) { return each.section == name && each.name == given; });
-    if (member == std::end(members)) return Error(ErrorCode::invalid_data, fmt::format("there is no `{}` in [{}]; it has {}", given, name, name == "remote" ? "url and api_key" : "name"));
+    const auto* const member = std::ranges::find_if(
+        remote_fields, [&](const RemoteField& each) { return each.section == name && each.name == given; });
+    if (member == std::end(remote_fields))
+      return Error(ErrorCode::invalid_data,
+                   fmt::format("there is no `{}` in [{}]; it has {}", given, name,
+                               name == "remote" ? "url and api_key, and optionally ca_pin" : "name"));
     const auto text = node.value<std::string>();
     if (!text) return Error(ErrorCode::invalid_data, fmt::format("`{}` in [{}] is a text: \"...\"", given, name));
-    file.*member->place = *text;
+    if (member->place == nullptr) file.key = Secret(*text);
+    else file.*member->place = *text;
   }
   return {};
 }
@@ -52,7 +60,11 @@ std::string RemoteFile::text() const {
   data::append_json_text(text, url);
   if (!key.empty()) {
     text += "\napi_key = ";
-    data::append_json_text(text, key);
+    data::append_json_text(text, key.reveal());
+  }
+  if (!pins.empty()) {
+    text += "\nca_pin = ";
+    data::append_json_text(text, pins);
   }
   text += "\n";
   if (!program.empty()) {

@@ -6,13 +6,16 @@
 #include <vector>
 
 #include "base/result.h"
+#include "base/secret.h"
 
 namespace varpulis::app {
 
 inline constexpr std::string_view remote_file_name = ".varpulis.toml";
 
 struct RemoteFile {
-  std::string url = {}, key = {};  // of [remote]
+  std::string url = {};  // of [remote], as are the next two
+  Secret key = {};
+  std::string pins = {};
   std::string program = {};        // of [deploy]: the name under which programs are deployed
   std::string path = {};
 

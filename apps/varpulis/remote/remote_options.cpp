@@ -39,6 +39,11 @@ std::vector<Option> with_remote_options(std::vector<Option> own) {
                  .value_name = "KEY",
                  .environment = remote_key_variable,
                  .summary = "The key of a tenant of that server"});
+  own.push_back({.name = "ca-pin",
+                 .kind = ValueKind::text,
+                 .value_name = "PINS",
+                 .environment = "VARPULIS_CA_PIN",
+                 .summary = "Use HTTPS and trust only this cluster authority, as printed by `varpulis cluster init`"});
   return own;
 }
 
@@ -66,16 +71,17 @@ Result<Remote> open_remote(const Invocation& invocation, Session& session, std::
   VARPULIS_TRY(const std::optional<RemoteFile> found, find_remote_file(folder, notes));
   for (const std::string& each : notes) note(session, each);
   const RemoteFile file = found.value_or(RemoteFile());
-  RemotePlace place{.url = invocation.text("server")};
+  RemotePlace place{.url = invocation.text("server"), .pins = invocation.text("ca-pin")};
   if (invocation.has("api-key")) {
-    place.key = invocation.text("api-key");
-    place.origin = session.environment(remote_key_variable) == place.key ? remote_key_variable : "--api-key";
+    place.key = Secret(invocation.text("api-key"));
+    place.origin = session.environment(remote_key_variable) == place.key.reveal() ? remote_key_variable : "--api-key";
   } else if (place.url.empty() || place.url == file.url) {  // the key of the file is for the server of the file
     place.key = file.key;
     place.origin = file.path;
   }
   if (place.url.empty()) place.url = file.url;
-  if (session.secrets != nullptr) session.secrets->add(place.key);
+  if (place.pins.empty() && place.url == file.url) place.pins = file.pins;
+  if (session.secrets != nullptr) session.secrets->add(std::string(place.key.reveal()));
   if (place.url.empty()) return open_local(local, file.program, !place.key.empty(), session);
   VARPULIS_TRY(std::unique_ptr<RemoteServer> server, RemoteServer::open(place, session.interrupted));
   return Remote{.server = std::move(server), .program = file.program, .key = place.key};

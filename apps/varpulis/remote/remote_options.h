@@ -8,6 +8,7 @@
 #include "apps/varpulis/cli/command.h"
 #include "apps/varpulis/cli/session.h"
 #include "apps/varpulis/remote/remote_server.h"
+#include "base/secret.h"
 
 namespace varpulis::app {
 
@@ -25,7 +26,7 @@ inline constexpr std::string_view local_server = "http://127.0.0.1:9000";
 struct Remote {
   std::unique_ptr<RemoteServer> server;
   std::string program;  // the name that `.varpulis.toml` gives to programs; empty: none
-  std::string key = {};  // that the server is shown
+  Secret key = {};      // that the server is shown
 };
 /// By the options, the environment, the nearest `.varpulis.toml`, else the server of this machine if it wants no key. Errors tell all these ways.
 [[nodiscard]] Result<Remote> open_remote(const Invocation& invocation, Session& session,

@@ -11,6 +11,7 @@
 #include "connect/json_answer.h"
 #include "net/backoff.h"
 #include "net/http_client.h"
+#include "net/pins.h"
 
 namespace varpulis::app {
 namespace {
@@ -64,7 +65,7 @@ struct RemoteServer::Work final : net::HttpClient::Events {
             std::string_view media_type = "application/json") {
     std::string request = fmt::format("{} {}{} HTTP/1.1\r\nHost: {}\r\nUser-Agent: {}/{}\r\n", method, url.target, path, url.host, program_name, version());
     request += fmt::format("Accept: {}\r\n", goes_on ? "text/event-stream, application/json" : "application/json");
-    if (!place.key.empty()) request += fmt::format("x-api-key: {}\r\n", place.key);
+    if (!place.key.empty()) request += fmt::format("x-api-key: {}\r\n", place.key.reveal());
     if (!body.empty()) request += fmt::format("Content-Type: {}\r\n", media_type);
     if (!body.empty() || method != "GET") request += fmt::format("Content-Length: {}\r\n", body.size());
     request += "\r\n";
@@ -150,7 +151,20 @@ Result<std::unique_ptr<RemoteServer>> RemoteServer::open(RemotePlace place, cons
     return Error(ErrorCode::invalid_argument, fmt::format("`{}` is no address of a server: leave out what follows the `{}`", place.url, url.target.find('?') == std::string::npos ? '#' : '?'));
   }
   if (url.target == "/") url.target.clear();
-  if (!can_be_key(place.key)) return Error(ErrorCode::invalid_argument, fmt::format("the key of {} cannot be one: it has a space, a line end or another character that keys do not have", place.origin));
+  if (!place.pins.empty()) {
+    if (!net::are_pins(place.pins))
+      return Error(ErrorCode::invalid_argument,
+                   fmt::format("invalid CA pin `{}`. Hint: use `sha256:` and 64 hexadecimal digits, as `varpulis "
+                               "cluster token` prints it",
+                               one_line(place.pins)));
+    url.server.use({.ca_file = {}, .certificate_file = {}, .key_file = {}, .expects_member = true, .pins = place.pins});
+  }
+  if (!can_be_key(place.key.reveal()))
+    return Error(
+        ErrorCode::invalid_argument,
+        fmt::format(
+            "the key of {} cannot be one: it has a space, a line end or another character that keys do not have",
+            place.origin));
   return std::unique_ptr<RemoteServer>(new RemoteServer(std::make_unique<Work>(std::move(place), std::move(url), interrupted)));
 }
 
@@ -158,6 +172,13 @@ RemoteServer::RemoteServer(std::unique_ptr<Work> work) : work_(std::move(work)) 
 RemoteServer::~RemoteServer() = default;
 
 Result<std::unique_ptr<RemoteServer>> RemoteServer::another() const { return open(work_->place, work_->interrupted); }
+
+Result<std::unique_ptr<RemoteServer>> RemoteServer::at(std::string url) const {
+  if (work_->url.server.tls && url.starts_with("http:")) url.insert(url.find(':'), "s");
+  RemotePlace place = work_->place;
+  place.url = std::move(url);
+  return open(std::move(place), work_->interrupted);
+}
 
 const std::string& RemoteServer::url() const { return work_->place.url; }
 

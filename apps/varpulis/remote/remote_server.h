@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "base/result.h"
+#include "base/secret.h"
 #include "data/value.h"
 
 namespace varpulis::app {
@@ -16,8 +17,9 @@ namespace varpulis::app {
 /// Where a server is, and the client's key.
 struct RemotePlace {
   std::string url;          // such as https://host:9000
-  std::string key = {};     // empty: none
+  Secret key = {};          // empty: none
   std::string origin = {};  // of the key, for messages: an option, a file
+  std::string pins = {};    // as in net::Tls; with them an http:// URL uses TLS too
 };
 
 class RemoteServer {
@@ -52,6 +54,8 @@ class RemoteServer {
 
   /// For calls while this one follows something.
   [[nodiscard]] Result<std::unique_ptr<RemoteServer>> another() const;
+  /// Another node of the same cluster, with the same credentials. It uses TLS if this one does.
+  [[nodiscard]] Result<std::unique_ptr<RemoteServer>> at(std::string url) const;
   [[nodiscard]] const std::string& url() const;
   /// What answers there does so in another way than servers of programs do.
   [[nodiscard]] Error stranger(std::string_view detail = {}) const;

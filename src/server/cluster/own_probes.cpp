@@ -1,6 +1,5 @@
 #include "server/cluster/own_probes.h"
 
-#include "net/credentials.h"
 #include "server/call.h"
 #include "telemetry/metrics.h"
 
@@ -12,10 +11,12 @@ bool is_own_probe(const net::HttpRequest& request) {
   return (request.method == "GET" || request.method == "HEAD") && std::ranges::find(paths, request.path) != paths.end();
 }
 
-std::optional<net::HttpAnswer> check_probe(const net::HttpRequest& request, const std::string& key) {
-  if (request.path != "/metrics" || key.empty() || net::is_same_secret(request.headers["x-api-key"], key) ||
-      net::is_same_secret(request.headers["x-admin-key"], key) ||
-      net::is_same_secret(request.headers["Authorization"], "Bearer " + key))
+std::optional<net::HttpAnswer> check_probe(const net::HttpRequest& request, const Secret& key) {
+  constexpr std::string_view bearer = "Bearer ";
+  const std::string_view authorization = request.headers["Authorization"];
+  if (request.path != "/metrics" || key.empty() || key.matches(request.headers["x-api-key"]) ||
+      key.matches(request.headers["x-admin-key"]) ||
+      (authorization.starts_with(bearer) && key.matches(authorization.substr(bearer.size()))))
     return std::nullopt;
   return refusal(401, "invalid_api_key",
                  "the metrics of this machine need the key of the cluster; those of pipelines are at the coordinator "

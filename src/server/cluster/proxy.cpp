@@ -2,6 +2,7 @@
 
 #include <charconv>
 
+#include "net/member_tls.h"
 #include "net/websocket.h"
 #include "server/awaited.h"
 #include "server/call.h"
@@ -140,13 +141,22 @@ void Proxy::refuse(std::uint64_t number, std::string_view cause) {
                                "Retry-After: 1\r\n"));
 }
 
-void Proxy::lead_to(std::optional<net::Address> coordinator, std::string key) {
+void Proxy::lead_to(std::optional<net::Address> coordinator, Secret key) {
   coordinator_ = is_closed_ ? std::nullopt : std::move(coordinator);
   key_ = std::move(key);
   idle_.clear();
   end_streams();
   for (const auto& [number, line] : std::exchange(lines_, {}))
     refuse(number, "it has not answered, and may have carried out the request");
+  switch_timer_.reset();
+  if (!coordinator_ || !coordinator_->members || coordinator_->members->connects()) return;
+  switch_timer_.emplace(loop_);
+  end_streams_after_switch();
+}
+
+void Proxy::end_streams_after_switch() {
+  if (coordinator_->members->mode() == net::MemberTls::Mode::require) return end_streams();
+  switch_timer_->start(std::chrono::seconds(1), [this] { end_streams_after_switch(); });
 }
 
 void Proxy::close() {
@@ -183,7 +193,7 @@ std::optional<net::HttpAnswer> Proxy::take_seat(const net::HttpRequest& request,
 void Proxy::pass_on(std::uint64_t number, const net::HttpRequest& request, std::string_view client) {
   if (!coordinator_) return refuse(number, "it starts, or stops");
   // In front, since the first header of a name counts.
-  std::string headers = fmt::format("{}: {}\r\n{}: {}\r\n", proxy_key_header, key_.empty() ? "none" : key_,
+  std::string headers = fmt::format("{}: {}\r\n{}: {}\r\n", proxy_key_header, key_.empty() ? "none" : key_.reveal(),
                                     client_address_header, client) +
                         request.headers.passed_on();
   const std::string target = fmt::format("{}{}{}", request.path, request.query.empty() ? "" : "?", request.query);

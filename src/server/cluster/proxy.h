@@ -5,8 +5,10 @@
 #include <map>
 #include <memory>
 
+#include "base/secret.h"
 #include "net/http_client.h"
 #include "net/http_server.h"
+#include "net/timer.h"
 
 namespace varpulis::server {
 
@@ -23,7 +25,7 @@ class Proxy {
   Proxy& operator=(const Proxy&) = delete;
 
   /// Where requests go from now on; those that wait for another one are refused. `key` may be empty.
-  void lead_to(std::optional<net::Address> coordinator, std::string key);
+  void lead_to(std::optional<net::Address> coordinator, Secret key);
   /// In HttpHandler::check(). An answer: as many are under way as there is room for.
   [[nodiscard]] std::optional<net::HttpAnswer> take_seat(const net::HttpRequest& request, std::uint64_t body_bytes_max);
   /// `client`: its address.
@@ -47,6 +49,8 @@ class Proxy {
 
   void send(std::uint64_t number, std::string request);
   void refuse(std::uint64_t number, std::string_view cause);
+  /// Streams that began before the switch to mutual TLS would stay unencrypted.
+  void end_streams_after_switch();
   /// No event of a connection may destroy it.
   void discard(std::shared_ptr<void> connection);
 
@@ -54,8 +58,9 @@ class Proxy {
   net::HttpServer& http_;
   const std::string role_, target_;
   std::optional<net::Address> coordinator_;
-  std::string key_;
+  Secret key_;
   bool is_closed_ = false;
+  std::optional<net::Timer> switch_timer_;
   const std::shared_ptr<Load> load_ = std::make_shared<Load>();
   std::vector<std::shared_ptr<Line>> idle_;
   std::map<std::uint64_t, std::shared_ptr<Line>> lines_;

@@ -3,6 +3,7 @@
 #include "net/credentials.h"
 #include "server/awaited.h"
 #include "server/cluster/own_probes.h"
+#include "server/cluster/transport_policy.h"
 #include "server/end_http.h"
 #include "server/request_limits.h"
 #include "server/route.h"
@@ -58,12 +59,12 @@ void StandbyFront::finish(std::int64_t limit) {
 
 std::string StandbyFront::follow_leader() {
   const PeerStanding standing = peers_.standing();
-  const std::string secret = peers_.secret();
+  const Secret secret(peers_.secret());
   const bool is_elsewhere = standing.holder && standing.holder->url != standing.own.url && !secret.empty();
   if (const std::string url = is_elsewhere ? standing.holder->url : std::string(); url != leader_url_) {
     leader_url_ = url;
     Result<net::HttpUrl> parsed = net::HttpUrl::parse(url);
-    if (parsed && parsed->server.tls) parsed->server.tls = options_.leader_tls;
+    if (parsed) parsed->server.use(options_.leader_tls);
     proxy_->lead_to(parsed ? std::optional(parsed->server) : std::nullopt, secret);
   }
   if (is_elsewhere && standing.has_leader()) return {};
@@ -74,6 +75,7 @@ std::string StandbyFront::follow_leader() {
 }
 
 std::optional<net::HttpAnswer> StandbyFront::check(const net::HttpRequest& request) {
+  if (std::optional<net::HttpAnswer> rejected = check_transport(request)) return rejected;
   if (is_own_probe(request)) return options_.has_probes_alone ? std::nullopt : check_probe(request, options_.key);
   if (is_about_peers(request)) return std::nullopt;
   if (options_.has_probes_alone) return refusal(404, "not_found", "there is no such path");
@@ -93,7 +95,7 @@ void StandbyFront::handle(std::uint64_t number, net::HttpRequest&& request) {
   // Two that each take the other for the leader would pass it to and fro.
   if (!shown.empty() && net::is_same_secret(shown, peers_.secret()))
     return http_->answer(number, not_leader("another coordinator leads now: try again"));
-  const bool is_from_worker = !options_.key.empty() && net::is_same_secret(shown, options_.key);
+  const bool is_from_worker = !options_.key.empty() && options_.key.matches(shown);
   proxy_->pass_on(number, request,
                   is_from_worker
                       ? std::string(request.headers[client_address_header])

@@ -13,9 +13,9 @@ class StandbyFront final : net::HttpHandler {
  public:
   struct Options {
     net::Address address;
-    net::Tls leader_tls = {};  // where the leader's URL has https
+    net::Tls leader_tls = {};  // for net::Address::use()
     std::string version = {};
-    std::string key = {};  // of the cluster; empty: it has none
+    Secret key = {};  // of the cluster; empty: it has none
     std::vector<net::IpNetwork> proxies = {};
     bool has_probes_alone = false;  // for any client
     std::int64_t started_at = 0;    // the process

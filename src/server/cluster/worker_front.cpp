@@ -1,8 +1,8 @@
 #include "server/cluster/worker_front.h"
 
 #include "cluster/transport/http_link.h"
-#include "net/credentials.h"
 #include "server/cluster/own_probes.h"
+#include "server/cluster/transport_policy.h"
 #include "server/end_http.h"
 #include "server/json_text.h"
 #include "server/measurements.h"
@@ -50,10 +50,11 @@ void WorkerFront::prepare_close() {
 }
 
 std::optional<net::HttpAnswer> WorkerFront::check(const net::HttpRequest& request) {
+  if (std::optional<net::HttpAnswer> rejected = check_transport(request)) return rejected;
   if (is_own_probe(request)) return options_.has_probes_alone ? std::nullopt : check_probe(request, options_.key);
   if (options_.has_probes_alone) return refusal(404, "not_found", "there is no such path");
   if (!is_call(request)) return proxy_->take_seat(request, Route::large_body);
-  if (!net::is_same_secret(request.headers[cluster::token_header], options_.token))
+  if (!options_.token.matches(request.headers[cluster::token_header]))
     return refusal(401, "invalid_token", "it is another process than the one that was meant");
   *request.seat = answering_;
   return std::nullopt;

@@ -14,8 +14,8 @@ class WorkerFront final : net::HttpHandler {
   struct Options {
     net::Address address;
     std::string id, version;
-    std::string key = {};    // of the cluster; empty: it has none
-    std::string token = {};  // as in cluster::Endpoint
+    Secret key = {};    // of the cluster; empty: it has none
+    Secret token = {};  // as in cluster::Endpoint
     std::vector<net::IpNetwork> proxies = {};
     bool has_probes_alone = false;  // for any client
   };

@@ -75,15 +75,18 @@ EngineProcess::Options MachineChildren::child(std::string_view role, std::int64_
   add_option(child, "advertise-address", url_of(port, options));
   add_option(child, "state-dir", fmt::format("{}/{}", folder_, role));
   for (char** each = ::environ; *each != nullptr; ++each) child.environment.emplace_back(*each);
-  set_variable(child.environment, "VARPULIS_API_KEY", machine_.cluster.key);
+  set_variable(child.environment, "VARPULIS_API_KEY", machine_.cluster.key.reveal());
   set_variable(child.environment, "VARPULIS_JOIN_TOKEN", {});
+  // Not as options: the installed program may be an earlier release, which would reject them.
+  set_variable(child.environment, "VARPULIS_MEMBER_DIR", folder_);
+  if (machine_.cluster.requires_tls) set_variable(child.environment, "VARPULIS_REQUIRE_TLS", "true");
   set_variable(child.environment, "VARPULIS_WATCHED_BY", std::to_string(::getpid()));
   return child;
 }
 
 EngineProcess::Options MachineChildren::coordinator() const {
   EngineProcess::Options own = child("coordinator", machine_.port, machine_.coordinator_options);
-  set_variable(own.environment, "VARPULIS_CLUSTER_SECRET", machine_.cluster.secret);
+  set_variable(own.environment, "VARPULIS_CLUSTER_SECRET", machine_.cluster.secret.reveal());
   own.arguments.emplace_back("--raft");
   add_option(own, "raft-node-id", std::to_string(machine_.node));
   add_option(own, "node-name", machine_.name);

@@ -6,6 +6,16 @@
 namespace varpulis::app {
 namespace {
 
+std::string token_misuse(const Invocation& invocation) {
+  const std::vector<std::string>& words = invocation.positionals;
+  const bool creates = words.size() == 1 || (words.size() == 2 && words[1] == "create");
+  if (creates && invocation.duration_ns("ttl") <= 0)
+    return fmt::format("--ttl must be positive, got {}", invocation.text("ttl"));
+  const bool manages = (words.size() == 2 && words[1] == "list") || (words.size() == 3 && words[1] == "revoke");
+  if (creates || (manages && !invocation.has("ttl"))) return {};
+  return "invalid arguments. Usage: varpulis cluster token [create [--ttl TIME] | list | revoke ID]";
+}
+
 /// What is wrong with the words; empty: nothing.
 std::string machine_misuse(const Invocation& invocation, bool is_machine_action) {
   const std::string& action = invocation.positionals.front();
@@ -14,12 +24,14 @@ std::string machine_misuse(const Invocation& invocation, bool is_machine_action)
     // Variables are set for other commands, too.
     if (!invocation.gave(option.name) || !option.environment.empty()) continue;
     const bool is_own = std::ranges::find(own, option.name, &Option::name) != own.end();
-    const bool fits = !is_own                    ? !is_machine_action
+    const bool fits = action == "rotate"         ? option.name == "state-dir" || option.name == "timeout"
+                      : action == "token"        ? option.name == "state-dir" || option.name == "ttl"
+                      : !is_own                  ? !is_machine_action
                       : option.name == "replace" ? action == "join"
-                      : action == "token"        ? option.name == "state-dir"
-                                                 : is_machine_action;
+                                                 : is_machine_action && option.name != "ttl";
     if (!fits) return fmt::format("--{} does nothing for `varpulis cluster {}`", option.name, action);
   }
+  if (action == "token") return token_misuse(invocation);
   if (is_machine_action && invocation.positionals.size() > (action == "join" ? 2U : 1U))
     return fmt::format("it is `varpulis cluster {}{} [OPTIONS]`", action, action == "join" ? " TOKEN" : "");
   return {};
@@ -47,8 +59,9 @@ std::vector<Option> with_machine_options(std::vector<Option> own) {
       {{.name = "state-dir",
         .kind = ValueKind::directory,
         .value_name = "DIR",
-        .summary = "For init, join, start and token: the folder of this machine, which also keeps the options below; "
-                   "without it ~/.local/state/varpulis/machine"},
+        .summary =
+            "For init, join, start, token and rotate: the folder of this machine, which also keeps the options below; "
+            "without it ~/.local/state/varpulis/machine"},
        machine_text_option("name", "NAME", "What this machine is called; without it after its host"),
        machine_text_option("address", "HOST",
                            "How the others reach it; without it by the first address of its own, or "
@@ -65,19 +78,32 @@ std::vector<Option> with_machine_options(std::vector<Option> own) {
                            "Further options of `varpulis coordinator`, with spaces "
                            "between them"),
        machine_text_option("worker-options", "WORDS", "The same for its worker, `varpulis server`"),
+       {.name = "require-tls",
+        .kind = ValueKind::choice,
+        .value_name = "BOOL",
+        .bare_value = "true",
+        .summary =
+            "Reject HTTP on the ports of this node, and accept only HTTPS. Default for join: the leader's setting",
+        .choices = {"true", "false"}},
+       {.name = "ttl",
+        .kind = ValueKind::duration,
+        .value_name = "TIME",
+        .default_value = "24h",
+        .summary = "For token: time until the new join token expires"},
        machine_text_option("replace", "NAME", "For join: take the place of this machine, which is lost for good")});
   return own;
 }
 
 std::optional<int> run_machine_action(const Invocation& invocation, Session& session) {
   const std::string& action = invocation.positionals.front();
-  const bool is_own = action == "init" || action == "join" || action == "start" || action == "token";
+  const bool is_security = action == "token" || action == "rotate";
+  const bool is_own = action == "init" || action == "join" || action == "start" || is_security;
   if (const std::string misuse = machine_misuse(invocation, is_own); !misuse.empty()) {
     session.error.write(fmt::format("Error: {}\n", misuse));
     return exit_usage;
   }
   if (!is_own) return std::nullopt;
-  const Result<void> done = action == "token" ? print_token(invocation, session) : run_machine(invocation, session);
+  const Result<void> done = is_security ? run_security_action(invocation, session) : run_machine(invocation, session);
   return done ? exit_fine : fail(session, done.error());
 }
 

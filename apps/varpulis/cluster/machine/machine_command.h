@@ -1,5 +1,5 @@
 #pragma once
-// `varpulis cluster init`, `join`, `start` and `token`.
+// `varpulis cluster init`, `join`, `start`, `token` and `rotate`.
 #include "apps/varpulis/cli/session.h"
 
 namespace varpulis::app {

@@ -4,9 +4,7 @@
 #include "apps/varpulis/cluster/members/member_file.h"
 #include "apps/varpulis/cluster/members/member_keys.h"
 #include "apps/varpulis/remote/answer_members.h"
-#include "base/base64.h"
 #include "cluster/transport/etcd_client.h"
-#include "connect/json_answer.h"
 #include "journal/small_objects.h"
 
 namespace varpulis::app {
@@ -14,42 +12,21 @@ namespace {
 
 constexpr std::int64_t machine_form = 1;
 constexpr const char* machine_file_name = "machine.json";
-constexpr std::string_view join_token_prefix = "varpulis1.";
-
-/// Members of a JSON object.
-std::string invitation_members(const Invitation& of, const std::string& coordinators) {
-  return fmt::format(R"("secret":{},"key":{},"store":{},"members":{})", json_quoted(of.secret), json_quoted(of.key),
-                     json_quoted(of.store), coordinators);
-}
-
-Invitation invitation_in(const data::Map& object) {
-  return {.secret = text_member(object, "secret"),
-          .key = text_member(object, "key"),
-          .store = text_member(object, "store"),
-          .coordinators = members_in(object)};
-}
 
 }  // namespace
 
-std::string token_of(const Invitation& invitation) {
-  std::vector<std::string> engines;
-  engines.reserve(invitation.coordinators.size());
-  for (const Member& each : invitation.coordinators)
-    engines.push_back(fmt::format(R"({{"host":{},"ports":{}}})", json_quoted(each.host), each.ports));
-  const std::string members = invitation_members(invitation, fmt::format("[{}]", fmt::join(engines, ",")));
-  return std::string(join_token_prefix) + to_base64("{" + members + "}", base64_url);
+std::string invitation_members(const Invitation& invitation) {
+  return fmt::format(R"("secret":{},"key":{},"store":{},"members":{},"require_tls":{})",
+                     json_quoted(invitation.secret.reveal()), json_quoted(invitation.key.reveal()),
+                     json_quoted(invitation.store), members_json(invitation.coordinators), invitation.requires_tls);
 }
 
-Result<Invitation> read_token(std::string_view token) {
-  const std::optional<std::string> json = token.starts_with(join_token_prefix)
-                                              ? from_base64(token.substr(join_token_prefix.size()), base64_url)
-                                              : std::nullopt;
-  if (const Result<data::Map> object = connect::read_answer(json.value_or("")); object) {
-    Invitation invitation = invitation_in(*object);
-    if (!invitation.secret.empty() && !invitation.key.empty() && !invitation.coordinators.empty()) return invitation;
-  }
-  return Error(ErrorCode::invalid_argument,
-               "this is no whole token: `varpulis cluster token` on a machine of the cluster prints it");
+Invitation invitation_in(const data::Map& object) {
+  return {.secret = Secret(text_member(object, "secret")),
+          .key = Secret(text_member(object, "key")),
+          .store = text_member(object, "store"),
+          .coordinators = members_in(object),
+          .requires_tls = truth_member(object, "require_tls")};
 }
 
 Result<std::optional<MachineFile>> read_machine_file(const std::string& folder) {
@@ -75,7 +52,7 @@ Result<void> write_machine_file(const std::string& folder, const MachineFile& fi
   text += fmt::format(R"("port":{},"worker_port":{},"engine_port":{},"coordinator_options":{},"worker_options":{},)",
                       file.port, file.worker_port, file.engine_port, json_quoted(file.coordinator_options),
                       json_quoted(file.worker_options));
-  text += invitation_members(file.cluster, members_json(file.cluster.coordinators)) + "}\n";
+  text += invitation_members(file.cluster) + "}\n";
   return write_object(*folder_store(folder), machine_file_name, std::move(text));
 }
 

@@ -1,21 +1,22 @@
 #pragma once
 // What a machine of `varpulis cluster init` or `join` keeps, so that it starts again without any option.
 #include "apps/varpulis/cluster/members/membership.h"
+#include "data/value.h"
 
 namespace varpulis::app {
 
-/// All that a further machine needs: the contents of a token.
+/// All that a further machine needs.
 struct Invitation {
-  std::string secret, key;
+  Secret secret, key;
   std::string store;  // of checkpoints
   std::vector<Member> coordinators = {};
+  bool requires_tls = false;
 
   bool operator==(const Invitation&) const = default;
 };
-/// One word.
-[[nodiscard]] std::string token_of(const Invitation& invitation);
-/// Its coordinators have only the addresses of their engines.
-[[nodiscard]] Result<Invitation> read_token(std::string_view token);
+/// Members of a JSON object, including the secrets.
+[[nodiscard]] std::string invitation_members(const Invitation& invitation);
+[[nodiscard]] Invitation invitation_in(const data::Map& object);
 
 struct MachineFile {
   std::string id;  // by which it finds its place among the coordinators again

@@ -5,6 +5,8 @@
 #include <unistd.h>
 
 #include "apps/varpulis/cluster/members/member_file.h"
+#include "apps/varpulis/cluster/security/join_tokens.h"
+#include "apps/varpulis/cluster/security/security_commands.h"
 #include "cluster/scheduler.h"
 
 namespace varpulis::app {
@@ -15,13 +17,6 @@ constexpr std::int64_t machine_look_interval = 200 * ns_per_ms;
 constexpr std::int64_t machine_start_time = 15 * ns_per_s;
 
 }  // namespace
-
-std::string invitation_text(const MachineFile& machine, const std::string& url) {
-  return fmt::format(
-      "On each further machine:\n  varpulis cluster join {}\nTo use the cluster:\n  export "
-      "VARPULIS_SERVER={} VARPULIS_API_KEY={}\n",
-      token_of(machine.cluster), url, machine.cluster.key);
-}
 
 Error start_anew(const std::string& folder, Session& session) {
   session.out.flush();
@@ -35,8 +30,9 @@ Error start_anew(const std::string& folder, Session& session) {
   return {ErrorCode::io, fmt::format("{} cannot be started: {}", program, cause)};
 }
 
-MachineRun::MachineRun(MachineFile machine, std::string folder, Clock& clock, Session& session)
+MachineRun::MachineRun(MachineFile machine, Trust trust, std::string folder, Clock& clock, Session& session)
     : machine_(std::move(machine)),
+      trust_(std::move(trust)),
       folder_(std::move(folder)),
       clock_(clock),
       session_(session),
@@ -62,9 +58,11 @@ Result<void> MachineRun::go() {
     }
     if (coordinator_) fine = look_after(*coordinator_);
     if (fine) fine = look_after(worker_);
-    if (const Result<void> learned = learn_coordinators();
-        !learned && std::exchange(told, learned.error().message()) != learned.error().message())
-      tell("the addresses of the coordinators are not kept: " + told);
+    Result<void> updated = learn_coordinators();
+    if (Result<void> followed = follow_trust(); updated) updated = std::move(followed);
+    if (updated) updated = announce();
+    if (!updated && std::exchange(told, updated.error().message()) != updated.error().message())
+      tell("cannot update the state of this node: " + told);
     static_cast<void>(clock_.wait_until(clock_.now() + machine_look_interval));
   }
   stop_children();
@@ -84,26 +82,47 @@ Result<void> MachineRun::learn_coordinators() {
   if (!coordinator_) return {};
   VARPULIS_TRY(MemberFile member, read_member_file(children_.member_folder()));
   if (!member.has_cluster() || member.is_replaced || member.members == machine_.cluster.coordinators) return {};
-  const bool has_founded = machine_.cluster.coordinators.empty();
   MachineFile next = machine_;
   next.cluster.coordinators = std::move(member.members);
   VARPULIS_CHECK(write_machine_file(folder_, next));
   machine_ = std::move(next);
   coordinator_->set_arguments(children_.coordinator().arguments);
   worker_.set_arguments(children_.worker().arguments);
-  if (!has_founded) return {};
+  return {};
+}
+
+Result<void> MachineRun::follow_trust() {
+  if (machine_.cluster.coordinators.empty()) return {};
+  if (!agent_) agent_.emplace(clock_, machine_, folder_, children_.member_folder(), trust_);
+  for (const std::string& message : agent_->take_messages()) tell(message);
+  trust_ = agent_->applied();
+  if (trust_.secret == machine_.cluster.secret) return {};
+  MachineFile next = machine_;
+  next.cluster.secret = trust_.secret;
+  VARPULIS_CHECK(write_machine_file(folder_, next));
+  machine_ = std::move(next);
+  return {};
+}
+
+Result<void> MachineRun::announce() {
+  if (!must_announce_ || !agent_ || !agent_->has_acknowledged()) return {};
   // The journal of a service is read by more people than may have the key.
-  session_.out.write("\nThe cluster is founded. " +
-                     (session_.environment("JOURNAL_STREAM") && !session_.out.is_terminal()
-                          ? fmt::format("`varpulis cluster token --state-dir {}` says how to join it.\n", folder_)
-                          : invitation_text(machine_, children_.url())) +
-                     "\n");
+  if (session_.environment("JOURNAL_STREAM") && !session_.out.is_terminal()) {
+    session_.out.write(fmt::format(
+        "\nThe cluster is founded. `varpulis cluster token --state-dir {}` says how to join it.\n\n", folder_));
+  } else {
+    const LocalNode node{.file = machine_, .directory = folder_, .clock = clock_, .session = session_};
+    VARPULIS_TRY(const Secret text, create_invitation(node, default_token_ttl));
+    session_.out.write(fmt::format("\nThe cluster is founded. {}\n", text.reveal()));
+  }
   session_.out.flush();
+  must_announce_ = false;
   return {};
 }
 
 /// The worker first: its last checkpoints may go to the coordinator's nats-server.
 void MachineRun::stop_children() {
+  agent_.reset();
   worker_.stop();
   if (coordinator_) coordinator_->stop();
 }

@@ -1,11 +1,10 @@
 #pragma once
 // The one process of a machine: it keeps a coordinator and a worker running, each as the release that is installed then.
 #include "apps/varpulis/cluster/machine/machine_children.h"
+#include "apps/varpulis/cluster/security/trust_agent.h"
 
 namespace varpulis::app {
 
-/// What to say on further machines, and to use the cluster.
-[[nodiscard]] std::string invitation_text(const MachineFile& machine, const std::string& url);
 /// Puts `varpulis cluster start` for this folder in the place of this process. Returns only where that fails.
 [[nodiscard]] Error start_anew(const std::string& folder, Session& session);
 
@@ -13,7 +12,7 @@ namespace varpulis::app {
 class MachineRun {
  public:
   /// `clock` is never interrupted. It and `session` outlive the run.
-  MachineRun(MachineFile machine, std::string folder, Clock& clock, Session& session);
+  MachineRun(MachineFile machine, Trust trust, std::string folder, Clock& clock, Session& session);
   /// Until it is interrupted. Errors: a child cannot start.
   [[nodiscard]] Result<void> go();
 
@@ -21,10 +20,15 @@ class MachineRun {
   [[nodiscard]] Result<void> look_after(EngineProcess& child);
   /// From its coordinator.
   [[nodiscard]] Result<void> learn_coordinators();
+  [[nodiscard]] Result<void> follow_trust();
+  /// Prints how to join a cluster that this node has just founded.
+  [[nodiscard]] Result<void> announce();
   void stop_children();
   void tell(const std::string& sentence);
 
   MachineFile machine_;
+  Trust trust_;
+  bool must_announce_ = machine_.cluster.coordinators.empty();
   const std::string folder_;
   Clock& clock_;
   Session& session_;
@@ -32,6 +36,7 @@ class MachineRun {
   const MachineChildren children_{machine_, folder_, session_};
   std::optional<EngineProcess> coordinator_;  // none: the machine has a worker alone
   EngineProcess worker_;
+  std::optional<TrustAgent> agent_;  // none until the cluster is founded
 };
 
 }  // namespace varpulis::app

@@ -11,8 +11,11 @@
 #include "apps/varpulis/cluster/machine/seats.h"
 #include "apps/varpulis/cluster/members/member_file.h"
 #include "apps/varpulis/cluster/members/own_addresses.h"
+#include "apps/varpulis/cluster/security/join_tokens.h"
+#include "apps/varpulis/cluster/security/security_commands.h"
 #include "cluster/threads.h"
 #include "library/run_clock.h"
+#include "net/http_client.h"
 #include "net/ip_address.h"
 
 namespace varpulis::app {
@@ -78,14 +81,17 @@ class MachineSetup {
     VARPULIS_CHECK(take_options());
     if (!machine_.has_joined || machine_.node != 0) VARPULIS_CHECK(check_engines(machine_, session_));
     VARPULIS_CHECK(MachineChildren(machine_, folder_, session_).check());
-    if (machine_.has_joined) ask_for_news();
-    else if (action_ == "init") machine_.has_joined = true;
-    else VARPULIS_CHECK(join());
+    VARPULIS_CHECK(machine_.has_joined || action_ == "init" ? start() : join());
     if (session_.interrupted) return {};
+    machine_.has_joined = true;
+    machine_.cluster.secret = trust_.secret;
+    VARPULIS_CHECK(write_trust_file(folder_, trust_));
     VARPULIS_CHECK(write_machine_file(folder_, machine_));
     // Every user could read the token, or the key, in the command line of this process.
     if (invocation_.positionals.size() > 1 || gave_key()) return start_anew(folder_, session_);
-    return MachineRun(machine_, folder_, clock_, session_).go();
+    if (machine_.cluster.requires_tls && trust_.mode != TlsMode::require)
+      note("--require-tls takes effect when all nodes are upgraded and the cluster has switched to mutual TLS");
+    return MachineRun(machine_, trust_, folder_, clock_, session_).go();
   }
 
  private:
@@ -93,24 +99,37 @@ class MachineSetup {
     return invocation_.has("api-key") && session_.environment("VARPULIS_API_KEY") != invocation_.text("api-key");
   }
 
-  Result<std::optional<Invitation>> given_invitation() const {
-    if (action_ != "join") return std::optional<Invitation>();
-    const std::string token = invocation_.positionals.size() > 1
-                                  ? invocation_.positionals[1]
-                                  : session_.environment("VARPULIS_JOIN_TOKEN").value_or("");
-    if (token.empty()) return std::optional<Invitation>();
-    VARPULIS_TRY(Invitation invitation, read_token(token));
-    return std::optional(std::move(invitation));
+  Result<void> read_given_token() {
+    const Secret text(invocation_.positionals.size() > 1 ? invocation_.positionals[1]
+                                                         : session_.environment("VARPULIS_JOIN_TOKEN").value_or(""));
+    if (action_ == "join" && !text.empty()) { VARPULIS_TRY(token_, read_token(text)); }
+    return {};
+  }
+
+  /// Empty without a token.
+  [[nodiscard]] std::string coordinator_host() const {
+    if (!token_) return {};
+    return token_->legacy ? token_->legacy->coordinators.front().host
+                          : net::HttpUrl::parse(token_->urls.front())->server.host;
+  }
+
+  /// The directory of an earlier release has no trust file.
+  Result<void> load_trust(const MachineFile& kept) {
+    VARPULIS_TRY(const std::optional<Trust> stored, read_trust_file(folder_));
+    VARPULIS_TRY(trust_, stored ? Result<Trust>(*stored) : initial_trust(kept.cluster.secret, TlsMode::accept));
+    return {};
   }
 
   Result<void> open() {
-    VARPULIS_TRY(const std::optional<Invitation> invitation, given_invitation());
+    VARPULIS_CHECK(read_given_token());
     VARPULIS_TRY(const std::optional<MachineFile> kept, read_machine_file(folder_));
     const bool is_member = kept && kept->has_joined;
     if (!is_member && action_ == "start") return no_machine_in(folder_);
-    if (!is_member && action_ == "join" && !invitation)
+    if (!is_member && action_ == "join" && !token_)
       return machine_refusal("join needs the token that `varpulis cluster init` has printed, or VARPULIS_JOIN_TOKEN");
-    if (is_member && invitation && invitation->secret != kept->cluster.secret)
+    if (is_member) VARPULIS_CHECK(load_trust(*kept));
+    // A service passes its token at every start, also after it has expired.
+    if (is_member && token_ && token_->cluster != trust_.cluster)
       return machine_refusal(fmt::format(
           "{} is a machine of another cluster: remove it, with all that it knows, or name another --state-dir",
           folder_));
@@ -119,15 +138,15 @@ class MachineSetup {
     if (is_member) return machine_ = *kept, Result<void>();
     // An attempt that was broken off may have taken a seat.
     machine_ = {.id = kept ? kept->id : random_text(),
-                .cluster = invitation.value_or(
-                    Invitation{.secret = random_text(),
-                               .key = invocation_.has("api-key") ? invocation_.text("api-key") : random_text(),
-                               .store = "jetstream"}),
-                .node = invitation ? 0U : 1U,
+                .node = token_ ? 0U : 1U,
                 .name = own_host_name(),
-                .address = own_address_near(invitation ? invitation->coordinators.front().host : std::string()),
+                .address = own_address_near(coordinator_host()),
                 .port = invocation_.integer("port"),
                 .worker_port = invocation_.integer("worker-port")};
+    machine_.cluster.store = "jetstream";
+    if (token_) return {};
+    machine_.cluster.key = Secret(invocation_.has("api-key") ? invocation_.text("api-key") : random_text());
+    VARPULIS_TRY(trust_, initial_trust(Secret(random_text()), TlsMode::require));
     return {};
   }
 
@@ -148,7 +167,8 @@ class MachineSetup {
       if (invocation_.has(name)) *place = invocation_.integer(name);
     }
     // The variable may be left over from the use of another server.
-    if (gave_key()) machine_.cluster.key = invocation_.text("api-key");
+    if (gave_key()) machine_.cluster.key = Secret(invocation_.text("api-key"));
+    if (invocation_.has("require-tls")) machine_.cluster.requires_tls = invocation_.text("require-tls") == "true";
     if (std::string& store = machine_.cluster.store; store != "jetstream" && !store.starts_with("s3://")) {
       std::error_code error;
       store = std::filesystem::absolute(store, error).string();
@@ -170,36 +190,62 @@ class MachineSetup {
   /// Waits for the cluster.
   Result<void> join() {
     VARPULIS_CHECK(write_machine_file(folder_, machine_));
-    VARPULIS_TRY(const std::unique_ptr<Seats> seats, Seats::open(clock_, folder_, machine_.cluster));
-    for (bool has_told = false; !session_.interrupted;
-         static_cast<void>(clock_.wait_until(clock_.now() + join_pause))) {
-      const Result<void> joined = take_seat(*seats);
+    std::optional<NodeClient> client;
+    for (std::string told; !session_.interrupted; static_cast<void>(clock_.wait_until(clock_.now() + join_pause))) {
+      Result<void> joined = client ? Result<void>() : redeem_token();
+      if (joined && !client) client.emplace(clock_, folder_, machine_.cluster);
+      if (joined) joined = take_seat(*client);
       if (joined || joined.error().code() != ErrorCode::unavailable) return joined;
-      if (!std::exchange(has_told, true))
+      if (std::exchange(told, joined.error().message()) != joined.error().message())
         note(
             fmt::format("waiting for the cluster: {}. If the machines of this token are gone, `varpulis cluster token` "
                         "on one that runs prints a newer one",
-                        joined.error().message()));
+                        told));
     }
     return {};
   }
 
-  Result<void> take_seat(Seats& seats) {
-    VARPULIS_TRY(machine_.node, seats.take(machine_, invocation_.text("replace")));
-    VARPULIS_TRY(machine_.cluster.coordinators, seats.coordinators());
-    machine_.has_joined = true;
+  Result<void> redeem_token() {
+    VARPULIS_TRY(ClusterCredentials credentials, fetch_credentials(clock_, *token_, machine_.name));
+    machine_.cluster = std::move(credentials.invitation);
+    trust_ = std::move(credentials.trust);
+    // Options override the settings of the cluster.
+    VARPULIS_CHECK(take_options());
+    return issue_certificate();
+  }
+
+  Result<void> take_seat(NodeClient& client) {
+    VARPULIS_TRY(machine_.node, Seats(client).take(machine_, invocation_.text("replace")));
+    VARPULIS_TRY(machine_.cluster.coordinators, client.coordinators());
+    VARPULIS_CHECK(fetch_trust(client));
+    return issue_certificate();
+  }
+
+  Result<void> issue_certificate() { return NodeCertificate(clock_, folder_, machine_.address).issue(trust_); }
+
+  /// The engines are not running yet, so a step of a rotation need not wait for its turn.
+  Result<void> fetch_trust(NodeClient& client) {
+    VARPULIS_TRY(const SecurityStore::Target target, SecurityStore(client.etcd(), client.threads()).target());
+    if (target.trust && target.trust->revision >= trust_.revision && target.trust->mode >= trust_.mode)
+      trust_ = *target.trust;
     return {};
+  }
+
+  Result<void> start() {
+    VARPULIS_CHECK(issue_certificate());
+    if (machine_.cluster.coordinators.empty()) return {};
+    ask_for_news();
+    return issue_certificate();
   }
 
   /// Of the time in which it was off. Without an answer it starts with what it knows: the others may be waiting for it.
   void ask_for_news() {
-    if (machine_.cluster.coordinators.empty()) return;
-    const Result<std::unique_ptr<Seats>> seats = Seats::open(clock_, folder_, machine_.cluster);
-    if (!seats) return;
-    Result<std::vector<Member>> coordinators = (*seats)->coordinators();
+    NodeClient client(clock_, folder_, machine_.cluster);
+    Result<std::vector<Member>> coordinators = client.coordinators();
     if (!coordinators) return;
     machine_.cluster.coordinators = std::move(*coordinators);
-    if (const Result<std::string> successor = (*seats)->successor_of(machine_); successor && !successor->empty()) {
+    static_cast<void>(fetch_trust(client));  // the TrustAgent retries
+    if (const Result<std::string> successor = Seats(client).successor_of(machine_); successor && !successor->empty()) {
       note(
           fmt::format("{} has taken the place of this machine among the coordinators: it goes on as a worker, and "
                       "{}/coordinator can be removed",
@@ -221,6 +267,8 @@ class MachineSetup {
   const std::atomic<bool> never_ = false;
   RunClock clock_{never_};
   MachineFile machine_;
+  Trust trust_;
+  std::optional<JoinToken> token_;
 };
 
 }  // namespace
@@ -230,14 +278,17 @@ Result<void> run_machine(const Invocation& invocation, Session& session) {
   return MachineSetup(invocation, session, std::move(folder)).go();
 }
 
-Result<void> print_token(const Invocation& invocation, Session& session) {
+Result<void> run_security_action(const Invocation& invocation, Session& session) {
   VARPULIS_TRY(const std::string folder, machine_folder_of(invocation, session));
   VARPULIS_TRY(const std::optional<MachineFile> machine, read_machine_file(folder));
   if (!machine || !machine->has_joined) return no_machine_in(folder);
   if (machine->cluster.coordinators.empty())
     return Error(ErrorCode::unavailable, "the cluster is not founded yet: its first coordinator has to start");
-  session.out.write(invitation_text(*machine, MachineChildren(*machine, folder, session).url()));
-  return {};
+  const std::atomic<bool> never = false;
+  RunClock clock(never);
+  const LocalNode node{.file = *machine, .directory = folder, .clock = clock, .session = session};
+  return invocation.positionals.front() == "token" ? run_token_command(node, invocation)
+                                                   : rotate_cluster(node, invocation.duration_ns("timeout"));
 }
 
 }  // namespace varpulis::app

@@ -6,6 +6,7 @@ namespace varpulis::app {
 
 /// `init`, `join` or `start`, until it is interrupted.
 [[nodiscard]] Result<void> run_machine(const Invocation& invocation, Session& session);
-[[nodiscard]] Result<void> print_token(const Invocation& invocation, Session& session);
+/// `token` or `rotate`.
+[[nodiscard]] Result<void> run_security_action(const Invocation& invocation, Session& session);
 
 }  // namespace varpulis::app

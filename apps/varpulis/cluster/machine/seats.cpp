@@ -1,8 +1,5 @@
 #include "apps/varpulis/cluster/machine/seats.h"
 
-#include <filesystem>
-
-#include "apps/varpulis/cluster/members/etcd_tls.h"
 #include "apps/varpulis/cluster/members/member_keys.h"
 #include "apps/varpulis/cluster/members/member_settings.h"
 #include "cluster/threads.h"
@@ -14,36 +11,8 @@ std::string seat_key(std::uint64_t node) { return fmt::format("seats/{}", node);
 
 }  // namespace
 
-Seats::Seats(Clock& clock, std::string folder)
-    : folder_(std::move(folder)), threads_(clock), etcd_(loop_, etcd_tls_in(folder_)) {}
-
-Seats::~Seats() {
-  etcd_.close();
-  const net::Tls tls = etcd_tls_in(folder_);
-  std::error_code error;
-  for (const std::string& path : {tls.ca_file, tls.certificate_file}) std::filesystem::remove(path, error);
-}
-
-Result<std::unique_ptr<Seats>> Seats::open(Clock& clock, const std::string& folder, const Invitation& cluster) {
-  VARPULIS_TRY(const std::string key, authority_key_of(cluster.secret));
-  VARPULIS_CHECK(certify_for_etcd(folder, key, {}, 24 * ns_per_hour));
-  std::unique_ptr<Seats> seats(new Seats(clock, folder));
-  std::vector<std::string> urls(cluster.coordinators.size());
-  std::ranges::transform(cluster.coordinators, urls.begin(), &etcd_client_url);
-  seats->etcd_.set_members(std::move(urls));
-  return seats;
-}
-
-Result<std::vector<Member>> Seats::coordinators() {
-  Result<std::vector<Member>> members = read_members(etcd_, threads_);
-  for (std::size_t asked = 1; !members && asked < etcd_.members().size(); ++asked)
-    members = read_members(etcd_, threads_);
-  if (members && members->empty()) return Error(ErrorCode::unavailable, "the first coordinator is still starting");
-  return members;
-}
-
 Result<std::vector<Seats::Seat>> Seats::read() {
-  VARPULIS_TRY(const std::vector<Member> members, coordinators());
+  VARPULIS_TRY(const std::vector<Member> members, client_.coordinators());
   const auto ask = [this](const auto& done) { etcd_.read(cluster::keys_below("seats/"), done); };
   VARPULIS_TRY(const cluster::KeyValues::Page page, threads_.awaited<cluster::KeyValues::Page>(ask));
   std::vector<Seat> seats;

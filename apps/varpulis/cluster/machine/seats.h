@@ -1,7 +1,7 @@
 #pragma once
 // Which machines have a coordinator. Each takes its seat, the key `seats/<node>` of etcd, by a compared change, so that
 // any number of them may join at once. The first seat is the founder's without a key.
-#include "apps/varpulis/cluster/machine/machine_file.h"
+#include "apps/varpulis/cluster/machine/node_client.h"
 #include "apps/varpulis/cluster/members/etcd_admin.h"
 #include "cluster/threads.h"
 
@@ -10,15 +10,9 @@ namespace varpulis::app {
 /// Its calls wait.
 class Seats {
  public:
-  /// `folder` gets a certificate for as long as this lives. `clock` outlives it.
-  [[nodiscard]] static Result<std::unique_ptr<Seats>> open(Clock& clock, const std::string& folder,
-                                                           const Invitation& cluster);
-  ~Seats();
-  Seats(const Seats&) = delete;
-  Seats& operator=(const Seats&) = delete;
+  /// `client` outlives it.
+  explicit Seats(NodeClient& client) : client_(client), threads_(client.threads()), etcd_(client.etcd()) {}
 
-  /// Asks each etcd that it knows once.
-  [[nodiscard]] Result<std::vector<Member>> coordinators();
   /// Gives the node of this machine; 0: all are taken. `replaced` is the name of a machine that is lost, or empty.
   /// Errors: `unavailable`, and it may be called again.
   [[nodiscard]] Result<std::uint64_t> take(const MachineFile& machine, const std::string& replaced);
@@ -33,16 +27,14 @@ class Seats {
     std::string etcd_url = {};
   };
 
-  Seats(Clock& clock, std::string folder);
   [[nodiscard]] Result<std::vector<Seat>> read();
   /// None: all are taken.
   [[nodiscard]] Result<std::optional<Seat>> choose(const std::vector<Seat>& seats, const std::string& name,
                                                    const std::string& replaced);
 
-  const std::string folder_;
-  net::Loop loop_;
-  cluster::Threads threads_;
-  cluster::EtcdClient etcd_;
+  NodeClient& client_;
+  cluster::Threads& threads_;
+  cluster::EtcdClient& etcd_;
 };
 
 }  // namespace varpulis::app

@@ -1,9 +1,10 @@
 #include "apps/varpulis/cluster/members/etcd_member.h"
 
-#include "apps/varpulis/cluster/cluster_storage.h"
 #include "apps/varpulis/cluster/members/etcd_tls.h"
 #include "apps/varpulis/cluster/members/etcd_upkeep.h"
 #include "apps/varpulis/cluster/members/member_keys.h"
+#include "apps/varpulis/cluster/security/member_options.h"
+#include "apps/varpulis/cluster/security/trust.h"
 #include "cluster/threads.h"
 
 namespace varpulis::app {
@@ -18,14 +19,15 @@ constexpr std::int64_t trouble_told_after = 3 * ns_per_s;
 EtcdMember::EtcdMember(Parts parts, Setup setup)
     : parts_(std::move(parts)),
       settings_(std::move(setup.settings)),
-      authority_key_(std::move(setup.authority_key)),
       certificate_life_(parts_.invocation.duration_ns("certificate-life")),
       compaction_interval_(parts_.invocation.duration_ns("etcd-compaction")),
+      keys_(std::move(setup.keys)),
+      trust_revision_(setup.trust_revision),
       file_(std::move(setup.file)),
       threads_(parts_.clock),
       shared_(parts_.loop, etcd_tls_in(parts_.folder)),
       client_(parts_.loop, etcd_tls_in(parts_.folder)),
-      coordinators_(parts_.loop, machine_tls_of(parts_.invocation)),
+      coordinators_(parts_.loop, peer_tls_of(parts_.invocation)),
       etcd_(parts_.clock, std::move(setup.process)),
       certified_at_(threads_.date()),
       fine_at_(threads_.now()) {
@@ -59,19 +61,21 @@ std::vector<Member> EtcdMember::members() const {
 }
 
 Result<Certificates> EtcdMember::nats_certificates() const {
-  return issue_certificates({.key = authority_key_, .engine = "nats-server"}, settings_.own.host, certificate_life_);
+  return issue_certificates({.keys = keys(), .engine = "nats-server"}, settings_.own.host, certificate_life_);
 }
 
 void EtcdMember::keep_membership() {
   for (bool is_settled = false; !ends_;
        membership_ends_->wait(is_settled ? settled_look_interval : unsettled_look_interval)) {
-    const Result<void> certified = renew_certificate();
+    Result<void> certified = follow_trust();
+    if (certified) certified = renew_certificate();
     Result<void> outcome = keep_running();
     if (outcome) outcome = look_at_own();
     // Also while its own etcd does not run: the others know whether it still is a member.
     if (etcd_.has_data() && !file().etcd_id.empty() && !file().is_replaced) {
       if (Result<void> seen = look_at_others(); outcome) outcome = std::move(seen);
     }
+    if (outcome) outcome = confirm_trust();
     if (!ends_) note(outcome ? certified : outcome);
     is_settled = (outcome && !condition().is_learner && members().size() >= size()) ||
                  threads_.now() - fine_at_ > 10 * trouble_told_after;
@@ -88,11 +92,42 @@ void EtcdMember::keep_etcd_small() {
   }
 }
 
+AuthorityKeys EtcdMember::keys() const {
+  const MutexLock lock(mutex_);
+  return keys_;
+}
+
+Result<void> EtcdMember::follow_trust() {
+  VARPULIS_TRY(const std::optional<Trust> trust, read_trust_file(parts_.invocation.text("member-dir")));
+  if (!trust || trust->revision == trust_revision_) return {};
+  VARPULIS_TRY(const AuthorityKeys after, trust->keys());
+  VARPULIS_CHECK(certify_for_etcd(parts_.folder, after, settings_.own.host, certificate_life_));
+  if (MemberFile next = file(); next.has_cluster()) {
+    next.authority_key = after.issuing;
+    VARPULIS_CHECK(remember(next));
+  }
+  // etcd reloads its certificate for each connection, but reads its authorities only at startup.
+  if (!after.trusts_same(keys())) {
+    parts_.tell(false, "restarting etcd: the trusted authorities have changed");
+    etcd_.process().stop();
+  }
+  const MutexLock lock(mutex_);
+  keys_ = after;
+  trust_revision_ = trust->revision;
+  return {};
+}
+
+Result<void> EtcdMember::confirm_trust() {
+  if (confirmed_revision_ == trust_revision_) return {};
+  VARPULIS_CHECK(write_engine_revision(parts_.folder, trust_revision_));
+  confirmed_revision_ = trust_revision_;
+  return {};
+}
+
 Result<void> EtcdMember::renew_certificate() {
   const std::int64_t date = threads_.date();
   if (std::abs(date - certified_at_) < std::min(certificate_life_ / 3, 12 * ns_per_hour)) return {};
-  if (const Result<void> made = certify_for_etcd(parts_.folder, authority_key_, settings_.own.host, certificate_life_);
-      !made)
+  if (const Result<void> made = certify_for_etcd(parts_.folder, keys(), settings_.own.host, certificate_life_); !made)
     return Error(made.error().code(), "the certificate of etcd cannot be renewed: " + made.error().message());
   certified_at_ = date;
   return {};
@@ -132,7 +167,7 @@ Result<void> EtcdMember::become_member() {
   if (seat.replaces)
     parts_.tell(true, fmt::format("{} has no data: node {} joins anew, and gets them from the others",
                                   etcd_.data_folder(), settings_.own.node));
-  next.authority_key = authority_key_;
+  next.authority_key = keys().issuing;
   next.etcd_id = seat.id;
   next.is_replaced = false;
   next.members = members_with(others, settings_.own);
@@ -162,7 +197,7 @@ Result<void> EtcdMember::look_at_own() {
   MemberFile next = file();
   if (!next.etcd_id.empty()) return {};
   // Before anything is written to it: from now on this coordinator founds no other cluster.
-  next.authority_key = authority_key_;
+  next.authority_key = keys().issuing;
   next.etcd_id = status->id;
   next.members = members_with(next.members, settings_.own);
   return remember(next);

@@ -11,7 +11,8 @@ class EtcdMember final : public Membership {
   struct Setup {
     MemberSettings settings;
     MemberFile file;
-    std::string authority_key;
+    AuthorityKeys keys;
+    std::int64_t trust_revision = 0;
     EtcdProcess::Options process;
   };
   /// Begins at once. The certificates of etcd are in the folder.
@@ -27,10 +28,15 @@ class EtcdMember final : public Membership {
   [[nodiscard]] Condition condition() const override;
   [[nodiscard]] std::string card() const override { return card_of(settings_.own, file()); }
   [[nodiscard]] Result<Certificates> nats_certificates() const override;
+  [[nodiscard]] std::int64_t trust_revision() const override { return trust_revision_; }
 
  private:
   void keep_membership();
   void keep_etcd_small();
+  /// Applies a step of a rotation. The supervisor writes it only when this node may restart its engines.
+  [[nodiscard]] Result<void> follow_trust();
+  [[nodiscard]] Result<void> confirm_trust();
+  [[nodiscard]] AuthorityKeys keys() const;
   [[nodiscard]] Result<void> renew_certificate();
   [[nodiscard]] Result<void> keep_running();
   [[nodiscard]] Result<void> become_member();
@@ -44,10 +50,11 @@ class EtcdMember final : public Membership {
 
   const Parts parts_;
   const MemberSettings settings_;
-  const std::string authority_key_;
   const std::int64_t certificate_life_, compaction_interval_;
 
   mutable Mutex mutex_;
+  AuthorityKeys keys_ VARPULIS_GUARDED_BY(mutex_);
+  std::atomic<std::int64_t> trust_revision_;
   MemberFile file_ VARPULIS_GUARDED_BY(mutex_);
   Condition condition_ VARPULIS_GUARDED_BY(mutex_) = {.trouble = "etcd has not started yet"};
 
@@ -62,7 +69,7 @@ class EtcdMember final : public Membership {
   EtcdAdmin admin_{client_, threads_};
   Admission admission_{settings_, client_, coordinators_, threads_};
   EtcdProcess etcd_;
-  std::int64_t certified_at_, fine_at_, told_at_ = 0;
+  std::int64_t certified_at_, fine_at_, told_at_ = 0, confirmed_revision_ = 0;
   std::string last_end_, told_;
 };
 

@@ -46,7 +46,7 @@ Result<MemberFile> read_member_file(const std::string& folder) {
   if (!object) return MemberFile();
   return MemberFile{.node = static_cast<std::uint64_t>(number_member(*object, "node")),
                     .ports = static_cast<std::uint16_t>(number_member(*object, "ports")),
-                    .authority_key = text_member(*object, "authority_key"),
+                    .authority_key = Secret(text_member(*object, "authority_key")),
                     .etcd_id = text_member(*object, "etcd_id"),
                     .is_replaced = truth_member(*object, "is_replaced"),
                     .members = members_in(*object)};
@@ -58,7 +58,7 @@ Result<void> write_member_file(const std::string& folder, const MemberFile& file
       fmt::format(
           R"({{"form": {}, "node": {}, "ports": {}, "authority_key": {}, "etcd_id": {}, "is_replaced": {}, "members": {}}})"
           "\n",
-          member_form, file.node, file.ports, json_quoted(file.authority_key), json_quoted(file.etcd_id),
+          member_form, file.node, file.ports, json_quoted(file.authority_key.reveal()), json_quoted(file.etcd_id),
           file.is_replaced, members_json(file.members)));
 }
 

@@ -8,9 +8,9 @@ namespace varpulis::app {
 struct MemberFile {
   std::uint64_t node = 0;
   std::uint16_t ports = 0;
-  std::string authority_key = {};  // empty: it has never been in a cluster
-  std::string etcd_id = {};        // of the member whose data it has, or had
-  bool is_replaced = false;        // etcd no longer has that member
+  Secret authority_key = {};  // empty: it has never been in a cluster
+  std::string etcd_id = {};   // of the member whose data it has, or had
+  bool is_replaced = false;   // etcd no longer has that member
   std::vector<Member> members = {};
 
   [[nodiscard]] bool has_cluster() const { return !authority_key.empty(); }

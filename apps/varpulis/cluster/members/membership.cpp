@@ -5,6 +5,7 @@
 #include "apps/varpulis/cluster/members/etcd_member.h"
 #include "apps/varpulis/cluster/members/etcd_tls.h"
 #include "apps/varpulis/cluster/members/own_addresses.h"
+#include "apps/varpulis/cluster/security/trust.h"
 #include "cluster/transport/etcd_client.h"
 
 namespace varpulis::app {
@@ -20,14 +21,14 @@ Result<std::string> find_etcd(const std::string& given) {
 }
 
 /// The one that it has joined with stays, so that --api-key can change.
-Result<std::string> find_authority_key(const Invocation& invocation, const MemberFile& file) {
+Result<AuthorityKeys> find_authority_key(const Invocation& invocation, const MemberFile& file) {
   const bool has_secret = invocation.has("cluster-secret");
-  if (file.has_cluster() && !has_secret) return file.authority_key;
-  VARPULIS_TRY(std::string key, authority_key_of(invocation.text(has_secret ? "cluster-secret" : "api-key")));
+  if (file.has_cluster() && !has_secret) return AuthorityKeys{.issuing = file.authority_key};
+  VARPULIS_TRY(Secret key, authority_key_of(Secret(invocation.text(has_secret ? "cluster-secret" : "api-key"))));
   if (file.has_cluster() && key != file.authority_key)
     return Error(ErrorCode::invalid_argument,
                  "--cluster-secret is not the one with which this coordinator has joined: give that one, or none");
-  return key;
+  return AuthorityKeys{.issuing = std::move(key)};
 }
 
 Result<std::uint16_t> find_engine_ports(const Invocation& invocation, const Member& own, const MemberFile& file) {
@@ -54,12 +55,14 @@ Result<std::unique_ptr<Membership>> open_membership(Membership::Parts parts) {
     return Error(ErrorCode::invalid_argument,
                  fmt::format("{} belongs to node {}, and --raft-node-id is {}: each node needs a folder of its own",
                              parts.folder, file.node, own.node));
-  VARPULIS_TRY(std::string key, find_authority_key(invocation, file));
+  VARPULIS_TRY(const std::optional<Trust> trust, read_trust_file(invocation.text("member-dir")));
+  VARPULIS_TRY(AuthorityKeys keys, trust ? trust->keys() : find_authority_key(invocation, file));
+  if (file.has_cluster()) file.authority_key = keys.issuing;
   VARPULIS_TRY(own.ports, find_engine_ports(invocation, own, file));
   file.node = own.node;
   file.ports = own.ports;
   VARPULIS_CHECK(write_member_file(parts.folder, file));
-  VARPULIS_CHECK(certify_for_etcd(parts.folder, key, own.host, invocation.duration_ns("certificate-life")));
+  VARPULIS_CHECK(certify_for_etcd(parts.folder, keys, own.host, invocation.duration_ns("certificate-life")));
   EtcdProcess::Options process{.program = std::move(program),
                                .folder = parts.folder,
                                .data_folder = data_folder,
@@ -68,7 +71,8 @@ Result<std::unique_ptr<Membership>> open_membership(Membership::Parts parts) {
   return std::unique_ptr<Membership>(
       std::make_unique<EtcdMember>(std::move(parts), EtcdMember::Setup{.settings = std::move(settings),
                                                                        .file = std::move(file),
-                                                                       .authority_key = std::move(key),
+                                                                       .keys = std::move(keys),
+                                                                       .trust_revision = trust ? trust->revision : 0,
                                                                        .process = std::move(process)}));
 }
 

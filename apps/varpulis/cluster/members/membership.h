@@ -56,6 +56,8 @@ class Membership {
   [[nodiscard]] virtual std::string card() const = 0;
   /// Made anew by each call, of the authority that all members share. `server` serves for routes between servers, too.
   [[nodiscard]] virtual Result<Certificates> nats_certificates() const = 0;
+  /// The Trust::revision of those certificates.
+  [[nodiscard]] virtual std::int64_t trust_revision() const { return 0; }
 };
 
 /// `--raft-node-id`, `--raft-peers` and their like.

@@ -1,0 +1,95 @@
+// `varpulis cluster rotate`. The nodes carry out the rotation; this command starts it and reports its progress.
+#include "apps/varpulis/cluster/machine/node_client.h"
+#include "apps/varpulis/cluster/security/rollout.h"
+#include "apps/varpulis/cluster/security/security_commands.h"
+#include "cluster/threads.h"
+
+namespace varpulis::app {
+namespace {
+
+constexpr std::int64_t rotation_poll_interval = 250 * ns_per_ms, rotation_report_interval = 45 * ns_per_s;
+
+class RotationCommand {
+ public:
+  RotationCommand(const LocalNode& node, std::int64_t timeout)
+      : session_(node.session), timeout_(timeout), client_(node.clock, node.directory, node.file.cluster) {}
+
+  Result<void> run() {
+    VARPULIS_TRY(Trust trust, start());
+    VARPULIS_TRY(const std::string both, trust.pins());
+    print("During the rotation, clients need VARPULIS_CA_PIN=" + both);
+    while (!trust.is_settled()) {
+      print(trust.description());
+      VARPULIS_TRY(trust, await_step(trust));
+    }
+    VARPULIS_TRY(const std::string pin, trust.pins());
+    print("The cluster secret and the authority are replaced, and earlier join tokens are invalid.");
+    print("The root API key is unchanged. To use the cluster:\n  export VARPULIS_CA_PIN=" + pin);
+    return {};
+  }
+
+ private:
+  Result<Trust> start() {
+    VARPULIS_CHECK(client_.coordinators());
+    // The second read also finds a rotation that another command has started at the same time.
+    for (bool has_written = false;; has_written = true) {
+      VARPULIS_TRY(const SecurityStore::Target target, store_.target());
+      if (!target.trust || target.trust->mode != TlsMode::require)
+        return Error(ErrorCode::unavailable, "the cluster is still starting. Hint: retry when all nodes are up");
+      if (!target.trust->is_settled()) {
+        if (!has_written) print("A rotation is already in progress.");
+        return *target.trust;
+      }
+      VARPULIS_CHECK(store_.replace(target, target.trust->next()));
+    }
+  }
+
+  Result<Trust> await_step(const Trust& step) {
+    cluster::Threads& threads = client_.threads();
+    const std::int64_t began_at = threads.now();
+    for (std::int64_t reported_at = began_at; !session_.interrupted && threads.now() - began_at < timeout_;
+         threads.pause(rotation_poll_interval)) {
+      const Result<SecurityStore::Target> target = store_.target();
+      if (target && target->trust && target->trust->revision > step.revision) return *target->trust;
+      if (threads.now() - reported_at < rotation_report_interval) continue;
+      reported_at = threads.now();
+      if (const Result<void> done = check_step(step); !done) print("  " + done.error().message());
+    }
+    if (const Result<void> done = check_step(step); !done) print("  " + done.error().message());
+    return Error(ErrorCode::unavailable,
+                 "the rotation has not finished, and continues in the background. Hint: run `varpulis cluster rotate` "
+                 "again to wait for it");
+  }
+
+  Result<void> check_step(const Trust& step) {
+    VARPULIS_TRY(const std::vector<Member> coordinators, client_.coordinators());
+    VARPULIS_TRY(const SecurityStore::Nodes nodes, store_.nodes());
+    Result<data::Map> status = client_.status();
+    for (std::size_t asked = 1; !status && asked < coordinators.size(); ++asked) status = client_.status();
+    if (!status) return status.error();
+    VARPULIS_CHECK(check_engines_in_sync(*status));
+    return check_all_applied(*status, nodes, step);
+  }
+
+  void print(std::string_view line) {
+    session_.out.write(fmt::format("{}\n", line));
+    session_.out.flush();
+  }
+
+  Session& session_;
+  const std::int64_t timeout_;
+  NodeClient client_;
+  SecurityStore store_{client_.etcd(), client_.threads()};
+};
+
+}  // namespace
+
+Result<void> rotate_cluster(const LocalNode& node, std::int64_t timeout) {
+  VARPULIS_TRY(const std::optional<Trust> trust, read_trust_file(node.directory));
+  if (!trust || trust->mode == TlsMode::accept)
+    return Error(ErrorCode::unsupported,
+                 "a rotation needs a cluster that has switched to mutual TLS. Hint: upgrade all nodes");
+  return RotationCommand(node, timeout).run();
+}
+
+}  // namespace varpulis::app
