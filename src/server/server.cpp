@@ -13,6 +13,7 @@
 #include "server/cluster/cluster.h"
 #include "server/cluster/peers.h"
 #include "server/cluster/proxy.h"
+#include "server/cluster/transport_policy.h"
 #include "server/editors.h"
 #include "server/end_http.h"
 #include "server/request_text.h"
@@ -175,6 +176,7 @@ void Server::report_refusal(const net::HttpRequest* request, std::string_view pe
 }
 
 std::optional<net::HttpAnswer> Server::refuse(const net::HttpRequest& request, const FoundRoute& found, const std::string& peer) {
+  if (std::optional<net::HttpAnswer> rejected = check_transport(request)) return rejected;
   // A report that is refused would have the programs of a healthy worker go elsewhere.
   if (Call worker; found.route != nullptr && found.route->access == Route::Access::worker && !check_page(request) &&
                    !authorize(*found.route, request, worker))

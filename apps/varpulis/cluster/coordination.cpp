@@ -4,6 +4,8 @@
 #include <sstream>
 
 #include "apps/varpulis/backup/backup_store.h"
+#include "apps/varpulis/cluster/security/join_tokens.h"
+#include "apps/varpulis/cluster/security/member_options.h"
 #include "apps/varpulis/server/server_parts.h"
 #include "apps/varpulis/server/server_settings.h"
 #include "hosting/connector_check.h"
@@ -76,7 +78,7 @@ Coordination::Coordination(const Parts& parts)
                   : std::string()),
       own_marks_(folder_store(folder_)),
       threads_(parts.clock),
-      machines_(parts.loop, machine_tls_of(parts.invocation)),
+      machines_(parts.loop, peer_tls_of(parts.invocation)),
       outside_(parts.loop, {}) {}
 
 Result<std::unique_ptr<Coordination>> Coordination::open(const Parts& parts, const std::string& own_tenant,
@@ -96,14 +98,19 @@ Result<std::unique_ptr<Coordination>> Coordination::open(const Parts& parts, con
     return hosting::check_connectors(plan, parts.catalog, parts.clock, permissions);
   };
   own->cluster_ = std::make_unique<server::Cluster>(
-      server::Cluster::Parts{.directory = parts.directory,
-                             .compiler = parts.compiler,
-                             .files = parts.files,
-                             .scheduler = own->threads_,
-                             .link = own->link_,
-                             .outside = own->outside_,
-                             .peers = parts.term == nullptr ? nullptr : &parts.term->peers,
-                             .store = parts.store},
+      server::Cluster::Parts{
+          .directory = parts.directory,
+          .compiler = parts.compiler,
+          .files = parts.files,
+          .scheduler = own->threads_,
+          .link = own->link_,
+          .outside = own->outside_,
+          .peers = parts.term == nullptr ? nullptr : &parts.term->peers,
+          .store = parts.store,
+          .member_tls = member_tls_of(parts.invocation),
+          .redeem_token = parts.term == nullptr
+                              ? nullptr
+                              : token_redeemer(parts.invocation, parts.term->membership.etcd(), own->threads_)},
       std::move(options));
   if (own->journals_) VARPULIS_CHECK(own->journals_->start(*own->cluster_));
   return own;

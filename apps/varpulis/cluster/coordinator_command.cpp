@@ -4,6 +4,7 @@
 #include "apps/varpulis/cluster/coordinator_run.h"
 #include "apps/varpulis/cluster/history_options.h"
 #include "apps/varpulis/cluster/kubernetes_options.h"
+#include "apps/varpulis/cluster/security/member_options.h"
 #include "apps/varpulis/cluster/worker_run.h"
 
 namespace varpulis::app {
@@ -174,10 +175,12 @@ Command coordinator_command() {
                     "--checkpoint-store /mnt/shared/varpulis"}},
       .options = server_options_of_coordinator(),
       .failure = "the address is taken, the folder or the store cannot be used, or nats-server cannot run",
-      .run = &run_coordinator};
+      .run = [](const Invocation& invocation, Session& session) {
+        return run_as_member(invocation, session, &run_coordinator);
+      }};
   for (const std::vector<Option>& options :
        {storage_options(), membership_options(), leadership_options(), history_options(), kubernetes_options(),
-        placement_options(), machine_tls_options(), chat_options()})
+        placement_options(), with_member_options(machine_tls_options()), chat_options()})
     command.options.insert(command.options.end(), options.begin(), options.end());
   return command;
 }

@@ -8,6 +8,7 @@
 #include "apps/varpulis/cluster/history_options.h"
 #include "apps/varpulis/cluster/kubernetes_options.h"
 #include "apps/varpulis/cluster/members/member_settings.h"
+#include "apps/varpulis/cluster/security/member_options.h"
 #include "apps/varpulis/server/server_limits.h"
 #include "apps/varpulis/server/server_run.h"
 #include "cluster/election/etcd_lease.h"
@@ -80,7 +81,7 @@ CoordinatorRun::CoordinatorRun(const Invocation& invocation, Session& session, s
       folder_(std::move(folder)),
       clock_(session.interrupted),
       engine_clock_(never_),
-      pool_(loop_, machine_tls_of(invocation)) {}
+      pool_(loop_, peer_tls_of(invocation)) {}
 
 CoordinatorRun::~CoordinatorRun() {
   close_fronts(0);
@@ -204,10 +205,11 @@ Result<void> CoordinatorRun::open_fronts() {
   VARPULIS_TRY(const server::Server::Settings settings, settings_of(invocation_));
   server::StandbyFront::Options options{.address = {.host = invocation_.text("bind"),
                                                     .port = static_cast<std::uint16_t>(invocation_.integer("port")),
-                                                    .tls = tls},
-                                        .leader_tls = machine_tls_of(invocation_),
+                                                    .tls = tls,
+                                                    .members = member_tls_of(invocation_)},
+                                        .leader_tls = peer_tls_of(invocation_),
                                         .version = std::string(version()),
-                                        .key = invocation_.text("api-key"),
+                                        .key = Secret(invocation_.text("api-key")),
                                         .proxies = settings.proxies,
                                         .started_at = started_at_};
   VARPULIS_TRY(front_, server::StandbyFront::open(loop_, engine_clock_, *peers_, options));

@@ -30,9 +30,9 @@ Result<Certificates> certificates_kept_in(const std::string& folder) {
   if (const Result<std::string> known = read_object(*store, "authority.pem"); !known) {
     if (known.error().code() != ErrorCode::not_found) return known.error();
     VARPULIS_TRY(const Certificates made, make_certificates());
-    for (const auto& [name, text] : {std::pair("server.pem", made.server + made.server_key),
+    for (const auto& [name, text] : {std::pair("server.pem", with_private_key(made.server, made.server_key)),
                                      {"client.pem", made.client},
-                                     {"client-key.pem", made.client_key},
+                                     {"client-key.pem", std::string(made.client_key.reveal())},
                                      {"authority.pem", made.authority}})
       VARPULIS_CHECK(write_object(*store, name, text));
   }
@@ -40,7 +40,8 @@ Result<Certificates> certificates_kept_in(const std::string& folder) {
   VARPULIS_TRY(kept.authority, read_object(*store, "authority.pem"));
   VARPULIS_TRY(kept.server, read_object(*store, "server.pem"));  // with its key
   VARPULIS_TRY(kept.client, read_object(*store, "client.pem"));
-  VARPULIS_TRY(kept.client_key, read_object(*store, "client-key.pem"));
+  VARPULIS_TRY(std::string client_key, read_object(*store, "client-key.pem"));
+  kept.client_key = Secret(std::move(client_key));
   return kept;
 }
 
@@ -63,7 +64,7 @@ Result<std::unique_ptr<NatsProcess>> NatsProcess::open(Clock& clock, Options opt
 
 Result<void> NatsProcess::configure(const Certificates& certificates, const std::optional<Peers>& peers) {
   const std::unique_ptr<ObjectStore> store = folder_store(options_.folder);
-  VARPULIS_CHECK(write_object(*store, "server.pem", certificates.server + certificates.server_key));
+  VARPULIS_CHECK(write_object(*store, "server.pem", with_private_key(certificates.server, certificates.server_key)));
   VARPULIS_CHECK(write_object(*store, "authority.pem", certificates.authority));
   VARPULIS_CHECK(write_object(*store, "nats.conf", settings(peers)));
   process_.send(SIGHUP);

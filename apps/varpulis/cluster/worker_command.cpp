@@ -1,5 +1,6 @@
 // `varpulis server --coordinator URL`: its options, and its folder.
 #include "apps/varpulis/cli/temporary_folder.h"
+#include "apps/varpulis/cluster/security/member_options.h"
 #include "apps/varpulis/cluster/worker_run.h"
 #include "apps/varpulis/server/server_parts.h"
 #include "apps/varpulis/server/server_sign_in.h"
@@ -54,7 +55,7 @@ std::vector<Option> worker_options() {
        .value_name = "LIST",
        .environment = "VARPULIS_LABELS",
        .summary = "Such as zone=a,gpu=yes, for the `worker_affinity` of pipelines"}};
-  for (Option& each : machine_tls_options()) options.push_back(std::move(each));
+  for (Option& each : with_member_options(machine_tls_options())) options.push_back(std::move(each));
   return options;
 }
 

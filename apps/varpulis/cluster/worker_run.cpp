@@ -9,6 +9,7 @@
 #include "apps/varpulis/cli/version.h"
 #include "apps/varpulis/cluster/coordination.h"
 #include "apps/varpulis/cluster/members/own_addresses.h"
+#include "apps/varpulis/cluster/security/member_options.h"
 #include "apps/varpulis/cluster/watched_worker.h"
 #include "apps/varpulis/server/server_limits.h"
 #include "apps/varpulis/server/server_parts.h"
@@ -42,7 +43,7 @@ WorkerRun::WorkerRun(const Invocation& invocation, Session& session, std::string
       id_(std::move(id)),
       clock_(session.interrupted),
       program_clock_(never_),
-      pool_(loop_, machine_tls_of(invocation)),
+      pool_(loop_, peer_tls_of(invocation)),
       uplink_(pool_, urls_of_coordinators(invocation), key_),
       files_(folder_) {}
 
@@ -117,7 +118,7 @@ Result<void> WorkerRun::open() {
 void WorkerRun::follow_coordinators() {
   if (const std::string now = uplink_.url(); std::exchange(coordinator_, now) != now) {
     if (Result<net::HttpUrl> url = net::HttpUrl::parse(now)) {
-      if (url->server.tls) url->server.tls = machine_tls_of(invocation_);
+      url->server.use(peer_tls_of(invocation_));
       front_->lead_to(std::move(url->server));
     }
   }
@@ -183,11 +184,12 @@ Result<void> WorkerRun::open_fronts() {
   VARPULIS_TRY(const server::Server::Settings settings, settings_of(invocation_));
   server::WorkerFront::Options options{.address = {.host = invocation_.text("bind"),
                                                    .port = static_cast<std::uint16_t>(invocation_.integer("port")),
-                                                   .tls = tls},
+                                                   .tls = tls,
+                                                   .members = member_tls_of(invocation_)},
                                        .id = id_,
                                        .version = std::string(version()),
-                                       .key = key_,
-                                       .token = token_,
+                                       .key = Secret(key_),
+                                       .token = Secret(token_),
                                        .proxies = settings.proxies};
   VARPULIS_TRY(front_, server::WorkerFront::open(loop_, program_clock_, *worker_, options));
   follow_coordinators();

@@ -1,4 +1,5 @@
 #include "apps/varpulis/cli/commands.h"
+#include "apps/varpulis/cluster/security/member_options.h"
 #include "apps/varpulis/cluster/worker_run.h"
 #include "apps/varpulis/connectors/credentials.h"
 #include "apps/varpulis/server/server_limits.h"
@@ -11,7 +12,7 @@ namespace varpulis::app {
 namespace {
 
 int run_server(const Invocation& invocation, Session& session) {
-  if (invocation.has("coordinator")) return run_worker(invocation, session);
+  if (invocation.has("coordinator")) return run_as_member(invocation, session, &run_worker);
   for (const Option& option : worker_options()) {
     // Its variable may be meant for other processes.
     if (!invocation.gave(option.name) || session.environment(option.environment)) continue;

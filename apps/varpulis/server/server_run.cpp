@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "apps/varpulis/cli/version.h"
+#include "apps/varpulis/cluster/security/member_options.h"
 #include "apps/varpulis/server/quota_file.h"
 #include "apps/varpulis/server/server_limits.h"
 #include "apps/varpulis/server/server_sign_in.h"
@@ -232,6 +233,7 @@ Result<void> ServerRun::open() {
   services_->is_for_this_machine = is_local && !services_->anonymous_tenant.empty();
   server::Server::Options options{.http = {}, .administrator_key = administrator_key_, .settings = std::move(settings), .is_for_this_machine = services_->is_for_this_machine};
   options.http.address = {.host = bind, .port = static_cast<std::uint16_t>(invocation_.integer("port")), .tls = tls};
+  options.http.address.members = member_tls_of(invocation_);
   VARPULIS_TRY(options.connections, connection_limits_of(invocation_));
   if (leadership_) leadership_->free_ports();
   VARPULIS_TRY(server_, server::Server::open(*loop_, *services_, std::move(options)));

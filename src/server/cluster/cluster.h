@@ -2,9 +2,11 @@
 // What a server has in addition when it is a coordinator.
 #include <atomic>
 
+#include "base/secret.h"
 #include "cluster/backup/replaceable_store.h"
 #include "cluster/coordinator/remote_workers.h"
 #include "cluster/coordinator/shares.h"
+#include "net/member_tls.h"
 #include "server/cluster/chat.h"
 #include "server/cluster/scaling.h"
 #include "server/compiler.h"
@@ -46,6 +48,9 @@ class Cluster {
     cluster::HttpPool& outside;
     const Peers* peers = nullptr;                // null: there is no other coordinator
     cluster::ReplaceableStore* store = nullptr;  // of the directory; null: that is in memory alone
+    std::shared_ptr<net::MemberTls> member_tls = nullptr;
+    /// Exchanges a join token for the credentials of the cluster, as JSON. Blocks. Null: there are no join tokens.
+    std::function<Result<Secret>(const Secret& token)> redeem_token = nullptr;
   };
   /// It outlives the threads of the scheduler.
   Cluster(const Parts& parts, Options options);

@@ -17,6 +17,7 @@ inline void answer_later(Services& services, const CallPtr& call, std::function<
 }
 
 // routes/worker_calls.cpp
+void admit_node(Services& services, const CallPtr& call);
 void register_worker(Services& services, const CallPtr& call);
 void hear_worker(Services& services, const CallPtr& call);
 void give_workload(Services& services, const CallPtr& call);

@@ -12,7 +12,7 @@ constexpr Route cluster_table[] = {
      .summary = "Machines, pipelines of all tenants and JetStream, each with its trouble: what `varpulis cluster "
                 "status` shows.",
      .gives =
-         R"({id: text, workers: [Worker], pipelines: [{id: text, name: text, tenant_id: text, worker_id: text, status: text, survives: "its machine" | "its process", generation: int, events_processed: int, moves_to?: text, trouble?: text}], coordinators?: [{node: int, name: text, url: text, role: "leader" | "candidate" | "follower" | "learner" | "unknown", version: text, trouble?: text}], coordinators_wanted?: int, jetstream?: {up: bool, bytes: int, max_bytes: int, restarts: int, pid?: int, trouble?: text}})",
+         R"({id: text, workers: [Worker], pipelines: [{id: text, name: text, tenant_id: text, worker_id: text, status: text, survives: "its machine" | "its process", generation: int, events_processed: int, moves_to?: text, trouble?: text}], coordinators?: [{node: int, name: text, url: text, role: "leader" | "candidate" | "follower" | "learner" | "unknown", version: text, trouble?: text}], coordinators_wanted?: int, member_tls?: text, jetstream?: {up: bool, bytes: int, max_bytes: int, restarts: int, pid?: int, trouble?: text}})",
      .handle = &show_cluster_status},
     {.method = "GET",
      .path = "/api/v1/cluster/summary",
@@ -72,6 +72,14 @@ constexpr Route cluster_table[] = {
      .summary = "Where the engines of this coordinator listen, for another one that joins.",
      .gives = "any",
      .handle = &show_raft_member},
+    {.method = "POST",
+     .path = "/api/v1/cluster/join",
+     .access = Access::open,
+     .summary = "For `varpulis cluster join`: exchanges a join token for the credentials of the cluster. HTTPS only.",
+     .takes = "{token: text, name: text}",
+     .gives = "any",
+     .handle = &admit_node,
+     .action = "node_join"},
 
     {.method = "GET",
      .path = "/api/v1/cluster/workers",

@@ -78,7 +78,7 @@ Result<void> LastMachine::start_etcd() {
                  "--from needs etcd: install the package varpulis-cluster, or set VARPULIS_ETCD_SERVER");
   const std::string& folder = scratch_->path();
   VARPULIS_CHECK(copy_engine_data(source_ + "/etcd", folder + "/etcd"));
-  VARPULIS_CHECK(certify_for_etcd(folder, random_digits(32), lone_host, 24 * ns_per_hour));
+  VARPULIS_CHECK(certify_for_etcd(folder, {.issuing = Secret(random_digits(32))}, lone_host, 24 * ns_per_hour));
   const net::Tls tls = etcd_tls_in(folder);
   const std::string url = "https://" + with_port(lone_host, ports_), output = folder + "/etcd.out";
   std::vector<std::string> arguments{"--force-new-cluster",
@@ -169,7 +169,7 @@ Result<void> LastMachine::start_nats(cluster::StorageAccess& access) {
   VARPULIS_CHECK(nats_->configure(certificates, std::nullopt));
   access.servers = {"tls://" + with_port(lone_host, port)};
   std::tie(access.authority, access.certificate, access.key) =
-      std::tie(certificates.authority, certificates.client, certificates.client_key);
+      std::tuple(certificates.authority, certificates.client, certificates.client_key.reveal());
   VARPULIS_TRY(const std::vector<cluster::NatsServer> servers, servers_of(access, folder, {}));
   for (const cluster::JetStream::Kind& kind : kinds) {
     cluster::JetStream stream(loop_, servers, random_digits(8), kind);

@@ -55,6 +55,7 @@ void show_cluster_status(Services& services, const CallPtr& call) {
       .set_json("workers", workers.text())
       .set_json("pipelines", pipelines.text());
   if (const Peers* const peers = services.cluster->parts().peers) add_coordinators(peers->standing(), text);
+  if (const auto& tls = services.cluster->parts().member_tls) text.set("member_tls", net::mode_name(tls->mode()));
   if (const std::optional<EngineStatus> engine = services.cluster->engine()) {
     JsonObject stream;
     stream.set("up", engine->is_up)
