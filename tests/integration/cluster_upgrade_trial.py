@@ -2,7 +2,8 @@
 
 usage: cluster_upgrade_trial.py PROGRAM
 
-Those commits are built below build/older, once. VARPULIS_FIRST_CLUSTER names a program that was built from the first.
+Those commits are built below build/older, once. VARPULIS_FIRST_CLUSTER names a program that was built from the first, and VARPULIS_PLAINTEXT_RELEASE
+one that was built from 11c6489b, the last release without mutual TLS.
 """
 import json
 import os
@@ -14,19 +15,20 @@ import time
 from typing import Any
 
 from clusters import Cluster
-from connectors import wait_until
 from machine_test import Host
+from port_blocks import is_free
 from program import main
-from upgrades import KEY, OLDER, TO_HOOK, Upgrades
+from secure_nodes import ALLOW_HOOK, HEARTBEAT, SecureNodes, request
+from upgrades import KEY, OLDER, TO_HOOK
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-FIRST_CLUSTER = "23becbde"
+FIRST_CLUSTER, PLAINTEXT_RELEASE = "23becbde", "11c6489b"
 # Unoptimized, to shorten the build. A timestamp in the precompiled header would defeat the compiler cache.
 FAST_BUILD = [f"-DCMAKE_CXX_COMPILER=clang++-{os.environ.get('VARPULIS_CLANG', '19')}", "-DCMAKE_CXX_FLAGS=-O0 -w -Xclang -fno-pch-timestamp",
               "-DVARPULIS_WERROR=OFF", "-DVARPULIS_TESTS=OFF"]
 
 
-class UpgradeTrial(Upgrades):
+class UpgradeTrial(SecureNodes):
     def built_from(self, commit: str, version: str | None = None) -> str:
         folder = ROOT / "build/older" / commit
         lists = folder / "CMakeLists.txt"
@@ -67,13 +69,9 @@ class UpgradeTrial(Upgrades):
     def test_of_three_machines(self) -> None:
         installed = pathlib.Path(self.path("varpulis"))
         installed.symlink_to(self.older_copy())
-        first, *others = hosts = [Host(self, name) for name in ("a", "b", "c")]
+        hosts = [Host(self, name) for name in ("a", "b", "c")]
         urls = [f"http://127.0.0.1:{each.port}" for each in hosts]
-        reach = [f"--{role}-options={' '.join(TO_HOOK)}" for role in ("coordinator", "worker")]
-        token = first.launch("init", *first.options, *reach, "--api-key", KEY, program=str(installed)).await_saying(r"varpulis1\.\S+(?=\n)")
-        for each in others:
-            each.launch("join", token, *each.options, *reach, program=str(installed)).await_saying("runs coordinator")
-        wait_until(lambda: [each["takes_no_pipelines"] for each in self.status(urls[0]).get("workers", [])] == [""] * 3, "three machines", 180)
+        self.found(hosts, str(installed))
         for name in ("rules", "second", "third"):
             self.run_program("deploy", self.path(f"{name}.vpl", self.rules), "--server", urls[0], "--api-key", KEY)
         (leader,) = [each["name"] for each in self.status(urls[0])["coordinators"] if each["role"] == "leader"]
@@ -92,6 +90,37 @@ class UpgradeTrial(Upgrades):
         status = self.status(urls[0])
         self.assertEqual([each["version"] for each in status["coordinators"] + status["workers"]], [self.release] * 6)
         self.assertEqual(sorted(each["worker_id"] for each in status["pipelines"]), ["a", "b", "c"])
+
+    def test_three_nodes_switch_to_mutual_tls(self) -> None:
+        installed = pathlib.Path(self.path("varpulis"))
+        installed.symlink_to(os.environ.get("VARPULIS_PLAINTEXT_RELEASE") or self.built_from(PLAINTEXT_RELEASE))
+        first, *_ = nodes = [Host(self, name) for name in "abc"]
+        token = self.found(nodes, str(installed))
+        self.assertRegex(token, r"^varpulis1\.")
+        self.deploy(first, self.rules)
+
+        installed.unlink()
+        installed.symlink_to(self.newest)
+        urls = [f"http://127.0.0.1:{each.port + offset}" for each in nodes for offset in (0, 1)]
+        with self.load(urls):
+            self.assertEqual(sorted(re.findall(r"^(\w) is back as", self.upgrade(urls[0]), re.MULTILINE)), ["a", "b", "c"])
+            for each in nodes:
+                each.await_saying("mutual TLS is required")
+            self.check_mutual_tls(nodes)
+            fourth = Host(self, "d")
+            fourth.launch("join", token, *fourth.options, *ALLOW_HOOK)
+            self.await_workers(first, 4)
+            self.rotate(first)
+            self.check_token_is_outdated(token)
+        self.await_workers(first, 4)
+        self.check_mutual_tls(nodes)
+
+        # Without etcd, a node still knows that the cluster has switched.
+        for each in (fourth, *nodes):
+            each.kill()
+        self.wait(lambda: all(is_free(first.port + offset) for offset in (0, 1, 20)), "the processes to exit")
+        first.launch("start").await_saying("worker: a of")
+        self.assertEqual(request(first.port + 1, HEARTBEAT, body={}), "certificate_required")
 
 
 if __name__ == "__main__":

@@ -16,7 +16,7 @@ from namespaces import Network
 from program import Program, main
 
 PAGE = (pathlib.Path(__file__).resolve().parents[2] / "docs/guide/three-machines.md").read_text(encoding="utf-8")
-SECRETS = {"TOKEN": r"varpulis1\.[\w-]+", "KEY": r"(?<=VARPULIS_API_KEY=)\w+"}
+SECRETS = {"TOKEN": r"varpulis2\.[\w-]+", "PIN": r"sha256:\w+", "KEY": r"(?<=VARPULIS_API_KEY=)\w+"}
 PATIENCE = 120
 
 
@@ -47,7 +47,7 @@ class Guide(Program):
                 "VARPULIS_ETCD_SERVER": str(ETCD), "VARPULIS_HEARTBEAT_INTERVAL": "1s", "VARPULIS_HEARTBEAT_TIMEOUT": "8s", "VARPULIS_LEASE_TIME": "5s"}
 
     def start_at(self, machine: str, command: str, output: str) -> "subprocess.Popen[bytes]":
-        script = re.sub(r"\b(TOKEN|KEY)\b", lambda word: self.secrets[word[0]], self.said_before[machine] + command)
+        script = re.sub(r"\b(TOKEN|PIN|KEY)\b", lambda word: self.secrets[word[0]], self.said_before[machine] + command)
         with open(self.path(output), "wb") as file:
             process = subprocess.Popen(self.network.machines[machine].inside(*self.shell_at(machine), "-c", script), cwd=self.path(machine),
                                        env=self.environment_at(machine), stdin=subprocess.DEVNULL, stdout=file, stderr=subprocess.STDOUT)

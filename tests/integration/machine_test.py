@@ -12,7 +12,7 @@ import signal
 import subprocess
 import tarfile
 import unittest
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import Any
 
 from clusters import NATS_SERVER
@@ -23,19 +23,21 @@ from program import Program, main
 
 ENGINES = {"VARPULIS_NATS_SERVER": str(NATS_SERVER), "VARPULIS_ETCD_SERVER": str(ETCD)}
 TIMES = {"VARPULIS_LEASE_TIME": "5s", "VARPULIS_HEARTBEAT_INTERVAL": "1s", "VARPULIS_HEARTBEAT_TIMEOUT": "6s"}
+TOKEN = r"varpulis\d\.\S+(?=\n)"
 
 
 class Host:
     """A machine, with its own ports and folder."""
 
-    def __init__(self, test: Program, name: str) -> None:
-        self.test, self.name, self.port = test, name, port_block()
-        self.options = ["--name", name, "--address", "127.0.0.1", "--port", str(self.port), "--worker-port", str(self.port + 1)]
+    def __init__(self, test: Program, name: str, address: str = "127.0.0.1", inside: Sequence[str] = ()) -> None:
+        """`inside` is a command that runs it in the network that has `address`."""
+        self.test, self.name, self.port, self.address, self.inside = test, name, port_block(), address, inside
+        self.options = ["--name", name, "--address", address, "--port", str(self.port), "--worker-port", str(self.port + 1)]
         self.log = pathlib.Path(test.path(f"{name}.log"))
 
     def launch(self, *arguments: str, program: str = "", **variables: str) -> "Host":
         with self.log.open("w") as log:
-            self.process = subprocess.Popen([program or self.test.program, "cluster", *arguments, "--state-dir", self.name], cwd=self.test.folder.name,
+            self.process = subprocess.Popen([*self.inside, program or self.test.program, "cluster", *arguments, "--state-dir", self.name], cwd=self.test.folder.name,
                                             env=os.environ | ENGINES | TIMES | variables, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
         self.test.addCleanup(self.kill)
         return self
@@ -78,7 +80,7 @@ class Machines(Program):
 
     def test_three_of_those_that_join_at_once_have_a_coordinator(self) -> None:
         first = Host(self, "first")
-        token = first.launch("init", *first.options, "--api-key", "of-the-machines").await_saying(r"varpulis1\.\S+(?=\n)")
+        token = first.launch("init", *first.options, "--api-key", "of-the-machines").await_saying(TOKEN)
         others = [Host(self, name) for name in ("a", "b", "c")]
         others[0].launch("join", *others[0].options, VARPULIS_JOIN_TOKEN=token)
         for each in others[1:]:
@@ -94,7 +96,7 @@ class Machines(Program):
         self.await_status(first, lambda status: is_whole(status, first, second, third) and len(status["workers"]) == 4, "four machines")
         for each in (first, *others):
             for pid in (each.process.pid, *each.children().values()):
-                self.assertNotRegex(pathlib.Path(f"/proc/{pid}/cmdline").read_text(), r"varpulis1\.|of-the-machines")
+                self.assertNotRegex(pathlib.Path(f"/proc/{pid}/cmdline").read_text(), r"varpulis\d\.|of-the-machines")
         self.assertEqual(list(roles["a worker"].children()), ["server"])
 
         again = Host(self, "again")
@@ -125,7 +127,7 @@ class Machines(Program):
         installed.symlink_to(self.program)
         first.launch("init", *first.options, "--worker-options", "--max-pipelines 7", program=str(installed), VARPULIS_API_KEY="of-the-machines")
         invitation = first.await_saying(r"(?s)On each further machine.*API_KEY=of-the-machines\n")
-        self.assertEqual(self.run_program("cluster", "token", "--state-dir", "first").stdout, invitation)
+        self.assertIn(invitation.splitlines()[-1], self.run_program("cluster", "token", "--state-dir", "first").stdout)
         self.assertEqual(os.stat(self.path("first")).st_mode & 0o777, 0o700)
 
         def has_worker(status: dict[str, Any]) -> bool:
@@ -151,7 +153,7 @@ class Machines(Program):
 
         first.launch("init", VARPULIS_API_KEY="of-another-server")
         self.await_status(first, has_worker, "the worker after the same command")
-        self.assertEqual(self.run_program("cluster", "token", "--state-dir", "first").stdout, invitation)
+        self.assertIn(invitation.splitlines()[-1], self.run_program("cluster", "token", "--state-dir", "first").stdout)
         self.assertNotIn("founded", first.log.read_text())
 
         other = Host(self, "other")
@@ -159,7 +161,7 @@ class Machines(Program):
         self.assertRegex(self.refusal("init", *taken), "(?s)is in use already.*the worker has ended with 1")
         token = invitation.split()[7]
         self.assertIn("is a machine of another cluster", self.refusal("join", token, "--state-dir", "other"))
-        self.assertIn("no whole token", self.refusal("join", token[:-4], "--state-dir", "new"))
+        self.assertIn("malformed or truncated", self.refusal("join", token[:-4], "--state-dir", "new"))
 
     def test_a_machine_that_an_earlier_release_has_stored(self) -> None:
         (example,) = (pathlib.Path(__file__).resolve().parents[1] / "stored").glob("*/machine.tar.gz")
