@@ -14,7 +14,7 @@ namespace varpulis::cluster {
 /// Where the calls of other machines reach a worker.
 struct Endpoint {
   std::string url = {};
-  std::string token = {};  // drawn at each start of the worker, and stored nowhere
+  Secret token = {};  // drawn at each start of the worker, and stored nowhere
 
   bool operator==(const Endpoint&) const = default;
 };
@@ -33,9 +33,10 @@ struct Registration {
 
 /// Where the states lie that survive their machines.
 struct StorageAccess {
-  std::vector<std::string> servers;                        // URLs of NATS; an empty host is that of the coordinator
-  std::string authority = {}, certificate = {}, key = {};  // PEM, for the server that the coordinator runs
-  std::string checkpoints = {}, s3_url = {};               // a folder, or s3://BUCKET/PREFIX
+  std::vector<std::string> servers;              // URLs of NATS; an empty host is that of the coordinator
+  std::string authority = {}, certificate = {};  // PEM, for the server that the coordinator runs
+  Secret key = {};
+  std::string checkpoints = {}, s3_url = {};  // a folder, or s3://BUCKET/PREFIX
 
   bool operator==(const StorageAccess&) const = default;
 };
@@ -115,7 +116,7 @@ struct TaskReport {
 };
 
 struct Report {
-  std::string token;
+  Secret token;
   std::uint64_t sequence = 0;
   std::vector<TaskReport> tasks = {};
   std::map<std::string, std::uint64_t> events = {};  // that connectors have brought since the start, by tenant

@@ -13,6 +13,7 @@
 #include <tuple>
 
 #include "base/result.h"
+#include "base/secret.h"
 #include "base/time.h"
 
 namespace varpulis::cluster {
@@ -42,6 +43,9 @@ class WireWriter {
     } else if constexpr (std::same_as<Value, std::string>) {
       put_number(value.size());
       bytes_ += value;
+    } else if constexpr (std::same_as<Value, Secret>) {
+      put_number(value.reveal().size());
+      bytes_ += value.reveal();
     } else if constexpr (requires { members(Wire(), value); }) {
       const std::size_t begin = begin_struct();
       std::apply([&](const auto&... each) { (put(each), ...); }, members(Wire(), value));
@@ -83,8 +87,8 @@ class WireReader {
       value = static_cast<Value>(number >> 1U ^ ((number & 1U) != 0 ? UINT64_MAX : 0));
     } else if constexpr (std::same_as<Value, double>) {
       value = std::bit_cast<double>(get_number());
-    } else if constexpr (std::same_as<Value, std::string>) {
-      value = get_bytes(get_number());
+    } else if constexpr (std::same_as<Value, std::string> || std::same_as<Value, Secret>) {
+      value = Value(get_bytes(get_number()));
     } else if constexpr (requires { members(Wire(), value); }) {
       WireReader inner(get_struct());
       std::apply([&](auto&... each) { ((inner.rest_.empty() ? void() : inner.get(each)), ...); },

@@ -30,7 +30,7 @@ Report some_report() {
       .state = hosting::Status::State::running,
       .events = 300,
       .streams = std::make_shared<const std::vector<std::string>>(std::vector<std::string>{"S"})};
-  return {.token = "t",
+  return {.token = Secret("t"),
           .sequence = 9,
           .tasks = {{.state = "p-1", .generation = 2, .phase = TaskReport::Phase::open, .status = status}},
           .events = {{"tenant", 5}},

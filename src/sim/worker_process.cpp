@@ -6,7 +6,7 @@ WorkerProcess::WorkerProcess(Site& site, const std::string& machine, StateFolder
     : site_(site),
       folder_(folder),
       process_(site.world, machine),
-      endpoint_{.url = machine, .token = std::move(token)},
+      endpoint_{.url = machine, .token = Secret(std::move(token))},
       ending_(process_.signal()),
       connections_(site, process_),
       gateway_(site, process_),
@@ -57,8 +57,8 @@ Result<void> WorkerProcess::open_folder() {
   }
   auto store =
       store_over(site_.world, folder_.ledger, [this](bool writes) { return reach(folder_, process_, writes); });
-  VARPULIS_TRY(ledger_,
-               cluster::Ledger::open(std::move(store), {.machine = process_.machine(), .disk = endpoint_.token}));
+  VARPULIS_TRY(ledger_, cluster::Ledger::open(std::move(store), {.machine = process_.machine(),
+                                                                 .disk = std::string(endpoint_.token.reveal())}));
   return {};
 }
 
@@ -72,7 +72,7 @@ Result<void> WorkerProcess::start_agent() {
                                       .link = connections_,
                                       .ledger = *ledger_,
                                       .storage = welcome.storage ? &connections_.storage() : nullptr,
-                                      .process = process_.machine() + " " + endpoint_.token,
+                                      .process = process_.machine() + " " + std::string(endpoint_.token.reveal()),
                                       .tell = [this](std::string_view sentence) {
                                         if (!process_.is_dead()) site_.world.trace(process_.machine(), "{}", sentence);
                                       }});

@@ -27,7 +27,7 @@ Result<std::vector<cluster::NatsServer>> servers_of(const cluster::StorageAccess
   if (!access.authority.empty()) {
     const std::unique_ptr<ObjectStore> store = folder_store(folder);
     VARPULIS_CHECK(write_object(*store, "nats-authority.pem", access.authority));
-    VARPULIS_CHECK(write_object(*store, "nats-client.pem", access.certificate + access.key));
+    VARPULIS_CHECK(write_object(*store, "nats-client.pem", with_private_key(access.certificate, access.key)));
   }
   std::vector<cluster::NatsServer> servers;
   for (const std::string& url : access.servers) {

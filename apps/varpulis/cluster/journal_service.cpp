@@ -124,7 +124,7 @@ Result<void> JournalService::find_servers() {
     found = {.servers = {fmt::format("tls://:{}", port)},
              .authority = kept.authority,
              .certificate = kept.client,
-             .key = std::string(kept.client_key.reveal())};
+             .key = kept.client_key};
   }
   found.checkpoints = access_.checkpoints;
   found.s3_url = access_.s3_url;

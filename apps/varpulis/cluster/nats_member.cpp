@@ -74,10 +74,8 @@ Result<Certificates> NatsMember::certificates() {
 Result<cluster::StorageAccess> NatsMember::access() {
   VARPULIS_TRY(const Certificates now, certificates());
   const Member own = parts_.membership.own();
-  cluster::StorageAccess access{.servers = {nats_url_of(own)},
-                                .authority = now.authority,
-                                .certificate = now.client,
-                                .key = std::string(now.client_key.reveal())};
+  cluster::StorageAccess access{
+      .servers = {nats_url_of(own)}, .authority = now.authority, .certificate = now.client, .key = now.client_key};
   for (const Member& each : parts_.membership.members()) {
     if (each.node != own.node) access.servers.push_back(nats_url_of(each));
   }
@@ -175,10 +173,8 @@ Result<void> NatsMember::configure(const std::vector<Member>& members) {
                                  .port = static_cast<std::uint16_t>(own.ports + nats_route_offset),
                                  .routes = routes};
   VARPULIS_CHECK(process_->configure(now, replicas() > 1 ? std::optional(peers) : std::nullopt));
-  const cluster::StorageAccess as_system{.servers = {nats_url_of(own)},
-                                         .authority = now.authority,
-                                         .certificate = now.client,
-                                         .key = std::string(now.client_key.reveal())};
+  const cluster::StorageAccess as_system{
+      .servers = {nats_url_of(own)}, .authority = now.authority, .certificate = now.client, .key = now.client_key};
   VARPULIS_TRY(std::vector<cluster::NatsServer> servers, servers_of(as_system, parts_.folder, {}));
   servers = process_->as_system_user(std::move(servers));
   if (!system_) system_ = std::make_unique<cluster::JetStream>(parts_.loop, std::move(servers), random_digits(8));

@@ -190,8 +190,8 @@ Result<void> WorkerRun::open_fronts() {
                                                    .members = member_tls_of(invocation_)},
                                        .id = id_,
                                        .version = std::string(version()),
-                                       .key = Secret(key_),
-                                       .token = Secret(token_),
+                                       .key = key_,
+                                       .token = token_,
                                        .proxies = settings.proxies};
   VARPULIS_TRY(front_, server::WorkerFront::open(loop_, program_clock_, *worker_, options));
   follow_coordinators();

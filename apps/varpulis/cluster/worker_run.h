@@ -51,7 +51,8 @@ class WorkerRun {
 
   const Invocation& invocation_;
   Session& session_;
-  const std::string folder_, key_, token_;
+  const std::string folder_;
+  const Secret key_, token_;
   std::string id_, own_tenant_;
   std::string coordinator_;         // the URL to which the front passes requests on
   std::vector<std::string> named_;  // the coordinators, as in the ledger

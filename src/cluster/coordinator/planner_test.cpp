@@ -16,7 +16,7 @@ class Planning : public ::testing::Test {
     for (const char* const id : {"a", "b", "c"}) {
       view.machines.push_back(
           {.record = std::make_shared<const tenancy::Machine>(tenancy::Machine{.id = id, .programs_max = 10}),
-           .report = std::make_shared<const Report>(Report{.token = id, .reaches_stream = true})});
+           .report = std::make_shared<const Report>(Report{.token = Secret(id), .reaches_stream = true})});
     }
   }
 

@@ -28,7 +28,7 @@ void HttpLink::send(const Endpoint& worker, std::string_view name, std::string b
   pool_.send(
       {.url = worker.url,
        .path = fmt::format("{}{}", calls_path, name),
-       .headers = fmt::format("{}: {}\r\n", token_header, worker.token),
+       .headers = fmt::format("{}: {}\r\n", token_header, worker.token.reveal()),
        .body = std::move(bytes)},
       [url = worker.url, done = std::move(done)](Result<HttpPool::Answer> answer) {
         if (!answer) return done(answer.error());
@@ -38,10 +38,10 @@ void HttpLink::send(const Endpoint& worker, std::string_view name, std::string b
       });
 }
 
-HttpUplink::HttpUplink(HttpPool& pool, std::vector<std::string> urls, const std::string& key)
+HttpUplink::HttpUplink(HttpPool& pool, std::vector<std::string> urls, const Secret& key)
     : pool_(pool),
       given_(urls),
-      credential_(key.empty() ? std::string() : fmt::format("x-api-key: {}\r\n", key)),
+      credential_(key.empty() ? std::string() : fmt::format("x-api-key: {}\r\n", key.reveal())),
       urls_(std::move(urls)) {}
 
 std::string HttpUplink::url() const {
@@ -86,7 +86,11 @@ Result<Value> HttpUplink::value_in(const Result<std::string>& answer, const char
 void HttpUplink::ask(std::string path, std::string body, milliseconds timeout, Done<std::string> done) {
   const std::string asked = url();
   pool_.send(
-      {.url = asked, .path = std::move(path), .headers = credential_, .body = std::move(body), .timeout = timeout},
+      {.url = asked,
+       .path = std::move(path),
+       .headers = std::string(credential_.reveal()),
+       .body = std::move(body),
+       .timeout = timeout},
       [this, url = asked, done = std::move(done)](Result<HttpPool::Answer> answer) {
         if (!answer || answer->status == not_leader_status) go_past(url);
         if (!answer) return done(answer.error());
@@ -112,7 +116,7 @@ void HttpUplink::ask(std::string path, std::string body, milliseconds timeout, D
 void HttpUplink::enrol(const Registration& registration, Done<Welcome> done) {
   const Json body{{"worker_id", registration.machine},
                   {"address", registration.endpoint.url},
-                  {"api_key", registration.endpoint.token},
+                  {"api_key", registration.endpoint.token.reveal()},
                   {"capacity", {{"cpu_cores", registration.cores}, {"max_pipelines", registration.programs_max}}},
                   {"disk", registration.disk},
                   {"cluster", registration.cluster},

@@ -23,7 +23,7 @@ class HttpLink final : public Link {
 class HttpUplink final : public Uplink {
  public:
   /// `pool` outlives it. `urls` are those of one coordinator at least. `key` may be empty.
-  HttpUplink(HttpPool& pool, std::vector<std::string> urls, const std::string& key);
+  HttpUplink(HttpPool& pool, std::vector<std::string> urls, const Secret& key);
 
   /// Of the coordinator that it asks now: the leader, or the next one after one that has failed.
   [[nodiscard]] std::string url() const;
@@ -52,7 +52,7 @@ class HttpUplink final : public Uplink {
 
   HttpPool& pool_;
   const std::vector<std::string> given_;
-  const std::string credential_;
+  const Secret credential_;
   mutable Mutex mutex_;
   std::vector<std::string> named_ VARPULIS_GUARDED_BY(mutex_);
   std::vector<std::string> urls_ VARPULIS_GUARDED_BY(mutex_);  // of both kinds; the first one is asked

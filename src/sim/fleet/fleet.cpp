@@ -84,8 +84,8 @@ class Fleet {
       const std::string id = fmt::format("worker-{}", i);
       store({std::make_shared<const tenancy::Machine>(tenancy::Machine{.id = id, .programs_max = programs_max})});
       workers_.emplace_back(
-          site_,
-          cluster::Registration{.machine = id, .endpoint = {.url = id, .token = id}, .programs_max = programs_max});
+          site_, cluster::Registration{
+                     .machine = id, .endpoint = {.url = id, .token = Secret(id)}, .programs_max = programs_max});
     }
     for (std::size_t i = 0; i < options_.programs; ++i) {
       const auto program = std::make_shared<const tenancy::Program>(fleet_program(i));

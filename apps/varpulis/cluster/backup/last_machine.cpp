@@ -169,7 +169,7 @@ Result<void> LastMachine::start_nats(cluster::StorageAccess& access) {
   VARPULIS_CHECK(nats_->configure(certificates, std::nullopt));
   access.servers = {"tls://" + with_port(lone_host, port)};
   std::tie(access.authority, access.certificate, access.key) =
-      std::tuple(certificates.authority, certificates.client, certificates.client_key.reveal());
+      std::tuple(certificates.authority, certificates.client, certificates.client_key);
   VARPULIS_TRY(const std::vector<cluster::NatsServer> servers, servers_of(access, folder, {}));
   for (const cluster::JetStream::Kind& kind : kinds) {
     cluster::JetStream stream(loop_, servers, random_digits(8), kind);

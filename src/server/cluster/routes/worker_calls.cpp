@@ -51,7 +51,7 @@ void register_worker(Services& services, const CallPtr& call) {
   const Json body = json_in(call->body), capacity = member(body, "capacity");
   cluster::Registration registration{
       .machine = text_member(body, "worker_id"),
-      .endpoint = {.url = text_member(body, "address"), .token = text_member(body, "api_key")},
+      .endpoint = {.url = text_member(body, "address"), .token = Secret(text_member(body, "api_key"))},
       .disk = text_member(body, "disk"),
       .cluster = text_member(body, "cluster"),
       .release = text_member(body, "release"),
@@ -61,7 +61,7 @@ void register_worker(Services& services, const CallPtr& call) {
   registration.programs_max = count_member(capacity, "max_pipelines", registration.programs_max);
   if (const Result<net::HttpUrl> url = net::HttpUrl::parse(registration.endpoint.url); !url)
     return call->refuse(url.error());
-  if (registration.endpoint.token.find_first_of("\r\n") != std::string::npos)
+  if (registration.endpoint.token.reveal().find_first_of("\r\n") != std::string::npos)
     return call->refuse(400, "invalid_request", "`api_key` has one line");
   call->entry->target = registration.machine;
   services.cluster->coordinator().enrol(
