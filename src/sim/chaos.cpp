@@ -5,14 +5,15 @@ namespace {
 
 class Chaos {
  public:
-  explicit Chaos(Simulation& simulation)
+  Chaos(Simulation& simulation, bool has_shop)
       : simulation_(simulation),
         world_(simulation.world()),
         network_(simulation.site().network),
+        has_shop_(has_shop),
         // Some runs outlast the patience of journals, and the window of duplicates.
         fault_time_max_(world_.one_in(30) ? 3 * ns_per_minute : 12 * ns_per_s) {}
 
-  void run(bool has_shop) {
+  void run() {
     using Act = void (Chaos::*)();
     constexpr Act all[] = {&Chaos::crash,     &Chaos::suspend,     &Chaos::part,        &Chaos::disturb,
                            &Chaos::fill_disk, &Chaos::fill_stream, &Chaos::stop_sink,   &Chaos::restart,
@@ -26,7 +27,7 @@ class Chaos {
                                 &Chaos::part_coordinator, &Chaos::depose, &Chaos::stop_leader};
     for (std::size_t left = simulation_.site().etcd ? (acts.size() + 1) / 2 : 0; left > 0; --left)
       acts.push_back(of_three[world_.below(std::size(of_three))]);
-    if (has_shop) acts.push_back(&Chaos::cut_off_shop);
+    if (has_shop_) acts.push_back(&Chaos::cut_off_shop);
     for (const std::string& program : simulation_.programs())
       simulation_.clients().send({.program = program, .requests = 5, .gap = 3 * ns_per_s});
     simulation_.run_for(world_.about(5 * ns_per_ms, ns_per_s));
@@ -114,7 +115,9 @@ class Chaos {
     send_some();
     simulation_.run_for(world_.about(ns_per_ms, 100 * ns_per_ms));
     note("faults: all sleep for minutes", worker);
-    std::vector<Process*> asleep{&simulation_.clients().process()};
+    std::vector<Process*> asleep;
+    // A producer that sleeps is really idle, and its orders would rightly time out.
+    if (!has_shop_) asleep.push_back(&simulation_.clients().process());
     for (const std::string& each : simulation_.coordinators()) asleep.push_back(&simulation_.process_of(each));
     for (const std::string& each : simulation_.workers()) asleep.push_back(&simulation_.process_of(each));
     for (Process* const process : asleep) process->suspend(!world_.one_in(4));
@@ -350,6 +353,7 @@ class Chaos {
   Simulation& simulation_;
   World& world_;
   Network& network_;
+  const bool has_shop_;
   const std::int64_t fault_time_max_;
   std::string program_;  // at which the next act is aimed
   std::int64_t version_ = 1;
@@ -372,8 +376,8 @@ Outcome run_by_chance(const World::Options& options, Plans& plans) {
   }
   const bool has_shop = options.without ? world.lacks(Rule::outages_hold_timers) : world.one_in(4);
   if (has_shop) simulation.open_shop(shape.has_storage && world.one_in(2));
-  Chaos chaos(simulation);
-  chaos.run(has_shop);
+  Chaos chaos(simulation, has_shop);
+  chaos.run();
   return simulation.finish();
 }
 
