@@ -1,6 +1,7 @@
 """Kubernetes with its own controllers and scheduler, and three nodes that this test plays: it runs pods as containers, probes them and reports on them."""
 import base64
 import contextlib
+import http.client
 import json
 import os
 import pathlib
@@ -70,7 +71,7 @@ class Kubernetes(ControlPlane):
         except (AssertionError, OSError):
             if not self.ends.is_set():
                 self.troubles.append(traceback.format_exc())
-        with contextlib.suppress(OSError):
+        with contextlib.suppress(OSError, http.client.HTTPException):
             self.call("DELETE", f"{SPACE}/pods/{name}", {"gracePeriodSeconds": 0, "preconditions": {"uid": uid}})
 
     @staticmethod
