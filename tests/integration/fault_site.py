@@ -166,8 +166,12 @@ class FaultSite:
         wait_until(lambda: self.owner() is node and self.status()["pipelines"][0]["status"] == "running", "the move")
 
     def await_health(self, seconds):
+        def is_healthy():
+            time.sleep(0.5)  # the polling interval
+            return all(each.is_healthy() for each in self.nodes)
+
         try:
-            wait_until(lambda: all(each.is_healthy() for each in self.nodes), "health", seconds)
+            wait_until(is_healthy, "health", seconds)
         except TimeoutError:
             logs = "".join(f"\n--- {each.name}: {each.status()}\n{each.log.read_text()[-5000:]}" for each in self.nodes)
             raise AssertionError(f"the cluster is not healthy after {seconds} s{logs}") from None

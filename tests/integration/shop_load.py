@@ -74,14 +74,17 @@ class Producer(threading.Thread):
             time.sleep(0.1)
 
     def run(self):
-        while not self.closing.is_set() and not self.aborted.wait(max(self.acknowledged_at[0] + self.orders * STEP_MS / 1000 - time.monotonic(), 0)):
-            self.orders += 1
-            self.send(self.events_of(self.orders))
+        while not self.closing.is_set() and not self.aborted.wait(STEP_MS / 1000 if self.has_caught_up() else 0):
+            first, self.orders = self.orders + 1, self.orders + min(max(self.backlog(), 1), 10)
+            self.send([event for step in range(first, self.orders + 1) for event in self.events_of(step)])
         payments = [event for step in range(STEPS_TO_PAY) for event in self.events_of(self.orders + 1 + step)]
         self.send([*payments, self.event("Order", 0, self.orders + 200)])  # the last event passes all deadlines
 
+    def backlog(self):
+        return int((time.monotonic() - self.acknowledged_at[0]) * 1000 / STEP_MS) - self.orders
+
     def has_caught_up(self):
-        return self.acknowledged_at[0] + self.orders * STEP_MS / 1000 > time.monotonic() - 1
+        return self.backlog() < 10
 
     def longest_pause(self, since):
         times = [*self.acknowledged_at, time.monotonic()]
