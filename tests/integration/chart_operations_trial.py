@@ -219,5 +219,19 @@ class Nodes(Release):
         self.assertNotEqual(self.claims()[claim], claims[claim])
 
 
+class MutualTls(Release):
+    def modes(self) -> list[str]:
+        return [each["value"] for owner in self.statefulsets() for each in owner["spec"]["template"]["spec"]["containers"][0]["env"] if each["name"] == "VARPULIS_MEMBER_TLS"]
+
+    def test_a_new_cluster_requires_it_and_a_running_one_keeps_its_mode(self) -> None:
+        self.install()
+        self.roll_out(f"{UPGRADE} --no-hooks {CLUSTER}")
+        self.assertEqual(self.modes(), ["require"] * 2)
+        self.uninstall()
+        self.install(chart=RELEASED)
+        self.assertIn("memberTls is none", self.page.run(f"{UPGRADE} --no-hooks --reuse-values"))
+        self.assertEqual(self.modes(), [])
+
+
 if __name__ == "__main__":
     main()

@@ -15,6 +15,10 @@ secrets:
   # Has `credentials.yaml`, with the profiles of connectors.
   credentials: ""
 
+# Mutual TLS between the pods of a cluster: none, accept, connect or require. auto keeps the mode of a running cluster, and
+# chooses require for a new one if Helm finds an `api-key` of at least 16 characters.
+memberTls: auto
+
 # What connectors may reach beside the public network, such as 10.0.0.0/8 for brokers in Kubernetes.
 allowNetwork: []
 logFormat: text

@@ -61,6 +61,9 @@ env:
   - {name: POD_INDEX, valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}}
   - {name: VARPULIS_CLUSTER_SECRET, valueFrom: {secretKeyRef: {name: {{ quote $values.secrets.keys }}, key: cluster-secret, optional: true}}}
   {{- end }}
+  {{- if and (ne .role "server") (ne (include "varpulis.memberTls" .root) "none") }}
+  - {name: VARPULIS_MEMBER_TLS, value: {{ include "varpulis.memberTls" .root }}}
+  {{- end }}
   {{- if $values.secrets.credentials }}
   - {name: VARPULIS_CREDENTIALS, value: /run/varpulis/credentials.yaml}
   {{- end }}

@@ -19,6 +19,23 @@
 {{- $setting -}}
 {{- end }}
 
+{{/* A running cluster keeps its mode, because its pods cannot switch in one rollout. The key is looked up only for its length. */}}
+{{- define "varpulis.memberTls" -}}
+{{- $setting := .Values.memberTls | default "auto" -}}
+{{- if eq $setting "auto" -}}
+  {{- $setting = "none" -}}
+  {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (printf "%s-coordinator" (include "varpulis.name" .)) -}}
+    {{- range (first .spec.template.spec.containers).env -}}
+      {{- if eq .name "VARPULIS_MEMBER_TLS" }}{{ $setting = .value }}{{ end -}}
+    {{- end -}}
+  {{- else -}}
+    {{- $key := lookup "v1" "Secret" .Release.Namespace .Values.secrets.keys | dig "data" "api-key" "" | b64dec -}}
+    {{- if ge (len $key) 16 }}{{ $setting = "require" }}{{ end -}}
+  {{- end -}}
+{{- end -}}
+{{- $setting -}}
+{{- end }}
+
 {{/* A template cannot read values.yaml. If this copy differs from it, rendering the default values fails. */}}
 {{- define "varpulis.workerDefaults" -}}
 args: []
