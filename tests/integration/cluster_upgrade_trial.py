@@ -143,7 +143,8 @@ class MixedReleases(Letters):
         self.assertEqual(len(self.desk.requests), 20)
         first.start()
         self.fail_over(cluster)
-        self.assert_letters(added)
+        # The older worker's checkpoint may contain its own untagged copies.
+        self.assertEqual([each for each in self.letters() if each in added], added)
 
 
 if __name__ == "__main__":

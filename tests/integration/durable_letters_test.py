@@ -122,8 +122,10 @@ class Failover(Letters):
 
 class SingleServer(Letters):
     def test_a_crash_neither_duplicates_nor_restores_letters(self) -> None:
-        self.path("in.jsonl", '{"v": \n' * 5)
         self.deploy(server := Machine(self, "state"), 'connector In = file(path: "in.jsonl")\nstream Read = U.from(In) .emit(v: v)\n')
+        files = f"state/tenants/{server.call('GET', '/api/v1/usage').json['tenant_id']}/files"
+        os.makedirs(self.path(files), exist_ok=True)
+        self.path(f"{files}/in.jsonl", '{"v": \n' * 5)
         self.letters(5)
         added = self.add()
         self.delete(added[::2])
@@ -162,7 +164,8 @@ class Faults(Letters):
         self.assert_letters([])
 
     def test_kills_freezes_moves_and_full_disks_under_load(self) -> None:
-        cluster = Cluster(self, workers=1, worker_options=("--checkpoint-interval", "1s"))
+        cluster = Cluster(self, workers=0, worker_options=("--checkpoint-interval", "1s"))
+        cluster.add_worker("--state-dir", self.path("w1"))  # SmallDisk changes the working directory of restarts
         disk = SmallDisk(self, 200)
         small = cluster.add_worker("--state-dir", disk.state)
         self.deploy(cluster)
@@ -173,12 +176,12 @@ class Faults(Letters):
                 values = range(3 * batches[0], 3 * batches[0] + 3)
                 events = [{"event_type": "T", "fields": {"v": v}} | late for v in values for late in ({}, {"timestamp": BAD_EVENT["timestamp"]})]
 
-                def is_accepted(events: Any = events) -> bool:
+                def is_over(events: Any = events) -> bool:
                     with contextlib.suppress(OSError):
                         return cluster.post("events-batch", {"events": events}, idempotency_key=str(batches[0])).status == 200
-                    return False
+                    return done.is_set()
 
-                wait_until(is_accepted, "a batch to be accepted", 120)
+                wait_until(is_over, "a batch to be accepted", 120)
                 batches[0] += 1
                 done.wait(0.02)
 

@@ -147,6 +147,13 @@ class StoredServers(Program):
         Api(self, "--state-dir", "state")
         self.assertEqual([json.loads(line.split(" ", 2)[2])["v"] for line in broker.fetch("desk", "t", 2)], [1, 2])
 
+    def test_dead_letters_are_recovered_from_the_journal(self) -> None:
+        unpack(STORED / "c5dc61ec" / "letters.tar.gz", self.folder.name)
+        api = Api(self, "--state-dir", "state")
+        api.inject("rules", "T", v=1)
+        ids = [each["id"] for each in api.call("GET", "/api/v1/pipelines/rules/dlq").json["entries"]]
+        self.assertEqual(ids, json.loads(pathlib.Path(self.path("ids.json")).read_text(encoding="utf-8")))
+
     def test_a_pipeline_keeps_the_seed_that_its_number_gave_it(self) -> None:
         unpack(STORED / "6fdc6e91" / "seeds.tar.gz", self.folder.name)
         (row,) = Api(self, "--state-dir", "state").inject("named", "T", v=2)
