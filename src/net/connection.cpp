@@ -16,6 +16,14 @@ namespace {
 constexpr std::size_t buffer_bytes_min = 16 * 1024;
 constexpr std::size_t buffer_bytes_max = 512 * 1024;  // grows beyond it only while something longer comes in one piece
 
+/// TCP keepalive: detects a lost peer while the connection is idle.
+struct KeepaliveProbes {
+  int idle_seconds, interval_seconds, count;
+};
+// 15 s, because a source without a ping (SSE) must report its server before the idle clock fires absence alerts.
+constexpr KeepaliveProbes outgoing_probes{5, 2, 5};
+constexpr KeepaliveProbes incoming_probes{60, 20, 3};
+
 using Failure = boost::system::error_code;
 
 }  // namespace
@@ -64,7 +72,7 @@ struct Connection::State : std::enable_shared_from_this<State> {
         [self = shared_from_this()](const Failure& failure, const boost::asio::ip::tcp::endpoint&) {
           if (self->events == nullptr) return;
           if (failure) return self->fail(failure);
-          self->prepare();
+          self->prepare(outgoing_probes);
           if (!self->address.tls) return self->open();
           if (const Result<void> secured = self->stream.secure(*self->address.tls, self->address.host); !secured)
             return self->close(secured.error().message());
@@ -72,7 +80,7 @@ struct Connection::State : std::enable_shared_from_this<State> {
         });
   }
   void accept(std::shared_ptr<boost::asio::ssl::context> tls) {
-    prepare();
+    prepare(incoming_probes);
     if (tls != nullptr) {
       stream.secure(std::move(tls));
       return shake_hands();
@@ -81,13 +89,14 @@ struct Connection::State : std::enable_shared_from_this<State> {
       if (self->events != nullptr) self->open();
     });
   }
-  void prepare() {
+  void prepare([[maybe_unused]] KeepaliveProbes probes) {
     Failure ignored;
     stream.socket().set_option(boost::asio::ip::tcp::no_delay(true), ignored);
-    // A reader that waits for the other side to speak finds out after two minutes that it is gone, and not after hours.
     stream.socket().set_option(boost::asio::socket_base::keep_alive(true), ignored);
 #ifdef TCP_KEEPIDLE
-    for (const auto& [option, value] : {std::pair(TCP_KEEPIDLE, 60), std::pair(TCP_KEEPINTVL, 20), std::pair(TCP_KEEPCNT, 3)}) {
+    for (const auto& [option, value] :
+         {std::pair(TCP_KEEPIDLE, probes.idle_seconds), std::pair(TCP_KEEPINTVL, probes.interval_seconds),
+          std::pair(TCP_KEEPCNT, probes.count)}) {
       ::setsockopt(stream.socket().native_handle(), IPPROTO_TCP, option, &value, sizeof value);
     }
 #endif

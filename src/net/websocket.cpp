@@ -43,7 +43,7 @@ struct WebSocket::Work final : Connection::Events {
   }
   void beat() {
     if (!has_heard) return fail(fmt::format("{} does not answer any more", server.text()));
-    has_heard = false;
+    has_heard = is_paused;  // the pong cannot be read during backpressure
     send(WebSocketFrame::ping, {});
     timer.start(heartbeat, [this] { beat(); });
   }
@@ -61,6 +61,7 @@ struct WebSocket::Work final : Connection::Events {
   void closed(const std::string& cause) override { fail(cause); }
   std::size_t received(std::string_view bytes) override {
     has_heard = true;
+    if (is_open) events.heard();
     std::size_t used = 0;
     while (used < bytes.size() && !is_paused) {
       const std::size_t more = is_open ? read_event(bytes.substr(used)) : read_answer(bytes.substr(used));
@@ -138,6 +139,10 @@ WebSocket::~WebSocket() {
 
 void WebSocket::send(std::string_view text) { work_->send(WebSocketFrame::text, text); }
 void WebSocket::mark(std::uint64_t number) { work_->send(WebSocketFrame::ping, fmt::format("{}", number)); }
+void WebSocket::ping() {
+  if (work_->is_paused) work_->events.heard();
+  else work_->send(WebSocketFrame::ping, {});
+}
 void WebSocket::set_reading(bool is_reading) {
   work_->is_paused = !is_reading;
   if (work_->connection) work_->connection->set_reading(is_reading);

@@ -18,6 +18,8 @@ class WebSocket {
   class Events {
    public:
     virtual void opened() = 0;
+    /// After opened(): bytes have arrived, or are waiting to be read.
+    virtual void heard() {}
     /// Text or bytes, as one message.
     virtual void received(std::string_view message) = 0;
     /// The other side has everything that was sent before mark(number).
@@ -39,6 +41,8 @@ class WebSocket {
   void send(std::string_view text);
   /// Asks the other side to say that it has come so far.
   void mark(std::uint64_t number);
+  /// After opened(). Events::heard() follows if the server responds.
+  void ping();
   /// Whether to take in what comes.
   void set_reading(bool is_reading);
 
