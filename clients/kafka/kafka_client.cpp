@@ -214,9 +214,9 @@ void Client::forget_trouble() {
   is_cut_off_ = false;
 }
 
-Owned<const rd_kafka_metadata_t> look_up(Client& client, std::string& cause) {
+Owned<const rd_kafka_metadata_t> look_up(Client& client, std::string& cause, int timeout_ms) {
   const rd_kafka_metadata_t* found = nullptr;
-  const rd_kafka_resp_err_t error = rd_kafka_metadata(client.get(), 0, nullptr, &found, answer_ms);
+  const rd_kafka_resp_err_t error = rd_kafka_metadata(client.get(), 0, nullptr, &found, timeout_ms);
   if (error != RD_KAFKA_RESP_ERR_NO_ERROR) cause = client.why(error);
   return Owned<const rd_kafka_metadata_t>(found);
 }

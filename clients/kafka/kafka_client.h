@@ -73,6 +73,6 @@ class Client {
 inline constexpr int answer_ms = 1'000;
 
 /// What a broker knows of the topics that the client has. Null after saying why not in `cause`.
-[[nodiscard]] Owned<const rd_kafka_metadata_t> look_up(Client& client, std::string& cause);
+[[nodiscard]] Owned<const rd_kafka_metadata_t> look_up(Client& client, std::string& cause, int timeout_ms = answer_ms);
 
 }  // namespace varpulis::clients::kafka

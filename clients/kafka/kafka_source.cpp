@@ -125,9 +125,12 @@ Source::~Source() {
 
 Outcome Source::poll(std::int64_t wait_ms, const Taker& taker) {
   const Time now = std::chrono::steady_clock::now();
-  if (client_->was_cut_off() || has_to_look_ || now >= next_look_) {
+  if (client_->was_cut_off()) has_to_look_ = true;
+  if (has_to_look_ || now >= next_look_) {
+    // A routine refresh must outlast a short pause of the broker.
+    const int timeout_ms = has_to_look_ ? answer_ms : Heartbeat::timeout_ms;
     has_to_look_ = true;
-    if (Outcome found = find_partitions(taker); found.result != varpulis_fine) return found;
+    if (Outcome found = find_partitions(taker, timeout_ms); found.result != varpulis_fine) return found;
     has_to_look_ = false;
   }
   if (now >= next_note_) {
@@ -141,7 +144,8 @@ Outcome Source::poll(std::int64_t wait_ms, const Taker& taker) {
   }
   // The call for many waits until it has as many as were asked for.
   batch_[0] = rd_kafka_consume_queue(messages_.get(), static_cast<int>(wait_ms));
-  if (batch_[0] == nullptr) return {};
+  if (batch_[0] == nullptr) return heartbeat_.is_ping_due() ? ping() : Outcome();
+  if (batch_[0]->err == RD_KAFKA_RESP_ERR_NO_ERROR) heartbeat_.heard();
   const ssize_t more = rd_kafka_consume_batch_queue(messages_.get(), 0, batch_.data() + 1, batch_.size() - 1);
   const std::span<rd_kafka_message_t* const> messages(batch_.data(), 1 + static_cast<std::size_t>(std::max<ssize_t>(more, 0)));
   Outcome outcome = hand_over(messages, taker);
@@ -149,9 +153,29 @@ Outcome Source::poll(std::int64_t wait_ms, const Taker& taker) {
   return outcome;
 }
 
-Outcome Source::find_partitions(const Taker& taker) {
+/// The library notices an unresponsive broker only after `socket.timeout.ms`. An offset request goes to the leader of
+/// each partition, whereas any broker may serve metadata. Its timeout closes no connection.
+Outcome Source::ping() {
+  const Owned<rd_kafka_topic_partition_list_t> ends(rd_kafka_topic_partition_list_new(0));
+  for (const auto& [key, partition] : partitions_) {
+    // A deleted partition has no leader.
+    if (partition.id >= partition.topic->partition_count) continue;
+    rd_kafka_topic_partition_list_add(ends.get(), partition.topic->name.c_str(), partition.id)->offset =
+        RD_KAFKA_OFFSET_END;
+  }
+  if (ends->cnt == 0) return {};  // find_partitions() polls for missing topics
+  const rd_kafka_resp_err_t error = rd_kafka_offsets_for_times(client_->get(), ends.get(), Heartbeat::timeout_ms);
+  if (error == RD_KAFKA_RESP_ERR_NO_ERROR) {
+    heartbeat_.heard();
+    return {};
+  }
+  has_to_look_ = true;
+  return not_now("a partition leader is unavailable: " + client_->why(error));
+}
+
+Outcome Source::find_partitions(const Taker& taker, int timeout_ms) {
   std::string cause;
-  const Owned<const rd_kafka_metadata_t> known = look_up(*client_, cause);
+  const Owned<const rd_kafka_metadata_t> known = look_up(*client_, cause, timeout_ms);
   if (known == nullptr) return not_now(cause);
   client_->forget_trouble();
   next_look_ = std::chrono::steady_clock::now() + look_interval_;
@@ -162,6 +186,7 @@ Outcome Source::find_partitions(const Taker& taker) {
     const auto answer = std::find_if(answers.begin(), answers.end(), [&](const rd_kafka_metadata_topic& each) { return topic->name == each.topic; });
     const rd_kafka_resp_err_t error = answer == answers.end() ? RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART : answer->err;
     const int count = error == RD_KAFKA_RESP_ERR_NO_ERROR ? answer->partition_cnt : 0;
+    topic->partition_count = count;
     std::string trouble;
     if (error == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART) trouble = "there is no topic " + topic->name;
     else if (count == 0) trouble = "the topic " + topic->name + " cannot be read: " + rd_kafka_err2str(error);

@@ -4,6 +4,7 @@
 #include <map>
 #include <span>
 
+#include "clients/heartbeat.h"
 #include "clients/kafka/kafka_client.h"
 
 namespace varpulis::clients::kafka {
@@ -32,6 +33,7 @@ class Source {
     bool is_known = false;           // partitions that are new from now on are read from their beginning
     std::string trouble = {};        // that was told
     bool was_missing = false;        // while it was read
+    int partition_count = 0;         // in the latest metadata
   };
   struct Partition {
     Topic* topic;
@@ -51,7 +53,8 @@ class Source {
 
   Source() = default;
   bool add(const Settings& subscription, std::string& cause);
-  [[nodiscard]] Outcome find_partitions(const Taker& taker);
+  [[nodiscard]] Outcome ping();
+  [[nodiscard]] Outcome find_partitions(const Taker& taker, int timeout_ms);
   [[nodiscard]] Outcome begin(std::vector<Partition>& found, const Taker& taker);
   [[nodiscard]] Outcome find_begin(std::vector<Partition>& found, const Taker& taker);
   [[nodiscard]] Outcome assign(const Partition& partition);
@@ -70,6 +73,7 @@ class Source {
   Owned<rd_kafka_queue_t> messages_, commits_;
   std::vector<std::unique_ptr<Topic>> topics_;
   Partitions partitions_;
+  Heartbeat heartbeat_;
   bool has_to_look_ = true;
   std::chrono::milliseconds look_interval_{30'000};
   Time next_look_, next_note_, next_renewal_;

@@ -17,7 +17,7 @@ using Clock = std::chrono::steady_clock;
 using JetStream = std::unique_ptr<jsCtx, NatsDestroy<&jsCtx_Destroy>>;
 
 constexpr std::int64_t ns_per_second = 1'000'000'000;
-constexpr std::chrono::seconds request_life{5}, patience{3};
+constexpr std::chrono::seconds request_life{5}, patience{5};
 constexpr std::int64_t portion_first = 64, portion_max = 2000, portion_bytes = 16 << 20;
 constexpr int inactive_threshold_excess = 10'153;  // an error of servers since 2.10, for which the library has no name yet
 

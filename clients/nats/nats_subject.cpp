@@ -4,6 +4,7 @@
 
 #include "client/nats_subject.h"
 
+#include "clients/heartbeat.h"
 #include "clients/nats/nats_connectors.h"
 #include "clients/nats/nats_message.h"
 
@@ -42,7 +43,8 @@ class SubjectSource {
         }
       }
     }
-    if (batch.empty()) return {};
+    if (batch.empty()) return heartbeat_.is_ping_due() ? ping() : Outcome();
+    heartbeat_.heard();
     taker.take(batch.messages());
     tell_dropped(taker);
     return {};
@@ -72,6 +74,15 @@ class SubjectSource {
     // With the answer the server has the subscriptions, or has refused one of them.
     const natsStatus status = natsConnection_FlushTimeout(connection_.get(), 2000);
     return status == NATS_OK ? Outcome() : lost(status);
+  }
+
+  /// A timeout leaves the connection open, because reconnecting loses messages. The library closes it after 20 to 30 s.
+  Outcome ping() {
+    const natsStatus status = natsConnection_FlushTimeout(connection_.get(), Heartbeat::timeout_ms);
+    if (status == NATS_TIMEOUT) return unresponsive(connection_.place());
+    if (status != NATS_OK) return lost(status);
+    heartbeat_.heard();
+    return {};
   }
 
   /// Takes what there is under one subject. Two subscriptions may match a message, which then comes twice: the first counts.
@@ -108,6 +119,7 @@ class SubjectSource {
   NatsConnection connection_;
   std::vector<Subscription> subscriptions_;  // go before their connection
   bool was_connected_ = false;
+  Heartbeat heartbeat_;
 };
 
 class SubjectSink {

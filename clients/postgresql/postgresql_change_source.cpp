@@ -116,6 +116,7 @@ Outcome ChangeSource::connect(const Taker& taker) {
     return outcome;
   }
   reported_at_ = Clock::now();
+  heartbeat_.heard();
   if (!std::exchange(has_told_, true)) taker.tell("connected to " + connection_.peer());
   return {};
 }
@@ -146,6 +147,7 @@ Outcome ChangeSource::poll(std::int64_t wait_ms, const Taker& taker) {
       return end_of_stream();
     }
     if (size > 0) {
+      heartbeat_.heard();
       if ((receive({bytes, static_cast<std::size_t>(size)}) && !report()) || failure_.result != varpulis_fine) break;
       continue;
     }
@@ -154,14 +156,19 @@ Outcome ChangeSource::poll(std::int64_t wait_ms, const Taker& taker) {
     const auto left = messages_.empty() ? std::chrono::ceil<std::chrono::milliseconds>(end - Clock::now()).count() : 0;
     pollfd socket{.fd = PQsocket(connection_.get()), .events = POLLIN, .revents = 0};
     if (::poll(&socket, 1, static_cast<int>(std::max<std::int64_t>(left, 0))) <= 0 || PQconsumeInput(connection_.get()) == 0) break;
+    heartbeat_.heard();  // possibly only part of a large message
   }
   hand_over(taker);
   if (failure_.result != varpulis_fine) {
     connection_.close();  // the next one begins with the change that was not taken
     return std::exchange(failure_, {});
   }
-  const bool is_due = safe_ > reported_ || Clock::now() - reported_at_ >= report_interval;
-  if (PQstatus(connection_.get()) != CONNECTION_BAD && (!is_due || report())) return {};
+  const bool pings = heartbeat_.is_ping_due();
+  if (pings) heartbeat_.pinged();
+  const bool is_due = pings || safe_ > reported_ || Clock::now() - reported_at_ >= report_interval;
+  if (PQstatus(connection_.get()) != CONNECTION_BAD && (!is_due || report(pings))) {
+    return heartbeat_.is_overdue() ? unresponsive(connection_.peer()) : Outcome();
+  }
   connection_.lose();
   return not_now(connection_.cause());
 }
@@ -300,8 +307,13 @@ void ChangeSource::confirm(std::uint64_t number) {
   if (connection_.is_open() && safe_ > reported_) static_cast<void>(report());
 }
 
+/// Without status updates during backpressure, the server would disconnect after `wal_sender_timeout`.
+void ChangeSource::look(const Taker& /*taker*/) {
+  if (connection_.is_open()) static_cast<void>(report());  // the next poll() reports a failure
+}
+
 /// Tells the server how far it can forget. False: the connection broke.
-bool ChangeSource::report() {
+bool ChangeSource::report(bool requests_reply) {
   constexpr std::chrono::seconds year_2000 = std::chrono::sys_days(std::chrono::year(2000) / 1 / 1).time_since_epoch();
   const auto now = std::chrono::duration_cast<std::chrono::microseconds>(std::chrono::system_clock::now().time_since_epoch() - year_2000).count();
   std::string message = "r";
@@ -310,7 +322,7 @@ bool ChangeSource::report() {
   };
   for (int i = 0; i < 3; ++i) append(safe_);  // written, on the disk, applied
   append(static_cast<std::uint64_t>(now));
-  message += '\0';  // no answer is needed
+  message += requests_reply ? '\1' : '\0';
   reported_ = safe_;
   reported_at_ = Clock::now();
   return PQputCopyData(connection_.get(), message.data(), static_cast<int>(message.size())) == 1 && PQflush(connection_.get()) >= 0;

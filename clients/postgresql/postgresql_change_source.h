@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "clients/heartbeat.h"
 #include "clients/postgresql/postgresql_slot.h"
 
 namespace varpulis::clients {
@@ -18,6 +19,7 @@ class ChangeSource {
 
   [[nodiscard]] Outcome poll(std::int64_t wait_ms, const Taker& taker);
   void confirm(std::uint64_t number);
+  void look(const Taker& taker);
 
   [[nodiscard]] static Outcome reach(const Settings& settings, const Host& host);
 
@@ -57,7 +59,7 @@ class ChangeSource {
   void end_transaction();
   [[nodiscard]] bool is_all_safe() const { return confirmed_ == taken_ + messages_.size(); }
   void hand_over(const Taker& taker);
-  [[nodiscard]] bool report();
+  [[nodiscard]] bool report(bool requests_reply = false);
 
   PostgresConnection connection_;
   PostgresConnection side_;  // for the catalog, while the other one carries changes
@@ -81,6 +83,7 @@ class ChangeSource {
   std::deque<Ended> ended_;
   LogPlace safe_ = 0, reported_ = 0;  // what the server need not keep, and what it knows of that
   Clock::time_point reported_at_{};
+  Heartbeat heartbeat_;
 };
 
 }  // namespace varpulis::clients

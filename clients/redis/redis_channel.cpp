@@ -3,15 +3,15 @@
 #include <utility>
 
 #include "client/redis_pattern.h"
+#include "clients/heartbeat.h"
 #include "clients/redis/redis_connection.h"
 #include "clients/redis/redis_connectors.h"
 
 namespace varpulis::clients {
 namespace {
 
-using Clock = RedisConnection::Clock;
-
-constexpr std::chrono::seconds patience{5}, silence_max{15};
+constexpr std::chrono::seconds patience{5};
+constexpr int reconnect_after_ms = 25'000;  // of an unanswered ping; late, because reconnecting loses messages
 constexpr std::size_t messages_max = 4096;
 
 std::string channel_of(const Settings& settings) { return settings.get("channel", settings.get("topic")); }
@@ -40,7 +40,7 @@ class ChannelSource {
     for (std::chrono::milliseconds wait(wait_ms); replies.size() < messages_max; wait = std::chrono::milliseconds(0)) {
       RedisReply reply = connection_.wait_for_message(wait);
       if (reply == nullptr) break;
-      heard_ = Clock::now();
+      heartbeat_.heard();
       add(*reply, messages);
       replies.push_back(std::move(reply));
     }
@@ -65,7 +65,7 @@ class ChannelSource {
       connection_.close();
       return not_now(connection_.place() + ": " + cause);
     }
-    heard_ = asked_ = Clock::now();
+    heartbeat_.heard();
     return {};
   }
 
@@ -82,13 +82,10 @@ class ChannelSource {
 
   /// A connection that broke without a word looks like an idle one.
   Outcome look_alive() {
-    const Clock::time_point now = Clock::now();
-    if (now - heard_ < silence_max || now - asked_ < silence_max) return {};
-    if (asked_ > heard_) {
-      connection_.close();
-      return not_now(connection_.place() + ": no answer in time");
-    }
-    asked_ = now;
+    if (heartbeat_.is_overdue(reconnect_after_ms)) connection_.close();
+    if (heartbeat_.is_overdue()) return unresponsive(connection_.place());
+    if (!heartbeat_.is_ping_due()) return {};
+    heartbeat_.pinged();
     connection_.add({"PING"});
     return connection_.send() ? Outcome() : lost();
   }
@@ -98,7 +95,7 @@ class ChannelSource {
   RedisConnection connection_;
   std::vector<std::string> channels_;
   bool was_connected_ = false;
-  Clock::time_point heard_, asked_;
+  Heartbeat heartbeat_;
 };
 
 class ChannelSink {

@@ -9,6 +9,14 @@
 #include "net/http_client.h"
 
 namespace varpulis::connect {
+namespace {
+
+// Per thread, because the connector ABI lies between the observer and the exchange.
+thread_local std::function<void()> exchange_observer;
+
+}  // namespace
+
+void HttpExchange::observe_this_thread(std::function<void()> on_success) { exchange_observer = std::move(on_success); }
 
 bool HttpExchange::Answer::is_temporary() const {
   constexpr int timed_out = 408, too_many = 429, not_yet = 500;
@@ -68,6 +76,7 @@ Result<HttpExchange::Answer> HttpExchange::ask(std::string request) {
   MutexLock lock(work_->mutex);
   work_->changed.wait(lock, [this]() VARPULIS_REQUIRES(work_->mutex) { return work_->is_done; });
   if (!work_->failure.empty()) return Error(ErrorCode::unavailable, work_->failure);
+  if (exchange_observer && work_->answer.is_fine()) exchange_observer();
   return std::move(work_->answer);
 }
 

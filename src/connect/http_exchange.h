@@ -1,6 +1,7 @@
 #pragma once
 // Asks a web server and waits for the answer: for threads that have nothing else to do meanwhile.
 #include <chrono>
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -28,6 +29,8 @@ class HttpExchange {
 
   /// `request` is whole, with headers and body. Errors: no answer came, or a longer one than body_bytes_max.
   [[nodiscard]] Result<Answer> ask(std::string request);
+  /// Calls `on_success` for each 2xx response that the calling thread receives, until that thread ends.
+  static void observe_this_thread(std::function<void()> on_success);
 
  private:
   struct Work;

@@ -5,6 +5,8 @@
 #include <thread>
 
 #include "base/mutex.h"
+#include "connect/http_exchange.h"
+#include "connect/liveness.h"
 #include "connect/loaded_connector.h"
 #include "connect/network.h"
 #include "net/backoff.h"
@@ -27,6 +29,7 @@ class LoadedSource final : public catalog::Source {
     }
     changed_.notify_all();
     if (thread_.joinable()) thread_.join();
+    liveness_.stop();
     if (source_ == nullptr) return;
     confirm_to_part();
     client_.close(source_);
@@ -41,6 +44,7 @@ class LoadedSource final : public catalog::Source {
     source_ = client_.open(settings_.all().data(), settings_.all().size(), &settings_.host(), known.data(), known.size(), &take_into, &cause);
     if (source_ == nullptr) return Error(ErrorCode::invalid_argument, cause);
     port_ = &port;
+    liveness_.start(port);
     thread_ = std::thread([this] { work(); });
     return {};
   }
@@ -63,16 +67,19 @@ class LoadedSource final : public catalog::Source {
         .tell = [](void* to, varpulis_text text) { static_cast<LoadedSource*>(to)->port_->tell(text_of(text)); },
         .behind = [](void* to, varpulis_text part, std::uint64_t count) { static_cast<LoadedSource*>(to)->port_->set_lag(text_of(part), count); },
     };
+    // One poll can make many requests: the pages of an S3 listing, the shards of a Kinesis stream.
+    HttpExchange::observe_this_thread([this] { liveness_.extend(); });
     while (wait_for_room(taker)) {
       confirm_to_part();
       std::string cause;
       const varpulis_result result = client_.poll(source_, taken_ > told_ && client_.confirm != nullptr ? wait_unconfirmed_ms : wait_ms, &taker, &take_into, &cause);
       if (result == varpulis_never) {
-        port_->set_connected(false);
+        liveness_.set_connected(false);
         return port_->end(Error(ErrorCode::unavailable, cause));
       }
       if (result == varpulis_fine) {
-        if (!std::exchange(is_connected_, true)) port_->set_connected(true);
+        is_connected_ = true;
+        liveness_.set_connected(true);
         if (!std::exchange(trouble_, {}).empty()) port_->tell("connected again");
         continue;
       }
@@ -83,7 +90,7 @@ class LoadedSource final : public catalog::Source {
   /// The other side cannot be reached. Told once, not with every attempt.
   void pause(const std::string& cause) {
     if (std::exchange(is_connected_, false)) backoff_ = net::Backoff(retry_first, retry_last);
-    port_->set_connected(false);
+    liveness_.set_connected(false);
     const std::chrono::milliseconds wait = backoff_.next();
     if (std::exchange(trouble_, cause) != cause) port_->tell(fmt::format("{}; next attempt in {:.1f} s, and so on until it works", cause, std::chrono::duration<double>(wait).count()));
     MutexLock lock(mutex_);
@@ -91,6 +98,7 @@ class LoadedSource final : public catalog::Source {
   }
 
   void take(const varpulis_message* messages, std::size_t count, varpulis_place place) {
+    liveness_.extend();
     batch_.clear();
     for (std::size_t i = 0; i < count; ++i) {
       batch_.push_back({.payload = text_of(messages[i].payload), .topic = text_of(messages[i].topic), .time = messages[i].time, .members = text_of(messages[i].members)});
@@ -110,6 +118,7 @@ class LoadedSource final : public catalog::Source {
       });
       if (has_room_ || is_stopped_) break;
       lock.unlock();
+      liveness_.extend();  // backpressure is not the server's fault
       if (is_news) confirm_to_part();
       else if (client_.look != nullptr) client_.look(source_, &taker);
       lock.lock();
@@ -130,6 +139,7 @@ class LoadedSource final : public catalog::Source {
   const PartSettings settings_;
   void* source_ = nullptr;
   catalog::SourcePort* port_ = nullptr;
+  Liveness liveness_;  // reports a poll that blocks
 
   Mutex mutex_;
   std::condition_variable changed_;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "connect/liveness.h"
 #include "connect/loaded_lookup.h"
 #include "connect/mqtt_settings.h"
 #include "mqtt/topic_filter.h"
@@ -26,10 +27,12 @@ class MqttSource final : public catalog::Source, mqtt::ClientEvents {
         expects_qos_2_(keeps_session_ &&
                        std::ranges::all_of(subscriptions, [](const auto& each) { return each.qos == 2; })),
         client_(network(), std::move(options), std::move(subscriptions), *this) {}
+  ~MqttSource() override { liveness_.stop(); }
 
   Result<void> start(const std::vector<catalog::SourcePlace>& places, catalog::SourcePort& port) override {
     had_session_ = std::ranges::count(places, session_part, &catalog::SourcePlace::part) > 0;
     port_ = &port;
+    liveness_.start(port, [this] { client_.ping(); });
     const auto unreleased = std::ranges::find(places, unreleased_part, &catalog::SourcePlace::part);
     // The first place of a first run stands before all reads.
     own_calls_ = !had_session_ && keeps_session_ ? 1 : 0;
@@ -42,7 +45,7 @@ class MqttSource final : public catalog::Source, mqtt::ClientEvents {
 
  private:
   void connected(bool session_present) override {
-    port_->set_connected(true);
+    liveness_.set_connected(true);
     if (had_session_ && !session_present) {
       port_->tell(keeps_session_ ? fmt::format("{} no longer has the session of this program: what was published since the last connection is lost; let the broker keep sessions "
                                                "(`persistence true` and a short `autosave_interval` of mosquitto)", address_)
@@ -51,8 +54,9 @@ class MqttSource final : public catalog::Source, mqtt::ClientEvents {
     if (!std::exchange(had_session_, true) && keeps_session_ && !port_->take({}, {.part = std::string(session_part), .text = "1"})) client_.pause();
     port_->tell(fmt::format("connected to {}", address_));
   }
+  void heard() override { liveness_.set_connected(true); }
   void disconnected(const std::string& cause, std::chrono::milliseconds retry_in) override {
-    port_->set_connected(false);
+    liveness_.set_connected(false);
     // Told once, not with every attempt.
     if (std::exchange(told_, cause) == cause) return;
     port_->tell(fmt::format("{}; next attempt in {:.1f} s, and so on until it works", cause, std::chrono::duration<double>(retry_in).count()));
@@ -85,6 +89,7 @@ class MqttSource final : public catalog::Source, mqtt::ClientEvents {
   catalog::SourcePort* port_ = nullptr;
   std::vector<catalog::SourceMessage> messages_;
   std::string told_;
+  Liveness liveness_;
   mqtt::Client client_;  // last: its events use the rest
 };
 

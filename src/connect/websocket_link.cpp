@@ -4,6 +4,7 @@
 #include <future>
 
 #include "connect/http_settings.h"
+#include "connect/liveness.h"
 #include "connect/loaded_lookup.h"
 #include "connect/network.h"
 #include "connect/record_queue.h"
@@ -87,10 +88,16 @@ class Link : net::WebSocket::Events {
 class WebSocketSource final : public catalog::Source, Link {
  public:
   WebSocketSource(HttpPeer peer, std::string question) : Link(std::move(peer)), question_(std::move(question)) {}
-  ~WebSocketSource() override { stop(); }
+  ~WebSocketSource() override {
+    liveness_.stop();
+    stop();
+  }
 
   Result<void> start(const std::vector<catalog::SourcePlace>& /*places*/, catalog::SourcePort& port) override {
     port_ = &port;
+    liveness_.start(port, [this] {
+      if (socket() != nullptr) socket()->ping();
+    });
     Link::start();
     return {};
   }
@@ -104,14 +111,15 @@ class WebSocketSource final : public catalog::Source, Link {
  private:
   void begin() override {
     has_told_ = false;
-    port_->set_connected(true);
+    liveness_.set_connected(true);
     port_->tell(fmt::format("connected to {}", server()));
     if (!question_.empty()) socket()->send(question_);
   }
   void lost(const std::string& what) override {
-    port_->set_connected(false);
+    liveness_.set_connected(false);
     if (!std::exchange(has_told_, true)) port_->tell(fmt::format("{}, and so on until it works", what));
   }
+  void heard() override { liveness_.set_connected(true); }
   void received(std::string_view message) override {
     const catalog::SourceMessage one{.payload = message, .topic = {}};
     if (!port_->take(std::span(&one, 1), {})) socket()->set_reading(false);
@@ -119,6 +127,7 @@ class WebSocketSource final : public catalog::Source, Link {
 
   const std::string question_;  // after which the server sends events
   catalog::SourcePort* port_ = nullptr;
+  Liveness liveness_;
   bool has_told_ = false;  // that there is no connection
 };
 

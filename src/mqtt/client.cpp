@@ -81,6 +81,13 @@ class Client::Work final : public net::Connection::Events,
 
   // The network thread.
 
+  void ping() {
+    if (!is_connected_ || is_leaving_) return;
+    // During backpressure the response would wait behind the unread messages.
+    if (!session_.takes_input()) return events_.heard();
+    session_.ping();
+    connection_->wake();
+  }
   void leave(std::function<void()> done) {
     is_leaving_ = true;
     timer_.reset();
@@ -197,6 +204,7 @@ class Client::Work final : public net::Connection::Events,
       lose(taken.error().message());
       return 0;
     }
+    if (is_connected_) events_.heard();
     gather(bytes.size());
     set_reading();
     return *taken;
@@ -292,6 +300,9 @@ Client::~Client() {
 void Client::start(std::string unreleased) { work_->start(std::move(unreleased)); }
 void Client::acknowledge_reads(std::uint64_t reads) { work_->acknowledge_reads(reads); }
 void Client::acknowledge(std::uint64_t number) { work_->acknowledge(number); }
+void Client::ping() {
+  loop_.post([work = work_] { work->ping(); });
+}
 void Client::pause() { work_->set_paused(true); }
 void Client::resume() { work_->set_paused(false); }
 std::optional<std::uint64_t> Client::publish(std::string_view topic, std::string_view payload, std::uint8_t qos,

@@ -66,6 +66,8 @@ class ClientEvents {
   virtual void connected(bool session_present) = 0;
   /// The connection is lost, or an attempt failed. `cause` is a sentence for users.
   virtual void disconnected(const std::string& cause, std::chrono::milliseconds retry_in) = 0;
+  /// After connected(): bytes have arrived from the broker, or are waiting to be read.
+  virtual void heard() {}
   /// All that one read brought; the views end with the call. Each message takes the next number, from 1 for the life of the Client.
   virtual void received(std::span<const Message> messages) = 0;
   /// With ClientOptions::notes_unreleased, before received(), which then may have no message: the identifiers of the
@@ -105,6 +107,8 @@ class Client {
   /// publications that are behind a message wait with it. The connection stays.
   void pause();
   void resume();
+  /// ClientEvents::heard() follows if the broker responds. Does nothing without a connection.
+  void ping();
   /// The number of the publication, from 1; none: there is no room until published() comes.
   [[nodiscard]] std::optional<std::uint64_t> publish(std::string_view topic, std::string_view payload, std::uint8_t qos,
                                                      bool retain);

@@ -369,6 +369,8 @@ void Session::report() {
 
 std::chrono::milliseconds Session::tick_interval() const { return std::chrono::milliseconds(keep_alive_) / 3; }
 
+void Session::ping() { write(answers_, PacketType::pingreq); }
+
 Result<void> Session::tick() {
   silent_ticks_ = has_heard_ || !takes_input() ? 0 : silent_ticks_ + 1;
   if (silent_ticks_ == 3) {
@@ -376,7 +378,7 @@ Result<void> Session::tick() {
                  fmt::format("{} has not answered for {} s, though it was asked: the connection is dead", server_,
                              keep_alive_.count()));
   }
-  if (!has_heard_ || !has_written_) write(answers_, PacketType::pingreq);
+  if (!has_heard_ || !has_written_) ping();
   has_heard_ = has_written_ = false;
   return {};
 }

@@ -52,6 +52,7 @@ class Session {
   /// Keeps the connection alive, and finds out that it is dead: to be called so often. Zero: never.
   [[nodiscard]] std::chrono::milliseconds tick_interval() const;
   [[nodiscard]] Result<void> tick();
+  void ping();
 
  private:
   /// A message with QoS 2 that the broker has not released yet.
