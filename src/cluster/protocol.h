@@ -14,7 +14,9 @@ namespace varpulis::cluster {
 /// Where the calls of other machines reach a worker.
 struct Endpoint {
   std::string url = {};
-  std::string token = {};  // drawn at each start of the worker, and stored nowhere
+  Secret token = {};  // drawn at each start of the worker, and stored nowhere
+
+  bool operator==(const Endpoint&) const = default;
 };
 
 struct Registration {
@@ -31,9 +33,10 @@ struct Registration {
 
 /// Where the states lie that survive their machines.
 struct StorageAccess {
-  std::vector<std::string> servers;                        // URLs of NATS; an empty host is that of the coordinator
-  std::string authority = {}, certificate = {}, key = {};  // PEM, for the server that the coordinator runs
-  std::string checkpoints = {}, s3_url = {};               // a folder, or s3://BUCKET/PREFIX
+  std::vector<std::string> servers;              // URLs of NATS; an empty host is that of the coordinator
+  std::string authority = {}, certificate = {};  // PEM, for the server that the coordinator runs
+  Secret key = {};
+  std::string checkpoints = {}, s3_url = {};  // a folder, or s3://BUCKET/PREFIX
 
   bool operator==(const StorageAccess&) const = default;
 };
@@ -44,6 +47,7 @@ struct Welcome {
   std::int64_t report_interval = 5 * ns_per_s;
   std::string own_tenant = {};
   std::optional<StorageAccess> storage = {};  // none: states stay on the disks of their machines
+  bool sends_probes = false;                  // the leader sends ProbeCall; earlier releases do not
 
   bool operator==(const Welcome&) const = default;
 };
@@ -112,7 +116,7 @@ struct TaskReport {
 };
 
 struct Report {
-  std::string token;
+  Secret token;
   std::uint64_t sequence = 0;
   std::vector<TaskReport> tasks = {};
   std::map<std::string, std::uint64_t> events = {};  // that connectors have brought since the start, by tenant
@@ -145,7 +149,7 @@ auto members(Wire /*wire*/, A<StorageAccess> auto& of) {
   return std::tie(of.servers, of.authority, of.certificate, of.key, of.checkpoints, of.s3_url);
 }
 auto members(Wire /*wire*/, A<Welcome> auto& of) {
-  return std::tie(of.cluster, of.report_interval, of.own_tenant, of.storage);
+  return std::tie(of.cluster, of.report_interval, of.own_tenant, of.storage, of.sends_probes);
 }
 auto members(Wire /*wire*/, A<ModelFile> auto& of) { return std::tie(of.name, of.hash); }
 auto members(Wire /*wire*/, A<Task> auto& of) {
@@ -156,7 +160,7 @@ auto members(Wire /*wire*/, A<Workload> auto& of) {
   return std::tie(of.version, of.tasks, of.followed, of.is_stream_full, of.term, of.welcome);
 }
 auto members(Wire /*wire*/, A<hosting::Status> auto& of) {
-  return std::tie(of.state, of.failure, of.is_taking_up, of.events, of.outputs, of.bad_records, of.streams);
+  return std::tie(of.state, of.failure, of.is_taking_up, of.events, of.outputs, of.bad_records, of.streams, of.stall);
 }
 auto members(Wire /*wire*/, A<hosting::Recovery> auto& of) {
   return std::tie(of.saved_events, of.journalled_events, of.damaged);

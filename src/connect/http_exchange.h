@@ -28,7 +28,8 @@ class HttpExchange {
   HttpExchange& operator=(const HttpExchange&) = delete;
 
   /// `request` is whole, with headers and body. Errors: no answer came, or a longer one than body_bytes_max.
-  [[nodiscard]] Result<Answer> ask(std::string request);
+  /// `is_cancelled` is first polled after a second, so that a request that cleans up can still complete.
+  [[nodiscard]] Result<Answer> ask(std::string request, const std::function<bool()>& is_cancelled = {});
   /// Calls `on_success` for each 2xx response that the calling thread receives, until that thread ends.
   static void observe_this_thread(std::function<void()> on_success);
 

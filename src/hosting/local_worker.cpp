@@ -120,6 +120,7 @@ Status LocalWorker::status_of(const Run& run) {
   } else {
     status.state = state == Program::State::running ? Status::State::running : Status::State::starting;
     status.is_taking_up = program.is_taking_up();
+    status.stall = program.stall();
   }
   return status;
 }
@@ -224,6 +225,7 @@ void LocalWorker::add_run(const std::string& owner, const plan::Plan& plan, std:
   run.number = ++runs_;
   Entry& entry = entries_[run.program->who().id];
   entry.owner = owner;
+  entry.letters = run.program->dead_letters();
   entry.run = std::move(run);
 }
 
@@ -328,6 +330,7 @@ void LocalWorker::end_now(const std::string& id) {
     }
   }
   host_.end(id);
+  close_letters(id);
   if (pausing) pausing({});
 }
 

@@ -28,6 +28,7 @@ Program::Program(Identity who, std::shared_ptr<const plan::Plan> plan, const Sur
 }
 
 void Program::use(std::shared_ptr<const plan::Plan> plan) {
+  if (plan->sources.empty()) expects_requests_ = true;
   plan_ = std::move(plan);
   if (alerts_) alerts_->use(plan_);
   has_connectors_ = !plan_->sources.empty() || !plan_->sinks.empty() || live::asks_others(*plan_);
@@ -59,6 +60,7 @@ void Program::end() {
   static_cast<void>(release_changes());
   drop_state();
   instance_.reset();
+  if (dead_letters_) dead_letters_->detach();
   journal_.reset();
   account_.reset();
   do_asked();
@@ -72,18 +74,15 @@ Result<std::unique_ptr<Program>> Program::start(Identity who, std::shared_ptr<co
 }
 
 Result<void> Program::open() {
-  if (!who_.folder.empty()) {
-    dead_letters_ = std::make_unique<codec::DeadLetterFile>(
-        who_.folder + std::string(live::dead_letters_name),
-        codec::DeadLetterOptions{.date = [this] { return surroundings_.clock.date(); },
-                                 .bytes_max = codec::DeadLetterFile::state_bytes_max});
-    checkpoints_ = std::make_unique<live::CheckpointFolder>(who_.folder, checkpoints_name);
-  }
-  if (surroundings_.journal != nullptr) journal_ = surroundings_.journal->take(who_.number);
+  if (!who_.folder.empty()) checkpoints_ = std::make_unique<live::CheckpointFolder>(who_.folder, checkpoints_name);
   if (Replica* const replica = surroundings_.tenure.replica.get()) {
-    journal_ = replica->journal_over(std::move(journal_), [this] { wake(); });
+    journal_ = replica->journal_over(surroundings_.journal->take(who_.number), [this] { wake(); });
     replicated_ = std::make_unique<ReplicatedCheckpoints>(*checkpoints_, *replica, who_.folder);
+  } else if (surroundings_.journal != nullptr) {
+    journal_ = surroundings_.journal->take(who_.number);
   }
+  if (journal_ && checkpoints_)
+    dead_letters_ = letters_in(who_.folder, journal_, surroundings_.clock, replicated_ != nullptr);
   const Result<live::Past> past =
       journal_ && checkpoints_ ? live::look_back(who_.folder, surroundings_.release, *journal_) : live::Past();
   const Result<void> may_go_on = past ? judge(*past) : past.error();
@@ -147,6 +146,7 @@ live::Instance::Options Program::instance_options() {
       std::min<std::uint64_t>(intake.waiting_bytes_max, surroundings_.memory.limits().server / 32);
   intake.kept_bytes_max = unsafe_bytes_max;
   intake.wake = [this] { wake(); };
+  intake.holds_clock = [this] { return holds_clock(); };
   return options;
 }
 
@@ -284,6 +284,7 @@ Result<Program::Next> Program::step() {
     recovered_ = {.saved_events = deployment.resumed().after,
                   .journalled_events = deployment.events(),
                   .damaged = deployment.resumed().damaged};
+    hold_clock_after_failover();
     tell_start({});
   }
   if (has_gone_on) {

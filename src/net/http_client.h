@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "base/result.h"
+#include "base/secret.h"
 #include "net/address.h"
 #include "net/http_message.h"
 #include "net/loop.h"
@@ -18,7 +19,8 @@ struct HttpUrl {
   Address server;             // with `tls` for https
   std::string host;           // for the header of that name
   std::string target;         // path and query, as requests name them
-  std::string user, password;
+  std::string user;
+  Secret password;
 
   /// Errors: not http or https, no host, no port.
   [[nodiscard]] static Result<HttpUrl> parse(std::string_view url);
@@ -56,6 +58,8 @@ class HttpClient {
   /// Sends a whole request, with headers and body. The one before has been answered, or has failed. Servers close connections that were idle for
   /// a while: a request that meets that is sent a second time at once.
   void send(std::string request);
+  /// Whether that happened to the last request, which the server may therefore have received twice.
+  [[nodiscard]] bool was_resent() const;
   /// The answer that has begun may take as long as it likes.
   void wait_for_ever();
   /// Ends the request that is under way, as if it had failed. In progressed() nothing may follow it.

@@ -51,6 +51,7 @@ std::vector<telemetry::ProgramNumbers> measure_programs(Services& services, cons
     // Counters that stand still would fire the alerts of a pipeline that gets nothing.
     if (numbers.is_paused) continue;
     numbers.is_up = own.status && own.status->is_active() && own.status->waits_for.empty();
+    numbers.is_stalled = own.status && !own.status->stall.empty();
     if (!own.numbers) continue;
     add_numbers(numbers, *own.numbers);
     numbers.taken = moment_of(own.told_at);
@@ -121,7 +122,7 @@ Measurements measure(Services& services, std::string_view tenant) {
   all.process.server->connections = services.connections.numbers();
   if (services.cluster != nullptr) {
     all.process.cluster = measure_cluster(*services.cluster);
-    all.process.peers = measure_peers(services.cluster->parts().peers);
+    all.process.peers = measure_peers(services.cluster->parts().peers, services.cluster->health());
   } else add_machine(all.process, services.worker.own_numbers(), services.clock.now());
   if (services.exports) all.process.exports = services.exports();
   return all;

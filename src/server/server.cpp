@@ -13,6 +13,7 @@
 #include "server/cluster/cluster.h"
 #include "server/cluster/peers.h"
 #include "server/cluster/proxy.h"
+#include "server/cluster/transport_policy.h"
 #include "server/editors.h"
 #include "server/end_http.h"
 #include "server/request_text.h"
@@ -128,8 +129,7 @@ std::string Server::client_of(const net::HttpRequest& request) const {
   if (const std::string_view shown = services_.cluster == nullptr ? "" : request.headers[proxy_key_header];
       !shown.empty()) {
     const Peers* const peers = services_.cluster->parts().peers;
-    if (net::is_same_secret(shown, options_.administrator_key) ||
-        (peers != nullptr && net::is_same_secret(shown, peers->secret())))
+    if (options_.administrator_key.matches(shown) || (peers != nullptr && net::is_same_secret(shown, peers->secret())))
       return std::string(request.headers[client_address_header]);
   }
   return client_address(request.peer, request.headers.all("X-Forwarded-For"), options_.settings.proxies);
@@ -175,6 +175,7 @@ void Server::report_refusal(const net::HttpRequest* request, std::string_view pe
 }
 
 std::optional<net::HttpAnswer> Server::refuse(const net::HttpRequest& request, const FoundRoute& found, const std::string& peer) {
+  if (std::optional<net::HttpAnswer> rejected = check_transport(request)) return rejected;
   // A report that is refused would have the programs of a healthy worker go elsewhere.
   if (Call worker; found.route != nullptr && found.route->access == Route::Access::worker && !check_page(request) &&
                    !authorize(*found.route, request, worker))

@@ -6,7 +6,7 @@ WorkerProcess::WorkerProcess(Site& site, const std::string& machine, StateFolder
     : site_(site),
       folder_(folder),
       process_(site.world, machine),
-      endpoint_{.url = machine, .token = std::move(token)},
+      endpoint_{.url = machine, .token = Secret(std::move(token))},
       ending_(process_.signal()),
       connections_(site, process_),
       gateway_(site, process_),
@@ -52,12 +52,13 @@ Result<void> WorkerProcess::open_folder() {
                              .folder = folder_,
                              .journal = *journal_,
                              .shared = shared_.emplace(*journal_),
-                             .plans = site_.plans});
+                             .plans = site_.plans,
+                             .leader_watch = leader_watch_});
   }
   auto store =
       store_over(site_.world, folder_.ledger, [this](bool writes) { return reach(folder_, process_, writes); });
-  VARPULIS_TRY(ledger_,
-               cluster::Ledger::open(std::move(store), {.machine = process_.machine(), .disk = endpoint_.token}));
+  VARPULIS_TRY(ledger_, cluster::Ledger::open(std::move(store), {.machine = process_.machine(),
+                                                                 .disk = std::string(endpoint_.token.reveal())}));
   return {};
 }
 
@@ -71,16 +72,17 @@ Result<void> WorkerProcess::start_agent() {
                                       .link = connections_,
                                       .ledger = *ledger_,
                                       .storage = welcome.storage ? &connections_.storage() : nullptr,
-                                      .process = process_.machine() + " " + endpoint_.token,
+                                      .process = process_.machine() + " " + std::string(endpoint_.token.reveal()),
                                       .tell = [this](std::string_view sentence) {
                                         if (!process_.is_dead()) site_.world.trace(process_.machine(), "{}", sentence);
                                       }});
   agent_.emplace(
       *parts_, static_cast<Uplink&>(*this),
       cluster::Agent::Options{
-          .registration = registration, .welcome = std::move(welcome), .describe = [this](cluster::Report& report) {
-            report.is_short = report.lacks_disk = folder_.is_full;
-          }});
+          .registration = registration,
+          .welcome = std::move(welcome),
+          .describe = [this](cluster::Report& report) { report.is_short = report.lacks_disk = folder_.is_full; },
+          .leader_watch = leader_watch_});
   agent_->start();
   return {};
 }
@@ -142,6 +144,14 @@ void WorkerProcess::serve(std::string_view name, std::string_view bytes, const c
   if (name == cluster::PullCall::name) {
     cluster::serve_call<cluster::PullCall>(
         bytes, answer, [this](cluster::PullCall call, const auto& done) { agent_->pull(std::move(call), done); });
+  } else if (name == cluster::ProbeCall::name) {
+    // hosting::Host has a watch of its own for the disk.
+    if (!folder_.is_full) agent_->note_probe();
+    answer({});
+  } else if (name == cluster::ForwardCall::name) {
+    site_.world.count("calls forwarded by a worker");
+    cluster::serve_call<cluster::ForwardCall>(
+        bytes, answer, [this](cluster::ForwardCall call, const auto& done) { agent_->forward(std::move(call), done); });
   } else {
     cluster::serve_call<cluster::TakeCall>(
         bytes, answer, [this](const cluster::TakeCall& call, const auto& done) { take(call, done); });

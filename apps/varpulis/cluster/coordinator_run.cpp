@@ -5,9 +5,12 @@
 #include "apps/varpulis/cli/temporary_folder.h"
 #include "apps/varpulis/cli/version.h"
 #include "apps/varpulis/cluster/foreign_etcd.h"
+#include "apps/varpulis/cluster/health/disk_space.h"
 #include "apps/varpulis/cluster/history_options.h"
 #include "apps/varpulis/cluster/kubernetes_options.h"
 #include "apps/varpulis/cluster/members/member_settings.h"
+#include "apps/varpulis/cluster/nats_process.h"
+#include "apps/varpulis/cluster/security/member_options.h"
 #include "apps/varpulis/server/server_limits.h"
 #include "apps/varpulis/server/server_run.h"
 #include "cluster/election/etcd_lease.h"
@@ -21,6 +24,12 @@ namespace {
 
 constexpr std::int64_t standby_interval = 25 * ns_per_ms;
 constexpr std::int64_t standby_answering_share = 3;  // of --drain-timeout, as in a server
+
+/// Includes a full etcd and a full disk.
+bool is_temporary_leader_error(const Error& error, const std::string& directory) {
+  return error.code() == ErrorCode::unavailable || error.code() == ErrorCode::limit_exceeded ||
+         !check_disk_space(directory);
+}
 
 }  // namespace
 
@@ -80,7 +89,7 @@ CoordinatorRun::CoordinatorRun(const Invocation& invocation, Session& session, s
       folder_(std::move(folder)),
       clock_(session.interrupted),
       engine_clock_(never_),
-      pool_(loop_, machine_tls_of(invocation)) {}
+      pool_(loop_, peer_tls_of(invocation)) {}
 
 CoordinatorRun::~CoordinatorRun() {
   close_fronts(0);
@@ -88,6 +97,7 @@ CoordinatorRun::~CoordinatorRun() {
   if (history_) history_->stop();
   history_threads_.join();
   pool_.close();
+  health_.reset();
   nats_.reset();
   membership_.reset();
   threads_.join();
@@ -109,7 +119,7 @@ int CoordinatorRun::go() {
     const Result<int> code = lead(tenure);
     if (session_.interrupted) return code ? *code : exit_fine;
     // What is wrong with this machine or its options does not pass by waiting.
-    if (!code && code.error().code() != ErrorCode::unavailable && election_->tenure() == tenure) {
+    if (!code && !is_temporary_leader_error(code.error(), folder_) && election_->tenure() == tenure) {
       fine = code.error();
       break;
     }
@@ -177,7 +187,16 @@ Result<void> CoordinatorRun::open() {
                      tell(is_trouble, sentence);
                    }));
   VARPULIS_CHECK(open_election());
-  peers_.emplace(*membership_, *election_, *history_, pool_, engine_clock_);
+  health_.emplace(
+      MemberProbes::Parts{.invocation = invocation_,
+                          .clock = engine_clock_,
+                          .loop = loop_,
+                          .scheduler = threads_,
+                          .membership = *membership_,
+                          .nats = nats_.get(),
+                          .directory = fmt::format("{}/{}", folder_, coordinator_folder),
+                          .log = [this](bool is_warning, const std::string& message) { tell(is_warning, message); }});
+  peers_.emplace(*membership_, *election_, *history_, *health_, pool_, engine_clock_);
   settings_watch_.emplace(invocation_, session_);
   // The signal would end a process that does not watch it.
   if (session_.catch_question != nullptr) session_.catch_question();
@@ -192,9 +211,13 @@ Result<void> CoordinatorRun::open_election() {
     lease_ = cluster::etcd_lease(membership_->etcd(), threads_);
   }
   const Member own = membership_->own();
-  standing_election_ = &election_.emplace(
-      *lease_, threads_,
-      cluster::Election::Options{.name = own.name, .url = own.url, .duration = lease_time_of(invocation_)});
+  standing_election_ = &election_.emplace(*lease_, threads_,
+                                          cluster::Election::Options{.name = own.name,
+                                                                     .url = own.url,
+                                                                     .duration = lease_time_of(invocation_),
+                                                                     .is_closed = [this](const std::string& url) {
+                                                                       return peers_ && peers_->is_closed(url);
+                                                                     }});
   return {};
 }
 
@@ -204,10 +227,11 @@ Result<void> CoordinatorRun::open_fronts() {
   VARPULIS_TRY(const server::Server::Settings settings, settings_of(invocation_));
   server::StandbyFront::Options options{.address = {.host = invocation_.text("bind"),
                                                     .port = static_cast<std::uint16_t>(invocation_.integer("port")),
-                                                    .tls = tls},
-                                        .leader_tls = machine_tls_of(invocation_),
+                                                    .tls = tls,
+                                                    .members = member_tls_of(invocation_)},
+                                        .leader_tls = peer_tls_of(invocation_),
                                         .version = std::string(version()),
-                                        .key = invocation_.text("api-key"),
+                                        .key = Secret(invocation_.text("api-key")),
                                         .proxies = settings.proxies,
                                         .started_at = started_at_};
   VARPULIS_TRY(front_, server::StandbyFront::open(loop_, engine_clock_, *peers_, options));
@@ -226,9 +250,9 @@ void CoordinatorRun::close_fronts(std::int64_t patience) {
 }
 
 void CoordinatorRun::greet() {
-  session_.out.write(fmt::format("varpulis {} serves at {}://{}:{}\n", version(),
-                                 invocation_.has("tls-cert") ? "https" : "http", invocation_.text("bind"),
-                                 invocation_.integer("port")));
+  session_.out.write(
+      fmt::format("varpulis {} serves at {}://{}\n", version(), invocation_.has("tls-cert") ? "https" : "http",
+                  with_port(invocation_.text("bind"), static_cast<unsigned>(invocation_.integer("port")))));
   session_.out.write(fmt::format("  cluster: {}, one of several coordinators\n", membership_->own().name));
   session_.out.write(invocation_.has("state-dir")
                          ? fmt::format("  state:  {}\n", invocation_.text("state-dir"))
@@ -280,7 +304,8 @@ Result<int> CoordinatorRun::lead(std::uint64_t tenure) {
             .history = *history_,
             .folder = folder_,
             .goes_on = goes_on,
-            .nats = nats_.get()};
+            .nats = nats_.get(),
+            .vacancy = election_->vacancy()};
   told_.clear();
   cluster::TermWatch watch(membership_->etcd(), opened.term);
   ServerRun run(invocation_, session_, Role::coordinator);

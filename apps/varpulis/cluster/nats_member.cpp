@@ -6,7 +6,9 @@
 
 #include "apps/varpulis/backup/backup_store.h"
 #include "apps/varpulis/cluster/cluster_storage.h"
+#include "apps/varpulis/cluster/security/trust.h"
 #include "apps/varpulis/server/server_parts.h"
+#include "cluster/transport/jetstream_store.h"
 #include "journal/small_objects.h"
 
 namespace varpulis::app {
@@ -35,8 +37,7 @@ std::string nats_url_of(const Member& member) {
 
 }  // namespace
 
-NatsMember::NatsMember(Parts parts)
-    : parts_(std::move(parts)), system_password_(random_digits(16)), threads_(parts_.clock) {}
+NatsMember::NatsMember(Parts parts) : parts_(std::move(parts)), threads_(parts_.clock) {}
 
 Result<std::unique_ptr<NatsMember>> NatsMember::open(Parts parts) {
   if (!parts.invocation.has("checkpoint-store") || parts.invocation.has("nats")) return std::unique_ptr<NatsMember>();
@@ -60,9 +61,12 @@ NatsMember::~NatsMember() {
 Result<Certificates> NatsMember::certificates() {
   const MutexLock lock(mutex_);
   // By the date, which goes on while a machine sleeps.
-  if (const std::int64_t now = parts_.clock.date(); now >= renews_at_) {
+  const std::int64_t now = parts_.clock.date(), revision = parts_.membership.trust_revision();
+  if (now >= renews_at_ || now < issued_at_ || revision != issued_revision_) {
     VARPULIS_TRY(certificates_, parts_.membership.nats_certificates());
     renews_at_ = now + std::max(life_left_of(certificates_.server) / 3, ns_per_s);
+    issued_at_ = now;
+    issued_revision_ = revision;
   }
   return certificates_;
 }
@@ -89,12 +93,15 @@ NatsMember::Condition NatsMember::condition() const {
 
 void NatsMember::keep_running() {
   do {
-    const Result<void> runs = look_after();
+    const std::int64_t revision = parts_.membership.trust_revision();
+    Result<void> runs = look_after();
+    if (runs) runs = confirm_trust(revision);
     const std::string trouble = runs ? std::string() : runs.error().message();
     MutexLock lock(mutex_);
     const bool is_news = std::exchange(condition_.trouble, trouble) != trouble && !runs;
     condition_.pid = process_ ? process_->pid() : 0;
     condition_.restarts = process_ ? process_->restarts() : 0;
+    if (process_) condition_.replica_error = process_->replica_error();
     lock.unlock();
     if (is_news) parts_.tell(true, "nats-server cannot be set up: " + trouble);
   } while (!closed_->wait(nats_look_interval));
@@ -124,7 +131,8 @@ Result<void> NatsMember::look_after() {
     if (std::string failure = process_->look_after(); !failure.empty())
       return Error(ErrorCode::unavailable, std::move(failure));
   }
-  if (system_ && threads_.now() >= next_look_at_servers_) remove_replaced_server();
+  if (system_) check_health();
+  if (system_ && replicas() > 1 && threads_.now() >= next_look_at_servers_) remove_replaced_server();
   return configured;
 }
 
@@ -147,6 +155,7 @@ Result<void> NatsMember::configure(const std::vector<Member>& members) {
   routes.reserve(members.size());
   for (const Member& each : members) routes.push_back(with_port(each.host, each.ports + nats_route_offset));
   VARPULIS_TRY(const Certificates now, certificates());
+  drop_old_connections(now);
   // Before each start: the data may have gone since the last one.
   const std::string name_before = name_;
   if (!process_ || process_->pid() == 0) { VARPULIS_TRY(name_, find_name()); }
@@ -162,18 +171,41 @@ Result<void> NatsMember::configure(const std::vector<Member>& members) {
   const NatsProcess::Peers peers{.name = name_,
                                  .host = own.host,
                                  .port = static_cast<std::uint16_t>(own.ports + nats_route_offset),
-                                 .routes = routes,
-                                 .system_password = system_password_};
+                                 .routes = routes};
   VARPULIS_CHECK(process_->configure(now, replicas() > 1 ? std::optional(peers) : std::nullopt));
   const cluster::StorageAccess as_system{
       .servers = {nats_url_of(own)}, .authority = now.authority, .certificate = now.client, .key = now.client_key};
   VARPULIS_TRY(std::vector<cluster::NatsServer> servers, servers_of(as_system, parts_.folder, {}));
-  servers.front().user = "system";
-  servers.front().password = system_password_;
-  if (!system_ && replicas() > 1)
-    system_ = std::make_unique<cluster::JetStream>(parts_.loop, std::move(servers), random_digits(8));
+  servers = process_->as_system_user(std::move(servers));
+  if (!system_) system_ = std::make_unique<cluster::JetStream>(parts_.loop, std::move(servers), random_digits(8));
   routes_ = std::move(routes);
   configured_certificate_ = now.server;
+  return {};
+}
+
+void NatsMember::check_health() {
+  std::vector streams{cluster::JetStream::journals.name};
+  if (parts_.invocation.text("checkpoint-store") == cluster::jetstream_place)
+    streams.push_back(cluster::JetStream::checkpoints.name);
+  // With more servers than replicas, this one may have none.
+  if (parts_.membership.size() > replicas()) streams.clear();
+  if (const std::string message = process_->kill_if_stuck(*system_, streams); !message.empty())
+    parts_.tell(true, message);
+}
+
+void NatsMember::drop_old_connections(const Certificates& now) {
+  const bool trusted_two = std::exchange(trusts_two_authorities_, now.authority != now.issuer);
+  if (!trusted_two || trusts_two_authorities_) return;
+  parts_.tell(false, "restarting nats-server: the old authority is no longer trusted");
+  system_.reset();
+  process_.reset();
+  routes_.clear();
+}
+
+Result<void> NatsMember::confirm_trust(std::int64_t revision) {
+  if (revision == confirmed_revision_ || (system_ && !system_->is_reachable())) return {};
+  VARPULIS_CHECK(write_engine_revision(parts_.folder, revision));
+  confirmed_revision_ = revision;
   return {};
 }
 

@@ -14,12 +14,12 @@ constexpr std::chrono::milliseconds peer_patience{5'000};
 
 void PeerWatch::set_secret(std::string secret) {
   const MutexLock lock(mutex_);
-  secret_ = std::move(secret);
+  secret_ = Secret(std::move(secret));
 }
 
 std::string PeerWatch::secret() const {
   const MutexLock lock(mutex_);
-  return secret_;
+  return std::string(secret_.reveal());
 }
 
 server::CoordinatorView PeerWatch::own_view(const Membership::Condition& condition,
@@ -48,7 +48,9 @@ server::PeerStanding PeerWatch::standing() const {
                                 .commit_index = condition.commit_index,
                                 .applied_index = condition.applied_index,
                                 .restarts = condition.restarts,
-                                .pid = condition.pid};
+                                .pid = condition.pid,
+                                .health = probes_.health()};
+  if (standing.own.trouble.empty()) standing.own.trouble = standing.health.error();
   const auto view_of = [&](const Member& member) {
     if (member.url == standing.own.url) return standing.own;
     const MutexLock lock(mutex_);
@@ -79,6 +81,12 @@ void PeerWatch::look_after() {
   }
 }
 
+bool PeerWatch::is_closed(const std::string& url) const {
+  const MutexLock lock(mutex_);
+  const auto found = heard_.find(url);
+  return found != heard_.end() && found->second.is_closed;
+}
+
 void PeerWatch::ask(const std::string& url, std::int64_t interval) {
   {
     const MutexLock lock(mutex_);
@@ -93,6 +101,7 @@ void PeerWatch::ask(const std::string& url, std::int64_t interval) {
                    answer ? server::peer_in_raft_metrics(answer->body) : std::nullopt;
                const MutexLock lock(mutex_);
                heard_[url].is_asked = false;
+               heard_[url].is_closed = !answer && clock_.now() - heard_[url].asked_at < ns_per_s;
                heard_[url].peer = said.value_or(server::CoordinatorView{
                    .trouble = answer ? fmt::format("what answers at {} is no coordinator ({})", url, answer->status)
                                      : answer.error().message()});

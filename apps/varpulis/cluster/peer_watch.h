@@ -2,7 +2,9 @@
 // What a coordinator knows of the others: from the lease, from its membership, and by asking each one.
 #include <map>
 
+#include "apps/varpulis/cluster/health/member_probes.h"
 #include "apps/varpulis/cluster/members/membership.h"
+#include "base/secret.h"
 #include "cluster/election/election.h"
 #include "server/cluster/peers.h"
 #include "server/history/history.h"
@@ -14,11 +16,13 @@ class PeerWatch final : public server::Peers {
  public:
   /// All outlive it, and it outlives the answers of the pool.
   PeerWatch(const Membership& membership, const cluster::Election& election, const server::History& history,
-            cluster::HttpPool& pool, Clock& clock)
-      : membership_(membership), election_(election), history_(history), pool_(pool), clock_(clock) {}
+            const MemberProbes& probes, cluster::HttpPool& pool, Clock& clock)
+      : membership_(membership), election_(election), history_(history), probes_(probes), pool_(pool), clock_(clock) {}
 
   /// Asks those that are due. Several times a second.
   void look_after();
+  /// Whether the last request to that coordinator failed at once, as it does when the process is dead.
+  [[nodiscard]] bool is_closed(const std::string& url) const;
   /// This coordinator answers as the leader.
   void set_serving(bool serves) { serves_ = serves; }
   void set_secret(std::string secret);
@@ -31,7 +35,7 @@ class PeerWatch final : public server::Peers {
   struct Heard {
     server::CoordinatorView peer = {.trouble = "it has not answered yet"};
     std::int64_t asked_at = INT64_MIN;
-    bool is_asked = false;
+    bool is_asked = false, is_closed = false;
   };
 
   [[nodiscard]] server::CoordinatorView own_view(const Membership::Condition& condition,
@@ -41,12 +45,13 @@ class PeerWatch final : public server::Peers {
   const Membership& membership_;
   const cluster::Election& election_;
   const server::History& history_;
+  const MemberProbes& probes_;
   cluster::HttpPool& pool_;
   Clock& clock_;
   std::atomic<bool> serves_ = false;
   mutable Mutex mutex_;
   std::map<std::string, Heard> heard_ VARPULIS_GUARDED_BY(mutex_);  // by URL
-  std::string secret_ VARPULIS_GUARDED_BY(mutex_);
+  Secret secret_ VARPULIS_GUARDED_BY(mutex_);
 };
 
 }  // namespace varpulis::app

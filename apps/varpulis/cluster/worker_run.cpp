@@ -9,6 +9,8 @@
 #include "apps/varpulis/cli/version.h"
 #include "apps/varpulis/cluster/coordination.h"
 #include "apps/varpulis/cluster/members/own_addresses.h"
+#include "apps/varpulis/cluster/nats_process.h"
+#include "apps/varpulis/cluster/security/member_options.h"
 #include "apps/varpulis/cluster/watched_worker.h"
 #include "apps/varpulis/server/server_limits.h"
 #include "apps/varpulis/server/server_parts.h"
@@ -42,7 +44,7 @@ WorkerRun::WorkerRun(const Invocation& invocation, Session& session, std::string
       id_(std::move(id)),
       clock_(session.interrupted),
       program_clock_(never_),
-      pool_(loop_, machine_tls_of(invocation)),
+      pool_(loop_, peer_tls_of(invocation)),
       uplink_(pool_, urls_of_coordinators(invocation), key_),
       files_(folder_) {}
 
@@ -117,7 +119,7 @@ Result<void> WorkerRun::open() {
 void WorkerRun::follow_coordinators() {
   if (const std::string now = uplink_.url(); std::exchange(coordinator_, now) != now) {
     if (Result<net::HttpUrl> url = net::HttpUrl::parse(now)) {
-      if (url->server.tls) url->server.tls = machine_tls_of(invocation_);
+      url->server.use(peer_tls_of(invocation_));
       front_->lead_to(std::move(url->server));
     }
   }
@@ -132,6 +134,7 @@ Result<void> WorkerRun::open_host(bool is_local) {
   VARPULIS_TRY(const catalog::PermissionsPtr permissions, permissions_of(invocation_, is_local && key_.empty()));
   compiler_.emplace(session_.catalog, files_, permissions, profiles_of(session_, own_tenant_));
   hosting::Host::Options options = host_options_of(invocation_, folder_, permissions);
+  options.leader_watch = &leader_watch_;
   options.allow = [this](const std::string& tenant, std::uint64_t events) {
     return allowances_.allow(std::string(tenancy::family_of(tenant)), events, program_clock_.now());
   };
@@ -183,7 +186,8 @@ Result<void> WorkerRun::open_fronts() {
   VARPULIS_TRY(const server::Server::Settings settings, settings_of(invocation_));
   server::WorkerFront::Options options{.address = {.host = invocation_.text("bind"),
                                                    .port = static_cast<std::uint16_t>(invocation_.integer("port")),
-                                                   .tls = tls},
+                                                   .tls = tls,
+                                                   .members = member_tls_of(invocation_)},
                                        .id = id_,
                                        .version = std::string(version()),
                                        .key = key_,
@@ -218,7 +222,7 @@ Result<cluster::Welcome> WorkerRun::enrol(const cluster::Registration& registrat
 Result<void> WorkerRun::open_storage(const cluster::Welcome& welcome) {
   if (!welcome.storage) return {};
   const cluster::StorageAccess& access = *welcome.storage;
-  VARPULIS_CHECK(check_store(access, welcome.cluster));
+  VARPULIS_CHECK(check_store(access, welcome.cluster, [this] { return session_.interrupted.load(); }));
   VARPULIS_TRY(const net::HttpUrl coordinator, net::HttpUrl::parse(uplink_.url()));
   VARPULIS_TRY(storage_, ClusterStorage::open(loop_, threads_, access, welcome.cluster,
                                               fmt::format("{}/{}", folder_, worker_folder), coordinator.server.host));
@@ -286,7 +290,8 @@ Result<void> WorkerRun::join() {
                 if (const Result<void> renewed = storage_ ? storage_->renew(access) : Result<void>(); !renewed)
                   tell("the way to JetStream stays as before: " + renewed.error().message());
               },
-          .restored = [this] { is_restored_ = true; }});
+          .restored = [this] { is_restored_ = true; },
+          .leader_watch = leader_watch_});
   const cluster::CallService& calls = calls_.emplace(cluster::CallService{
       .worker = *worker_, .agent = *agent_, .relay = *relay_, .restart = [this](const cluster::RestartCall& call) {
         return ask_watcher(session_, call);
@@ -314,16 +319,16 @@ Result<void> WorkerRun::fetch_models(const cluster::Task& task) {
 }
 
 void WorkerRun::greet() {
-  session_.out.write(fmt::format("varpulis {} serves at {}://{}:{}\n", version(),
-                                 invocation_.has("tls-cert") ? "https" : "http", invocation_.text("bind"),
-                                 front_->port()));
+  session_.out.write(fmt::format("varpulis {} serves at {}://{}\n", version(),
+                                 invocation_.has("tls-cert") ? "https" : "http",
+                                 with_port(invocation_.text("bind"), front_->port())));
   session_.out.write(fmt::format("  worker: {} of {}\n", id_, fmt::join(urls_of_coordinators(invocation_), ", ")));
   session_.out.write(invocation_.has("state-dir")
                          ? fmt::format("  state:  {}\n", folder_)
                          : std::string("  state:  in a folder that is removed at the end: --state-dir keeps it\n"));
   if (probes_)
     session_.out.write(
-        fmt::format("  metrics: http://{}:{}/metrics\n", invocation_.text("metrics-bind"), probes_->port()));
+        fmt::format("  metrics: http://{}/metrics\n", with_port(invocation_.text("metrics-bind"), probes_->port())));
   session_.out.flush();
 }
 

@@ -51,7 +51,8 @@ class WorkerRun {
 
   const Invocation& invocation_;
   Session& session_;
-  const std::string folder_, key_, token_;
+  const std::string folder_;
+  const Secret key_, token_;
   std::string id_, own_tenant_;
   std::string coordinator_;         // the URL to which the front passes requests on
   std::vector<std::string> named_;  // the coordinators, as in the ledger
@@ -70,6 +71,7 @@ class WorkerRun {
   std::unique_ptr<ClusterStorage> storage_;
   std::unique_ptr<cluster::Ledger> ledger_;
   cluster::Allowances allowances_;
+  live::InputWatch leader_watch_;
   const server::TenantFiles files_;
   std::optional<server::Compiler> compiler_;
   std::unique_ptr<hosting::Host> host_;

@@ -37,6 +37,7 @@ std::string table_of(
 
 std::vector<std::string> troubles_in(const data::Map& status) {
   std::vector<std::string> troubles;
+  if (!text_member(status, "trouble").empty()) troubles.push_back("the coordinator: " + text_member(status, "trouble"));
   const std::vector<data::Map> workers = objects_member(status, "workers");
   if (workers.empty())
     troubles.emplace_back("no worker has registered: `varpulis server --coordinator URL` starts one");
@@ -66,6 +67,15 @@ std::vector<std::string> troubles_in(const data::Map& status) {
   return troubles;
 }
 
+/// Separate from troubles_in(), because a tenant's unreachable broker must not block an upgrade.
+void add_stalls(const data::Map& status, std::vector<std::string>& troubles) {
+  for (const data::Map& each : objects_member(status, "pipelines")) {
+    if (!text_member(each, "stalled").empty())
+      troubles.push_back(fmt::format("{} is stalled and holds its timers: {}", text_member(each, "name"),
+                                     text_member(each, "stalled")));
+  }
+}
+
 std::string status_text(const data::Map& status, const std::vector<std::string>& troubles) {
   const auto text = [](std::string_view name) {
     return [name](const data::Map& row) { return text_member(row, name); };
@@ -88,6 +98,8 @@ std::string status_text(const data::Map& status, const std::vector<std::string>&
     out += fmt::format("JetStream is {}, with {} of {} MB.\n", truth_member(*stream, "up") ? "up" : "down",
                        number_member(*stream, "bytes") >> 20U, number_member(*stream, "max_bytes") >> 20U);
   }
+  if (const std::string mode = text_member(status, "member_tls"); !mode.empty())
+    out += mode == "require" ? "Nodes use mutual TLS.\n" : "Nodes have not switched to mutual TLS yet.\n";
   for (const std::string& trouble : troubles) out += fmt::format("! {}\n", one_line(trouble));
   out += table_of(
       objects_member(status, "coordinators"),
@@ -106,7 +118,8 @@ std::string status_text(const data::Map& status, const std::vector<std::string>&
 
 Result<int> show_cluster(RemoteServer& server, bool is_json, Session& session) {
   VARPULIS_TRY(const data::Map status, ask_cluster(server, "GET", "status"));
-  const std::vector<std::string> troubles = troubles_in(status);
+  std::vector<std::string> troubles = troubles_in(status);
+  add_stalls(status, troubles);
   session.out.write(is_json ? json_lines_of({status}) : status_text(status, troubles));
   return troubles.empty() ? exit_fine : exit_found;
 }
@@ -202,8 +215,9 @@ Command cluster_command() {
       .summary = "Found or join a cluster, see how it is, empty a machine, or forget one",
       .description =
           "`init` founds a cluster on this machine, and `join TOKEN` adds this machine to one. Both go on to run its "
-          "worker, and on the first three machines a coordinator, as `start` does later. `token` prints the token "
-          "again.\n\n"
+          "worker, and on the first three machines a coordinator, as `start` does later. `token` creates a join "
+          "token; `token list` and `token revoke ID` manage them. `rotate` replaces the cluster secret and the "
+          "certificate authority while the cluster runs.\n\n"
           "`status` shows machines, pipelines and trouble. `drain WORKER` moves its pipelines away while they run, "
           "and waits for that. `forget WORKER` takes "
           "one out that is empty, or off for good. `move PIPELINE WORKER` and `rebalance` move pipelines, too. "
@@ -219,7 +233,7 @@ Command cluster_command() {
                        .summary = "What to do",
                        .required = true,
                        .choices = {"init", "join", "start", "token", "status", "drain", "forget", "move", "rebalance",
-                                   "backup", "restore", "upgrade"}},
+                                   "backup", "restore", "upgrade", "rotate"}},
                       {.name = "NAME",
                        .kind = ValueKind::text,
                        .summary =

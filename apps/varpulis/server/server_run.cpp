@@ -6,6 +6,8 @@
 #include <unistd.h>
 
 #include "apps/varpulis/cli/version.h"
+#include "apps/varpulis/cluster/nats_process.h"
+#include "apps/varpulis/cluster/security/member_options.h"
 #include "apps/varpulis/server/quota_file.h"
 #include "apps/varpulis/server/server_limits.h"
 #include "apps/varpulis/server/server_sign_in.h"
@@ -232,6 +234,7 @@ Result<void> ServerRun::open() {
   services_->is_for_this_machine = is_local && !services_->anonymous_tenant.empty();
   server::Server::Options options{.http = {}, .administrator_key = administrator_key_, .settings = std::move(settings), .is_for_this_machine = services_->is_for_this_machine};
   options.http.address = {.host = bind, .port = static_cast<std::uint16_t>(invocation_.integer("port")), .tls = tls};
+  options.http.address.members = member_tls_of(invocation_);
   VARPULIS_TRY(options.connections, connection_limits_of(invocation_));
   if (leadership_) leadership_->free_ports();
   VARPULIS_TRY(server_, server::Server::open(*loop_, *services_, std::move(options)));
@@ -316,7 +319,9 @@ Result<void> ServerRun::make_own_tenant() {
     if (each->name == tenancy::own_tenant_name) tenant = each;
   }
   if (!tenant) {
-    const tenancy::Made made = tenancy::make_tenant(std::string(tenancy::own_tenant_name), "enterprise", quotas_->tiers.quota_of("enterprise"), now, &fill_by_chance, administrator_key_);
+    const tenancy::Made made =
+        tenancy::make_tenant(std::string(tenancy::own_tenant_name), "enterprise", quotas_->tiers.quota_of("enterprise"),
+                             now, &fill_by_chance, administrator_key_.reveal());
     VARPULIS_CHECK(directory_->apply_and_wait(made.command));
     tenant = directory_->tenant(made.id);
   }
@@ -331,7 +336,8 @@ Result<void> ServerRun::find_own_key() {
     services_->anonymous_tenant = tenant->id;
     return {};
   }
-  if (const auto caller = directory_->caller_of(administrator_key_, now); caller && caller->tenant == tenant->id) {
+  if (const auto caller = directory_->caller_of(administrator_key_.reveal(), now);
+      caller && caller->tenant == tenant->id) {
     services_->own_key = caller->key_id;
     return {};
   }
@@ -342,9 +348,9 @@ Result<void> ServerRun::find_own_key() {
   }
   VARPULIS_CHECK(directory_->apply_and_wait(
       tenancy::make_key({.tenant = tenant->id, .name = std::string(default_key), .rights = tenancy::Rights::all()}, now,
-                        &fill_by_chance, administrator_key_)
+                        &fill_by_chance, administrator_key_.reveal())
           .command));
-  if (const auto caller = directory_->caller_of(administrator_key_, now)) services_->own_key = caller->key_id;
+  if (const auto caller = directory_->caller_of(administrator_key_.reveal(), now)) services_->own_key = caller->key_id;
   return {};
 }
 
@@ -358,7 +364,7 @@ Result<void> ServerRun::let_people_sign_in() {
 }
 
 void ServerRun::greet() {
-  const std::string address = fmt::format("{}:{}", invocation_.text("bind"), server_->port());
+  const std::string address = with_port(invocation_.text("bind"), server_->port());
   session_.out.write(fmt::format("varpulis {} serves at {}://{}\n", version(), invocation_.has("tls-cert") ? "https" : "http", address));
   session_.out.write(services_->anonymous_tenant.empty() ? "  keys:   needed (x-api-key)\n" : "  keys:   none: whoever works on this machine may deploy programs\n");
   session_.out.write(fmt::format("  people: {}\n", who_can_sign_in(invocation_, *directory_)));
@@ -366,7 +372,9 @@ void ServerRun::greet() {
                          ? fmt::format("  state:  {}\n", invocation_.text("state-dir"))
                          : std::string("  state:  in memory: --state-dir keeps pipelines and what they know\n"));
   if (coordination_) session_.out.write(fmt::format("  cluster: {}\n", coordination_->survival()));
-  if (probes_) session_.out.write(fmt::format("  metrics: http://{}:{}/metrics\n", invocation_.text("metrics-bind"), probes_->port()));
+  if (probes_)
+    session_.out.write(
+        fmt::format("  metrics: http://{}/metrics\n", with_port(invocation_.text("metrics-bind"), probes_->port())));
   session_.out.flush();
 }
 
@@ -375,7 +383,7 @@ void ServerRun::tell_start() {
   const auto megabytes = [](std::uint64_t bytes) { return static_cast<std::int64_t>(bytes >> 20U); };
   telemetry_->log().write(telemetry::LogLevel::info, "server", fmt::format("varpulis {} starts", version()),
                           {{"pid", std::int64_t{::getpid()}},
-                           {"address", fmt::format("{}:{}", invocation_.text("bind"), server_->port())},
+                           {"address", with_port(invocation_.text("bind"), server_->port())},
                            {"state", services_->state},
                            {"max_memory", megabytes(memory.server)},
                            {"max_tenant_memory", megabytes(memory.tenant)},

@@ -5,6 +5,11 @@
 namespace varpulis::cluster {
 namespace {
 
+Error letters_not_loaded() {
+  return {ErrorCode::unavailable,
+          "the worker has not loaded the pipeline's dead letters. Hint: retry in a few seconds"};
+}
+
 void answer_call(const CallService& service, const TakeCall& call, const Done<TakeCall::Answer>& done) {
   if (!service.agent.takes_events(call.program))
     return done(Error(ErrorCode::unavailable, "it is on its way to another worker"));
@@ -47,10 +52,12 @@ void answer_call(const CallService& service, const CountLettersCall& call, const
   service.worker.count_letters(call.programs, done);
 }
 void answer_call(const CallService& service, const ReadLettersCall& call, const Done<ReadLettersCall::Answer>& done) {
+  if (!service.agent.serves_letters(call.program)) return done(letters_not_loaded());
   service.worker.read_letters(call.program, call.filter, call.offset, call.letters_max, done);
 }
 void answer_call(const CallService& service, const RemoveLettersCall& call,
                  const Done<RemoveLettersCall::Answer>& done) {
+  if (!service.agent.serves_letters(call.program)) return done(letters_not_loaded());
   service.worker.remove_letters(call.program, call.filter, done);
 }
 void answer_call(const CallService& service, const ReplayLettersCall& call,
@@ -59,6 +66,13 @@ void answer_call(const CallService& service, const ReplayLettersCall& call,
 }
 void answer_call(const CallService& service, PullCall call, const Done<PullCall::Answer>& done) {
   service.agent.pull(std::move(call), done);
+}
+void answer_call(const CallService& service, const ProbeCall& /*call*/, const Done<ProbeCall::Answer>& done) {
+  service.agent.note_probe();
+  done(Nothing());
+}
+void answer_call(const CallService& service, ForwardCall call, const Done<ForwardCall::Answer>& done) {
+  service.agent.forward(std::move(call), done);
 }
 void answer_call(const CallService& service, const RestartCall& call, const Done<RestartCall::Answer>& done) {
   const Result<void> asked = service.restart(call);
@@ -80,7 +94,7 @@ bool CallService::serve(std::string_view name, std::string_view bytes,
                         const std::function<void(std::string)>& reply) const {
   return serve_one_of<TakeCall, SnapshotCall, RestoreCall, NumbersCall, RecentCall, RecentEventsCall, SampleCall,
                       ListCheckpointsCall, CountLettersCall, ReadLettersCall, RemoveLettersCall, ReplayLettersCall,
-                      PullCall>(*this, name, bytes, reply) ||
+                      PullCall, ProbeCall, ForwardCall>(*this, name, bytes, reply) ||
          (restart && serve_one_of<RestartCall>(*this, name, bytes, reply));
 }
 

@@ -1,18 +1,21 @@
 #include "server/cluster/cluster.h"
 
+#include "server/cluster/peers.h"
+
 namespace varpulis::server {
 
 Cluster::Cluster(const Parts& parts, Options options)
     : parts_(parts),
       registry_(parts.directory),
-      coordinator_(registry_, parts.scheduler, std::move(options.coordinator)),
-      workers_(coordinator_, parts.link,
+      coordinator_(registry_, parts.scheduler, parts.link, std::move(options.coordinator)),
+      workers_(coordinator_, coordinator_.link(),
                {.compile = [this](const hosting::Assignment& program) { return compile(program); },
                 .check_connectors = std::move(options.check_connectors),
                 .run = std::move(options.run)}),
       scaling_(std::move(options.scaling), parts.outside, coordinator_.options().tell),
       chat_(std::move(options.chat), parts.outside, parts.scheduler),
-      note_former_cluster_(std::move(options.note_former_cluster)) {
+      note_former_cluster_(std::move(options.note_former_cluster)),
+      health_(std::move(options.health)) {
   coordinator_.workloads().set_welcome(coordinator_.options().welcome);
 }
 
@@ -49,9 +52,21 @@ Result<void> Cluster::replace_directory(const std::string& origin,
                                });
 }
 
+CoordinatorHealth Cluster::health() const {
+  return parts_.peers != nullptr ? parts_.peers->standing().health : health_();
+}
+
 std::optional<EngineStatus> Cluster::engine() const {
+  if (coordinator_.options().storage == nullptr) return std::nullopt;
+  std::string probe_error = health().jetstream.value_or("");
   const MutexLock lock(mutex_);
-  return coordinator_.options().storage == nullptr ? std::nullopt : std::optional(engine_);
+  EngineStatus status = engine_;
+  if (status.is_up && !probe_error.empty()) {
+    status.is_up = false;
+    status.trouble = std::move(probe_error);
+    status.replicas_in_sync = 0;
+  }
+  return status;
 }
 
 void Cluster::set_engine(EngineStatus status) {
@@ -67,7 +82,7 @@ Result<cluster::RemoteWorkers::Compiled> Cluster::compile(const hosting::Assignm
 }
 
 std::string_view status_word(const cluster::MachineView& machine) {
-  return machine.is_silent ? "unhealthy" : machine.record->is_draining ? "draining" : "ready";
+  return machine.is_lost() ? "unhealthy" : machine.record->is_draining ? "draining" : "ready";
 }
 
 std::uint64_t events_of(const cluster::MachineView& machine) {
