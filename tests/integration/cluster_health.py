@@ -5,15 +5,15 @@ import json
 import re
 import subprocess
 import threading
+import time
 import urllib.error
 import urllib.request
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from connectors import wait_until
 from counted_load import KEY, call
 from machine_test import Host
-from program import Program
+from program import SLOWDOWN, Program
 from small_machine import SmallDisk
 
 
@@ -49,7 +49,7 @@ class OwnDisk(SmallDisk):
         owner = Program()
         owner.setUp()
         test.addCleanup(owner.doCleanups)
-        super().__init__(owner, 600)
+        super().__init__(owner, 400)
         self.program = owner.program
 
     @contextlib.contextmanager
@@ -101,11 +101,13 @@ class ThreeNodes:
         return done.returncode, json.loads(done.stdout or "{}")
 
     def wait(self, condition: Callable[[], bool], what: str) -> None:
-        try:
-            wait_until(condition, what)
-        except TimeoutError:
-            logs = "".join(f"\n--- {name}\n{node.log.read_text()[-5000:]}" for name, node in self.nodes.items())
-            self.test.fail(f"timeout waiting for {what}: {self.status()}{logs}")
+        """Polls slowly, because most conditions start a process."""
+        end = time.monotonic() + 60 * SLOWDOWN
+        while not condition():
+            if time.monotonic() > end:
+                logs = "".join(f"\n--- {name}\n{node.log.read_text()[-5000:]}" for name, node in self.nodes.items())
+                self.test.fail(f"timeout waiting for {what}: {self.status()}{logs}")
+            time.sleep(0.3)
 
     def wait_until_healthy(self) -> None:
         def is_healthy() -> bool:

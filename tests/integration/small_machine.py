@@ -55,7 +55,8 @@ class SmallDisk:
         with open(self.folder / "filler", "ab") as file:
             while (more := self.free() - left) > 0:
                 with contextlib.suppress(OSError):  # the program has written something meanwhile
-                    os.posix_fallocate(file.fileno(), file.seek(0, os.SEEK_END), more)
+                    # In steps, because a failed allocation is rolled back completely.
+                    os.posix_fallocate(file.fileno(), file.seek(0, os.SEEK_END), min(max(more // 2, 4096), more))
 
     def make_room(self) -> None:
         (self.folder / "filler").unlink()
