@@ -86,7 +86,8 @@ class MachineSetup {
     if (session_.interrupted) return {};
     machine_.has_joined = true;
     machine_.cluster.secret = trust_.secret;
-    VARPULIS_CHECK(save_when_disk_has_space());
+    VARPULIS_CHECK(with_disk_space([this] { return write_trust_file(folder_, trust_); }));
+    VARPULIS_CHECK(with_disk_space([this] { return write_machine_file(folder_, machine_); }));
     // Every user could read the token, or the key, in the command line of this process.
     if (invocation_.positionals.size() > 1 || gave_key()) return start_anew(folder_, session_);
     if (machine_.cluster.requires_tls && trust_.mode != TlsMode::require)
@@ -221,7 +222,9 @@ class MachineSetup {
     return issue_certificate();
   }
 
-  Result<void> issue_certificate() { return NodeCertificate(clock_, folder_, machine_.address).issue(trust_); }
+  Result<void> issue_certificate() {
+    return with_disk_space([this] { return NodeCertificate(clock_, folder_, machine_.address).issue(trust_); });
+  }
 
   /// The engines are not running yet, so a step of a rotation need not wait for its turn.
   Result<void> fetch_trust(NodeClient& client) {
@@ -254,12 +257,13 @@ class MachineSetup {
     }
   }
 
-  Result<void> save_when_disk_has_space() {
+  /// Retries while the disk is full.
+  Result<void> with_disk_space(const std::function<Result<void>()>& write) {
     for (bool has_noted = false;; static_cast<void>(clock_.wait_until(clock_.now() + join_pause))) {
-      const Result<void> space = check_disk_space(folder_);
-      Result<void> saved = write_trust_file(folder_, trust_);
-      if (saved) saved = write_machine_file(folder_, machine_);
-      if (saved || space || session_.interrupted) return saved;
+      Result<void> space = check_disk_space(folder_);
+      Result<void> written = write();
+      if (space) space = check_disk_space(folder_);
+      if (written || space || session_.interrupted) return written;
       if (!std::exchange(has_noted, true)) note("waiting to start: " + space.error().message());
     }
   }
