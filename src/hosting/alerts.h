@@ -38,7 +38,8 @@ class AlertOutlet {
   /// Does not wait.
   virtual void add(Alerts alerts) = 0;
   /// A checkpoint follows, after which the journal does not give again what was added. May wait for a disk.
-  virtual void secure() = 0;
+  /// False: some are only in memory for now, and the checkpoint should be postponed.
+  [[nodiscard]] virtual bool secure() = 0;
 
  protected:
   ~AlertOutlet() = default;

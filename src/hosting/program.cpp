@@ -121,8 +121,10 @@ live::Instance::Options Program::instance_options() {
   // Tables grow by doubling, and other state needs memory too: eviction has to start well before the limit stops the pipeline.
   options.engine.memory_budget = surroundings_.memory.limits().program / 4;
   const auto write_aside = [this](std::function<Result<void>()> work) {
-    return saver_->begin(
-        [this, work = std::move(work), bytes = account_->bytes()] { return write_checkpoint(work, bytes); });
+    return saver_->begin([this, work = std::move(work), bytes = account_->bytes(),
+                          may_postpone = !instance_->input().needs_checkpoint()] {
+      return write_checkpoint(work, bytes, may_postpone);
+    });
   };
   options.steps = {
       .epoch_size = engine::EpochSize::for_streams(plan_->stages.size()).at_most(engine::epoch_events_max(*plan_)),
@@ -328,7 +330,7 @@ void Program::close(std::function<void(Result<void>)> done) {
     // Many programs close together, and each waits for the disk.
     static_cast<void>(saver_->begin([this, done] {
       const RunningHere running(crash_note_);
-      const Result<void> closed = write_checkpoint([this] { return save_last(); }, account_->bytes());
+      const Result<void> closed = write_checkpoint([this] { return save_last(); }, account_->bytes(), false);
       stop(closed ? Error(ErrorCode::unavailable, fmt::format("{} was stopped", who_.name)) : closed.error());
       {
         const MutexLock lock(mutex_);

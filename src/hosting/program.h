@@ -211,7 +211,8 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   [[nodiscard]] bool may_save();
   void refuse_stuck_requests();
   [[nodiscard]] bool may_load();
-  [[nodiscard]] Result<void> write_checkpoint(const std::function<Result<void>()>& write, std::uint64_t state_bytes);
+  [[nodiscard]] Result<void> write_checkpoint(const std::function<Result<void>()>& write, std::uint64_t state_bytes,
+                                              bool may_postpone);
   [[nodiscard]] bool wait_to_save_last();
   [[nodiscard]] Result<void> claim_for_request(std::uint64_t bytes);
   void estimate_state(bool is_at_rest = false);

@@ -348,6 +348,10 @@ Result<void> Deployment::take_saved(codec::EventReader& reader, const Result<voi
   const Saving saved = std::move(*saving_);
   saving_.reset();
   if (result) return note_saved(reader, saved.what);
+  if (!saved.copy && result.error().code() == ErrorCode::cancelled) {
+    next_checkpoint_ = std::min(next_checkpoint_, surroundings_.clock->now() + 5 * ns_per_s);
+    return {};
+  }
   if (!saved.copy || result.error().code() != ErrorCode::unavailable) return result.error();
   // There is no room for a copy: this process does it, at once.
   options_.saves_aside = false;

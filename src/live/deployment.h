@@ -33,6 +33,7 @@ class Deployment {
   using Executor = std::function<void(std::size_t count, const std::function<void(std::size_t)>& work)>;
 
   /// Does work that waits for the disk, while the caller goes on. When that is done it has step() called: wakes_at() does not cover it.
+  /// The error `cancelled` postpones the checkpoint.
   using Writer = std::function<std::future<Result<void>>(std::function<Result<void>()> work)>;
 
   struct Options {

@@ -4,11 +4,15 @@ usage: failure_detection_test.py PROGRAM
 """
 import signal
 import time
+import urllib.request
 
 from clusters import DEFAULT_TIMEOUT, PAIRS, Cluster
+from connectors import wait_until
 from coordinators import Coordinators
 from frozen import freeze
 from program import Program, main
+
+from server import free_port
 
 NEVER = 3600
 
@@ -48,6 +52,18 @@ class Detection(Program):
         owner.kill()
         cluster.wait_until_running(away_from=owner)
         self.assertEqual([row["took"] for row in cluster.send({"event_type": "Close", "id": 1, "at": 7}, "close").json["output_events"]], [5])
+
+    def test_an_alert_that_the_leader_has_not_received_survives_its_worker(self):
+        cluster, port = Cluster(self, timeout=NEVER, worker_options=("--checkpoint-interval", "200ms")), free_port()
+        cluster.deploy(f'connector In = http(port: {port})\nstream All = Reading.from(In) .alert(message: "{{n}}")')
+        owner = cluster.owner()
+        freeze(cluster.process.pid)
+        urllib.request.urlopen(urllib.request.Request(f"http://127.0.0.1:{port}/events", b'{"n": 7}', {"Content-Type": "application/json"}), timeout=60).close()
+        time.sleep(4)  # a checkpoint is due, and waits 2 s for the alert
+        owner.kill()
+        cluster.restart()
+        owner.start()
+        wait_until(lambda: [each["message"] for each in cluster.call("GET", "/api/v1/alerts").json["alerts"]] == ["7"], "the alert", 30)
 
     def test_a_pause_of_three_seconds_causes_no_failover(self):
         cluster = Cluster(self, timeout=DEFAULT_TIMEOUT)

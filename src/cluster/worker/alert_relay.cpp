@@ -28,11 +28,14 @@ void AlertRelay::add(hosting::Alerts alerts) {
   came_->raise();
 }
 
-void AlertRelay::secure() {
-  constexpr std::int64_t patience = 2 * ns_per_s, interval = 10 * ns_per_ms;
-  const std::uint64_t added = added_;
+bool AlertRelay::secure() {
+  constexpr std::int64_t patience = 2 * ns_per_s, interval = 10 * ns_per_ms, postponement_max = 5 * ns_per_minute;
+  const std::uint64_t added = added_, delivered = delivered_;
   const std::int64_t end = scheduler_.now() + patience;
   while (delivered_ < added && !is_failing_ && !ends_ && scheduler_.now() < end) scheduler_.pause(interval);
+  // With more alerts than the coordinator accepts, the queue never empties.
+  const bool is_moving = delivered_ > delivered;
+  return delivered_ >= added || is_moving || scheduler_.now() - sending_since_ > postponement_max;
 }
 
 std::vector<hosting::Alerts> AlertRelay::next_request() {
@@ -59,6 +62,7 @@ std::vector<hosting::Alerts> AlertRelay::next_request() {
 void AlertRelay::deliver(const Send& send) {
   constexpr std::int64_t retry_pause = 500 * ns_per_ms;
   for (std::vector<hosting::Alerts> request = next_request(); !request.empty(); request = next_request()) {
+    sending_since_ = scheduler_.now();
     while (!scheduler_.awaited<void>([&](Done<void> done) { send(request, std::move(done)); })) {
       is_failing_ = true;
       if (ends_) return;

@@ -25,8 +25,8 @@ class AlertRelay final : public hosting::AlertOutlet {
 
   [[nodiscard]] bool has_room() const override { return bytes_ < waiting_bytes_max; }
   void add(hosting::Alerts alerts) override;
-  /// Waits a moment for a coordinator that answers; a checkpoint does not depend on it.
-  void secure() override;
+  /// Waits a moment for a coordinator that answers. During a long outage checkpoints resume, or journals would fill up.
+  [[nodiscard]] bool secure() override;
 
  private:
   [[nodiscard]] std::vector<hosting::Alerts> next_request();
@@ -37,6 +37,7 @@ class AlertRelay final : public hosting::AlertOutlet {
   std::atomic<std::size_t> bytes_ = 0;
   std::atomic<std::uint64_t> added_ = 0, delivered_ = 0;  // alerts
   std::atomic<bool> is_failing_ = false, ends_ = false;
+  std::atomic<std::int64_t> sending_since_ = 0;  // of the current request, with its retries
   Mutex mutex_;
   std::deque<hosting::Alerts> waiting_ VARPULIS_GUARDED_BY(mutex_);
   std::map<std::string, std::uint64_t> missed_ VARPULIS_GUARDED_BY(mutex_);  // by program

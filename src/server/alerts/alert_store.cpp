@@ -103,10 +103,11 @@ void AlertStore::write() {
   for (const Waiting& each : change.additions) waiting_bytes_ -= bytes_of_alerts(each.alerts);
 }
 
-void AlertStore::secure() {
+bool AlertStore::secure() {
   write();
   if (const Result<void> synced = file_.sync(); !synced)
     tell(fmt::format("the last alerts may not survive this machine: {}", synced.error().message()));
+  return true;
 }
 
 /// Afterwards the file has all that was added.

@@ -28,7 +28,7 @@ class AlertStore final : public hosting::AlertOutlet {
 
   [[nodiscard]] bool has_room() const override { return waiting_bytes_ < waiting_bytes_max; }
   void add(hosting::Alerts alerts) override;
-  void secure() override;
+  bool secure() override;
   /// From a worker. Waits until they survive the process, and among several coordinators this machine. After an error the
   /// worker has to bring them again.
   [[nodiscard]] Result<void> take(std::vector<hosting::Alerts> all);
