@@ -54,7 +54,7 @@ class Detection(Program):
         self.assertEqual([row["took"] for row in cluster.send({"event_type": "Close", "id": 1, "at": 7}, "close").json["output_events"]], [5])
 
     def test_an_alert_that_the_leader_has_not_received_survives_its_worker(self):
-        cluster, port = Cluster(self, timeout=NEVER, worker_options=("--checkpoint-interval", "200ms")), free_port()
+        cluster, port = Cluster(self, "--allow-listen", timeout=NEVER, worker_options=("--allow-listen", "--checkpoint-interval", "200ms")), free_port()
         cluster.deploy(f'connector In = http(port: {port})\nstream All = Reading.from(In) .alert(message: "{{n}}")')
         owner = cluster.owner()
         freeze(cluster.process.pid)
