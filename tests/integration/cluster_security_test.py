@@ -10,6 +10,7 @@ import shutil
 import socket
 import ssl
 import sys
+import tarfile
 
 from clusters import Cluster, Member
 from coordinators import Coordinators
@@ -93,6 +94,22 @@ class OneNode(SecureNodes):
         for port in (first.port, first.port + 1, second.port, second.port + 1):
             self.assertEqual(request(port, "/api/v1/pipelines"), "tls_required")
             self.pipelines(port, first.await_saying(PIN))
+
+    def test_stored_state_of_a_rotated_cluster(self) -> None:
+        (example,) = (pathlib.Path(__file__).resolve().parents[1] / "stored").glob("*/security.tar.xz")
+        with tarfile.open(example) as archive:
+            archive.extractall(self.folder.name)
+        printed, first = pathlib.Path(self.path("token.txt")).read_text(), Host(self, "first")
+        (token,) = re.findall(TOKEN, printed)
+        # The stored ports may belong to another test by now.
+        for file in (pathlib.Path(self.path(f"first/{name}.json")) for name in ("machine", "coordinator/coordinator/member")):
+            stored = json.loads(file.read_text())
+            stored["members"][0] |= {"url": f"http://127.0.0.1:{first.port}", "ports": first.port + 20}
+            file.write_text(json.dumps(stored))
+        first.launch("join", token, *first.options, "--engine-port", str(first.port + 20)).await_saying("it leads")
+        self.pipelines(first.port, re.findall(PIN, printed)[0])
+        body = {"token": json.loads(decoded(token))["password"], "name": "second"}
+        self.assertEqual(request(first.port, "/api/v1/cluster/join", self.client_tls("first"), body), "ok")
 
     def test_with_certificates_of_the_user(self) -> None:
         authority = Authority(self.folder.name, "own")
