@@ -11,6 +11,7 @@ import socket
 import ssl
 import sys
 import tarfile
+import urllib.request
 
 from clusters import Cluster, Member
 from coordinators import Coordinators
@@ -199,6 +200,21 @@ class SeparateRoles(SecureNodes):
         self.assertEqual(request(strict.port, "/health"), "tls_required")
         self.assertIn("at least 16 characters", self.run_program(*worker, "--member-tls", "require", "--api-key", "short", code=1).stderr)
         self.assertIn("would reject the other nodes", self.run_program(*worker, "--require-tls", code=1).stderr)
+
+    def test_a_forwarded_plaintext_stream_ends_at_the_switch(self) -> None:
+        options = ("--member-tls", "accept", *TO_HOOK)
+        cluster = Cluster(self, *options, key=KEY, workers=1, survives=False, worker_options=options)
+        cluster.deploy(self.rules)
+        self.assertIn("have not switched to mutual TLS", cluster.command("cluster", "status").stdout)
+        results = urllib.request.Request(f"{cluster.workers['w1'].url}/api/v1/pipelines/rules/logs", headers={"x-api-key": KEY})
+        with urllib.request.urlopen(results, timeout=60) as stream:
+            self.assertIn("text/event-stream", stream.headers["Content-Type"])
+            # As the supervisors do.
+            for mode in ("connect", "require"):
+                for name in ("coordinator", "w1"):
+                    self.path(f"{name}/member/tls/{mode}", "")
+            self.wait(lambda: not stream.readline(), "the end of the stream")
+        self.assertIn("Nodes use mutual TLS", cluster.workers["w1"].command("cluster", "status").stdout)
 
 
 if __name__ == "__main__":
