@@ -112,9 +112,9 @@ Result<std::unique_ptr<Listener>> Listener::open(Loop& loop, const Address& addr
   if (own.is_v6() && own.is_unspecified()) {
     if (error == boost::asio::error::address_family_not_supported) {
       endpoint = tcp::endpoint(tcp::v4(), address.port);
-      state->acceptor.open(endpoint.protocol(), error);
+      state->acceptor.open(endpoint.protocol(), error);  // NOLINT(bugprone-unused-return-value)
     } else if (!error) {
-      state->acceptor.set_option(boost::asio::ip::v6_only(false), error);
+      state->acceptor.set_option(boost::asio::ip::v6_only(false), error);  // NOLINT(bugprone-unused-return-value)
     }
   }
   // A program that was killed comes back while its old connections are still remembered.
