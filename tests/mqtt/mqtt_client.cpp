@@ -67,7 +67,7 @@ int main(int count, char** arguments) {
     if (key == "version") options.version = number(value);
     if (key == "client_id") options.client_id = value;
     if (key == "username") options.username = value;
-    if (key == "password") options.password = value;
+    if (key == "password") options.password = varpulis::Secret(value);
     if (key == "keeps_session") options.keeps_session = value == "true";
     if (key == "keep_alive") options.keep_alive = std::chrono::seconds(number(value));
     if (key == "unacknowledged_max") options.unacknowledged_max = static_cast<std::size_t>(number(value));
