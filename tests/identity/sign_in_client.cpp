@@ -55,7 +55,7 @@ Result<std::unique_ptr<identity::SignInProvider>> open(net::Loop& loop, int coun
     if (key == "scope") oidc.scope = value;
     if (key == "github") github.site = github.api = value;
     if (key == "client_id") client.client_id = value;
-    if (key == "client_secret") client.client_secret = value;
+    if (key == "client_secret") client.client_secret = varpulis::Secret(value);
     if (key == "callback") client.callback = value;
     if (key == "otherwise") roles.otherwise = value;
     if (key.starts_with("group:")) roles.rules.push_back({.group = key.substr(key.find(':') + 1), .role = value});
