@@ -30,8 +30,8 @@ void Clients::send_one(const Series& series) {
     sent_[series.program][event].acknowledged_at = world.timeline().now();
 }
 
-bool Clients::deliver(const std::string& program, const hosting::ForwardedRequest& request) {
-  while (!ask_coordinator(program, request)) {
+bool Clients::deliver(const std::string& program, const hosting::ForwardedRequest& request, std::int64_t timeout) {
+  while (!ask_coordinator(program, request, timeout)) {
     site_.world.count("requests sent again");
     if (!process_.wait_until(process_.now() + site_.world.about(200 * ns_per_ms, 2 * ns_per_s))) return false;
   }
@@ -46,11 +46,13 @@ bool Clients::ask_worker(const Series& series, const hosting::ForwardedRequest& 
   return answer && !answer->front().failure;
 }
 
-bool Clients::ask_coordinator(const std::string& program, const hosting::ForwardedRequest& request) {
+bool Clients::ask_coordinator(const std::string& program, const hosting::ForwardedRequest& request,
+                              std::int64_t timeout) {
   const auto serve = [program, request](Leader& leader, const auto& reply) {
     leader.deliveries().take(program, request, {}, reply);
   };
-  return process_.awaited<hosting::Taken>([&](const auto& done) { gateway_.ask<hosting::Taken>(serve, done); }).ok();
+  return process_.awaited<hosting::Taken>([&](const auto& done) { gateway_.ask<hosting::Taken>(serve, done, timeout); })
+      .ok();
 }
 
 }  // namespace varpulis::sim

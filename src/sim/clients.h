@@ -27,7 +27,8 @@ class Clients {
   /// One more client begins to send.
   void send(Series series);
   /// On a fiber of process(): retries until the request is acknowledged. False: the process has ended.
-  [[nodiscard]] bool deliver(const std::string& program, const hosting::ForwardedRequest& request);
+  [[nodiscard]] bool deliver(const std::string& program, const hosting::ForwardedRequest& request,
+                             std::int64_t timeout = Network::default_timeout);
   [[nodiscard]] bool are_done() const { return sending_ == 0; }
   [[nodiscard]] Process& process() { return process_; }
   /// By the numbers of the events.
@@ -36,7 +37,8 @@ class Clients {
  private:
   void send_one(const Series& series);
   [[nodiscard]] bool ask_worker(const Series& series, const hosting::ForwardedRequest& request);
-  [[nodiscard]] bool ask_coordinator(const std::string& program, const hosting::ForwardedRequest& request);
+  [[nodiscard]] bool ask_coordinator(const std::string& program, const hosting::ForwardedRequest& request,
+                                     std::int64_t timeout);
 
   Site& site_;
   Process process_;

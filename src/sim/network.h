@@ -8,13 +8,15 @@ namespace varpulis::sim {
 
 class Network {
  public:
+  static constexpr std::int64_t default_timeout = 10 * ns_per_s;
+
   explicit Network(World& world) : world_(world) {}
 
   struct Request {
     Process& from;
     Process* to = nullptr;  // null: no process listens at that address
     Edge edge = Edge::network;
-    std::int64_t patience = 10 * ns_per_s;
+    std::int64_t patience = default_timeout;
     ErrorCode silence = ErrorCode::io;  // of the error without an answer
   };
   /// `serve` is called at the other end, unless the request is lost; `done` once, and never before this returns.

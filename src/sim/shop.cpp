@@ -4,6 +4,8 @@ namespace varpulis::sim {
 namespace {
 
 constexpr std::int64_t order_interval_s = 4, first_order_s = 1'600'000'000;
+/// A producer has to find the leader among frozen coordinators within the grace period of live::InputWatch.
+constexpr std::int64_t order_timeout = 2 * ns_per_s;
 
 bool is_paid(std::int64_t order) { return order % 5 != 0; }
 
@@ -26,7 +28,7 @@ void Shop::send_orders(Clients& clients) {
     hosting::ForwardedRequest request{
         .key = fmt::format("order {}", order), .events = {shop_event("Order", order, order)}, .ids = {}};
     if (is_paid(order - 1)) request.events.push_back(shop_event("Payment", order - 1, order));
-    if (!clients.deliver(program, request)) return;
+    if (!clients.deliver(program, request, order_timeout)) return;
     if (!process.wait_until(std::max(process.now(), begun + (order * order_interval_s * ns_per_s)))) return;
   }
   is_closed_ = true;

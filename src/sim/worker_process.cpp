@@ -89,7 +89,7 @@ Result<void> WorkerProcess::start_agent() {
 
 /// `serve` gets the coordinator and a Done, whose answer comes back as bytes.
 template <typename T, typename Serve>
-void WorkerProcess::ask_coordinator(Serve serve, cluster::Done<T> done) {
+void WorkerProcess::ask_coordinator(Serve serve, cluster::Done<T> done, std::int64_t timeout) {
   gateway_.ask<std::string>(
       [serve = std::move(serve)](Leader& leader, const cluster::Done<std::string>& reply) {
         serve(leader.coordinator(), [reply](const Result<T>& answer) {
@@ -98,7 +98,8 @@ void WorkerProcess::ask_coordinator(Serve serve, cluster::Done<T> done) {
       },
       [done = std::move(done)](const Result<std::string>& bytes) {
         done(bytes ? cluster::wire_value<T>(*bytes) : bytes.error());
-      });
+      },
+      timeout);
 }
 
 void WorkerProcess::enrol(const cluster::Registration& registration, cluster::Done<cluster::Welcome> done) {
@@ -116,7 +117,7 @@ void WorkerProcess::report(const std::string& machine, const cluster::Report& re
             machine, std::make_shared<const cluster::Report>(cluster::wire_value<cluster::Report>(bytes).value()));
         reply(heard ? Result<Shares>(Shares()) : heard.error());
       },
-      std::move(done));
+      std::move(done), Leader::report_interval);  // as in HttpUplink
 }
 
 void WorkerProcess::await_workload(const std::string& machine, const std::string& known,

@@ -34,7 +34,7 @@ class WorkerProcess final : cluster::Uplink {
   void await_workload(const std::string& machine, const std::string& known,
                       cluster::Done<std::optional<cluster::Workload>> done) override;
   template <typename T, typename Serve>
-  void ask_coordinator(Serve serve, cluster::Done<T> done);
+  void ask_coordinator(Serve serve, cluster::Done<T> done, std::int64_t timeout = Network::default_timeout);
 
   void live();
   [[nodiscard]] Result<void> open_folder();
