@@ -6,10 +6,11 @@ import signal
 import time
 import urllib.request
 
-from clusters import DEFAULT_TIMEOUT, PAIRS, Cluster
+from clusters import DEFAULT_TIMEOUT, PAIRS, Cluster, Member
 from connectors import wait_until
 from coordinators import Coordinators
 from frozen import freeze
+from machines import Between
 from program import Program, main
 
 from server import free_port
@@ -64,6 +65,20 @@ class Detection(Program):
         cluster.restart()
         owner.start()
         wait_until(lambda: [each["message"] for each in cluster.call("GET", "/api/v1/alerts").json["alerts"]] == ["7"], "the alert", 30)
+
+    def test_a_delayed_request_does_not_duplicate_an_alert(self):
+        cluster, bodies = Cluster(self, workers=0, survives=False), {}
+        link = Between(self, cluster)
+        link.change = lambda path, body: bodies.update({path: body}) or body
+        Member(self, "w1", "server", "--coordinator", link.url, "--worker-id", "w1")
+        wait_until(lambda: cluster.status()["workers"][0]["takes_no_pipelines"] == "", "the first heartbeat")
+        cluster.deploy('stream All = Reading .alert(message: "{n}")')
+        for count in (1, 2):  # equal events are separate alerts
+            cluster.post("events", {"event_type": "Reading", "timestamp": "2026-03-02T09:00:00Z", "fields": {"n": 7}})
+            wait_until(lambda count=count: len(cluster.call("GET", "/api/v1/alerts").json["alerts"]) == count, "the alert")
+        path = "/api/v1/cluster/workers/w1/alerts"
+        self.assertEqual(cluster.call("POST", path, bodies[path]).status, 200)
+        self.assertEqual(len(cluster.call("GET", "/api/v1/alerts").json["alerts"]), 2)
 
     def test_a_pause_of_three_seconds_causes_no_failover(self):
         cluster = Cluster(self, timeout=DEFAULT_TIMEOUT)

@@ -66,6 +66,8 @@ void AlertStore::add(hosting::Alerts alerts) {
 Result<void> AlertStore::take(std::vector<hosting::Alerts> all) {
   AlertChange change = empty_change();
   for (hosting::Alerts& alerts : all) {
+    // A first attempt that the network delayed can arrive after its retry, or after a successor's replay.
+    alerts.may_be_repeated = true;
     if (std::optional<Waiting> next = addition_of(std::move(alerts))) change.additions.push_back(std::move(*next));
   }
   Result<void> made = change.additions.empty() ? Result<void>() : make(change);

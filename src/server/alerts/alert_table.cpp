@@ -10,7 +10,7 @@ constexpr std::string_view alert_schema = R"(
 CREATE TABLE alerts (tenant TEXT, number INTEGER, program TEXT, version INTEGER, stored_at INTEGER, bytes INTEGER,
                      rule TEXT, key TEXT, time INTEGER, fingerprint TEXT, summary TEXT, words TEXT, details TEXT);
 CREATE UNIQUE INDEX alerts_in_order ON alerts (tenant, number);
-CREATE INDEX alerts_of_program ON alerts (program, time);
+CREATE INDEX alerts_of_program ON alerts (program, time, fingerprint);
 CREATE TABLE programs (id TEXT PRIMARY KEY, tenant TEXT);
 CREATE TABLE tenants (id TEXT PRIMARY KEY, last INTEGER, bytes INTEGER, removed INTEGER, missed INTEGER, oldest_at INTEGER);
 )";
