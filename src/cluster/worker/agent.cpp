@@ -57,6 +57,11 @@ void Agent::pull(PullCall call, Done<PullCall::Answer> done) {
   else done(Error(ErrorCode::not_found, "its source does not have it"));
 }
 
+/// A worker whose heartbeats fail may hold an outdated generation, to which the leader sends no events.
+void Agent::note_probe() {
+  if (trouble().empty()) options_.leader_watch.confirm(parts_.scheduler.now());
+}
+
 void Agent::forward(ForwardCall call, Done<ForwardCall::Answer> done) {
   parts_.link.send(call.target, call.call, std::move(call.bytes), std::move(done));
 }

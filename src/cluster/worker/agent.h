@@ -38,7 +38,7 @@ class Agent {
   void release();
 
   void pull(PullCall call, Done<PullCall::Answer> done);
-  void note_probe() { options_.leader_watch.confirm(parts_.scheduler.now()); }
+  void note_probe();
   void forward(ForwardCall call, Done<ForwardCall::Answer> done);
   [[nodiscard]] bool takes_events(const std::string& program) const;
   [[nodiscard]] bool serves_letters(const std::string& program) const;
