@@ -1,4 +1,4 @@
-"""Documentation uses the standard terms of the field, so that readers can recognize them and search for them."""
+"""User-facing text uses the standard terms of the field, so that readers can recognize them and search for them."""
 from __future__ import annotations
 
 import os
@@ -33,9 +33,15 @@ PHRASES = {
     r"; (without it\b|[^;.]{1,40} without it\.)": "Default: ...",
 }
 PATTERNS = {re.compile(phrase.replace(" ", r"(?: |\n *)"), re.IGNORECASE): term for phrase, term in PHRASES.items()}
-# Pages that the program prints, and the text that is compiled into it for them.
-GENERATED = ("docs/guide/cli.md", "docs/reference/connectors/", "src/connect/pages/",
-             *(f"docs/reference/{name}.md" for name in ("api", "formats", "language", "metrics", "operators")))
+# Phrases that must stay as released, because users' scenario files quote them.
+RELEASED = "src/scenario/released_phrases.h"
+SOURCE_DIRECTORIES = ("src/", "apps/", "clients/", "console/src/", "editors/vscode/", "deploy/")
+CPP_TOKEN = re.compile(r"""
+      //[^\n]* | /\*.*?\*/ | '(?:\\.|[^'\\\n])'
+    | R"(?P<delimiter>\w*)\((?P<raw>.*?)\)(?P=delimiter)"
+    | (?P<literals>(?:"(?:\\.|[^"\\\n])*"\s*)+)
+""", re.DOTALL | re.VERBOSE)
+SCRIPT_TOKEN = re.compile(r"""//[^\n]*|/\*.*?\*/|(?P<quote>["'`])(?P<text>(?:\\.|[^\\])*?)(?P=quote)""", re.DOTALL)
 NOT_PROSE = re.compile(r"""
       ^[ ]*(?P<fence>`{3,}|~{3,})[^`\n]*\n.*?^[ ]*(?P=fence)       # fenced block
     | (?<!`)(?P<ticks>`+)(?!`)(?:(?!\n\n).)+?(?<!`)(?P=ticks)(?!`)  # code span
@@ -55,17 +61,30 @@ def findings(text: str) -> Iterator[tuple[int, str]]:
             yield links.line_of(text, found.start()), f"nonstandard wording '{' '.join(found[0].split())}': write {term}"
 
 
-def documents(root: pathlib.Path) -> Iterator[str]:
-    for directory, children, names in os.walk(root):
-        children[:] = [child for child in children if child not in ("build", "node_modules") and not child.startswith(".")]
-        for name in (name for name in names if name.endswith(".md")):
-            path = pathlib.Path(directory, name).relative_to(root)
-            is_fixture = "tests" in path.parts and name != "README.md"
-            if not is_fixture and not path.as_posix().startswith(GENERATED):
-                yield path.as_posix()
+def strings(source: str, suffix: str) -> Iterator[tuple[int, str]]:
+    """The offset and text of each string literal. Adjacent C++ literals are joined."""
+    if suffix in (".cpp", ".h"):
+        for token in CPP_TOKEN.finditer(source):
+            joined = "".join(re.findall(r'"((?:\\.|[^"\\])*)"', token["literals"] or ""))
+            yield token.start(), token["raw"] or joined.replace("\\n", " ")
+    else:
+        yield from ((token.start(), token["text"] or "") for token in SCRIPT_TOKEN.finditer(source))
+
+
+def findings_in(root: pathlib.Path, path: pathlib.Path) -> Iterator[tuple[int, str]]:
+    is_test = {"test", "tests", "testing"} & set(path.parts) or path.stem.endswith(("_test", "_fuzzer", "_bench"))
+    if path.suffix == ".md" and (path.name == "README.md" or "tests" not in path.parts):
+        yield from findings(prose((root / path).read_text()))
+    elif path.suffix in (".cpp", ".h", ".ts", ".json") and not is_test and path.as_posix().startswith(SOURCE_DIRECTORIES):
+        source = (root / path).read_text()
+        for offset, text in strings(source, path.suffix):
+            if " " in text:  # a single word is a name, and names stay as released
+                yield from ((links.line_of(source, offset) + line - 1, message) for line, message in findings(text))
 
 
 def check(root: pathlib.Path) -> Iterator[str]:
-    for path in documents(root):
-        for line, message in findings(prose((root / path).read_text())):
-            yield f"{path}:{line}: {message}"
+    for directory, children, names in os.walk(root):
+        children[:] = [child for child in children if child not in ("build", "node_modules") and not child.startswith(".")]
+        for path in (pathlib.Path(directory, name).relative_to(root) for name in names):
+            if path.as_posix() != RELEASED:
+                yield from (f"{path.as_posix()}:{line}: {message}" for line, message in findings_in(root, path))

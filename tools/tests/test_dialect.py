@@ -25,10 +25,20 @@ class Dialect(TreeCase):
     def test_an_unmatched_backtick_ends_with_its_paragraph(self) -> None:
         self.assertEqual(len(self.problems("a `\n\nmend `x`")), 1)
 
-    def test_ignores_generated_pages_fixtures_and_dependencies(self) -> None:
-        for path in ("docs/guide/cli.md", "docs/reference/connectors/a.md", "tests/a/alerts.md", "build/a.md", "console/node_modules/a/README.md"):
+    def test_ignores_fixtures_and_dependencies(self) -> None:
+        for path in ("tests/a/alerts.md", "build/a.md", "console/node_modules/a/README.md"):
             with self.subTest(path):
                 self.assertEqual(self.problems("mend", path), [])
 
     def test_checks_the_readme_of_a_test_directory(self) -> None:
         self.assertEqual(len(self.problems("mend", "tests/stored/README.md")), 1)
+
+    def test_checks_string_literals(self) -> None:
+        for path, text in (("src/a.cpp", '\nf("the other "\n  "side");'), ("apps/a.h", 'R"x(a\nno room)x"'), ("clients/a.cpp", '\'"\'\n"a\\nmend"'),
+                           ("console/src/a/texts/en.json", '{\n"a": "Mend it"}'), ("editors/vscode/src/a.ts", "// it's\nf(`begins anew`)")):
+            with self.subTest(path):
+                self.assertEqual(sum(problem.startswith(f"{path}:2: ") for problem in self.problems(text, path)), 1)
+
+    def test_ignores_comments_names_and_tests_in_source(self) -> None:
+        self.assertEqual(self.problems('// "mend it"\n/* "mend it" */ mend("/dlq/mend", "no", "room");', "src/a.cpp"), [])
+        self.assertEqual(self.problems('"mend it"', "src/a_test.cpp"), [])
