@@ -31,7 +31,8 @@ namespace {
 void propose(Diagnostic& diagnostic, SourceSpan at, std::string_view name, const std::string& meant, bool is_certain) {
   const std::string written = written_name(meant);
   diagnostic.label = did_you_mean(meant);
-  diagnostic.help = written == meant ? fmt::format("replace `{}` by `{}`", name, meant) : fmt::format("replace `{}` by {}", name, written);
+  diagnostic.help = written == meant ? fmt::format("replace `{}` with `{}`", name, meant)
+                                     : fmt::format("replace `{}` with {}", name, written);
   diagnostic.fixes.push_back({.at = at,
                               .replacement = written,
                               .title = diagnostic.help,

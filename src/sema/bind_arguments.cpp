@@ -22,19 +22,19 @@ using catalog::ParameterKind;
 std::string_view wanted(ParameterKind kind) {
   switch (kind) {
     case ParameterKind::constant: return "a constant";
-    case ParameterKind::integer: return "a constant int";
+    case ParameterKind::integer: return "a constant integer";
     case ParameterKind::number: return "a constant number";
     case ParameterKind::duration: return "a constant duration such as `30s`";
     case ParameterKind::boolean: return "`true` or `false`";
     case ParameterKind::text: return "a constant string";
     case ParameterKind::name: return "a name";
-    case ParameterKind::names: return "a list of names: `[a, b]`";
-    case ParameterKind::call: return "a call of a function";
-    case ParameterKind::lambda: return "a lambda: `x => ...`";
+    case ParameterKind::names: return "an array of names such as `[a, b]`";
+    case ParameterKind::call: return "a function call";
+    case ParameterKind::lambda: return "a lambda such as `x => ...`";
     case ParameterKind::list_condition: return "a lambda such as `events => events.len() > 2`, or event types as in `A -> B`";
-    case ParameterKind::branch: return "a chain of operators: `.where(...).emit(...)`";
+    case ParameterKind::branch: return "an operator chain such as `.where(...).emit(...)`";
     case ParameterKind::step: return "an event type";
-    case ParameterKind::connector: return "the name of a connector";
+    case ParameterKind::connector: return "a connector name";
     case ParameterKind::expression:
     case ParameterKind::condition:
     case ParameterKind::aggregate: break;
@@ -75,9 +75,9 @@ class ArgumentBinding {
     }
     for (const Parameter& parameter : descriptor_.parameters) {
       if (!parameter.required || given_.contains(parameter.name) || has_word_with_colon_) continue;
-      Diagnostic& found = analysis_.error(
-          code::operator_argument, call_.at,
-          fmt::format("`.{}` needs {} for `{}`", call_.name.text, wanted(parameter.kind), parameter.name));
+      Diagnostic& found = analysis_.error(code::operator_argument, call_.at,
+                                          fmt::format("missing argument: `.{}` requires {} for `{}`", call_.name.text,
+                                                      wanted(parameter.kind), parameter.name));
       found.help = fmt::format("for example: {}", descriptor_.example);
     }
     if (sink_connector_ != nullptr) bind_sink();
@@ -120,7 +120,9 @@ class ArgumentBinding {
       const auto parameter = std::ranges::find(descriptor_.parameters, argument.name->text, &Parameter::name);
       if (parameter != descriptor_.parameters.end()) {
         if (!given_.insert(parameter->name).second && !parameter->repeated) {
-          analysis_.error(code::given_twice, argument.name->at, fmt::format("`{}` is given twice", parameter->name))
+          analysis_
+              .error(code::given_twice, argument.name->at,
+                     fmt::format("argument `{}` is specified twice", parameter->name))
               .help = "remove one of the two";
         }
         bind(*parameter, argument, std::string(parameter->name));
@@ -149,9 +151,10 @@ class ArgumentBinding {
       return;
     }
     const std::size_t most = descriptor_.parameters.size();
-    Diagnostic& found = analysis_.error(code::operator_argument, argument.at,
-                                        most == 0 ? fmt::format("`.{}` takes no arguments", call_.name.text)
-                                                  : fmt::format("too many arguments for `.{}`", call_.name.text));
+    Diagnostic& found =
+        analysis_.error(code::operator_argument, argument.at,
+                        most == 0 ? fmt::format("unexpected argument: `.{}` takes no arguments", call_.name.text)
+                                  : fmt::format("too many arguments for `.{}`", call_.name.text));
     found.help = fmt::format("for example: {}", descriptor_.example);
     look_at(argument);
   }
@@ -172,8 +175,8 @@ class ArgumentBinding {
   void unnamed(const vpl::Argument& argument) {
     const bool is_aggregate = descriptor_.traits.open_kind == ParameterKind::aggregate;
     Diagnostic& found = analysis_.error(code::operator_argument, argument.at,
-                                        fmt::format("this argument of `.{}` needs a name", call_.name.text));
-    found.label = "what is the field called?";
+                                        fmt::format("missing name for this argument of `.{}`", call_.name.text));
+    found.label = "missing field name";
     const std::string* bare = argument.value ? bare_name(*argument.value) : nullptr;
     found.help = is_aggregate && bare != nullptr ? fmt::format("write `{0}: last({0})`", *bare)
                                                  : std::string("write `name: ...`");
@@ -200,7 +203,8 @@ class ArgumentBinding {
       if (const std::size_t gap = found.help.find(": ..."); time != nullptr && gap != std::string::npos) found.help.replace(gap + 2, 3, time->text);
     } else {
       suggest_word(found, argument.name->at, argument.name->text, names,
-                   names.empty() ? std::string("it takes none") : fmt::format("its parameters: {}", fmt::join(names, ", ")));
+                   names.empty() ? std::string("remove the argument; this operator has no parameters")
+                                 : fmt::format("valid parameters: {}", fmt::join(names, ", ")));
     }
     look_at(argument);
   }
@@ -216,9 +220,9 @@ class ArgumentBinding {
     if (descriptor_.traits.emits && name == "context") return;  // the target context of what is emitted, not a field
     const bool makes_field = descriptor_.traits.open_kind == ParameterKind::expression;
     if (makes_field && names_.contains(name)) {
-      Diagnostic& found =
-          analysis_.warning(code::repeated_field, argument.name ? argument.name->at : argument.at,
-                            fmt::format("field `{}` is given twice; the later value replaces the earlier one", name));
+      Diagnostic& found = analysis_.warning(
+          code::repeated_field, argument.name ? argument.name->at : argument.at,
+          fmt::format("field `{}` is specified twice; the later value replaces the earlier one", name));
       found.help = "rename or delete one of them";
     }
     if (makes_field && argument.value) check_braces(analysis_, pipeline_.scope, *argument.value);
@@ -250,12 +254,13 @@ class ArgumentBinding {
                                    : is_constant(parameter.kind) && !is_known ? code::not_constant
                                                                               : code::operator_argument;
     const SourceSpan at = argument.value ? argument.value->at : argument.at;
-    Diagnostic& found = analysis_.error(
-        which, at, fmt::format("`{}` of `.{}` must be {}", parameter.name, call_.name.text, wanted(parameter.kind)));
+    Diagnostic& found = analysis_.error(which, at,
+                                        fmt::format("invalid argument: `{}` of `.{}` must be {}", parameter.name,
+                                                    call_.name.text, wanted(parameter.kind)));
     const std::string* bare = argument.value ? bare_name(*argument.value) : nullptr;
     if (parameter.kind == ParameterKind::text && bare != nullptr && !is_known) {
-      found.label = "in quotes?";
-      found.help = fmt::format("write \"{}\" if that is the text", *bare);
+      found.label = "missing quotes?";
+      found.help = fmt::format("write \"{}\" if you meant a string", *bare);
       found.fixes.push_back({.at = at,
                              .replacement = fmt::format("\"{}\"", *bare),
                              .title = found.help,
@@ -370,7 +375,7 @@ class ArgumentBinding {
     if (std::holds_alternative<vpl::BoolLiteral>(condition.node)) return;
     Claims claims;
     add_claims(analysis_, pipeline_.scope, condition, claims);
-    lint_claims(analysis_, claims, "nothing passes");
+    lint_claims(analysis_, claims, "no event passes");
   }
 
   catalog::ExpressionPtr typed(const std::string& name, Typed value) {
@@ -435,11 +440,13 @@ class ArgumentBinding {
     const auto key = std::ranges::find_if(call_.arguments, [](const vpl::Argument& each) { return each.name && each.name->text == "key"; });
     const std::string* const field = key == call_.arguments.end() || !key->value ? nullptr : bare_name(*key->value);
     const std::string event = source != nullptr ? source->step.type.text : "A";
-    found.help = fmt::format("events are joined: stream {0} = join({1}, {2}) .on({1}.{3} == {2}.{3}) .window(...), with {4}", pipeline_.stream, event, name,
-                             field != nullptr ? *field : "key", remedy::join_window);
+    found.help = fmt::format(
+        "to combine events, use a join: stream {0} = join({1}, {2}) .on({1}.{3} == {2}.{3}) .window(...), with {4}",
+        pipeline_.stream, event, name, field != nullptr ? *field : "key", remedy::join_window);
     const bool is_type = analysis_.declarations.events.contains(name) || analysis_.declarations.streams.contains(name);
-    found.help += fmt::format("\na table in a file is named: .enrich(file(\"{}.csv\"), ...)", name);
-    if (!is_type) found.help += fmt::format("\na connector is declared: connector {} = http(url: \"...\")", name);
+    found.help += fmt::format("\nto look up rows in a file: .enrich(file(\"{}.csv\"), ...)", name);
+    if (!is_type)
+      found.help += fmt::format("\nto query a service, declare a connector: connector {} = http(url: \"...\")", name);
   }
 
   void bind_sink() {

@@ -25,7 +25,7 @@ bool allowed(const ConnectorParameter& parameter, Place place) {
 
 std::string_view describe(Place place) {
   switch (place) {
-    case Place::declaration: return "its declaration";
+    case Place::declaration: return "the connector declaration";
     case Place::from: return "`.from`";
     case Place::to: return "`.to`";
   }
@@ -52,7 +52,7 @@ bool passes_on_others(const ConnectorDescriptor& descriptor) {
 void check_parameter(Analysis& analysis, const ConnectorDescriptor& descriptor, const vpl::Argument& argument,
                      Place place) {
   if (!argument.name) {
-    analysis.error(code::operator_argument, argument.at, "a parameter of a connector needs a name").help =
+    analysis.error(code::operator_argument, argument.at, "missing name for this connector parameter").help =
         "write `name: value`";
     return;
   }
@@ -66,12 +66,12 @@ void check_parameter(Analysis& analysis, const ConnectorDescriptor& descriptor, 
     Diagnostic& found = analysis.warning(
         code::connector_parameter_name, argument.name->at,
         parameter == descriptor.parameters.end()
-            ? fmt::format("a connector of type {} has no parameter `{}`", descriptor.name, argument.name->text)
-            : fmt::format("parameter `{}` of {} does not belong in {}", argument.name->text, descriptor.name,
-                          describe(place)));
+            ? fmt::format("connector type {} has no parameter `{}`", descriptor.name, argument.name->text)
+            : fmt::format("parameter `{}` of connector type {} is not allowed in {}", argument.name->text,
+                          descriptor.name, describe(place)));
     suggest(found, argument.name->at, argument.name->text, names,
-            names.empty() ? fmt::format("there are none in {}", describe(place))
-                          : fmt::format("parameters in {}: {}", describe(place), fmt::join(names, ", ")));
+            names.empty() ? fmt::format("remove the parameter; none are allowed in {}", describe(place))
+                          : fmt::format("valid parameters in {}: {}", describe(place), fmt::join(names, ", ")));
     return;
   }
   if (!argument.value || is_computed(argument)) return;
@@ -79,8 +79,8 @@ void check_parameter(Analysis& analysis, const ConnectorDescriptor& descriptor, 
   if (!value) {
     analysis
         .error(code::not_constant, argument.value->at,
-               fmt::format("parameter `{}` must be a literal", argument.name->text))
-        .help = "only the topic of `.to` may depend on the event";
+               fmt::format("value of parameter `{}` is not a literal", argument.name->text))
+        .help = "use a literal value; only the topic of `.to` can depend on the event";
   } else if (!fits(parameter->kind, *value)) {
     Diagnostic& found =
         analysis.warning(code::connector_parameter_type, argument.value->at,
@@ -94,15 +94,17 @@ void check_can_open(Analysis& analysis, const ConnectorSymbol& connector, Source
   if (analysis.options.purpose == Purpose::simulate) return;  // opens none
   if (connector.descriptor == nullptr) {
     if (analysis.options.purpose == Purpose::run) {
-      analysis.error(code::not_run_yet, at,
-                     fmt::format("connectors of type {} cannot be opened by this version of the engine",
-                                 connector.node->type.text));
+      analysis
+          .error(code::not_run_yet, at,
+                 fmt::format("connector type {} is not supported by this version of the engine",
+                             connector.node->type.text))
+          .help = "check the spelling of the connector type";
     }
   } else if (!connector.descriptor->unavailable.empty()) {
     analysis
-        .not_yet(code::not_run_yet, at,
-                 fmt::format("connectors of type {} cannot be opened by this version of the engine",
-                             connector.descriptor->name))
+        .not_yet(
+            code::not_run_yet, at,
+            fmt::format("connector type {} is not supported by this version of the engine", connector.descriptor->name))
         .help = connector.descriptor->unavailable;
   }
 }
@@ -141,8 +143,8 @@ void check_required(Analysis& analysis, const ConnectorSymbol& connector, Source
     if (std::ranges::any_of(given, [&](const vpl::Argument* argument) { return names_it(*argument); })) continue;
     Diagnostic& found =
         analysis.error(code::missing_connector_parameter, at,
-                       fmt::format("connector `{}` of type {} needs the parameter `{}`", connector.node->name.text,
-                                   connector.descriptor->name, parameter.name));
+                       fmt::format("connector `{}` of type {} is missing the required parameter `{}`",
+                                   connector.node->name.text, connector.descriptor->name, parameter.name));
     found.labels.push_back({.at = connector.node->name.at, .message = "declared here"});
     found.help = fmt::format("add `{}: ...` to the declaration", parameter.name);
   }
@@ -156,14 +158,23 @@ void name_topic_after_stream(Analysis& analysis, const ConnectorSymbol& connecto
   if (std::ranges::any_of(connector.node->parameters, is_topic)) return;  // it is no constant, which is reported
   const std::string& name = connector.node->name.text;
   if (const Result<void> legal = sinks->check_stream_as_topic(stream); !legal) {
-    analysis.error(code::missing_connector_parameter, at, fmt::format("connector `{}` has no `topic`, and no topic can be named after the stream `{}`", name, stream))
+    analysis
+        .error(code::missing_connector_parameter, at,
+               fmt::format("connector `{}` has no `topic`, and the stream name `{}` is not a valid "
+                           "topic name",
+                           name, stream))
         .help = fmt::format("add `topic: \"...\"` here or to the declaration; {}", legal.error().message());
     return;
   }
   settings.set("topic", data::Value::text(std::string(stream)), at);
-  Diagnostic& note = analysis.warning(code::topic_of_stream, at, fmt::format("connector `{}` has no `topic`: rows go to the topic \"{}\", named after their stream", name, stream));
+  Diagnostic& note = analysis.warning(code::topic_of_stream, at,
+                                      fmt::format("connector `{}` has no `topic`: rows are sent to topic \"{}\", named "
+                                                  "after the stream",
+                                                  name, stream));
   note.severity = Severity::note;
-  note.help = "add `topic: \"...\"` here or to the declaration for another one, or to keep it when the stream is renamed";
+  note.help =
+      "add `topic: \"...\"` here or to the declaration to use another topic, or to keep this one if the stream is "
+      "renamed";
 }
 
 /// Values that the type cannot do anything with.
@@ -178,7 +189,8 @@ void check_settings(Analysis& analysis, const ConnectorSymbol& connector, const 
                                                                .parameters = sink.parameters,
                                                                .formats = &analysis.catalog.formats()});
   if (fit) return;
-  Diagnostic& found = analysis.error(code::connector_unfit_for_rows, sink.at, fmt::format("connector `{}` cannot take rows as it is declared", sink.connector));
+  Diagnostic& found = analysis.error(code::connector_unfit_for_rows, sink.at,
+                                     fmt::format("connector `{}` has an invalid sink configuration", sink.connector));
   found.labels.push_back({.at = connector.node->name.at, .message = "declared here"});
   found.help = fit.error().message();
 }
@@ -194,9 +206,10 @@ void check_words(Analysis& analysis, const ConnectorSymbol& connector, const Bou
     const bool is_open = word.find("${") != std::string::npos;  // known when the program runs
     if (words.empty() || is_open || std::ranges::count(words, word) > 0) continue;
     analysis
-        .error(code::operator_argument, source.at,
-               fmt::format("`{}` of the connector `{}` cannot be \"{}\" in `.from`", name, source.connector, word))
-        .help = fmt::format("it is one of {}", fmt::join(words, " "));
+        .error(
+            code::operator_argument, source.at,
+            fmt::format("parameter `{}` of connector `{}` cannot be \"{}\" in `.from`", name, source.connector, word))
+        .help = fmt::format("valid values: {}", fmt::join(words, " "));
   }
 }
 
@@ -206,7 +219,7 @@ void check_direction(Analysis& analysis, const ConnectorSymbol& connector, Sourc
   Diagnostic& found =
       analysis.error(code::connector_direction, at,
                      fmt::format("a connector of type {} cannot be used in {}", connector.descriptor->name, use));
-  found.labels.push_back({.at = connector.node->type.at, .message = "its type"});
+  found.labels.push_back({.at = connector.node->type.at, .message = "type declared here"});
   found.help = connector.descriptor->summary;
 }
 
@@ -215,9 +228,10 @@ Diagnostic& cannot_enrich(Analysis& analysis, const ConnectorDescriptor& descrip
   for (const ConnectorDescriptor* each : analysis.catalog.connectors()) {
     if (each->lookups != nullptr) types.push_back(each->name);
   }
-  Diagnostic& found = analysis.error(code::connector_cannot_enrich, at,
-                                     fmt::format("`.enrich` cannot look things up in a connector of type {}", descriptor.name));
-  found.help = fmt::format("types that answer lookups: {}", fmt::join(types, ", "));
+  Diagnostic& found =
+      analysis.error(code::connector_cannot_enrich, at,
+                     fmt::format("connector type {} does not support `.enrich` lookups", descriptor.name));
+  found.help = fmt::format("use a connector type that supports lookups: {}", fmt::join(types, ", "));
   return found;
 }
 
@@ -229,14 +243,17 @@ std::shared_ptr<const catalog::BoundLookup> lookup_of(Analysis& analysis, const 
                                                       SourceSpan at, std::optional<SourceSpan> declared_at) {
   const catalog::LookupSupport& support = *descriptor.lookups;
   if (const Result<void> fit = is_complete ? support.check(settings) : Result<void>(); !fit.ok()) {
-    Diagnostic& found = analysis.error(code::connector_unfit_for_lookups, at,
-                                       fmt::format("connector `{}` cannot answer lookups as it is declared", settings.connector));
+    Diagnostic& found =
+        analysis.error(code::connector_unfit_for_lookups, at,
+                       fmt::format("connector `{}` has an invalid lookup configuration", settings.connector));
     if (declared_at) found.labels.push_back({.at = *declared_at, .message = "declared here"});
     found.help = fit.error().message();
   } else if (is_asked(analysis)) {
     if (const Result<void> loaded = support.load(); !loaded.ok()) {
-      analysis.error(code::part_not_installed, at,
-                     fmt::format("lookups in connectors of type {} cannot be made here: {}", descriptor.name, loaded.error().message()))
+      analysis
+          .error(code::part_not_installed, at,
+                 fmt::format("cannot load lookup support for connector type {}: {}", descriptor.name,
+                             loaded.error().message()))
           .help = support.package;
     }
   }
@@ -274,7 +291,7 @@ const ConnectorSymbol* find_connector(Analysis& analysis, const std::string& nam
   Diagnostic& unknown =
       analysis.error(code::undefined_connector, at, fmt::format("connector `{}` is not declared", name));
   if (analysis.declarations.events.contains(name) || analysis.declarations.streams.contains(name)) {
-    unknown.message = fmt::format("`{}` is no connector but a type of events", name);
+    unknown.message = fmt::format("`{}` is an event type or stream, not a connector", name);
     return nullptr;
   }
   suggest(unknown, at, name, names_of(analysis.declarations.connectors),
@@ -286,12 +303,13 @@ std::shared_ptr<const catalog::BoundLookup> bind_lookup(Analysis& analysis, cons
   if (connector.descriptor == nullptr) {
     if (analysis.options.purpose != Purpose::check) {
       analysis.error(code::connector_cannot_enrich, at,
-                     fmt::format("`.enrich` cannot look things up in a connector of type {}", connector.node->type.text));
+                     fmt::format("connector type {} does not support `.enrich` lookups", connector.node->type.text));
     }
     return nullptr;
   }
   if (connector.descriptor->lookups == nullptr) {
-    cannot_enrich(analysis, *connector.descriptor, at).labels.push_back({.at = connector.node->type.at, .message = "its type"});
+    cannot_enrich(analysis, *connector.descriptor, at)
+        .labels.push_back({.at = connector.node->type.at, .message = "type declared here"});
     return nullptr;
   }
   const std::size_t errors = analysis.errors;
@@ -307,8 +325,8 @@ std::shared_ptr<const catalog::BoundLookup> bind_lookup(Analysis& analysis, cons
   const std::string* const type = bare_name(*made.callee);
   const ConnectorDescriptor* const descriptor = type == nullptr ? nullptr : analysis.catalog.connector(*type);
   if (descriptor == nullptr) {
-    analysis.error(code::operator_argument, made.callee->at, "`.enrich` needs a connector").help =
-        "write the name of one that is declared, or make one here: file(\"customers.csv\")";
+    analysis.error(code::operator_argument, made.callee->at, "expected a connector as the first argument of `.enrich`")
+        .help = "specify a declared connector, or define one inline: file(\"customers.csv\")";
     return nullptr;
   }
   if (descriptor->lookups == nullptr) {
@@ -325,7 +343,10 @@ std::shared_ptr<const catalog::BoundLookup> bind_lookup(Analysis& analysis, cons
     } else if (std::optional<data::Value> value = constant_of(*argument.value); value && value->kind() == data::Kind::text) {
       given.set(std::string(first), std::move(*value), argument.value->at);
     } else {
-      analysis.error(code::not_constant, argument.value->at, fmt::format("parameter `{}` must be a string", first)).help = descriptor->parameters.front().summary;
+      analysis
+          .error(code::not_constant, argument.value->at,
+                 fmt::format("invalid value: parameter `{}` must be a constant string", first))
+          .help = descriptor->parameters.front().summary;
     }
   }
   given.add_profile();
@@ -333,7 +354,10 @@ std::shared_ptr<const catalog::BoundLookup> bind_lookup(Analysis& analysis, cons
   if (analysis.errors > errors) return nullptr;
   for (const ConnectorParameter& parameter : descriptor->parameters) {
     if (!parameter.required || given.has(parameter.name) || given.lacks_profile()) continue;
-    analysis.error(code::missing_connector_parameter, at, fmt::format("a connector of type {} needs the parameter `{}`", descriptor->name, parameter.name))
+    analysis
+        .error(code::missing_connector_parameter, at,
+               fmt::format("connector of type {} is missing the required parameter `{}`", descriptor->name,
+                           parameter.name))
         .help = fmt::format("add `{}: ...`", parameter.name);
   }
   if (analysis.errors > errors) return nullptr;
@@ -351,8 +375,8 @@ void bind_from(Analysis& analysis, std::string_view event, const vpl::Call& from
       from.arguments.empty() || from.arguments[0].name ? nullptr : from.arguments[0].value.get();
   const std::string* name = first == nullptr ? nullptr : bare_name(*first);
   if (name == nullptr) {
-    analysis.error(code::operator_argument, from.at, "`.from` needs the name of a connector").help =
-        "write `T.from(Connector, topic: \"...\")`";
+    analysis.error(code::operator_argument, from.at, "expected a connector name as the first argument of `.from`")
+        .help = "write `T.from(Connector, topic: \"...\")`";
     return;
   }
   const ConnectorSymbol* connector = find_connector(analysis, *name, first->at);
@@ -402,8 +426,12 @@ std::size_t bind_sink(Analysis& analysis, const ConnectorSymbol& connector, std:
   const bool has_one_topic = for_alerts || (connector.descriptor != nullptr && connector.descriptor->sinks != nullptr && connector.descriptor->sinks->has_one_topic);
   for (const vpl::Argument* argument : arguments) {
     if (!is_computed(*argument) || !has_one_topic || analysis.options.purpose == Purpose::simulate) continue;
-    analysis.error(code::not_constant, argument->value->at, for_alerts ? "the topic of alerts cannot depend on the event" : fmt::format("the topic of a connector of type {} cannot depend on the event", type_of(connector))).help =
-        "write the topic as a string";
+    analysis
+        .error(code::not_constant, argument->value->at,
+               for_alerts ? "the alert topic cannot depend on the event"
+                          : fmt::format("connector type {} does not support a topic that depends on the event",
+                                        type_of(connector)))
+        .help = "specify the topic as a string literal";
   }
   BoundSink sink{.connector = connector.node->name.text, .type = type_of(connector), .parameters = settings.take(), .at = at, .for_alerts = for_alerts};
   if (analysis.errors == errors) check_settings(analysis, connector, sink);

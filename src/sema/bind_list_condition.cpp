@@ -8,8 +8,9 @@ namespace {
 using catalog::TypeCondition;
 using Operator = vpl::BinaryOperator;
 
-constexpr std::string_view types_help = "join names of event types by `->`, `and`, `or`, `xor`, `not`; for conditions on fields write a lambda: "
-                                        "`events => events.len() > 2`";
+constexpr std::string_view types_help =
+    "combine event type names with `->`, `and`, `or`, `xor` or `not`; for conditions on fields, use a lambda: "
+    "`events => events.len() > 2`";
 
 class TypeConditionBinding {
  public:
@@ -54,7 +55,7 @@ class TypeConditionBinding {
     } else if (const std::string* type = bare_name(part)) {
       types.push_back(*type);
     } else {
-      wrong(part.at, "`->` joins names of event types");
+      wrong(part.at, "this operand of `->` is not an event type name");
     }
   }
 
@@ -69,8 +70,10 @@ class TypeConditionBinding {
 void bind_lambda(Analysis& analysis, const Pipeline& pipeline, const vpl::Lambda& lambda, SourceSpan at,
                  catalog::BoundArgument& result) {
   if (lambda.parameters.size() != 1) {
-    analysis.error(code::operator_argument, at, fmt::format("the lambda of `.pattern` takes one parameter, the list; found {}",
-                                                            lambda.parameters.size()))
+    analysis
+        .error(code::operator_argument, at,
+               fmt::format("the lambda of `.pattern` must have one parameter (the list of events), found {}",
+                           lambda.parameters.size()))
         .help = "write `events => ...`";
     return;
   }

@@ -189,14 +189,20 @@ class PatternBinding {
   }
 
   void refuse_step_within(const vpl::Call& call) {
-    analysis_.error(code::pattern_operator_conflict, call.at, "`.step_within` bounds one step, and several in any order stand before it").help =
-        "bound the whole pattern with `.within(...)`, or give the AND a stream of its own and name that as a step";
+    analysis_
+        .error(code::pattern_operator_conflict, call.at,
+               "`.step_within` applies to a single step and cannot follow an AND group")
+        .help =
+        "set a timeout for the whole pattern with `.within(...)`, or move the AND to a separate stream and use that "
+        "stream as a step";
   }
 
   void tell_of_partition(const vpl::Call& call) {
-    Diagnostic& found = analysis_.warning(code::repeated_partition, call.name.at, "`.partition_by` stands here twice: all keys count");
-    found.labels.push_back({.at = *partition_at_, .message = "the first"});
-    found.help = "write `.partition_by(a, b)`";
+    Diagnostic& found = analysis_.warning(code::repeated_partition, call.name.at,
+                                          "`.partition_by` is specified twice: events are partitioned by "
+                                          "all the keys");
+    found.labels.push_back({.at = *partition_at_, .message = "first specified here"});
+    found.help = "combine the keys: `.partition_by(a, b)`";
   }
 
   void bind_mode(const vpl::Call& call) {
@@ -228,8 +234,14 @@ class PatternBinding {
       skip_to_ = &value;
       skips_to_last_ = text == "to_last";
     } else {
-      analysis_.error(code::operator_argument, value.at, "`.skip` takes `none`, `past_last`, `to_next`, `to_first(step)` or `to_last(step)`").help =
-          "`past_last` drops the other runs after a match, `to_next` those with the same first event, `to_first(b)` those that began before step b";
+      analysis_
+          .error(code::operator_argument, value.at,
+                 "invalid `.skip` strategy: expected `none`, `past_last`, `to_next`, `to_first(step)` or "
+                 "`to_last(step)`")
+          .help =
+          "after a match, `past_last` discards overlapping partial matches, `to_next` those with the same first event, "
+          "and `to_first(b)` those "
+          "that started before step b";
     }
   }
 
@@ -250,9 +262,13 @@ class PatternBinding {
       steps += fmt::format("{}`{}`", steps.empty() ? "" : ", ", step.alias.empty() ? step.type : step.alias);
     }
     const std::string_view strategy = skips_to_last_ ? "to_last" : "to_first";
-    analysis_.error(code::operator_argument, skip_to_->at,
-                    name == nullptr ? fmt::format("`{}` takes the name of a step", strategy) : fmt::format("the pattern has no step `{}`", *name))
-        .help = steps.empty() ? fmt::format("name the step, `{} as x`, and write `{}(x)`", pattern_->steps.front().type, strategy) : "its steps are " + steps;
+    analysis_
+        .error(code::operator_argument, skip_to_->at,
+               name == nullptr ? fmt::format("invalid argument of `{}`: expected a step alias", strategy)
+                               : fmt::format("the pattern has no step `{}`", *name))
+        .help = steps.empty() ? fmt::format("add an alias to the step, `{} as x`, and write `{}(x)`",
+                                            pattern_->steps.front().type, strategy)
+                              : "available steps: " + steps;
   }
 
   void bind_selection(const vpl::Call& call) {
@@ -264,7 +280,8 @@ class PatternBinding {
     } else if (strategy != nullptr && *strategy == "max") {
       pattern_->selection = catalog::MatchSelection::max;
     } else {
-      analysis_.error(code::operator_argument, call.arguments[0].value->at, "`.selection` takes `any`, `last` or `max`");
+      analysis_.error(code::operator_argument, call.arguments[0].value->at,
+                      "invalid `.selection` strategy: expected `any`, `last` or `max`");
     }
     selection_at_ = call.at;
   }
@@ -313,16 +330,17 @@ class PatternBinding {
   /// False if there are more than can be matched.
   bool finish_steps() {
     if (pattern_->steps.size() + pattern_->negations.size() > items_max) {
-      analysis_.error(code::pattern_structure, pattern_->at,
-                      fmt::format("a pattern has at most {} steps and negations, this one has {}", items_max,
-                                  pattern_->steps.size() + pattern_->negations.size()))
-          .help = "match parts of it in streams of their own";
+      analysis_
+          .error(code::pattern_structure, pattern_->at,
+                 fmt::format("pattern has too many steps and negations: the maximum is {}, found {}", items_max,
+                             pattern_->steps.size() + pattern_->negations.size()))
+          .help = "split the pattern across several streams";
       return false;
     }
     if (absence_at_ && !pattern_->within) {
       analysis_
           .error(code::negation_without_bound, *absence_at_,
-                 fmt::format("without a time limit nobody knows when `{}` is absent", absence_type_))
+                 fmt::format("cannot detect the absence of `{}` because the pattern has no timeout", absence_type_))
           .help = remedy::absence_bound;
     }
     if (selection_at_) check_selection(analysis_, *pattern_, *selection_at_);
@@ -353,9 +371,11 @@ class PatternBinding {
     for (const std::string& alias : parts_.absent) names_.try_emplace(alias, Alias{.shape = {}, .is_event = false, .is_absent = true});
     add_slots_before();
     if (pattern_->slots.size() > captures_max) {
-      analysis_.error(code::pattern_structure, pattern_->at,
-                      fmt::format("the conditions of a pattern read at most {} fields of earlier steps, here {}", captures_max,
-                                  pattern_->slots.size()));
+      analysis_
+          .error(code::pattern_structure, pattern_->at,
+                 fmt::format("pattern conditions read too many fields of earlier steps: the maximum is {}, found {}",
+                             captures_max, pattern_->slots.size()))
+          .help = "read fewer fields, or split the pattern across several streams";
     }
     bind_partition();
     if (selection_at_) {
@@ -384,10 +404,15 @@ class PatternBinding {
       };
       const auto read = std::ranges::find_if(condition.slots_read, is_value);
       if (read == condition.slots_read.end()) continue;
-      analysis_.error(code::pattern_operator_conflict, item.step->at,
-                      fmt::format("`{}` in a condition is of all events that the step has taken, and `.{}` looks at each choice of them",
-                                  pattern_->slots[*read].field, combines ? "selection" : counts_trends_ ? "trend_aggregate" : "subsets"))
-          .help = "filter the matches: `.where(...)` behind the pattern";
+      analysis_
+          .error(code::pattern_operator_conflict, item.step->at,
+                 fmt::format("`{}` in a step condition covers all events of the step, which conflicts with the event "
+                             "subsets that `.{}` evaluates",
+                             pattern_->slots[*read].field,
+                             combines         ? "selection"
+                             : counts_trends_ ? "trend_aggregate"
+                                              : "subsets"))
+          .help = "move the condition to a `.where(...)` after the pattern";
       return;
     }
   }
@@ -479,8 +504,12 @@ class PatternBinding {
     for (const vpl::Expression* key : partition_) keys.push_back(lower(analysis_, scope, *key).expression);
     pattern_->partition = keys.size() == 1 ? keys.front() : expr::array(std::move(keys));
     if (!of_steps.empty()) {
-      analysis_.error(code::operator_argument, partition_.front()->at, "the key of a pattern is computed for the events of all steps, not for one of them").help =
-          fmt::format("write `{}`: events of each step must have it", of_steps.front().field);
+      analysis_
+          .error(code::operator_argument, partition_.front()->at,
+                 "the partition key of a pattern applies to all steps and cannot refer to a "
+                 "single step")
+          .help = fmt::format("write `{}` without the alias; the events of every step must have this field",
+                              of_steps.front().field);
     }
     const std::string* const field = partition_.size() == 1 ? bare_name(*partition_.front()) : nullptr;
     if (field != nullptr) pattern_->partition_field = *field;

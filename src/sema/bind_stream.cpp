@@ -132,9 +132,9 @@ class StreamBinding {
   void add_item_filter(BoundInput& input, const vpl::Call& call) {
     const bool is_filter = call.name.text == "where" || call.name.text == "filter";
     if (!is_filter || call.arguments.size() != 1 || !call.arguments[0].value) {
-      Diagnostic& found =
-          analysis_.error(code::operator_argument, call.at, "an item of merge takes nothing but `.where(condition)`");
-      found.help = "put other operators into a stream of their own, or after the merge";
+      Diagnostic& found = analysis_.error(code::operator_argument, call.at,
+                                          "invalid operator on a merge source: only `.where(condition)` is allowed");
+      found.help = "apply other operators in a separate stream, or after the merge";
       return;
     }
     catalog::ExpressionPtr condition = filter(*call.arguments[0].value, input.type);
@@ -195,9 +195,9 @@ class StreamBinding {
     for (const vpl::Link& link : stream_.links) {
       if (std::holds_alternative<vpl::Call>(link)) continue;
       const SourceSpan at = std::visit([](const auto& each) { return each.at; }, link);
-      Diagnostic& found = analysis_.error(code::between_steps, at, "an arrow cannot follow this source");
-      found.labels.push_back({.at = stream_.source.at, .message = "not an event"});
-      found.help = "put the source into a stream of its own and let the pattern read that";
+      Diagnostic& found = analysis_.error(code::between_steps, at, "`->` cannot follow this source");
+      found.labels.push_back({.at = stream_.source.at, .message = "not an event type or stream"});
+      found.help = "move the source to a separate stream and use that stream as a step";
       return;
     }
   }
@@ -250,7 +250,7 @@ class StreamBinding {
     pipeline_.scope.absent_field = {};
     Claims claims;
     add_claims(analysis_, pipeline_.scope, condition, claims);
-    lint_claims(analysis_, claims, fmt::format("no `{}` passes", type));
+    lint_claims(analysis_, claims, fmt::format("no `{}` event passes", type));
     std::ranges::move(claims.all, std::back_inserter(pipeline_.claims.inputs[type].all));
     return result;
   }

@@ -29,7 +29,7 @@ struct Refused {
   std::string_view name;
   std::string_view why;
 };
-constexpr std::string_view every_way = "every way to take the events is a trend";
+constexpr std::string_view every_way = "every matching combination of events counts as a trend";
 constexpr std::array refused{
     Refused{"each", every_way},
     Refused{"longest", every_way},
@@ -38,11 +38,11 @@ constexpr std::array refused{
     Refused{"stnm", every_way},
     Refused{"stam", every_way},
     Refused{"selection", every_way},
-    Refused{"skip", "trends do not end each other"},
-    Refused{"on_timeout", "a trend that is never complete is not reported"},
-    Refused{"step_within", "only the time from the first event to the last is bounded"},
-    Refused{"episode", "there is one result already for all trends"},
-    Refused{"forecast", "trends that may still come are not counted"},
+    Refused{"skip", "a completed trend never discards other trends"},
+    Refused{"on_timeout", "incomplete trends are not reported"},
+    Refused{"step_within", "trends support only a timeout for the whole pattern"},
+    Refused{"episode", "all trends are already combined into one result"},
+    Refused{"forecast", "future trends are not counted"},
 };
 
 class TrendBinding {
@@ -62,8 +62,10 @@ class TrendBinding {
     }
     for (const vpl::Argument& argument : call_.arguments) bind(argument);
     if (call_.arguments.empty()) {
-      analysis_.error(code::operator_argument, call_.at, "`.trend_aggregate` needs to know what to compute").help =
-          "for example: `.trend_aggregate(n: count_trends())`";
+      analysis_
+          .error(code::operator_argument, call_.at,
+                 "missing argument: `.trend_aggregate` requires at least one trend function")
+          .help = "for example: `.trend_aggregate(n: count_trends())`";
     }
     add_keys();
     return analysis_.errors == errors_ ? trends_ : nullptr;
@@ -83,19 +85,24 @@ class TrendBinding {
   void check_structure() {
     for (const PatternPart& part : pattern_.alternatives) {
       if (part.kind != PatternPart::Kind::sequence) {
-        refer_to_call(analysis_.error(code::pattern_structure, pattern_.at, "trends are events in order, and this pattern has an AND")).help =
-            "write the orders in question as alternatives: `SEQ(A, B) OR SEQ(B, A)`";
+        refer_to_call(analysis_.error(code::pattern_structure, pattern_.at,
+                                      "`.trend_aggregate` requires ordered steps, but this pattern contains AND"))
+            .help = "list each order as an alternative: `SEQ(A, B) OR SEQ(B, A)`";
         continue;
       }
       bool follows_silence = false;
       catalog::for_each_silence(pattern_, part, [&](std::uint32_t) { follows_silence = true; });
       if (follows_silence) {
-        refer_to_call(analysis_.error(code::pattern_operator_conflict, pattern_.at, "trends know of no time before their first event")).help =
-            "let a stream of its own find the first event (`NOT A within ... -> B as b`) and begin with that";
+        refer_to_call(analysis_.error(code::pattern_operator_conflict, pattern_.at,
+                                      "`.trend_aggregate` does not support a pattern that starts with NOT"))
+            .help =
+            "detect the first event in a separate stream (`NOT A within ... -> B as b`) and use that stream as the "
+            "first step";
       }
       const bool ends_with_not = std::ranges::any_of(part.gaps, [&](const PatternPart::Gap& gap) { return catalog::is_absence(part, gap); });
       if (ends_with_not) {
-        refer_to_call(analysis_.error(code::pattern_operator_conflict, pattern_.at, "a trend ends with an event, and this pattern with the absence of one"))
+        refer_to_call(analysis_.error(code::pattern_operator_conflict, pattern_.at,
+                                      "`.trend_aggregate` does not support a pattern that ends with NOT"))
             .help = "put the negation between two steps, or end trends with `.not(X)`";
       }
     }
@@ -106,27 +113,32 @@ class TrendBinding {
     if (std::ranges::any_of(stream_.links, bounds_step)) return;  // reported as a setting
     for (const catalog::PatternStep& step : pattern_.steps) {
       if (!step.within || catalog::is_silence(step)) continue;
-      refer_to_call(analysis_.error(code::pattern_operator_conflict, pattern_.at, fmt::format("the time of one step, `{}`, cannot be bounded in trends", step.type)))
-          .help = "bound the time from the first event to the last with `.within(...)`";
+      refer_to_call(analysis_.error(code::pattern_operator_conflict, pattern_.at,
+                                    fmt::format("`.trend_aggregate` does not support a per-step "
+                                                "timeout, found on step `{}`",
+                                                step.type)))
+          .help = "set a timeout for the whole pattern with `.within(...)` instead";
     }
   }
 
   Diagnostic& refer_to_call(Diagnostic& found) const {
-    found.labels.push_back({.at = call_.at, .message = "trends are asked for here"});
+    found.labels.push_back({.at = call_.at, .message = "trends are aggregated here"});
     return found;
   }
 
   void check_beside(const vpl::Call& call) {
     if (call.name.text == "trend_aggregate" && &call != &call_) {
-      Diagnostic& found = analysis_.error(code::given_twice, call.name.at, "a stream has one `.trend_aggregate`, and this is the second");
-      found.labels.push_back({.at = call_.name.at, .message = "the first"});
-      found.help = "put all functions into one: they cost little more together";
+      Diagnostic& found = analysis_.error(code::given_twice, call.name.at,
+                                          "duplicate `.trend_aggregate`: only one is allowed per stream");
+      found.labels.push_back({.at = call_.name.at, .message = "first specified here"});
+      found.help = "list all functions in one `.trend_aggregate`; additional functions add little cost";
       return;
     }
     const auto which = std::ranges::find(refused, call.name.text, &Refused::name);
     if (which == refused.end()) return;
-    refer_to_call(analysis_.error(code::pattern_operator_conflict, call.name.at,
-                                  fmt::format("`.{}` does not go together with `.trend_aggregate`: {}", call.name.text, which->why)))
+    refer_to_call(analysis_.error(
+                      code::pattern_operator_conflict, call.name.at,
+                      fmt::format("`.{}` cannot be combined with `.trend_aggregate`: {}", call.name.text, which->why)))
         .help = "remove one of the two";
   }
 
@@ -145,8 +157,14 @@ class TrendBinding {
       trends_->window = {.kind = WindowKind::count, .size = static_cast<std::uint64_t>(size.as_integer())};
       return;
     }
-    analysis_.error(code::operator_argument, call.at, "the window of `.trend_aggregate` is a length of time, a number of events, or a session").help =
-        "give it the time or the number of events that one result covers, or `session:` and the pause that ends one; for a horizon that moves with each event write `.within(...)` instead";
+    analysis_
+        .error(code::operator_argument, call.at,
+               "invalid window for `.trend_aggregate`: expected a positive duration, a positive event "
+               "count or a session")
+        .help =
+        "specify the duration or event count that one result covers, or `session:` with the inactivity gap; for a time "
+        "range that slides with "
+        "each event, use `.within(...)` instead";
   }
 
   static bool asks_for_alignment(const vpl::Call& call) {
@@ -182,11 +200,15 @@ class TrendBinding {
 
   void bind(const vpl::Argument& argument) {
     if (!argument.value) {
-      analysis_.error(code::operator_argument, argument.at, "an item of `.trend_aggregate` is a function over trends").help = functions_text();
+      analysis_
+          .error(code::operator_argument, argument.at,
+                 "invalid argument of `.trend_aggregate`: expected a trend function")
+          .help = functions_text();
       return;
     }
     if (!argument.name) {
-      analysis_.error(code::operator_argument, argument.at, "this item of `.trend_aggregate` needs a name").help = "write `n: count_trends()`";
+      analysis_.error(code::operator_argument, argument.at, "missing name for this argument of `.trend_aggregate`")
+          .help = "write `n: count_trends()`";
       return;
     }
     const std::string& name = argument.name->text;
@@ -194,22 +216,26 @@ class TrendBinding {
     if (name == "stream" || std::ranges::any_of(trends_->values, is_known)) {
       analysis_
           .error(code::given_twice, argument.name->at,
-                 name == "stream" ? std::string("every result has a field `stream` already") : fmt::format("`{}` is given twice", name))
+                 name == "stream" ? std::string("the name `stream` is reserved: every result already has this field")
+                                  : fmt::format("field `{}` is specified twice", name))
           .help = "choose another name";
       return;
     }
     const auto* call = std::get_if<vpl::CallExpression>(&argument.value->node);
     const std::string* written = call == nullptr ? nullptr : bare_name(*call->callee);
     if (written == nullptr) {
-      analysis_.error(code::unknown_aggregate, argument.value->at, "an item of `.trend_aggregate` is one function over trends").help =
-          fmt::format("{}; compute with the results in `.emit`", functions_text());
+      analysis_
+          .error(code::unknown_aggregate, argument.value->at,
+                 "invalid argument of `.trend_aggregate`: expected a single call to a trend function")
+          .help = fmt::format("{}; do further calculations in `.emit`", functions_text());
       return;
     }
     const auto function = std::ranges::find(functions, *written, &Function::name);
     if (function == functions.end()) {
       std::vector<std::string> names;
       for (const Function& each : functions) names.emplace_back(each.name);
-      Diagnostic& found = analysis_.error(code::unknown_aggregate, call->callee->at, fmt::format("`{}` is no function over trends", *written));
+      Diagnostic& found = analysis_.error(code::unknown_aggregate, call->callee->at,
+                                          fmt::format("unknown trend function `{}`", *written));
       suggest_word(found, call->callee->at, *written, names, functions_text());
       return;
     }
@@ -222,7 +248,10 @@ class TrendBinding {
     const bool takes_none = function.kind == Kind::trends;
     const bool may_be_bare = function.kind == Kind::events;
     if (arguments > 1 || (arguments == 1 && takes_none) || (arguments == 1 && !call.arguments[0].value)) {
-      analysis_.error(code::wrong_argument_count, at, fmt::format("`{}` takes {}, found {}", function.name, takes_none ? "no argument" : "one argument", arguments))
+      analysis_
+          .error(code::wrong_argument_count, at,
+                 fmt::format("`{}` takes {}, found {}", function.name, takes_none ? "no arguments" : "one argument",
+                             arguments))
           .help = functions_text();
       return;
     }
@@ -230,8 +259,12 @@ class TrendBinding {
       if (takes_none || may_be_bare) {
         trends_->values.push_back(std::move(value));
       } else {
-        analysis_.error(code::aggregate_without_field, at, fmt::format("`{}` needs a field", function.name)).help =
-            fmt::format("write `{}(a.price)` for the events of step `a`, `{}(price)` for those of all steps", function.name, function.name);
+        analysis_
+            .error(code::aggregate_without_field, at,
+                   fmt::format("missing argument: `{}` requires a field", function.name))
+            .help =
+            fmt::format("write `{}(a.price)` for the events of step `a`, or `{}(price)` for the events of all steps",
+                        function.name, function.name);
       }
       return;
     }
@@ -242,7 +275,8 @@ class TrendBinding {
   bool bind_step(const vpl::Expression& argument, TrendValue& value) {
     const std::string* step = bare_name(argument);
     if (step == nullptr) {
-      analysis_.error(code::operator_argument, argument.at, "`count_events` takes the alias of a step").help = steps_text();
+      analysis_.error(code::operator_argument, argument.at, "invalid argument of `count_events`: expected a step alias")
+          .help = steps_text();
       return false;
     }
     return find_step(*step, argument.at, value);
@@ -261,15 +295,21 @@ class TrendBinding {
         return false;
       }
       if (std::ranges::none_of(pattern_.steps, may_have)) {
-        analysis_.warning(code::unknown_field, argument.at, fmt::format("no step has a field `{}`", *field)).help = "sums of it are 0, and extremes null";
+        analysis_.warning(code::unknown_field, argument.at, fmt::format("no step has a field `{}`", *field)).help =
+            "check the field name; the sum "
+            "of a missing field is 0, and its minimum and maximum are null";
       }
       return true;
     }
     const auto* member = std::get_if<vpl::Member>(&argument.node);
     const std::string* step = member == nullptr ? nullptr : bare_name(*member->object);
     if (step == nullptr) {
-      analysis_.error(code::operator_argument, argument.at, fmt::format("`{}` takes a field: `a.price`, or `price` of all steps", function.name)).help =
-          "compute other values in a stream that the pattern reads";
+      analysis_
+          .error(code::operator_argument, argument.at,
+                 fmt::format("invalid argument of `{}`: expected a field, such as `a.price` (one step) "
+                             "or `price` (all steps)",
+                             function.name))
+          .help = "compute the value in a separate stream and use that stream as a step";
       return false;
     }
     if (!find_step(*step, member->object->at, value)) return false;
@@ -287,17 +327,20 @@ class TrendBinding {
     }
     std::vector<std::string> names;
     for (const auto& [known, each] : pipeline_.scope.aliases) names.push_back(known);
-    suggest(analysis_.error(code::unknown_name, at, fmt::format("`{}` is no step of this pattern", name)), at, name, names, steps_text());
+    suggest(analysis_.error(code::unknown_name, at, fmt::format("the pattern has no step `{}`", name)), at, name, names,
+            steps_text());
     return false;
   }
 
   [[nodiscard]] std::string steps_text() const {
     std::vector<std::string> names;
     for (const auto& [name, alias] : pipeline_.scope.aliases) names.push_back(name);
-    return names.empty() ? std::string("give the step a name with `as`") : fmt::format("steps: {}", fmt::join(names, ", "));
+    return names.empty() ? std::string("add an alias to the step with `as`")
+                         : fmt::format("available steps: {}", fmt::join(names, ", "));
   }
   static std::string functions_text() {
-    return "functions: count_trends(), count_events(a), sum_trends(a.f), avg_trends(a.f), min_trends(a.f), max_trends(a.f)";
+    return "trend functions: count_trends(), count_events(a), sum_trends(a.f), avg_trends(a.f), min_trends(a.f), "
+           "max_trends(a.f)";
   }
 
   Analysis& analysis_;

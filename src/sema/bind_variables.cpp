@@ -35,9 +35,10 @@ class VariableBinding {
   void assign(const vpl::AssignStatement& node) {
     const VariableSymbol& symbol = analysis_.declarations.variables.at(node.name.text);
     if (!symbol.is_mutable && symbol.slot < visible_) {
-      Diagnostic& found = analysis_.error(
-          code::immutable_assignment, node.name.at,
-          fmt::format("cannot assign to the immutable `{}`: it is declared with `{}`", node.name.text, symbol.keyword));
+      Diagnostic& found =
+          analysis_.error(code::immutable_assignment, node.name.at,
+                          fmt::format("cannot assign to immutable variable `{}`, which is declared with `{}`",
+                                      node.name.text, symbol.keyword));
       found.label = "assigned here";
       found.labels.push_back({.at = symbol.at, .message = "declared here"});
       found.help = "declare it with `var`";
@@ -58,8 +59,10 @@ class VariableBinding {
     if (analysis_.errors > errors) return;
     data::Value result = load_.value(*value.expression);
     if (result.is_missing()) {
-      analysis_.warning(code::variable_without_value, expression.at, fmt::format("`{}` gets no value", name.text))
-          .help = fmt::format("the expression has none: {}", load_.why_none(*value.expression));
+      analysis_
+          .warning(code::variable_without_value, expression.at,
+                   fmt::format("the expression assigned to `{}` has no value", name.text))
+          .help = fmt::format("correct the expression: {}", load_.why_none(*value.expression));
     }
     if (!symbol.is_mutable) symbol.type.kind = kind_of(result);
     analysis_.bound.globals.entries[symbol.slot].value = std::move(result);

@@ -36,7 +36,9 @@ class Search {
       const bool is_timed = !call->arguments.empty() && call->arguments[0].value != nullptr &&
                             !std::holds_alternative<vpl::IntegerLiteral>(call->arguments[0].value->node);
       if (!is_join && call->name.text == "window" && is_timed && named(*call, "sliding") != nullptr && !has("watermark")) {
-        found.push_back({call->at, "an event as old as the window's size is no longer in it, and events behind its last result come out, too"});
+        found.push_back({call->at,
+                         "the window now excludes an event exactly as old as its size, and also emits the events that "
+                         "follow its last result"});
       }
     }
     if (has("within") && !(has("longest") || has("subsets"))) {
@@ -51,14 +53,16 @@ class Search {
       if (const auto* step = std::get_if<vpl::Step>(&link)) last = step;
     }
     if (last != nullptr && last->mark == vpl::StepMark::optional && has("longest")) {
-      found.push_back({last->at, "with and without this event there is one match, and no longer two"});
+      found.push_back(
+          {last->at, "this optional step now produces one match instead of two (with and without the event)"});
     }
     for (const vpl::Call* call : calls) {
       if (call->name.text == "on" && named(*call, "unmatched") != nullptr && !has("watermark")) {
-        found.push_back({call->at, "events that come out of order find the partners of their time before they count as unmatched"});
+        found.push_back({call->at, "out-of-order events are now joined by event time before they count as unmatched"});
       }
       if (call->name.text == "fork" && has_window_in_some(*call)) {
-        found.push_back({call->at, "a window that comes out in one branch counts apart from the event that filled it"});
+        found.push_back(
+            {call->at, "a window emitted in one branch now counts separately from the event that filled it"});
       }
     }
     look_for_ranking(calls);
@@ -77,7 +81,9 @@ class Search {
 
  private:
   void tell_run(const vpl::Step& step) {
-    found.push_back({step.at, "events that are too old leave a repeated first step, and no longer end the match: more bursts are found"});
+    found.push_back({step.at,
+                     "expired events are now evicted from a repeated first step instead of ending the match, so more "
+                     "bursts are detected"});
   }
   void look_for_ranking(const std::vector<const vpl::Call*>& calls) {
     bool in_window = false;
@@ -87,7 +93,7 @@ class Search {
       else if (name == "aggregate" || name == "collect") in_window = false;
       const bool is_limit = name == "limit" || name == "first";
       if (in_window && is_limit && i > 0 && calls[i - 1]->name.text == "order_by")
-        found.push_back({calls[i]->at, "it acts on each window, and no longer on the whole stream"});
+        found.push_back({calls[i]->at, "this operator now applies to each window instead of the whole stream"});
     }
   }
   void look_for_keys(const std::vector<const vpl::Call*>& calls) {
@@ -95,7 +101,8 @@ class Search {
     for (const vpl::Call* call : calls) {
       if (call->name.text == "window" || call->name.text == "aggregate") has_key = false;
       if (call->name.text != "partition_by") continue;
-      if (has_key) found.push_back({call->at, "this key counts together with the one before, and no longer alone"});
+      if (has_key)
+        found.push_back({call->at, "this key is now combined with the previous key instead of replacing it"});
       has_key = true;
     }
   }

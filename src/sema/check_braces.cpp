@@ -19,8 +19,8 @@ void check_braces(Analysis& analysis, const Scope& scope, const vpl::Expression&
     if (name.empty() || !is_known || !rest.substr(end).starts_with('}')) continue;
     analysis
         .warning(code::braces_in_text, value.at,
-                 fmt::format("a plain text keeps its braces: `{{{}}}` is not filled in", rest.substr(0, end)))
-        .help = "write `f` before the quotes; there `{{` and `}}` are braces that stay";
+                 fmt::format("`{{{}}}` is not interpolated in a plain string", rest.substr(0, end)))
+        .help = "add `f` before the opening quote; in an f-string, write `{{` and `}}` for literal braces";
     return;
   }
 }

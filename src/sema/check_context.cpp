@@ -11,7 +11,7 @@ void check_contexts(Analysis& analysis) {
       if (!argument.name || argument.name->text != "cores") {
         const SourceSpan at = argument.name ? argument.name->at : argument.at;
         Diagnostic& found =
-            analysis.error(code::unknown_parameter, at, "a context has the parameter `cores` and no other");
+            analysis.error(code::unknown_parameter, at, "unknown context parameter: only `cores` is supported");
         if (argument.name) suggest(found, at, argument.name->text, {"cores"}, "write `cores: [0, 1]`");
         continue;
       }
@@ -20,8 +20,8 @@ void check_contexts(Analysis& analysis) {
                           return std::holds_alternative<vpl::IntegerLiteral>(core.node);
                         });
       if (!fits) {
-        analysis.error(code::not_constant, argument.at, "`cores` must be a list of core numbers").help =
-            "write `cores: [0, 1]`";
+        analysis.error(code::not_constant, argument.at, "invalid value: `cores` must be an array of CPU core numbers")
+            .help = "write `cores: [0, 1]`";
         continue;
       }
       for (const vpl::Expression& core : cores->elements) bound.cores.push_back(std::get<vpl::IntegerLiteral>(core.node).value);

@@ -24,18 +24,23 @@ void check_early_results(Analysis& analysis, std::span<const vpl::Call* const> c
   if (early == nullptr) return;
   const auto watermark = std::ranges::find_if(calls, [](const vpl::Call* call) { return call->name.text == "watermark"; });
   if (watermark != calls.end()) {
-    Diagnostic& found = analysis.error(early_results, early->name->at, "under `.watermark` a window has no early results");
-    found.labels.push_back({.at = (*watermark)->at, .message = "events wait here until their order is known"});
-    found.help = "leave out `early`, or `.watermark` where events come in order";
+    Diagnostic& found =
+        analysis.error(early_results, early->name->at, "`early` window results cannot be combined with `.watermark`");
+    found.labels.push_back({.at = (*watermark)->at, .message = "events are buffered here until their order is known"});
+    found.help = "remove `early`, or remove `.watermark` if events arrive in order";
     return;
   }
   const auto window = std::ranges::find(operators, std::string_view("window"), &catalog::BoundOperator::name);
   for (auto each = window; each != operators.end(); ++each) {
     const catalog::StateScope scope = each->spec->state_scope();
     if (each == window || each->spec->partition_key() != nullptr || scope.rows == catalog::StateScope::Rows::none) continue;
-    Diagnostic& found = analysis.error(early_results, each->at, fmt::format("`.{}` would take early results for events of their own", each->name));
-    found.labels.push_back({.at = early->name->at, .message = "these"});
-    found.help = fmt::format("put `.{}` into a stream that reads this one: early results do not reach it", each->name);
+    Diagnostic& found = analysis.error(early_results, each->at,
+                                       fmt::format("`.{}` cannot follow a window with `early`: each early result would "
+                                                   "count as a separate event",
+                                                   each->name));
+    found.labels.push_back({.at = early->name->at, .message = "early results enabled here"});
+    found.help = fmt::format(
+        "move `.{}` to a stream that reads this one; early results are not passed to other streams", each->name);
     return;
   }
 }

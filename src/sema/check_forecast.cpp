@@ -13,9 +13,10 @@ void check_forecast(Analysis& analysis, const vpl::StreamDeclaration& stream) {
     const auto* call = std::get_if<vpl::Call>(&link);
     if (call == nullptr || call->name.text != "forecast") continue;
     if (forecast != nullptr) {
-      Diagnostic& found = analysis.error(code::given_twice, call->name.at, "a stream has one `.forecast`, and this is the second");
-      found.labels.push_back({.at = forecast->name.at, .message = "the first"});
-      found.help = "give each a stream of its own";
+      Diagnostic& found =
+          analysis.error(code::given_twice, call->name.at, "duplicate `.forecast`: only one is allowed per stream");
+      found.labels.push_back({.at = forecast->name.at, .message = "first specified here"});
+      found.help = "use a separate stream for each forecast";
       return;
     }
     forecast = call;
@@ -36,15 +37,15 @@ void check_forecast(Analysis& analysis, const vpl::StreamDeclaration& stream) {
     std::string_view why;
     std::string help;
     if (name == "on_timeout" || name == "episode") {
-      why = "works on matches, and `.forecast` passes none on";
-      help = fmt::format("give `.{}` a stream of its own with the same pattern", name);
+      why = "requires matches, but `.forecast` emits only forecasts";
+      help = fmt::format("move `.{}` to a separate stream with the same pattern", name);
     } else if (is_before && !descriptor->traits.setting) {
-      why = "before `.forecast` would see matches, and there are none";
-      help = "put it behind `.forecast`, where it sees the forecasts";
+      why = "cannot precede `.forecast`: the stream emits no matches for it to process";
+      help = "move the operator after `.forecast` to process the forecasts";
     }
     if (why.empty()) continue;
     Diagnostic& found = analysis.error(code::pattern_operator_conflict, call->name.at, fmt::format("`.{}` {}", name, why));
-    found.labels.push_back({.at = forecast->name.at, .message = "forecasts instead of matches from here on"});
+    found.labels.push_back({.at = forecast->name.at, .message = "emits forecasts instead of matches"});
     found.help = std::move(help);
   }
 }

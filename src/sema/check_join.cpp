@@ -29,8 +29,9 @@ class JoinBinding {
   std::optional<catalog::BoundOperator> run() {
     const std::size_t errors = analysis_.errors;
     if (source_.items.size() < 2) {
-      analysis_.error(code::join_key, source_.kind.at,
-                      fmt::format("`{}` needs two sources or more, found {}", source_.kind.text, source_.items.size()));
+      analysis_.error(
+          code::join_key, source_.kind.at,
+          fmt::format("`{}` requires at least two sources, found {}", source_.kind.text, source_.items.size()));
     }
     join_.keyword = source_.kind.text;
     join_.kind = kind_of_join(source_.kind.text);
@@ -42,8 +43,10 @@ class JoinBinding {
     if (keys_.empty() && analysis_.errors == errors) default_symbol();
     if (analysis_.errors != errors || descriptor_ == nullptr) return std::nullopt;
     if (!has_window_ && call_.find("before") == nullptr && call_.find("after") == nullptr) {
-      analysis_.warning(join_without_window, source_.kind.at, "this join has no `.window`: events meet when they are at most one minute apart").help =
-          fmt::format("add `.window(...)` with {}", remedy::join_window);
+      analysis_
+          .warning(join_without_window, source_.kind.at,
+                   "this join has no `.window`: by default, only events at most one minute apart are joined")
+          .help = fmt::format("add `.window(...)` with {}", remedy::join_window);
     }
     std::vector<SourceSpan> items;
     for (const vpl::SourceItem& item : source_.items) items.push_back(item.at);
@@ -90,9 +93,10 @@ class JoinBinding {
       const auto first = std::ranges::find(names_, names_[s]);
       if (first == names_.begin() + static_cast<std::ptrdiff_t>(s)) continue;
       Diagnostic& found = analysis_.error(code::join_key, source_.items[s].at,
-                                          fmt::format("two sources of this join are called `{}`", names_[s]));
-      found.labels.push_back({.at = source_.items[static_cast<std::size_t>(first - names_.begin())].at, .message = "the first"});
-      found.help = fmt::format("give it a name in the join: `stream other = {}`", source_.items[s].type.text);
+                                          fmt::format("duplicate source name `{}` in this join", names_[s]));
+      found.labels.push_back(
+          {.at = source_.items[static_cast<std::size_t>(first - names_.begin())].at, .message = "first used here"});
+      found.help = fmt::format("rename one source inside the join: `stream other = {}`", source_.items[s].type.text);
     }
   }
 
@@ -121,8 +125,9 @@ class JoinBinding {
       } else {
         analysis_
             .error(code::operator_argument, call.at,
-                   fmt::format("an item of {} takes `.on(field)` or `.where(condition)`", source_.kind.text))
-            .help = "put other operators into a stream of their own";
+                   fmt::format("invalid operator on a {} source: only `.on(field)` and `.where(condition)` are allowed",
+                               source_.kind.text))
+            .help = "apply other operators in a separate stream";
       }
     }
     if (item.on) add_item_key(s, *item.on);
@@ -164,8 +169,10 @@ class JoinBinding {
     if (left && right) {
       keys_.add(*left, *right);
     } else if (!is_unknown_source_) {
-      analysis_.error(code::join_key, condition.at, "`.on` needs equalities of fields: `A.id == B.id`").help =
-          "put other conditions into `.where(...)` after the join";
+      analysis_
+          .error(code::join_key, condition.at,
+                 "invalid join condition: `.on` supports only field equalities such as `A.id == B.id`")
+          .help = "move other conditions to a `.where(...)` after the join";
     }
     is_unknown_source_ = false;
   }
@@ -176,8 +183,9 @@ class JoinBinding {
     if (name == nullptr) return std::nullopt;
     const std::optional<std::size_t> source = source_of(*name);
     if (!source) {
-      Diagnostic& found = analysis_.error(code::join_key, member->object->at, fmt::format("`{}` is no source of this join", *name));
-      suggest(found, member->object->at, *name, names_, fmt::format("its sources: {}", fmt::join(names_, ", ")));
+      Diagnostic& found =
+          analysis_.error(code::join_key, member->object->at, fmt::format("`{}` is not a source of this join", *name));
+      suggest(found, member->object->at, *name, names_, fmt::format("available sources: {}", fmt::join(names_, ", ")));
       is_unknown_source_ = true;
       return std::nullopt;
     }
@@ -250,8 +258,8 @@ class JoinBinding {
         continue;
       }
       if (constant_value(analysis_, *argument.value).kind() == data::Kind::integer) {
-        no_effect(at, "a number of events has no effect on a join");
-      } else if (const auto window = constant_duration(analysis_, *argument.value, "the window of a join")) {
+        no_effect(at, "a count window has no effect on a join");
+      } else if (const auto window = constant_duration(analysis_, *argument.value, "the join window")) {
         join_.window = *window;
         join_.window_at = at;
       }
@@ -260,7 +268,7 @@ class JoinBinding {
 
   void no_effect(SourceSpan at, std::string message) {
     analysis_.warning(code::join_window, at, std::move(message)).help =
-        fmt::format("a join keeps events for a time: give `.window(...)` {}", remedy::join_window);
+        fmt::format("a join supports only a duration: set `.window(...)` to {}", remedy::join_window);
   }
 
   void default_symbol() {
@@ -269,13 +277,15 @@ class JoinBinding {
       if (!shapes_[s].closed || shapes_[s].find(default_key) != nullptr) continue;
       Diagnostic& found = analysis_.error(
           code::join_key, source_.kind.at,
-          fmt::format("this join has no `.on`, and `{}` has no field `symbol` to join by", names_[s]));
+          fmt::format("this join has no `.on`, and `{}` lacks the default join field `symbol`", names_[s]));
       found.labels.push_back({.at = source_.items[s].at, .message = "this source"});
-      found.help = "say which fields must be equal: `.on(A.id == B.id)`";
+      found.help = "specify the join key: `.on(A.id == B.id)`";
       return;
     }
-    analysis_.warning(code::join_without_on, source_.kind.at, "a join without `.on` joins by the field `symbol`").help =
-        "say which fields must be equal: `.on(A.id == B.id)`";
+    analysis_
+        .warning(code::join_without_on, source_.kind.at,
+                 "this join has no `.on`: the join key defaults to the field `symbol`")
+        .help = "specify the join key: `.on(A.id == B.id)`";
   }
 
   Analysis& analysis_;

@@ -56,10 +56,15 @@ void check_known_later(Analysis& analysis, const vpl::StreamDeclaration& stream)
     if (of_source.size() < 2 || !of_source.back()->negated) continue;
     const std::set<std::string> own = raw_types(declarations, absence.type.text), others = raw_types(declarations, next.type.text);
     if (std::ranges::any_of(others, [&](const std::string& type) { return own.contains(type); })) continue;
-    Diagnostic& found = analysis.warning(known_later, next.at,
-                                         fmt::format("a `{}` that comes before `{}` is known does not follow it", next.type.text, absence.type.text));
-    found.labels.push_back({.at = absence.at, .message = fmt::format("known when a later `{}` comes", fmt::join(own, "` or `"))});
-    found.help = fmt::format("let events wait for it with `.watermark(out_of_order: ...)`, or write `NOT {} within ... -> {}`", of_source.back()->type.text, next.type.text);
+    Diagnostic& found =
+        analysis.warning(known_later, next.at,
+                         fmt::format("`{}` events are skipped if they arrive before the absence in `{}` is detected",
+                                     next.type.text, absence.type.text));
+    found.labels.push_back(
+        {.at = absence.at,
+         .message = fmt::format("detected only when a later `{}` event arrives", fmt::join(own, "` or `"))});
+    found.help = fmt::format("buffer events with `.watermark(out_of_order: ...)`, or write `NOT {} within ... -> {}`",
+                             of_source.back()->type.text, next.type.text);
     return;
   }
 }

@@ -34,8 +34,10 @@ void check_outputs(const vpl::Program& program, const catalog::Catalog& catalog,
     }
   }
   if (last == nullptr) return;
-  diagnostics.warning(std::string(code::nothing_comes_out), last->name.at, "no stream of this program gives anything out").help =
-      fmt::format("end `{}` with `.emit()` to see its events, or name what you want to see: `.emit(name: field)`", last->name.text);
+  diagnostics.warning(std::string(code::nothing_comes_out), last->name.at, "no stream in this program produces output")
+      .help = fmt::format(
+      "end `{}` with `.emit()` to output its events, or with `.emit(name: field)` to output selected fields",
+      last->name.text);
 }
 
 }  // namespace varpulis::sema

@@ -24,8 +24,8 @@ void check_names(Analysis& analysis, const std::vector<const vpl::Step*>& steps)
   std::set<std::string, std::less<>> names;
   for (const vpl::Step* step : steps) {
     if (!step->alias || names.insert(step->alias->text).second) continue;
-    analysis.error(code::given_twice, step->alias->at, fmt::format("two steps are called `{}`", step->alias->text)).help =
-        "give each step an alias of its own";
+    analysis.error(code::given_twice, step->alias->at, fmt::format("duplicate step alias `{}`", step->alias->text))
+        .help = "use a unique alias for each step";
   }
 }
 
@@ -53,24 +53,29 @@ void collect_ordered(const vpl::Pattern& pattern, std::vector<const vpl::Step*>&
 void check_negation(Analysis& analysis, const std::vector<const vpl::Step*>& steps, bool has_within, SourceSpan at, bool is_operand) {
   if (steps.empty()) return;
   if (std::ranges::all_of(steps, &vpl::Step::negated)) {
-    analysis.error(code::negation_without_bound, at, "a pattern of nothing but NOT can never be complete").help =
-        "say after which event something must not come: `A -> NOT B`, with `.within(...)`";
+    analysis.error(code::negation_without_bound, at, "a pattern that contains only NOT steps can never match").help =
+        "start with an event that must occur, as in `A -> NOT B`, and add `.within(...)`";
     return;
   }
   const auto is_timeless = [](const vpl::Step* step) { return bound_before(*step) == nullptr; };
   const vpl::Step& first = **std::ranges::find_if(steps, is_timeless);
   if (first.negated && is_operand) {
-    analysis.error(code::negation_without_bound, first.at, "a part of a pattern cannot begin with NOT").help = "begin with the event from which the time counts";
+    analysis.error(code::negation_without_bound, first.at, "a subpattern cannot start with NOT").help =
+        "start with the event from which the absence is measured";
   } else if (first.negated) {
     const vpl::Step& next = **std::ranges::find_if(steps, [](const vpl::Step* step) { return !step->negated; });
-    analysis.error(code::negation_without_bound, first.at, fmt::format("how long must no `{}` have come before `{}`?", first.type.text, next.type.text)).help =
-        fmt::format("write behind the NOT for how long before it must not have come: `NOT {} within ... -> {}`", first.type.text, next.type.text);
+    analysis
+        .error(
+            code::negation_without_bound, first.at,
+            fmt::format("missing duration for `NOT {}` before the first event `{}`", first.type.text, next.type.text))
+        .help = fmt::format("specify how long the event must have been absent: `NOT {} within ... -> {}`",
+                            first.type.text, next.type.text);
   }
   const vpl::Step& last = *steps.back();
   if (!last.negated || has_within || bound_before(last) != nullptr) return;  // a bound at the wrong place is told there
   analysis
       .error(code::negation_without_bound, last.at,
-             fmt::format("without a time limit nobody knows when `{}` is absent", last.type.text))
+             fmt::format("cannot detect the absence of `{}` because the pattern has no timeout", last.type.text))
       .help = remedy::absence_bound;
 }
 
@@ -94,8 +99,8 @@ void check_negation(Analysis& analysis, const vpl::Pattern& pattern, bool has_wi
     } else if (!has_within && (step == nullptr || bound_before(*step) == nullptr)) {  // a time of its own is refused
       analysis
           .error(code::negation_without_bound, operand.at,
-                 "`AND NOT` needs a time limit: only then is the event known to be absent")
-          .help = "add `within ...` to the pattern, with the longest time that the awaited event may take";
+                 "`AND NOT` cannot detect an absence because the pattern has no timeout")
+          .help = "add `within ...` to the pattern, with the maximum time to wait for the event";
     }
   }
 }
@@ -109,10 +114,11 @@ void check_episode(Analysis& analysis, const vpl::StreamDeclaration& stream) {
     if (call == nullptr) continue;
     if (maker == nullptr && std::ranges::find(makers, call->name.text) != makers.end()) maker = call;
     if (call->name.text != "episode" || maker == nullptr) continue;
-    Diagnostic& found = analysis.error(code::pattern_operator_conflict, call->name.at,
-                                       fmt::format("`.episode` joins matches, and `.{}` has made other events of them", maker->name.text));
-    found.labels.push_back({.at = maker->name.at, .message = "here"});
-    found.help = "put `.episode` before it";
+    Diagnostic& found = analysis.error(
+        code::pattern_operator_conflict, call->name.at,
+        fmt::format("`.episode` requires matches, but `.{}` has already transformed them", maker->name.text));
+    found.labels.push_back({.at = maker->name.at, .message = "transforms the matches"});
+    found.help = "move `.episode` before that operator";
   }
 }
 
@@ -125,8 +131,8 @@ void check_settings(Analysis& analysis, const vpl::StreamDeclaration& stream) {
     for (const std::string_view other : {"each", "longest"}) {
       if (const vpl::Call* call = last_call(stream, other)) {
         Diagnostic& found = analysis.error(code::pattern_operator_conflict, call->at,
-                                           fmt::format("`.{}` contradicts `.selection(any)`", other));
-        found.labels.push_back({.at = selection->at, .message = "every combination is asked for here"});
+                                           fmt::format("`.{}` cannot be combined with `.selection(any)`", other));
+        found.labels.push_back({.at = selection->at, .message = "selects every combination of events"});
         found.help = "`.selection(any)` implies `.subsets()`; remove one of the two";
       }
     }
@@ -135,8 +141,8 @@ void check_settings(Analysis& analysis, const vpl::StreamDeclaration& stream) {
     for (const std::string_view other : {"each", "longest", "subsets"}) {
       if (const vpl::Call* call = last_call(stream, other)) {
         Diagnostic& found = analysis.error(code::pattern_operator_conflict, call->at,
-                                           fmt::format("`.{}` contradicts `.selection({})`", other, *mode));
-        found.labels.push_back({.at = selection->at, .message = "says which events are taken"});
+                                           fmt::format("`.{}` cannot be combined with `.selection({})`", other, *mode));
+        found.labels.push_back({.at = selection->at, .message = "already determines which events are selected"});
         found.help = "remove one of the two";
       }
     }
@@ -145,8 +151,10 @@ void check_settings(Analysis& analysis, const vpl::StreamDeclaration& stream) {
     for (const std::string_view other : {"strict", "stnm", "skip", "on_timeout"}) {
       const vpl::Call* call = last_call(stream, other);
       if (call == nullptr || (other == "on_timeout" && mode != nullptr && *mode == "any")) continue;
-      Diagnostic& found = analysis.error(code::pattern_operator_conflict, call->at, fmt::format("`.{}` contradicts `.selection`", other));
-      found.labels.push_back({.at = selection->at, .message = "chooses among all combinations of events, without runs"});
+      Diagnostic& found = analysis.error(code::pattern_operator_conflict, call->at,
+                                         fmt::format("`.{}` cannot be combined with `.selection`", other));
+      found.labels.push_back({.at = selection->at,
+                              .message = "selects from all combinations of events, without tracking partial matches"});
       found.help = "remove one of the two";
     }
   }
@@ -164,13 +172,12 @@ void check_settings(Analysis& analysis, const vpl::StreamDeclaration& stream) {
                                                                "order_by", "collect",   "on"};
       if (std::ranges::find(refused, call->name.text) != refused.end()) {
         analysis
-            .error(code::between_steps, call->name.at,
-                   fmt::format("`.{}` cannot stand before an arrow", call->name.text))
-            .help = "put it into a stream of its own and let the pattern read that";
+            .error(code::between_steps, call->name.at, fmt::format("`.{}` is not allowed before `->`", call->name.text))
+            .help = "move the operator to a separate stream and use that stream as a step";
       } else if (passed_arrow && (call->name.text == "where" || call->name.text == "filter")) {
         analysis
             .warning(code::filter_between_steps, call->name.at,
-                     fmt::format("this `.{}` filters finished matches, not the events of the step before it",
+                     fmt::format("this `.{}` filters completed matches, not the events of the preceding step",
                                  call->name.text))
             .help = "write `where` on the step: `-> T where condition as t`";
       }
@@ -194,9 +201,15 @@ void check_before_first(Analysis& analysis, const vpl::StreamDeclaration& stream
     if (call == nullptr) return;
     const catalog::OperatorDescriptor* descriptor = analysis.catalog.find_operator(call->name.text);
     if (descriptor == nullptr || descriptor->traits.setting || call->name.text == "partition_by" || call->name.text == "watermark") continue;
-    Diagnostic& found = analysis.error(code::between_steps, call->at, fmt::format("`.{}` stands before the first event", call->name.text));
-    found.help = call->name.text == "where" || call->name.text == "filter" ? fmt::format("write the condition of `{0}` before its time: `NOT {0} where ... within ...`", event->step.type.text)
-                                                                           : std::string("put it behind the steps");
+    Diagnostic& found =
+        analysis.error(code::between_steps, call->at,
+                       fmt::format("`.{}` is not allowed before the first event of the pattern", call->name.text));
+    found.help = call->name.text == "where" || call->name.text == "filter"
+                     ? fmt::format(
+                           "put the condition on `{0}` before `within`: `NOT {0} "
+                           "where ... within ...`",
+                           event->step.type.text)
+                     : std::string("move the operator after the last step");
     return;
   }
 }

@@ -74,11 +74,11 @@ class PipelineCheck {
     if (name == "having" && earlier("aggregate") == nullptr && !branch_aggregates_ && !facts_.is_pattern &&
         !reads_aggregated_rows(analysis_, facts_.stream)) {
       Diagnostic& found = analysis_.error(code::having_without_aggregate, call.name.at,
-                                          "`.having` filters the results of `.aggregate`, and there is none before it");
-      found.help = "use `.where` for events";
+                                          "`.having` has no preceding `.aggregate` whose results it could filter");
+      found.help = "use `.where` to filter events";
       found.fixes.push_back({.at = call.name.at,
                              .replacement = "where",
-                             .title = "replace `having` by `where`",
+                             .title = "replace `having` with `where`",
                              .applicability = Applicability::maybe_incorrect});
     } else if (name == "aggregate") {
       if (const vpl::Call* first = earlier("aggregate")) {
@@ -87,8 +87,8 @@ class PipelineCheck {
                  !facts_.is_pattern) {
         analysis_
             .warning(code::aggregate_without_window, call.name.at,
-                     "without `.window` each event is aggregated on its own")
-            .help = "add `.window(...)` before it, with the time or the number of events that one result is to cover";
+                     "`.aggregate` has no `.window`, so each event is aggregated separately")
+            .help = "add `.window(...)` before `.aggregate`, with the duration or event count that one result covers";
       }
     } else if (name == "window") {
       if (const vpl::Call* first = earlier("window")) second(code::second_window, call, *first);
@@ -96,17 +96,17 @@ class PipelineCheck {
                !facts_.is_pattern) {
       Diagnostic& found =
           analysis_.warning(code::partition_after_window, call.name.at,
-                            "`.partition_by` after `.window` groups the results of one window over all keys");
+                            "`.partition_by` after `.window` only groups the results: all keys share one window");
       found.labels.push_back({.at = earlier("window")->name.at, .message = "the window"});
-      found.help = "put it before `.window` to give each key a window of its own";
+      found.help = "move `.partition_by` before `.window` to use a separate window per key";
     }
   }
 
   void second(std::string_view code, const vpl::Call& call, const vpl::Call& first) {
     Diagnostic& found = analysis_.error(code, call.name.at,
-                                        fmt::format("a stream has one `.{}`, and this is the second", call.name.text));
-    found.labels.push_back({.at = first.name.at, .message = "the first"});
-    found.help = "let a stream of its own read the results of this one";
+                                        fmt::format("duplicate `.{}`: only one is allowed per stream", call.name.text));
+    found.labels.push_back({.at = first.name.at, .message = "first specified here"});
+    found.help = "move the second operator to a stream that reads this one";
   }
 
   void check_pattern_setting(const vpl::Call& call) {
@@ -118,27 +118,28 @@ class PipelineCheck {
     if (name == "within") {
       analysis_
           .error(code::within_without_pattern, call.name.at,
-                 "`.within` limits the time of a pattern, and this stream has none")
-          .help = "use `.window(...)` for a stretch of time, or make the stream a pattern with `->`";
+                 "`.within` sets a pattern timeout, but this stream has no pattern")
+          .help = "use `.window(...)` to group events by time, or define a pattern with `->`";
     } else if (is_one_of(name, {"strict", "stnm", "stam", "each", "longest", "subsets", "skip", "selection",
                                 "step_within", "episode"})) {
       analysis_
           .warning(code::setting_without_pattern, call.name.at,
-                   fmt::format("`.{}` has no effect: this stream is no pattern", name))
-          .help = "remove it, or make the stream a pattern with `->`";
+                   fmt::format("`.{}` has no effect: this stream has no pattern", name))
+          .help = "remove the operator, or define a pattern with `->`";
     } else if (descriptor != nullptr && descriptor->traits.needs_pattern) {
       analysis_
           .error(code::needs_pattern, call.name.at,
-                 fmt::format("`.{}` works on a pattern, and this stream has none", name))
-          .help = "make the stream a pattern: `A as a -> B as b`";
+                 fmt::format("`.{}` requires a pattern, but this stream has none", name))
+          .help = "define a pattern: `A as a -> B as b`";
     }
   }
 
   void check_repeated_setting(const vpl::Call& call) {
     const std::string& name = call.name.text;
     if (!is_one_of(name, {"within", "watermark", "allowed_lateness", "skip"}) || earlier(name) == nullptr) return;
-    Diagnostic& found = analysis_.warning(code::repeated_setting, call.name.at,
-                                          fmt::format("`.{}` stands here more than once; this last one counts", name));
+    Diagnostic& found =
+        analysis_.warning(code::repeated_setting, call.name.at,
+                          fmt::format("`.{}` is specified more than once; only the last one applies", name));
     found.labels.push_back({.at = earlier(name)->name.at, .message = "has no effect"});
     found.help = "remove the others";
   }
@@ -172,7 +173,7 @@ class PipelineCheck {
       if (fields == call.arguments.end() || (list != nullptr && list->elements.empty())) {
         analysis_
             .warning(code::enrich_without_fields, call.name.at, "`.enrich` without `fields` adds nothing to the event")
-            .help = "name what to copy from the answer: `fields: [name, tier]`";
+            .help = "list the fields to copy from the lookup result: `fields: [name, tier]`";
       }
     }
   }
@@ -186,8 +187,8 @@ class PipelineCheck {
       return;
     Diagnostic& found =
         analysis_.warning(code::global_under_partition, call.name.at,
-                          fmt::format("`.{}` counts over all keys, whatever `.partition_by` says", call.name.text));
-    found.labels.push_back({.at = earlier("partition_by")->name.at, .message = "does not affect it"});
+                          fmt::format("`.{}` ignores `.partition_by` and counts across all keys", call.name.text));
+    found.labels.push_back({.at = earlier("partition_by")->name.at, .message = "does not apply to that operator"});
     found.help = call.name.text == "first" ? "write `.limit(1, per: key)` to count for each key"
                                            : "add `per: key` to count for each key";
     if (call.name.text != "distinct" && earlier("top") == nullptr && window_ranked_across_keys(seen_) != nullptr)
@@ -203,7 +204,7 @@ class PipelineCheck {
       if (duration == nullptr || duration->months == 0) continue;
       analysis_
           .error(code::operator_argument, argument.at,
-                 fmt::format("the window of a join must have a fixed length, found `{}`", duration->text))
+                 fmt::format("the join window must have a fixed length, found `{}`", duration->text))
           .help = "months and years vary in length; use days, such as `30d`";
     }
   }
@@ -212,8 +213,8 @@ class PipelineCheck {
     if (blocker_ != nullptr && !reported_reach_) {
       reported_reach_ = true;
       Diagnostic& found = analysis_.warning(code::unreachable_operator, call.name.at,
-                                            fmt::format("nothing ever reaches this `.{}`", call.name.text));
-      found.labels.push_back({.at = blocker_->at, .message = "nothing passes here"});
+                                            fmt::format("no event can reach this `.{}`", call.name.text));
+      found.labels.push_back({.at = blocker_->at, .message = "drops every event"});
       found.help = "remove one of the two";
     }
     const vpl::Argument* first = first_argument(call);
@@ -245,9 +246,9 @@ class PipelineCheck {
 
   void refuse_after(const vpl::Call& concurrent, SourceSpan at, std::string_view what) {
     Diagnostic& found = analysis_.error(code::concurrent_misuse, at,
-                                        fmt::format("{} cannot follow `.concurrent` in one stream", what));
-    found.labels.push_back({.at = concurrent.name.at, .message = "several workers from here on"});
-    found.help = "put it into a stream that reads this one";
+                                        fmt::format("{} cannot follow `.concurrent` in the same stream", what));
+    found.labels.push_back({.at = concurrent.name.at, .message = "parallel processing starts here"});
+    found.help = "move it to a stream that reads this one";
   }
 
   /// Only a watermark makes events late.
@@ -257,7 +258,8 @@ class PipelineCheck {
     analysis_
         .warning(code::lateness_without_watermark, lateness->name.at,
                  "`.allowed_lateness` has no effect without `.watermark`: no event is late")
-        .help = "add `.watermark(out_of_order: ...)` with the longest delay that events have, or remove it";
+        .help =
+        "add `.watermark(out_of_order: ...)` with the maximum expected event delay, or remove `.allowed_lateness`";
   }
 
   void check_alignment() {
@@ -272,9 +274,10 @@ class PipelineCheck {
     if (std::ranges::any_of(window->arguments, has_own_grid) || earlier("trend_aggregate") != nullptr) return;
     for (const vpl::Argument& argument : window->arguments) {
       if (!argument.name || argument.name->text != "align") continue;
-      Diagnostic& found = analysis_.warning(code::alignment_under_watermark, argument.name->at,
-                                            "`align` has no effect under `.watermark`: windows lie on a grid from the epoch in any case");
-      found.help = "remove it";
+      Diagnostic& found =
+          analysis_.warning(code::alignment_under_watermark, argument.name->at,
+                            "`align` has no effect with `.watermark`: windows are already aligned to the Unix epoch");
+      found.help = "remove `align`";
     }
   }
 

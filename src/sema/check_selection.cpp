@@ -44,8 +44,10 @@ void check_selection(Analysis& analysis, PatternDescription& pattern, SourceSpan
       std::ranges::any_of(pattern.alternatives, [](const PatternPart& part) { return part.kind != PatternPart::Kind::sequence; });
   if (!is_unordered) return;
   pattern.selection = catalog::MatchSelection::next;
-  analysis.error(code::pattern_operator_conflict, asked_at, "`.selection` is for steps in order, and this pattern has an AND").help =
-      "write the orders in question as alternatives: `SEQ(A, B) OR SEQ(B, A)`";
+  analysis
+      .error(code::pattern_operator_conflict, asked_at,
+             "`.selection` requires ordered steps, but this pattern contains AND")
+      .help = "list each order as an alternative: `SEQ(A, B) OR SEQ(B, A)`";
 }
 
 void check_compared_selection(Analysis& analysis, const PatternDescription& pattern, SourceSpan asked_at, const std::vector<SourceSpan>& steps_at) {
@@ -54,11 +56,11 @@ void check_compared_selection(Analysis& analysis, const PatternDescription& patt
   const std::string_view strategy = is_max ? "max" : "last";
   const auto refuse = [&](SourceSpan at, std::string_view why) {
     Diagnostic& found = analysis.error(code::pattern_operator_conflict, at, fmt::format("`.selection({})` {}", strategy, why));
-    found.labels.push_back({.at = asked_at, .message = "asked for here"});
-    found.help = "use `.selection(any)`, and choose among its matches in a stream that reads this one";
+    found.labels.push_back({.at = asked_at, .message = "selection specified here"});
+    found.help = "use `.selection(any)` and filter its matches in a stream that reads this one";
   };
   if (!pattern.negations.empty()) {
-    refuse(pattern.at, "is for patterns without NOT");
+    refuse(pattern.at, "does not support patterns with NOT");
     return;
   }
   // Where every step takes one event, nothing can be added to a match; else an event that several steps could take might be.
@@ -68,19 +70,23 @@ void check_compared_selection(Analysis& analysis, const PatternDescription& patt
     const PatternStep& step = pattern.steps[number];
     const SourceSpan at = steps_at[number];
     if (step.condition.residual || step.condition.to_previous || step.within) {
-      refuse(at, "is for conditions on single events and one key that all steps share; this step is compared with another one");
+      refuse(at,
+             "supports only single-event conditions and one key shared by all steps, but this step is compared with "
+             "another step");
       return;
     }
     if (is_max && may_grow && !types.insert(step.type).second) {
-      refuse(at, fmt::format("is for steps of different types where one repeats or may be left out; `{}` stands here a second time", step.type));
+      refuse(at, fmt::format("requires distinct event types if a step is repeated or optional, but `{}` appears twice",
+                             step.type));
       return;
     }
   }
   const bool has_keys = std::ranges::any_of(pattern.steps, [](const PatternStep& step) { return !step.condition.equalities.empty(); });
   if (has_keys && (pattern.partition != nullptr || !std::ranges::all_of(pattern.alternatives, [&](const PatternPart& part) { return has_one_key(pattern, part); }))) {
     refuse(pattern.at,
-           "is for one key that all steps share: one equality with one field of the first step on each of the others, none of them optional, or "
-           "a partition");
+           "does not support these keys: all steps must share one key, either a partition key or one equality per "
+           "later step with the same field "
+           "of the first step (no optional steps)");
   }
 }
 

@@ -21,8 +21,10 @@ void check_silence(Analysis& analysis, const catalog::PatternDescription& patter
   if (first.empty()) return;  // diagnosed
   const catalog::StepCondition& condition = pattern.steps[silence].condition;
   if (first.size() > 1 && (!condition.equalities.empty() || condition.residual)) {
-    analysis.error(first_event_unknown, at, "this condition is about one event, and another one may come first").help =
-        "leave the comparison out, use `.partition_by(key)`, or begin with a step that has to come";
+    analysis
+        .error(first_event_unknown, at,
+               "this NOT condition refers to a specific step, but a different step can start the match")
+        .help = "remove the comparison, use `.partition_by(key)`, or start the pattern with a required step";
     return;
   }
   const PatternStep& step = pattern.steps[first.front()];
@@ -31,8 +33,11 @@ void check_silence(Analysis& analysis, const catalog::PatternDescription& patter
   const auto takes_events = [](const PatternStep& each) { return !catalog::is_silence(each); };
   const bool has_one_run = std::ranges::count_if(pattern.steps, takes_events) == 1 || pattern.policy == catalog::RunPolicy::next_single || std::ranges::any_of(pattern.steps, compares);
   if (!has_one_run && pattern.selection == catalog::MatchSelection::next) return;
-  Diagnostic& found = analysis.error(code::pattern_operator_conflict, at, fmt::format("what came before the first `{}` is not known here: others take its place", step.type));
-  found.help = fmt::format("let one event begin: `-> {0} as first -> all {0} as more`", step.type);
+  Diagnostic& found = analysis.error(code::pattern_operator_conflict, at,
+                                     fmt::format("cannot check for an absence before the first `{}`: a later "
+                                                 "event can replace it as the start of the match",
+                                                 step.type));
+  found.help = fmt::format("start with a single-event step: `-> {0} as first -> all {0} as more`", step.type);
 }
 
 }  // namespace varpulis::sema

@@ -26,7 +26,7 @@ bool may_slide(const PatternDescription& pattern, const PatternPart& sequence) {
 
 /// Why a match of one alternative finds nothing to drop; empty where it may.
 std::string_view why_nothing_to_drop(const PatternDescription& pattern, const PatternPart& part) {
-  constexpr std::string_view one_at_a_time = "`.stnm()` leaves one unfinished match at a time";
+  constexpr std::string_view one_at_a_time = "`.stnm()` allows only one partial match at a time";
   const bool is_single = pattern.policy == catalog::RunPolicy::next_single;
   if (part.kind != PatternPart::Kind::sequence) return is_single ? one_at_a_time : "";
   const PatternStep& first = pattern.steps[part.steps.front()];
@@ -41,11 +41,10 @@ std::string_view why_nothing_to_drop(const PatternDescription& pattern, const Pa
     const bool has_later_runs = slides && (first.max != PatternStep::unlimited || !first.condition.slots_read.empty() ||
                                            pattern.shares_positions);
     const std::optional<catalog::SkipToStep> to = catalog::skip_to_step(pattern.after_match);
-    if (to && !to->last) return "no other match has begun before the first event of this one";
-    return has_later_runs ? ""
-                          : "the only step repeats, so there is one unfinished match at a time, and no other to end";
+    if (to && !to->last) return "no other partial match can start before the first event of a match";
+    return has_later_runs ? "" : "a pattern with a single repeated step has only one partial match at a time";
   }
-  if (part.steps.size() == 1 && part.gaps.empty()) return "each match is complete with its first event";
+  if (part.steps.size() == 1 && part.gaps.empty()) return "each match completes on its first event";
   // `past_last` also keeps the last event of a match from beginning the next one.
   const bool may_begin_next =
       pattern.after_match == AfterMatch::past_last &&
@@ -56,7 +55,7 @@ std::string_view why_nothing_to_drop(const PatternDescription& pattern, const Pa
                            pattern.mode != catalog::EmissionMode::subsets &&
                            pattern.policy != catalog::RunPolicy::next_overlapping;
   return has_one_run && !first.repeats() && !may_begin_next
-             ? "a step compares its events, so there is one unfinished match at a time"
+             ? "a step compares consecutive events, so there is only one partial match at a time"
              : "";
 }
 
@@ -67,7 +66,8 @@ std::string how_to_begin_anew(const BoundStream& bound) {
   if (pattern.steps.size() != 1 || only.min != 1 || only.max != PatternStep::unlimited || only.alias.empty()) return {};
   if (!only.condition.text.empty() || bound.operators.size() < 2 || !bound.operators[1].spec->condition()) return {};
   return fmt::format(
-      "`.where` only filters results; to begin anew once it holds, let the step take events until then:\n"
+      "`.where` only filters results; to restart the match when the condition becomes true, add its negation to the "
+      "step:\n"
       "all {0} where not ({1}) as {2} .each() .where({1})",
       written_name(only.type), bound.operators[1].spec->condition()->text(), written_name(only.alias));
 }
@@ -88,17 +88,17 @@ void check_skip(Analysis& analysis, const vpl::StreamDeclaration& stream, const 
     why = why_nothing_to_drop(pattern, pattern.alternatives.front());
     if (help.empty() && pattern.steps.size() == 1 && pattern.steps.front().repeats()) {
       help =
-          "remove it; to begin anew behind n events write `T{n} .skip(past_last)`, behind a condition see `varpulis "
-          "explain W220`";
+          "remove `.skip`; to restart after n events, write `T{n} .skip(past_last)`; to restart on a condition, see "
+          "`varpulis explain W220`";
     }
   } else if (pattern.after_match == AfterMatch::to_next && !pattern.shares_positions) {
-    why = "an event begins one match at most, so no other has the same first event";
-    help = "remove it, or write `.skip(past_last)` for matches that do not overlap";
+    why = "each event starts at most one match, so no two matches share their first event";
+    help = "remove `.skip`, or write `.skip(past_last)` for non-overlapping matches";
   } else {
     return;
   }
-  analysis.warning(code::skip_without_effect, asked->at, fmt::format("`.skip` changes nothing here: {}", why)).help =
-      help.empty() ? "remove it" : std::move(help);
+  analysis.warning(code::skip_without_effect, asked->at, fmt::format("`.skip` has no effect: {}", why)).help =
+      help.empty() ? "remove `.skip`" : std::move(help);
 }
 
 }  // namespace varpulis::sema

@@ -13,8 +13,8 @@ std::optional<std::int64_t> timer_duration(Analysis& analysis, const vpl::Expres
   if (!duration) return std::nullopt;
   const auto ns = static_cast<std::int64_t>(std::min<std::uint64_t>(*duration, EventTime::max().ns));
   if (ns > 0 || may_be_zero) return ns;
-  analysis.error(code::operator_argument, value.at, fmt::format("{} must be longer than 0s", what)).help =
-      "a timer ticks again and again: give it the time from one tick to the next";
+  analysis.error(code::operator_argument, value.at, fmt::format("{} must be greater than zero, found 0s", what)).help =
+      "specify the interval between ticks";
   return std::nullopt;
 }
 
@@ -45,23 +45,24 @@ BoundTimer check_timer(Analysis& analysis, const vpl::TimerSource& source) {
     if (!argument.value) continue;
     if (!argument.name) {
       if (has_period) {
-        analysis.error(code::operator_argument, argument.at, "`timer` takes one period").help =
-            "write `timer(..., initial_delay: ...)`, with the time between ticks and that before the first";
+        analysis.error(code::operator_argument, argument.at, "too many arguments: `timer` takes only one period").help =
+            "write `timer(..., initial_delay: ...)`, with the interval between ticks and the delay before the first "
+            "tick";
         continue;
       }
       has_period = true;
-      period = timer_duration(analysis, *argument.value, "the period of a timer", false);
+      period = timer_duration(analysis, *argument.value, "the timer period", false);
     } else if (argument.name->text == "initial_delay") {
       delay = timer_duration(analysis, *argument.value, "`initial_delay`", true);
     } else {
       Diagnostic& found = analysis.error(code::unknown_parameter, argument.name->at,
                                          fmt::format("`timer` has no parameter `{}`", argument.name->text));
-      suggest(found, argument.name->at, argument.name->text, {"initial_delay"}, "its parameter: initial_delay");
+      suggest(found, argument.name->at, argument.name->text, {"initial_delay"}, "valid parameter: initial_delay");
     }
   }
   if (!has_period)
-    analysis.error(code::operator_argument, source.keyword.at, "`timer` needs a period").help =
-        "write `timer(...)`, with the time from one tick to the next";
+    analysis.error(code::operator_argument, source.keyword.at, "missing argument: `timer` requires a period").help =
+        "write `timer(...)`, with the interval between ticks";
   return {.period = period.value_or(second), .delay = delay.value_or(period.value_or(second))};
 }
 

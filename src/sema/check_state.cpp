@@ -24,7 +24,7 @@ std::string lower(std::string_view text) {
 std::string why_unique(const Analysis& analysis, const BoundStream& stream, const catalog::BoundExpression& key) {
   const std::string text = key.text();
   for (const std::string_view call : unique_calls) {
-    if (text.find(call) != std::string::npos) return fmt::format("`{})` gives another value each time", call);
+    if (text.find(call) != std::string::npos) return fmt::format("`{})` returns a different value on each call", call);
   }
   catalog::FieldUse use;
   key.collect_fields(use);
@@ -32,13 +32,13 @@ std::string why_unique(const Analysis& analysis, const BoundStream& stream, cons
   for (const BoundInput& input : stream.inputs) {
     const Shape shape = analysis.shape_of(input.type);
     const StaticType* type = shape.find(text);
-    if (type != nullptr && type->kind == StaticKind::timestamp) return fmt::format("`{}` is a time", text);
+    if (type != nullptr && type->kind == StaticKind::timestamp) return fmt::format("`{}` is a timestamp", text);
     if (type != nullptr && type->kind == StaticKind::real) return fmt::format("`{}` is a float", text);
   }
   const std::string name = lower(text);
   if (std::ranges::find(unique_names, name) != unique_names.end() || name.ends_with("_uuid") ||
       name.ends_with("_guid")) {
-    return fmt::format("by its name `{}` differs from event to event", text);
+    return fmt::format("the name `{}` suggests a unique identifier", text);
   }
   return {};
 }
@@ -48,16 +48,17 @@ void look_at(Analysis& analysis, const BoundStream& stream, const catalog::Bound
   if (const std::string why = why_unique(analysis, stream, key); !why.empty()) {
     Diagnostic& found = analysis.warning(
         code::unique_keys_kept, each.at,
-        fmt::format("`.{}` keeps something for each value of `{}` for ever, and there may be as many as events: {}",
+        fmt::format("`.{}` retains state for each value of `{}` indefinitely, and every event may have a new value: {}",
                     each.name, key.text(), why));
-    found.help = "choose a key with few values, or a window of time, which gives up its keys";
+    found.help = "use a key with few distinct values, or a time window, which releases a key when it closes";
   } else if (analysis.options.purpose == Purpose::check) {
     analysis
-        .warning(
-            code::state_grows, each.at,
-            fmt::format("`.{}` keeps something for each value of `{}` for ever: its state grows with every new one",
-                        each.name, key.text()))
-        .help = "see that there are few values; a window of time gives up its keys";
+        .warning(code::state_grows, each.at,
+                 fmt::format(
+                     "`.{}` retains state for each value of `{}` indefinitely: memory use grows with every new value",
+                     each.name, key.text()))
+        .help =
+        "make sure that the key has few distinct values, or use a time window, which releases a key when it closes";
   }
 }
 

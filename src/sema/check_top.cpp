@@ -16,18 +16,16 @@ void check_top(Analysis& analysis, const PipelineFacts& facts, std::span<const v
         .error(code::operator_argument, top.name.at,
                "`.top` cannot rank the results of `.trend_aggregate` in the same stream")
         .help =
-        "read them in a second stream with an aligned window of the same size: `.window(1h, align: true) .top(3, by: n "
-        "desc)`";
+        "rank the results in a second stream with an aligned window of the same size: `.window(1h, align: true) "
+        ".top(3, by: n desc)`";
     return;
   }
   const auto makes_lists = [](const vpl::Call* call) {
     return call->name.text == "window" || call->name.text == "process";
   };
   if (!facts.is_pattern && std::ranges::none_of(before, makes_lists)) {
-    analysis
-        .error(code::operator_argument, top.name.at,
-               "`.top` ranks the rows of a window, and there is no `.window` before it")
-        .help = "add one, such as `.window(1m, align: true)`";
+    analysis.error(code::operator_argument, top.name.at, "`.top` has no preceding `.window` whose rows it could rank")
+        .help = "add a window before `.top`, such as `.window(1m, align: true)`";
     return;
   }
   const vpl::Call* const window = window_ranked_across_keys(before);
@@ -43,7 +41,7 @@ void check_top(Analysis& analysis, const PipelineFacts& facts, std::span<const v
                        fmt::format("`.{}` cannot be between `.window` and `.aggregate` when `.top` ranks their results",
                                    call.name.text));
     found.labels.push_back({.at = top.name.at, .message = "ranks the results of all keys"});
-    found.help = "move it before `.window`, or rank in a second stream";
+    found.help = "move the operator before `.window`, or rank in a second stream";
     return;
   }
 }

@@ -237,17 +237,18 @@ void lint_claims(Analysis& analysis, const Claims& claims, std::string_view cons
       return each.code == code::never_has_value && each.at == claim.at;
     };
     if (std::ranges::any_of(analysis.diagnostics.all(), says_more)) return;
-    analysis.warning(code::condition_never_holds, claim.at, fmt::format("this is always false: {}", consequence)).help =
-        "correct it: no value makes it true";
+    analysis
+        .warning(code::condition_never_holds, claim.at, fmt::format("this condition is always false: {}", consequence))
+        .help = "correct the condition; no value satisfies it";
     return;
   }
   const std::string values = claim.other.empty() ? fmt::format("`{}`", claim.subject)
                                                  : fmt::format("`{}` and `{}`", claim.subject, claim.other);
   Diagnostic& warning =
       analysis.warning(code::condition_never_holds, claim.at,
-                       fmt::format("this contradicts what was said of {} before: {}", values, consequence));
-  for (const Claim* each : found.beside) warning.labels.push_back({.at = each->at, .message = "here"});
-  warning.help = "join alternatives by `or`";
+                       fmt::format("this condition contradicts an earlier condition on {}: {}", values, consequence));
+  for (const Claim* each : found.beside) warning.labels.push_back({.at = each->at, .message = "conflicting condition"});
+  warning.help = "if the conditions are alternatives, combine them with `or`";
 }
 
 }  // namespace varpulis::sema

@@ -5,139 +5,144 @@ namespace {
 
 constexpr CodeDescription texts[] = {
     {"E001", "event declared twice",
-     "Two declarations give the same event type different fields, so nobody could say which one checks are based on. A "
-     "file that is imported\n"
-     "twice is read once and does not cause this.",
+     "An event type is declared more than once, so its fields are ambiguous. Rename or remove one declaration.\n"
+     "Importing a file twice does not cause this error, because the file is read only once.",
      "event Reading:\n    celsius: float\nevent Reading:\n    kelvin: float\nstream Hot = Reading .emit()",
      "event Reading:\n    celsius: float\nstream Hot = Reading .emit()"},
     {"E002", "stream declared twice",
-     "Every stream has a name of its own: what it produces is known by that name. Rename one of the two, or merge "
-     "them.",
+     "Two streams have the same name. The name identifies a stream's output and must be unique. Rename one stream, or "
+     "merge the two.",
      "stream Hot = Reading .where(celsius > 90) .emit()\nstream Hot = Reading .where(celsius > 80) .emit()",
      "stream Hot = Reading .where(celsius > 90) .emit()\nstream Warm = Reading .where(celsius > 80) .emit()"},
-    {"E003", "function declared twice", "Functions are found by name alone, whatever their parameters are.",
+    {"E003", "function declared twice",
+     "Two functions have the same name. Functions cannot be overloaded by their parameters. Rename or remove one.",
      "fn twice(x: float) -> float:\n    return x * 2\nfn twice(x: int) -> int:\n    return x + x\nstream S = T "
      ".emit(y: twice(x))",
      "fn twice(x: float) -> float:\n    return x * 2\nstream S = T .emit(y: twice(x))"},
     {"E004", "connector declared twice",
-     "`.from` and `.to` name a connector; two of one name would leave open which is meant.",
+     "Two connectors have the same name, so references in `.from` and `.to` are ambiguous. Rename or remove one.",
      "connector Out = console()\nconnector Out = console()\nstream S = T .emit()",
      "connector Out = console()\nstream S = T .emit()"},
     {"E005", "context declared twice",
-     "A context names a place where streams run. Two declarations of one name contradict each other.",
+     "Two contexts (named threads on which streams run) have the same name. Rename or remove one.",
      "context edge\ncontext edge\nstream S = T .emit()", "context edge\nstream S = T .emit()"},
     {"E006", "pattern declared twice",
-     "A stream names the pattern that it looks for; two of one name would leave open which is meant.",
+     "Two patterns have the same name, so references to that name are ambiguous. Rename or remove one.",
      "pattern Twice = SEQ(A as a, A as b) within 5m\npattern Twice = SEQ(B as a, B as b) within 5m\nstream S = T "
      ".emit()",
      "pattern Twice = SEQ(A as a, A as b) within 5m\nstream S = T .emit()"},
-    {"E007", "type declared twice", "A type name stands for one type.",
+    {"E007", "type declared twice", "Two types have the same name. Rename or remove one.",
      "type Celsius = float\ntype Celsius = int\nstream S = T .emit()", "type Celsius = float\nstream S = T .emit()"},
     {"E008", "unknown connector type",
-     "The word after `=` is the type of the connector: mqtt, kafka, file, console and others. This one is not known, "
-     "so its parameters cannot\n"
-     "be checked and `run` will not open it. It is a warning of `check`, because programs may be written for other "
-     "versions.",
+     "The connector type after `=` is unknown, so its parameters cannot be validated and `run` cannot open it. Use a "
+     "supported type, such as\n"
+     "mqtt, kafka, file or console. `check` only warns, because the program may target another version.",
      "connector Bus = mqtts(url: \"tls://broker\")\nstream S = T .emit()",
      "connector Bus = mqtt(url: \"tls://broker\")\nstream S = T .emit()"},
     {"E009", "required connector parameter missing",
-     "This type of connector cannot work without the parameter. It may stand in the declaration or in every `.from` "
-     "and `.to`.",
+     "A parameter that this connector type requires is missing. Add it to the declaration, or to every `.from` and "
+     "`.to`.",
      "connector Db = postgres_cdc(host: \"db\")\nstream S = Row.from(Db) .emit()",
      "connector Db = postgres_cdc(host: \"db\", dbname: \"shop\")\nstream S = Row.from(Db) .emit()"},
     {"E010", "`.having` without `.aggregate`",
-     "`.having` filters the results of an aggregate that stands before it, in the same stream or in one that it reads. For events there is "
-     "`.where`.",
+     "`.having` filters aggregate results, but no `.aggregate` precedes it in this stream or upstream. Use `.where` to "
+     "filter events.",
      "stream S = T .having(x > 5) .emit()", "stream S = T .where(x > 5) .emit()"},
     {"E011", "second `.aggregate`",
-     "A stream aggregates once. What it produces can be aggregated again by a stream that reads it.",
+     "The stream has more than one `.aggregate`. To aggregate the results again, read them in a second stream.",
      "stream S = T .window(10) .aggregate(n: count()) .aggregate(m: count()) .emit(m: m)",
      "stream First = T .window(10) .aggregate(n: count())\nstream S = First .window(10) .aggregate(m: count()) "
      ".emit(m: m)"},
     {"E012", "second `.window`",
-     "A stream has one window. A window of windows is a window in a stream that reads the first one.",
+     "The stream has more than one `.window`. Move the second window to a stream that reads this one.",
      "stream S = T .window(10) .window(5) .aggregate(n: count()) .emit(n: n)",
      "stream S = T .window(10) .aggregate(n: count()) .emit(n: n)"},
     {"E020", "`.within` without a pattern",
-     "`.within` says how long a pattern may take from its first event to its last. A stream that reads single events "
-     "has no such length.",
+     "`.within` sets the maximum time from the first to the last event of a match, but the stream has no pattern.\n"
+     "Define a pattern with `->`, or use `.window` to group events by time.",
      "stream S = T .within(5m) .emit()", "stream S = T as a -> T as b .within(5m) .emit(x: a.x)"},
     {"E030", "connector not declared",
-     "`.from`, `.to` and `.enrich` name a connector of the program: `connector Name = type(...)`.",
+     "`.from`, `.to` or `.enrich` refers to an undeclared connector. Correct the name, or declare it: `connector Name "
+     "= type(...)`.",
      "connector Alarms = console()\nstream S = T .emit() .to(Alarm)",
      "connector Alarms = console()\nstream S = T .emit() .to(Alarms)"},
     {"E031", "context not declared",
-     "`.context(name)` places a stream in a context that the program declares: `context name`.",
+     "`.context(name)` assigns the stream to an undeclared context. Correct the name, or declare it: `context name`.",
      "context edge\nstream S = T .context(egde) .emit()", "context edge\nstream S = T .context(edge) .emit()"},
-    {"E032", "connector cannot answer lookups",
-     "`.enrich` asks the connector a question for each event and waits for the answer. Only some types can answer: "
-     "http, database, redis.",
+    {"E032", "connector does not support lookups",
+     "`.enrich` performs a lookup for each event and waits for the result, but this connector type does not support "
+     "lookups.\n"
+     "Use a type that does, such as http, database, redis or file.",
      "connector Bus = mqtt(url: \"tcp://broker\")\nstream S = T .enrich(Bus, key: id, fields: [name]) .emit()",
      "connector Crm = http(url: \"http://crm\")\nstream S = T .enrich(Crm, key: id, fields: [name]) .emit()"},
     {"E033", "undeclared event type or stream",
-     "The source names neither a declared event nor a stream, so it may be misspelt and the stream would never receive "
-     "anything. Programs need\n"
-     "not declare event types; but one that declares some is taken to declare all. In `run` and `simulate` this is a "
-     "warning.",
+     "The source is neither a declared event nor a stream. If the name is misspelled, the stream never receives "
+     "events. Correct the name or\n"
+     "declare the event. Event declarations are optional, but a program that declares any must declare all. `run` and "
+     "`simulate` only warn.",
      "event Transfer:\n    amount: float\nstream Large = Transferr .where(amount > 1000) .emit()",
      "event Transfer:\n    amount: float\nstream Large = Transfer .where(amount > 1000) .emit()"},
     {"E034", "undeclared output type",
-     "`.emit as T` sends events of type T out of the engine. T is not declared; declare it, so that others can rely on "
-     "its fields.",
+     "`.emit as T` outputs events of type T, but T is not declared. Declare it so that consumers can rely on its "
+     "fields.",
      "event Reading:\n    celsius: float\nstream Hot = Reading .emit as Alarm (celsius: celsius)",
      "event Reading:\n    celsius: float\nevent Alarm:\n    celsius: float\nstream Hot = Reading .emit as Alarm "
      "(celsius: celsius)"},
     {"E040", "assignment to an immutable variable",
-     "`let` and `const` set a value once. A variable that changes is declared with `var`.",
+     "A variable declared with `let` or `const` cannot be reassigned. Declare it with `var` instead.",
      "let limit = 90\nlimit := 95\nstream Hot = Reading .where(celsius > limit) .emit()",
      "var limit = 90\nlimit := 95\nstream Hot = Reading .where(celsius > limit) .emit()"},
     {"E050", "unknown function",
-     "Neither the program nor the language has a function of this name. Aggregates such as stddev() are functions of "
-     "many events and stand\n"
-     "only in `.aggregate`.",
+     "No built-in or user-defined function has this name. See `varpulis list functions`, or declare the function with "
+     "`fn`.\n"
+     "Aggregate functions such as stddev() operate on many events and belong in `.aggregate`.",
      "stream S = T .emit(r: squareroot(x))", "stream S = T .emit(r: sqrt(x))"},
     {"E051", "wrong number of arguments",
-     "The function takes fewer or more arguments. The help shows how it is called; what stands in brackets there is "
+     "The call has too few or too many arguments. Follow the signature shown in the hint; arguments in brackets are "
      "optional.\n"
-     "Programs that call their own functions so do run: surplus arguments are ignored, missing ones have no value. For "
-     "them it is an error of\n"
-     "`check` and a warning of `run` and `simulate`.",
+     "For user-defined functions, `check` reports an error, while `run` and `simulate` only warn: extra arguments are "
+     "ignored, and missing\n"
+     "arguments have no value.",
      "stream S = T .emit(r: pow(x))", "stream S = T .emit(r: pow(x, 2))"},
-    {"E060", "condition is a literal that is no bool",
-     "A condition is true or false. Numbers and strings are never true by themselves in VPL, so nothing would pass.",
+    {"E060", "condition is a non-boolean literal",
+     "The condition is not a boolean. Numbers and strings are never true in VPL, so no event would pass. Use a "
+     "comparison.",
      "stream S = T .where(1) .emit()", "stream S = T .where(x == 1) .emit()"},
     {"E061", "duration expected",
-     "A length of time needs a unit: ns, us, ms, s, m, h, d or w, written directly after the number.",
+     "The value is not a duration. Add a unit directly after the number: ns, us, ms, s, m, h, d or w.",
      "stream S = T as a -> T as b .within(30) .emit(x: a.x)", "stream S = T as a -> T as b .within(30s) .emit(x: a.x)"},
     {"E070", "unknown aggregate function",
-     "An item of `.aggregate` is made of aggregate functions: count, sum, avg, min, max, last and others.",
+     "`.aggregate` calls an unknown function. Use an aggregate function such as count, sum, avg, min, max or last.",
      "stream S = T .window(10) .aggregate(total: summ(x)) .emit(total: total)",
      "stream S = T .window(10) .aggregate(total: sum(x)) .emit(total: total)"},
     {"E071", "aggregate without a field",
-     "Only count() works without one; every other aggregate needs to know what to take from each event.",
+     "The aggregate function has no argument. Pass the field or expression to aggregate; only count() works without "
+     "one.",
      "stream S = T .window(10) .aggregate(total: sum()) .emit(total: total)",
      "stream S = T .window(10) .aggregate(total: sum(x)) .emit(total: total)"},
-    {"E072", "aggregate lacks its second argument", "percentile(x, q) needs the quantile from 0 to 1.",
+    {"E072", "missing second argument of an aggregate",
+     "The aggregate function requires a second argument. For percentile(x, q), pass the quantile "
+     "q, from 0 to 1.",
      "stream S = T .window(10) .aggregate(p: percentile(ms)) .emit(p: p)",
      "stream S = T .window(10) .aggregate(p: percentile(ms, 0.9)) .emit(p: p)"},
     {"E073", "bare field in `.aggregate`",
-     "An aggregate makes one event of many, and the field has a value in each of them. last(field) takes the latest, "
-     "first(field) the earliest.",
+     "A field is used outside an aggregate function, but `.aggregate` combines many events, each with its own value.\n"
+     "Use last(field) for the latest value or first(field) for the earliest.",
      "stream S = T .window(10) .aggregate(zone: zone, n: count()) .emit(n: n)",
      "stream S = T .window(10) .aggregate(zone: last(zone), n: count()) .emit(n: n)"},
     {"E080", "unknown parameter",
-     "The operator or function has no parameter of this name. Nothing is ignored silently: a misspelt parameter would "
-     "leave a default in place.",
+     "The operator or function has no parameter with this name. Correct or remove the argument.\n"
+     "Unknown parameters are rejected so that a typo cannot silently leave a default in effect.",
      "stream S = T .log(mesage: \"seen\") .emit()", "stream S = T .log(message: \"seen\") .emit()"},
-    {"E090", "operator not run by this version",
-     "The operator belongs to the language, but this version of the engine does not run it. `check` warns, so that "
-     "programs can be written ahead;\n"
-     "`run` and `simulate` refuse the program rather than leave something out.",
+    {"E090", "operator not supported by this version",
+     "The operator is valid VPL, but this version of the engine does not support it. Remove or replace it to run the "
+     "program.\n"
+     "`check` only warns, so that programs can target later versions; `run` and `simulate` reject the program.",
      "", ""},
     {"E091", "misuse of `.concurrent`",
-     "`.concurrent` lets several workers run what follows. Windows, aggregates and patterns after it would see only "
-     "one worker's share; put them\n"
-     "into a stream that reads this one. `workers` is from 1 to 128.",
+     "`.concurrent` runs the following operators on several worker threads, so a window, aggregate or pattern after it "
+     "would see only one\n"
+     "thread's events. Move such operators to a stream that reads this one. Set `workers` to a value from 1 to 128.",
      "stream S = T .concurrent(workers: 500) .emit()", "stream S = T .concurrent(workers: 4) .emit()"},
 };
 

@@ -4,203 +4,240 @@ namespace varpulis::sema {
 namespace {
 
 constexpr CodeDescription texts[] = {
-    {"E150", "not run by this version",
-     "What stands here belongs to the language, but this version of the engine does not run it. `check` warns, so that "
-     "programs can be written\n"
-     "ahead; `run` and `simulate` refuse the program rather than leave something out. `simulate` opens no connectors "
-     "and does not mind those\n"
-     "that cannot be opened.",
+    {"E150", "feature not supported by this version",
+     "The feature is valid VPL, but this version of the engine does not support it. Remove or replace it to run the "
+     "program.\n"
+     "`check` only warns, so that programs can target later versions; `run` and `simulate` reject the program.\n"
+     "`simulate` accepts unsupported connectors because it does not open them.",
      "", ""},
-    {"E151", "streams read each other in a circle",
-     "A stream that reads its own output, directly or through others, would never come to rest. The message names the "
-     "loop.\n"
-     "`stream T = T.from(...)` is no circle: it reads events of type T from a connector.",
+    {"E151", "cyclic stream dependency",
+     "A stream reads its own output, directly or indirectly, and would loop forever. Change the source of one stream "
+     "in the reported cycle.\n"
+     "`stream T = T.from(...)` is not a cycle: it reads events of type T from a connector.",
      "stream A = B .where(x > 1)\nstream B = A .where(x > 2) .emit()",
      "stream A = T .where(x > 1)\nstream B = A .where(x > 2) .emit()"},
-    {"E152", "unknown stream operation", "No operator has this name. The help shows the nearest one, or all of them.",
+    {"E152", "unknown stream operation",
+     "No operator has this name. Use the name suggested in the hint, or see `varpulis list operators`.",
      "stream S = T .wehre(x > 1) .emit()", "stream S = T .where(x > 1) .emit()"},
     {"E153", "unknown method",
-     "`x.name(a)` calls the builtin function `name` with x as its first argument, and there is none of this name. "
-     "Functions of the program are\n"
-     "called as `name(x, a)`.",
+     "`x.name(a)` calls the built-in function `name` with x as its first argument, but no such function exists.\n"
+     "See `varpulis list functions`. Call user-defined functions as `name(x, a)`.",
      "stream S = T .where(name.containz(\"x\")) .emit()", "stream S = T .where(name.contains(\"x\")) .emit()"},
-    {"E154", "wrong argument of an operator",
-     "An argument is missing, is one too many, or is not what the operator needs at this place.",
+    {"E154", "invalid operator argument",
+     "An argument is missing, unexpected or invalid. Pass the arguments that the message and its hint describe.",
      "stream S = T .limit() .emit()", "stream S = T .limit(10) .emit()"},
     {"E155", "unknown name",
-     "The name before the dot is neither an alias of the stream nor a field or variable; or the initial value of a "
-     "variable uses a name that is\n"
-     "not a variable before it.",
+     "The name before the dot is not an alias, field or variable, or a variable initializer uses a variable that is "
+     "not declared yet.\n"
+     "Correct the name, or declare it before use.",
      "event Order:\n    id: int\nstream S = Order as order .emit(id: ordr.id)",
      "event Order:\n    id: int\nstream S = Order as order .emit(id: order.id)"},
     {"E156", "alias of a later step",
-     "A step of a pattern sees the events of the steps before it. An alias that is bound later has no event yet, so "
-     "the condition could never\n"
-     "be true; put it on the later step.",
+     "A step condition refers to a later step, which has not matched an event yet, so the condition can never be "
+     "true.\n"
+     "Move the condition to the later step.",
      "stream S = A where x == b.x as a -> B as b .within(5m) .emit(x: a.x)",
      "stream S = A as a -> B where x == a.x as b .within(5m) .emit(x: a.x)"},
-    {"E157", "constant needed",
-     "This argument is fixed when the program is loaded: a size, a duration, a mode. It cannot depend on an event. Literals, `let` and\n"
-     "`const` variables and calculations with them are constant; a `var` is not.",
+    {"E157", "constant required",
+     "The argument is not constant. Sizes, durations and modes are evaluated when the program is loaded and cannot "
+     "depend on an event.\n"
+     "Use literals, `let` and `const` variables, or expressions built from them. A `var` is not constant.",
      "stream S = T .limit(n) .emit()", "stream S = T .limit(100) .emit()"},
     {"E158", "alias used as a value",
-     "The alias of a step stands for an event, or for many, not for one value. Use a field of it, or an aggregate over "
-     "it.",
+     "A step alias refers to one or more events and cannot be used as a value. Use one of its fields, or an aggregate "
+     "over it.",
      "stream S = A as a -> all B as b .within(5m) .emit(b: b)",
      "stream S = A as a -> all B as b .within(5m) .emit(x: a.x, n: count(b))"},
-    {"E159", "call that can never have a value",
-     "With these literal arguments the function has no value for any event, for example because a pattern is "
-     "malformed.",
+    {"E159", "invalid literal argument",
+     "With these literal arguments, the function never returns a value, for example because a regular expression is "
+     "malformed.\n"
+     "Correct the argument.",
      "stream S = T .where(regex_match(name, \"(\")) .emit()",
      "stream S = T .where(regex_match(name, \"[(]\")) .emit()"},
-    {"E160", "statement in a wrong place",
-     "`break` and `continue` belong into a loop, declarations to the top level of the program.",
+    {"E160", "misplaced statement",
+     "The statement is not allowed here. Move `break` and `continue` into a loop, and declarations to the top level of "
+     "the program.",
      "fn f(x: int) -> int:\n    if x > 1:\n        break\n    return x\nstream S = T .emit(y: f(x))",
      "fn f(x: int) -> int:\n    for i in 0..x:\n        if i > 1:\n            break\n    return x\nstream S = T "
      ".emit(y: f(x))"},
-    {"E161", "operator needs a pattern",
-     "The operator works on the matches of a pattern. Make the stream a pattern with `->`, `sequence(...)` or a named "
-     "pattern.",
+    {"E161", "operator requires a pattern",
+     "The operator processes pattern matches, but the stream has no pattern. Define one with `->`, `sequence(...)` or "
+     "a named pattern.",
      "stream S = T .trend_aggregate(n: count_trends()) .emit(n: n)",
      "stream S = T as a -> all T as b .within(5m) .trend_aggregate(n: count_trends()) .emit(n: n)"},
     {"E162", "`.any` or `.all` without `.fork`",
-     "`.any(k)` and `.all()` say how many branches of the `.fork` directly before them must produce something.",
+     "`.any(k)` and `.all()` set how many branches of a `.fork` must produce a row. Put them directly after `.fork`.",
      "stream S = T .any(2) .emit()", "stream S = T .fork(a: .where(x > 1), b: .where(y > 1)) .any(2) .emit()"},
-    {"E163", "negation without a beginning or an end",
-     "`NOT X` says that X does not come between two events, or before time runs out. So at the end of a pattern there must be a "
-     "time limit, and a NOT\n"
-     "before the first event says itself how far it looks back: `NOT X within 5m -> A`.",
+    {"E163", "unbounded negation",
+     "`NOT X` requires X to be absent during an interval, but the start or end of that interval is missing. If the "
+     "pattern ends with NOT,\n"
+     "add a timeout with `within`. If it starts with NOT, specify how far to look back: `NOT X within 5m -> A`.",
      "pattern Silent = SEQ(Start as s, NOT Stop)\nstream S = Silent .emit(x: s.x)",
      "pattern Silent = SEQ(Start as s, NOT Stop) within 5m partition by unit\nstream S = Silent .emit(x: s.x)"},
-    {"E164", "settings that contradict each other",
-     "`.selection(any)` asks for every combination of events, `.each()` and `.longest()` for one at a time.",
+    {"E164", "conflicting pattern settings",
+     "The pattern uses two features that cannot be combined. Remove one of them. For example, `.selection(any)` "
+     "selects every combination\n"
+     "of events, while `.each()` and `.longest()` select one at a time.",
      "stream S = A as a -> all B as b .within(5m) .selection(any) .longest() .emit(x: a.x)",
      "stream S = A as a -> all B as b .within(5m) .selection(any) .emit(x: a.x)"},
     {"E165", "join without a key",
-     "A join brings together events with equal keys, so each source needs a field that is compared with one of another "
-     "source.",
+     "A join combines events with equal keys, but a source has no valid key. In `.on`, compare a field of each source "
+     "with a field of another.",
      "event A:\n    id: int\nevent B:\n    id: int\nstream S = join(A, B) .window(1m) .emit(id: A.id)",
      "event A:\n    id: int\nevent B:\n    id: int\nstream S = join(A, B) .on(A.id == B.id) .window(1m) .emit(id: "
      "A.id)"},
-    {"E166", "given twice",
-     "A parameter, field, branch or variable can be given once; of two values one would be lost.",
+    {"E166", "duplicate name",
+     "A parameter, field, branch or variable is specified twice, so one value would be lost. Rename or remove one.",
      "stream S = T .log(level: \"info\", level: \"warn\") .emit()", "stream S = T .log(level: \"info\") .emit()"},
-    {"E167", "aggregate inside an aggregate",
-     "An aggregate works on the values of single events; the result of another one is no such value. Use two streams, "
-     "one after the other.",
+    {"E167", "nested aggregate",
+     "Aggregate functions operate on individual events and cannot be nested. Compute the outer aggregate in a second "
+     "stream.",
      "stream S = T .window(10) .aggregate(m: avg(stddev(x))) .emit(m: m)",
      "stream One = T .window(10) .aggregate(x: stddev(x))\nstream S = One .window(10) .aggregate(m: avg(x)) .emit(m: "
      "m)"},
-    {"E168", "event extends something impossible",
-     "`extends` names another declared event, whose fields come first. It cannot lead back to the event itself.",
+    {"E168", "invalid base event",
+     "`extends` refers to an undeclared event or forms a cycle. Specify another declared event; its fields are "
+     "inherited and come first.",
      "event Base:\n    id: int\nevent Order extends Bass:\n    amount: float\nstream S = Order .emit()",
      "event Base:\n    id: int\nevent Order extends Base:\n    amount: float\nstream S = Order .emit()"},
-    {"E169", "operator before an arrow",
-     "Steps are events. Between them nothing can collect events, and a join, a merge, a timer or a named pattern is none: such things "
-     "go into\n"
-     "a stream of their own, which the pattern then reads.",
+    {"E169", "operator before `->`",
+     "Operators that collect events are not allowed between pattern steps, and a join, merge, timer or named pattern "
+     "cannot be a step.\n"
+     "Move the operator or source to a separate stream and use that stream as a step.",
      "stream S = A as a .window(5) -> B as b .within(5m) .emit(x: a.x)",
      "stream Five = A .window(5) .aggregate(x: last(x))\nstream S = Five as a -> B as b .within(5m) .emit(x: a.x)"},
-    {"E170", "lambda in a wrong place",
-     "`x => ...` can only be an argument of a function that calls it, such as map and filter of arrays; and those need "
-     "one.",
+    {"E170", "misplaced or missing lambda",
+     "A lambda (`x => ...`) is used where none is allowed, or is missing where one is required.\n"
+     "Pass lambdas only to functions that call them, such as the array functions map and filter.",
      "stream S = T .emit(y: x => x + 1)", "stream S = T .emit(y: xs.map(x => x + 1))"},
-    {"E171", "connector used in the wrong direction", "Some connectors only deliver events, others only take them.",
+    {"E171", "connector used in the wrong direction",
+     "A source-only connector is used in `.to`, or a sink-only connector in `.from`. Use a "
+     "connector type that supports this direction.",
      "connector Out = console()\nstream S = T.from(Out) .emit()",
      "connector Out = console()\nstream S = T .emit() .to(Out)"},
-    {"E172", "pattern that cannot be matched as it is written",
-     "A sequence is made of steps, of 64 at most with their negations. A step that takes no event, as `T{0}` would, is written `NOT T` or left\n"
-     "out. What holds alternatives becomes a stream of its own, which is then a step.",
+    {"E172", "unsupported pattern structure",
+     "The pattern cannot be matched as written. Limit a sequence to 64 steps, including negations. Replace `T{0}` with "
+     "`NOT T`, or remove it.\n"
+     "Move nested alternatives to a separate stream and use that stream as a step.",
      "pattern P = SEQ(A as a, (B as b OR C as c)) within 5m\nstream S = P .emit(x: a.x)",
      "pattern Either = B as b OR C as c\nstream E = Either\nstream S = A as a -> E as e .within(5m) .emit(x: a.x)"},
-    {"E180", "connector unfit for lookups",
-     "The connector is of a type that answers lookups, but its declaration lacks what they need: an http connector a `url`\n"
-     "that begins with http:// or https://, a database the kind of database in its `url` and a `query` in which `$1` stands\n"
-     "for the key.",
-     "connector Store = database(url: \"sqlite:store.db\")\nstream S = T .enrich(Store, key: id, fields: [name]) .emit()",
+    {"E180", "invalid lookup configuration",
+     "The connector type supports lookups, but a setting is missing or invalid. For http, set a `url` that starts with "
+     "http:// or https://.\n"
+     "For a database, set a `url` that includes the database type, and a `query` with `$1` as the placeholder for the "
+     "key.",
+     "connector Store = database(url: \"sqlite:store.db\")\nstream S = T .enrich(Store, key: id, fields: [name]) "
+     ".emit()",
      "connector Store = database(url: \"sqlite:store.db\", query: \"SELECT name FROM customers WHERE id = $1\")\n"
      "stream S = T .enrich(Store, key: id, fields: [name]) .emit()"},
-    {"E181", "part of the program not installed",
-     "What needs somebody else's library (libcurl, clients of databases, ONNX Runtime) is in files of its own beside the program or in\n"
-     "`lib/varpulis`. `run` and `simulate` refuse a program that needs one which is not there, or whose library is missing;\n"
-     "`check` does not look. The help says how to get it.",
+    {"E181", "plugin not installed",
+     "A required plugin or its third-party library (libcurl, a database client, ONNX Runtime) is missing. Install it "
+     "as the hint describes.\n"
+     "Plugins are loaded from the directory of the executable or from `lib/varpulis`.\n"
+     "`run` and `simulate` reject the program; `check` does not load plugins.",
      "", ""},
-    {"E182", "model that cannot be used",
-     "The model of `.score` is opened before the run: the file is missing or no ONNX model, or the model takes another number of\n"
-     "inputs than are named. `check` does not look.",
+    {"E182", "cannot load model",
+     "The model file of `.score` is missing, is not an ONNX model, or expects a different number of inputs. Check the "
+     "path and the inputs.\n"
+     "Models are loaded at startup; `check` does not load them.",
      "", ""},
-    {"E183", "function over a step that reads more than the step",
-     "`sum(s.n * 2)` and its like compute a value of each event of one step, whenever the matcher needs it. The value may depend on the fields of\n"
-     "that event, constants and built-in functions. Other steps, variables that change and functions of the program stand outside, or in a\n"
-     "lambda over the events: `sum(collect(s).map(e => e.n * p.price))`.",
+    {"E183", "step aggregate reads values outside the step",
+     "The argument of an aggregate such as `sum(s.n * 2)` is evaluated on demand for each event of one step, so it can "
+     "use only that event's\n"
+     "fields, constants and built-in functions. Move other steps, mutable variables and user-defined functions outside "
+     "the aggregate,\n"
+     "or use a lambda over the events: `sum(collect(s).map(e => e.n * p.price))`.",
      "stream S = Price as p -> all Sale as s .within(1h) .emit(total: sum(s.n * p.price))",
      "stream S = Price as p -> all Sale as s .within(1h) .emit(total: sum(s.n) * p.price)"},
-    {"E184", "field that trends do not share",
-     "A result of `.trend_aggregate` stands for all trends of a partition. Their events share its keys, which may be read as fields of any step;\n"
-     "other fields differ from trend to trend.",
-     "stream S = Tick as first -> all Tick as more .within(1m) .trend_aggregate(n: count_trends()) .emit(symbol: first.symbol)",
-     "stream S = Tick as first -> all Tick as more .within(1m) .partition_by(symbol) .trend_aggregate(n: count_trends()) .emit(symbol: first.symbol)"},
-    {"E190", "imports in a circle",
-     "A file imports itself, directly or through others. Move what both need into a third file.", "", ""},
-    {"E191", "imports too deep",
-     "Imports are nested more than ten deep. Import the file from one that is nearer to the main program.", "", ""},
+    {"E184", "field not shared by all trends",
+     "A result of `.trend_aggregate` covers all trends of a partition, so only partition keys can be read as step "
+     "fields.\n"
+     "Other fields differ between trends. Add the field to `.partition_by`, or aggregate it.",
+     "stream S = Tick as first -> all Tick as more .within(1m) .trend_aggregate(n: count_trends()) .emit(symbol: "
+     "first.symbol)",
+     "stream S = Tick as first -> all Tick as more .within(1m) .partition_by(symbol) .trend_aggregate(n: "
+     "count_trends()) .emit(symbol: first.symbol)"},
+    {"E190", "circular import",
+     "A file imports itself, directly or indirectly. Move the shared declarations to a separate file.", "", ""},
+    {"E191", "imports nested too deeply",
+     "Imports are nested more than ten levels deep. Move the import closer to the main program.", "", ""},
     {"E192", "file cannot be imported",
-     "The file does not exist or cannot be read. Paths are relative to the folder of the importing file.", "", ""},
-    {"E205", "prev() in a wrong place",
-     "`prev(x)` is x of the row before, in the partition of the row. It stands where rows come one after the other: in `.where`, `.having`,\n"
-     "`.select` and `.emit`. In `.aggregate`, `lag(x)` looks back; between the steps of a pattern, the alias of an earlier step does.",
+     "The imported file does not exist or is not readable. Check its path, which is relative to the directory of the "
+     "importing file.",
+     "", ""},
+    {"E205", "misplaced prev()",
+     "`prev(x)` returns x from the previous row of the same partition and is allowed only in `.where`, `.having`, "
+     "`.select`, `.emit`\n"
+     "and `.print`. In `.aggregate`, use `lag(x)`. In a pattern step, use the alias of an earlier step.",
      "stream S = T .window(1m) .aggregate(rise: max(x - prev(x))) .emit()",
      "stream Steps = T .select(rise: x - prev(x))\nstream S = Steps .window(1m) .aggregate(rise: max(rise)) .emit()"},
-    {"E215", "time of an event declared wrongly",
-     "`@time(...)` says where the time of the events is and how it is written: `field:` a field, a path into one or two fields\n"
-     "(\"Date,Time\"), `format:` as for strptime or \"excel\", `zone:` that of times which name none.",
+    {"E215", "invalid `@time` annotation",
+     "An argument of `@time(...)` is invalid. Set `field:` to the timestamp field, a nested path or two fields "
+     "(\"Date,Time\"),\n"
+     "`format:` to a strptime format or \"excel\", and `zone:` to the time zone for timestamps that have none.",
      "event Reading @time(format: \"%d/%q/%Y\"):\n    celsius: float\nstream Hot = Reading .emit()",
      "event Reading @time(field: at, format: \"%d/%m/%Y %H:%M\"):\n    celsius: float\nstream Hot = Reading .emit()"},
     {"E225", "unknown time zone",
-     "Time zones have the names of the system's data (`Europe/Copenhagen`, `America/New_York`), or are `UTC` or a fixed offset such as `+01:00`.",
+     "The time zone is not in the system's time zone database. Use a name such as `Europe/Copenhagen` or "
+     "`America/New_York`,\n"
+     "`UTC`, or a fixed offset such as `+01:00`.",
      "stream S = T .window(1d, align: true, zone: \"Europe/Kopenhagen\") .aggregate(n: count()) .emit(n: n)",
      "stream S = T .window(1d, align: true, zone: \"Europe/Copenhagen\") .aggregate(n: count()) .emit(n: n)"},
-    {"E226", "early results where they have no place",
-     "Results of a window that is still open leave the program and go no further. An operator behind the window that keeps something from event\n"
-     "to event would take each of them for an event of its own; put it into a stream that reads this one.",
+    {"E226", "early results not supported here",
+     "A stateful operator after a window with `early` would count each early result as a separate event. Move the "
+     "operator to a stream\n"
+     "that reads this one: early results go to the program output, but not to other streams.",
      "stream S = T .window(1h, early: 1m) .aggregate(n: count()) .limit(10) .emit(n: n)",
      "stream N = T .window(1h, early: 1m) .aggregate(n: count()) .emit(n: n)\nstream S = N .limit(10) .emit(n: n)"},
-    {"E235", "silence before an event that is not known",
-     "`NOT A where x == b.x within 5m` compares A with the event that begins the match. Where one of several steps may take that event, none of them\n"
-     "can be named.",
+    {"E235", "ambiguous first event after a leading NOT",
+     "`NOT A where x == b.x within 5m` compares A with the first event of the match, but several steps can match that "
+     "event.\n"
+     "Replace the comparison with a partition key, or start the pattern with a required step.",
      "pattern P = NOT X where k == a.k within 5m -> (A as a AND B as b) within 1h\nstream S = P .emit(x: a.x)",
      "pattern P = NOT X within 5m -> (A as a AND B as b) within 1h partition by k\nstream S = P .emit(x: a.x)"},
-    {"E240", "key without a column",
-     "A table in a file is asked by the column that is named like the key: `card` for the keys `card` and `order.card`. A key that is\n"
-     "computed has no such name: say the column in the connector.",
+    {"E240", "lookup key has no column",
+     "A file lookup searches the column named after the key: `card` for both `card` and `order.card`. A computed key "
+     "has no name,\n"
+     "so specify the column with the connector's `key` parameter.",
      "stream S = T .enrich(file(\"customers.csv\"), key: upper(card), fields: [name]) .emit()",
      "stream S = T .enrich(file(\"customers.csv\", key: \"card\"), key: upper(card), fields: [name]) .emit()"},
-    {"E241", "table that cannot be used",
-     "The file of `.enrich(file(...))` is read before the run: it is missing or empty, or lacks the column of the key or one that `fields`\n"
-     "names. `check` does not look.",
+    {"E241", "cannot load lookup table",
+     "The file of `.enrich(file(...))` is missing or empty, or lacks the key column or a column listed in `fields`. "
+     "Check the path and the\n"
+     "column names. The file is read at startup; `check` does not read it.",
      "", ""},
-    {"E245", "credential that is not there",
-     "In parameters of connectors `${env:NAME}` stands for a variable of the environment and `${file:PATH}` for what a file holds, so that\n"
-     "no secret is in the program. `run` needs them; `check` does not look.",
+    {"E245", "missing credential",
+     "A connector parameter refers to an environment variable (`${env:NAME}`) or file (`${file:PATH}`) that is "
+     "unavailable. Set the variable\n"
+     "or create the file. These references keep secrets out of the program. `run` resolves them; `check` does not.",
      "", ""},
-    {"E250", "connector unfit for rows",
-     "The connector is of a type that takes rows, but cannot do anything with the value of a parameter: a mail address without `@`, an\n"
-     "encryption that it does not know.",
-     "connector Mail = email(host: \"localhost\", from: \"rules\", to: \"ops@example.com\")\nstream S = T .emit(text: name) .to(Mail)",
-     "connector Mail = email(host: \"localhost\", from: \"rules@example.com\", to: \"ops@example.com\")\nstream S = T .emit(text: name) .to(Mail)"},
-    {"E255", "profile of credentials that cannot be used",
-     "A connector with `profile: \"NAME\"` takes its credentials from the file that `--credentials` or VARPULIS_CREDENTIALS names. There is no such\n"
-     "file or profile, or a value in it is encrypted and the master key does not open it. `check` does not look.",
+    {"E250", "invalid sink configuration",
+     "A parameter of the sink connector has an invalid value, such as an email address without `@` or an unknown "
+     "encryption mode.\n"
+     "Correct the parameter named in the hint.",
+     "connector Mail = email(host: \"localhost\", from: \"rules\", to: \"ops@example.com\")\nstream S = T .emit(text: "
+     "name) .to(Mail)",
+     "connector Mail = email(host: \"localhost\", from: \"rules@example.com\", to: \"ops@example.com\")\nstream S = T "
+     ".emit(text: name) .to(Mail)"},
+    {"E255", "cannot load credentials profile",
+     "The credentials file or the profile in `profile: \"NAME\"` does not exist, or the master key cannot decrypt one "
+     "of its values. Check the\n"
+     "file specified by `--credentials` or VARPULIS_CREDENTIALS, the profile name and the master key. `check` does not "
+     "load profiles.",
      "", ""},
-    {"E256", "profile of another type of connector",
-     "The profile has a `connector_type`, so that its credentials are not sent to somebody else by mistake.",
+    {"E256", "profile is for a different connector type",
+     "The profile's `connector_type`, which prevents sending credentials to the wrong system, does not match the "
+     "connector.\n"
+     "Use another profile, or correct its `connector_type`.",
      "", ""},
-    {"E257", "property of a profile with a wrong value",
-     "The parameter of that name is a number, a duration or `true` or `false`, and the text in the profile is none.",
+    {"E257", "invalid value in a profile",
+     "A profile value cannot be parsed as the number, duration or boolean that the parameter requires. Correct it in "
+     "the credentials file.",
      "", ""},
-    {"E260", "file that the program may not use",
-     "Programs on a server have a folder for their tenant: paths are relative to it and do not lead out. `run`, `check` and the other commands\n"
-     "know no such limit.",
+    {"E260", "file access not allowed",
+     "On a server, a pipeline can access only files in its tenant's directory. Use a relative path that stays inside "
+     "that directory.\n"
+     "This restriction does not apply to `run`, `check` and the other commands.",
      "", ""},
 };
 

@@ -81,7 +81,7 @@ class Collection {
   void add(const vpl::ImportFunction& node) {
     analysis_
         .not_yet(code::not_run_yet, node.name.at,
-                 "functions of WebAssembly modules are not run by this version of the engine")
+                 "WebAssembly functions are not supported by this version of the engine")
         .help = "write the function in VPL with `fn`";
   }
 
@@ -129,8 +129,8 @@ class Collection {
       const auto found = declarations_.events.find(parent.text);
       if (found == declarations_.events.end()) {
         if (line.size() == 1) {
-          Diagnostic& unknown =
-              analysis_.error(code::bad_inheritance, parent.at, fmt::format("`{}` is no declared event", parent.text));
+          Diagnostic& unknown = analysis_.error(code::bad_inheritance, parent.at,
+                                                fmt::format("base event `{}` is not declared", parent.text));
           suggest(unknown, parent.at, parent.text, names_of(declarations_.events),
                   fmt::format("declare it: event {}: ...", parent.text));
         }
@@ -141,7 +141,7 @@ class Collection {
           analysis_
               .error(code::bad_inheritance, symbol.node->extends->at,
                      fmt::format("event `{}` extends itself", symbol.node->name.text))
-              .help = "remove one `extends` of the circle";
+              .help = "remove one `extends` to break the cycle";
         }
         break;
       }

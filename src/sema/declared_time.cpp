@@ -25,12 +25,17 @@ DeclaredTime declared_time(Analysis& analysis, const vpl::EventDeclaration& even
     const std::string text = argument.value ? text_of(*argument.value) : std::string();
     const bool is_text = argument.value && std::holds_alternative<vpl::TextLiteral>(argument.value->node);
     if (part == nullptr || text.empty() || (part != &time.field && !is_text)) {
-      analysis.error(code::declared_time, argument.at, "expected a part of the time in the form `name: value`")
-          .help = "write @time(field: ts, format: \"%d/%m/%Y %H:%M\", zone: \"Europe/Copenhagen\"); each part may be left out";
+      analysis
+          .error(code::declared_time, argument.at,
+                 "invalid `@time` argument: expected `field:` with a name or string, or `format:` or "
+                 "`zone:` with a string")
+          .help =
+          "write @time(field: ts, format: \"%d/%m/%Y %H:%M\", zone: \"Europe/Copenhagen\"); each argument is optional";
       continue;
     }
     if (!part->empty()) {
-      analysis.error(code::given_twice, argument.at, fmt::format("`{}` is given twice", name)).help = "delete one of them";
+      analysis.error(code::given_twice, argument.at, fmt::format("argument `{}` is specified twice", name)).help =
+          "delete one of them";
       continue;
     }
     const auto format = part == &time.format ? TimeFormat::compile(text) : Result<TimeFormat>(TimeFormat());

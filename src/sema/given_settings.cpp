@@ -91,7 +91,7 @@ std::string_view described(ParameterKind kind) {
     case ParameterKind::boolean: return "`true` or `false`";
     case ParameterKind::duration: return "a duration";
     case ParameterKind::text: return "a string";
-    case ParameterKind::names: return "a string or a list of strings";
+    case ParameterKind::names: return "a string or an array of strings";
     default: return "a value";
   }
 }
@@ -119,14 +119,19 @@ void GivenSettings::add_profile() {
   if (lacks_profile_) return;
   const Result<CredentialProfile> profile = outside_.profile(name);
   if (!profile) {
-    analysis_.error(code::credential_profile, at, fmt::format("the profile `{}` cannot be used: {}", name, profile.error().message())).help =
-        "profiles are in the file that `--credentials` or VARPULIS_CREDENTIALS names";
+    analysis_
+        .error(code::credential_profile, at,
+               fmt::format("cannot load credentials profile `{}`: {}", name, profile.error().message()))
+        .help = "check the profile in the file specified by `--credentials` or VARPULIS_CREDENTIALS";
     return;
   }
   if (type_ == nullptr) return;
   if (!profile->connector_type.empty() && analysis_.catalog.connector(profile->connector_type) != type_) {
-    analysis_.error(code::profile_type, at, fmt::format("the profile `{}` is for connectors of type {}, and this one is of type {}", name, profile->connector_type, type_->name)).help =
-        "name another profile, or correct its `connector_type`";
+    analysis_
+        .error(code::profile_type, at,
+               fmt::format("profile `{}` is for connector type {}, but this connector has type {}", name,
+                           profile->connector_type, type_->name))
+        .help = "use another profile, or correct its `connector_type`";
     return;
   }
   for (const auto& [property, text] : profile->properties) add_property(name, property, text, at);
@@ -156,8 +161,9 @@ void GivenSettings::place_files() {
     const auto given = std::ranges::find(parameters_, parameter.name, &Parameters::value_type::first);
     if (given == parameters_.end()) continue;
     has_file = true;
-    const Result<std::string> placed = given->second.kind() == data::Kind::text ? parameter.with_files(given->second.as_text(), outside_.file)
-                                                                                : Error(ErrorCode::invalid_argument, "write a string");
+    const Result<std::string> placed = given->second.kind() == data::Kind::text
+                                           ? parameter.with_files(given->second.as_text(), outside_.file)
+                                           : Error(ErrorCode::invalid_argument, "specify the path as a string");
     if (placed) given->second = data::Value::text(*placed);
     else refuse_file(parameter.name, places_[given->first], placed.error());
   }
@@ -175,12 +181,20 @@ void GivenSettings::add_property(const std::string& profile, const std::string& 
     std::vector<std::string> names;
     for (const ConnectorParameter& each : type_->parameters) names.emplace_back(each.name);
     const auto near = nearest_name(name, names);
-    analysis_.warning(code::profile_property, at, fmt::format("the profile `{}` has `{}`, which connectors of type {} do not know", profile, name, type_->name)).help =
-        near ? fmt::format("did you mean `{}`?", *near) : fmt::format("their parameters: {}", fmt::join(names, ", "));
+    analysis_
+        .warning(code::profile_property, at,
+                 fmt::format("profile `{}` sets `{}`, which is not a parameter of connector type {}", profile, name,
+                             type_->name))
+        .help =
+        near ? fmt::format("did you mean `{}`?", *near) : fmt::format("valid parameters: {}", fmt::join(names, ", "));
   }
   std::optional<data::Value> value = known == type_->parameters.end() ? data::Value::text(text) : read(known->kind, text);
   if (!value) {
-    analysis_.error(code::profile_value, at, fmt::format("`{}` of the profile `{}` has to be {}", name, profile, described(known->kind))).help = known->summary;
+    analysis_
+        .error(
+            code::profile_value, at,
+            fmt::format("invalid value for `{}` in profile `{}`: expected {}", name, profile, described(known->kind)))
+        .help = known->summary;
     return;
   }
   set(name, std::move(*value), at);
@@ -201,8 +215,13 @@ std::string GivenSettings::resolved(const std::string& name, std::string text) {
     const Result<std::string> credential = outside_.credential(reference);
     if (!credential) {
       const auto place = places_.find(name);
-      analysis_.error(code::credential, place == places_.end() ? at_ : place->second, fmt::format("the parameter `{}` needs `${{{}}}`: {}", name, reference, credential.error().message()))
-          .help = reference.starts_with("env:") ? "set the variable for the program" : "write the secret into that file, and let nobody else read it";
+      analysis_
+          .error(code::credential, place == places_.end() ? at_ : place->second,
+                 fmt::format("parameter `{}` refers to `${{{}}}`, which cannot be resolved: {}", name, reference,
+                             credential.error().message()))
+          .help = reference.starts_with("env:") ? "set the environment variable before starting varpulis"
+                                                : "store the secret in that file and make it readable only "
+                                                  "by the user that runs varpulis";
       return text;
     }
     text.replace(begin, end + 1 - begin, *credential);

@@ -40,21 +40,23 @@ std::vector<std::vector<std::string>> JoinKeys::by_source(Analysis& analysis, co
       const auto first = std::ranges::find_if(fields, is_of_source);
       if (first == fields.end()) {
         const JoinKeyField& other = fields.front();
-        Diagnostic& found = analysis.error(
-            code::join_key, other.at,
-            fmt::format("no equality says which field of `{}` equals `{}.{}`", names[s], names[other.source], other.field));
+        Diagnostic& found = analysis.error(code::join_key, other.at,
+                                           fmt::format("incomplete join key: no field of `{}` is compared with `{}.{}`",
+                                                       names[s], names[other.source], other.field));
         found.labels.push_back({.at = items[s], .message = "this source"});
-        found.help = fmt::format("add `and {}.{} == {}.field`: every equality must reach every source", names[other.source], other.field,
-                                 names[s]);
+        found.help = fmt::format("add `and {}.{} == {}.field`; each key must include a field of every source",
+                                 names[other.source], other.field, names[s]);
         continue;
       }
       const auto second = std::find_if(first + 1, fields.end(), is_of_source);
       if (second != fields.end()) {
-        Diagnostic& found = analysis.error(code::join_key, second->at,
-                                           fmt::format("`{0}.{1}` and `{0}.{2}` would have to be equal to each other", names[s],
-                                                       first->field, second->field));
+        Diagnostic& found =
+            analysis.error(code::join_key, second->at,
+                           fmt::format("join key equates two fields of the same source: `{0}.{1}` and `{0}.{2}`",
+                                       names[s], first->field, second->field));
         found.labels.push_back({.at = first->at, .message = "the other field"});
-        found.help = "an equality takes one field of each source; compare fields of one source in its own `.where(...)`";
+        found.help =
+            "use one field per source in each key; compare fields of the same source in that source's `.where(...)`";
         continue;
       }
       keys[s].push_back(first->field);

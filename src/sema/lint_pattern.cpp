@@ -32,11 +32,12 @@ class PatternLint {
 
   void run() {
     for (std::size_t step = 0; step < pattern_.steps.size(); ++step) {
-      lint_claims(analysis_, text_.claims.steps[step], fmt::format("no `{}` ever fits", pattern_.steps[step].type));
+      lint_claims(analysis_, text_.claims.steps[step],
+                  fmt::format("no `{}` event can match", pattern_.steps[step].type));
     }
     for (std::size_t negation = 0; negation < pattern_.negations.size(); ++negation) {
       lint_claims(analysis_, text_.claims.negations[negation],
-                  fmt::format("no `{}` is ever ruled out", pattern_.negations[negation].type));
+                  fmt::format("no `{}` event can trigger the negation", pattern_.negations[negation].type));
     }
     for (const PatternPart& part : pattern_.alternatives) lint_part(part);
     if (last("trend_aggregate") != nullptr) return;  // trends are counted, not kept or listed
@@ -82,11 +83,11 @@ class PatternLint {
     const bool is_barred =
         pattern_.negations[negation].type == type && follows(text_.claims.negations[negation], claims);
     if (!is_barred || contradiction(claims).claim != nullptr) return false;
-    Diagnostic& found =
-        analysis_.warning(code::step_never_follows, text_.steps_at[step],
-                          fmt::format("this step can never follow: every `{}` that fits it is ruled out before", type));
-    found.labels.push_back({.at = text_.negations_at[negation], .message = "by this"});
-    found.help = "say with `where` which of them must not come, or remove the negation";
+    Diagnostic& found = analysis_.warning(
+        code::step_never_follows, text_.steps_at[step],
+        fmt::format("this step is unreachable: a negation excludes every `{}` event that could match it", type));
+    found.labels.push_back({.at = text_.negations_at[negation], .message = "excluded by this negation"});
+    found.help = "narrow the negation with `where`, or remove it";
     return true;
   }
 
@@ -96,8 +97,9 @@ class PatternLint {
     if (!pattern_.within || pattern_.partition || is_tied(pattern_.negations[negation].condition)) return;
     analysis_
         .warning(code::absence_without_partition, text_.negations_at[negation],
-                 fmt::format("a `{}` of any key counts as the missing one", pattern_.negations[negation].type))
-        .help = "add `.partition_by(key)`, or `partition by key`, if each key is on its own";
+                 fmt::format("the absence of `{}` is checked across all keys: an event with any key cancels the match",
+                             pattern_.negations[negation].type))
+        .help = "add `.partition_by(key)`, or `partition by key`, to check each key separately";
   }
 
   // ---- What is kept ----
@@ -110,9 +112,11 @@ class PatternLint {
         std::ranges::any_of(pattern_.steps, [](const PatternStep& step) { return step.within && !catalog::is_silence(step); });
     analysis_
         .warning(code::pattern_without_within, pattern_.at,
-                 bounds_steps ? "the time of a step ends nothing: what this pattern has begun to match is kept for ever"
-                              : "this pattern has no time limit: what it has begun to match is kept for ever")
-        .help = "add `.within(...)`, or `within ...` to a named pattern, with the longest time that a real match may take: slower ones are not found";
+                 bounds_steps ? "this pattern has only per-step timeouts: partial matches are retained indefinitely"
+                              : "this pattern has no timeout: partial matches are retained indefinitely")
+        .help =
+        "add `.within(...)`, or `within ...` to a named pattern, with the maximum duration of a match; longer matches "
+        "are not detected";
   }
 
   /// Whether what has begun may wait, or grow, without an end. Absence without a bound is an error of its own.
@@ -152,10 +156,12 @@ class PatternLint {
       const PatternStep& step = pattern_.steps[number];
       if (step.max <= listed_events_max) continue;
       Diagnostic& found = analysis_.warning(code::combinations_explode, asked->at,
-                                            fmt::format("n events of `{}` give up to 2^n matches", step.type));
-      found.labels.push_back({.at = text_.steps_at[number], .message = "repeats without end"});
+                                            fmt::format("n events of `{}` produce up to 2^n matches", step.type));
+      found.labels.push_back({.at = text_.steps_at[number], .message = "can repeat too many times"});
       found.help = fmt::format(
-          "bound the repetition (`{}{{1,n}}`, with the most events that a real match has), or write `.longest()` instead of `.{}` for one match with all of them",
+          "limit the repetition (`{}{{1,n}}`, where n is the maximum number of events in a match), or write "
+          "`.longest()` instead of `.{}` for one "
+          "match with all events",
           step.type, pattern_.selection == MatchSelection::any ? "selection(any)" : "subsets()");
       return;
     }
@@ -171,9 +177,9 @@ class PatternLint {
     const std::string& type = pattern_.steps.front().type;
     analysis_
         .warning(code::setting_without_pattern, asked->at,
-                 "`.stam` has no effect: where the only step repeats, there is one run at a time")
-        .help =
-        fmt::format("remove it, or let a step of its own open the runs: `{0} as first -> all {0} as more`", type);
+                 "`.stam` has no effect: a pattern with a single repeated step has only one partial match at a time")
+        .help = fmt::format(
+        "remove `.stam`, or start each match with a separate step: `{0} as first -> all {0} as more`", type);
   }
 
   Analysis& analysis_;

@@ -66,8 +66,9 @@ class AggregateLowering {
       const std::string_view which = index == 0 ? code::aggregate_without_field : code::aggregate_argument_missing;
       Diagnostic& found = analysis_.error(
           which, at_,
-          index == 0 ? fmt::format("{}() needs a field or expression to work on", bound.descriptor->name)
-                     : fmt::format("{}() needs its argument `{}`", bound.descriptor->name, parameter.name));
+          index == 0
+              ? fmt::format("missing argument: {}() requires a field or expression", bound.descriptor->name)
+              : fmt::format("{}() is missing the required argument `{}`", bound.descriptor->name, parameter.name));
       found.help = fmt::format("for example `{}`", bound.descriptor->example);
       return;
     }
@@ -98,9 +99,10 @@ class AggregateLowering {
     const bool fits = parameter.kind == ParameterKind::integer ? constant.kind() == data::Kind::integer : constant.is_number();
     if (!fits) {
       if (constant.is_missing()) (void)lower(analysis_, scope_, *argument);
-      analysis_.error(code::not_constant, argument->at,
-                      fmt::format("`{}` of {}() must be a constant {}", parameter.name, bound.descriptor->name,
-                                  parameter.kind == ParameterKind::integer ? "int" : "number"));
+      analysis_.error(
+          code::not_constant, argument->at,
+          fmt::format("invalid argument: `{}` of {}() must be a constant {}", parameter.name, bound.descriptor->name,
+                      parameter.kind == ParameterKind::integer ? "integer" : "number"));
       return;
     }
     bound.constants.back() = constant;
@@ -114,9 +116,9 @@ class AggregateLowering {
 
   void warn_of_count(const vpl::Expression& condition) {
     Diagnostic& found = analysis_.warning(code::count_of_condition, call_.callee->at,
-                                          "count() counts the events for which this condition has a value, true or false");
-    found.labels.push_back({.at = condition.at, .message = "false counts, too"});
-    found.help = "`count_if(condition)` counts those for which it is true";
+                                          "count() also counts events for which this condition is false");
+    found.labels.push_back({.at = condition.at, .message = "counted whether true or false"});
+    found.help = "use `count_if(condition)` to count only events for which the condition is true";
   }
 
   Analysis& analysis_;

@@ -25,7 +25,7 @@ class CallLowering {
     const std::string* name = bare_name(*call_.callee);
     if (name == nullptr) {
       analysis_.error(code::unknown_function, call_.callee->at,
-                      "only functions can be called; found another expression before `(`");
+                      "this expression cannot be called: expected a function name before `(`");
       lower_arguments();
       return no_value();
     }
@@ -69,7 +69,7 @@ class CallLowering {
                                           fmt::format("unknown aggregate function `{}`", name));
       found.help = function_meant(name);
       if (!found.help.empty()) return;
-      const std::string listed = fmt::format("aggregates: {}", fmt::join(aggregates, ", "));
+      const std::string listed = fmt::format("available aggregates: {}", fmt::join(aggregates, ", "));
       suggest_word(found, call_.callee->at, name, aggregates, listed);
       if (!found.fixes.empty()) return;
       // A function may stand around an aggregate, but in its place it would change what the item means.
@@ -87,15 +87,14 @@ class CallLowering {
   Typed misplaced_aggregate(const std::string& name) {
     if (scope_.inside_aggregate_call) {
       analysis_
-          .error(code::nested_aggregate, at_,
-                 fmt::format("the aggregate {}() cannot stand inside another aggregate", name))
-          .help = "aggregate in two streams, one after the other";
+          .error(code::nested_aggregate, at_, fmt::format("aggregate {}() cannot be nested in another aggregate", name))
+          .help = "compute the outer aggregate in a second stream that reads this one";
     } else {
       analysis_
           .error(code::unknown_function, call_.callee->at,
-                 fmt::format("`{}` is an aggregate, not a function of one event", name))
+                 fmt::format("`{}` is an aggregate function and cannot be applied to a single event", name))
           .help = scope_.is_pattern ? "in a pattern, aggregate a field of a step, as in `stddev(a.price)`"
-                                    : "aggregates stand in `.aggregate(name: ...)`";
+                                    : "use aggregate functions in `.aggregate(name: ...)`";
     }
     lower_arguments();
     return no_value();
@@ -109,7 +108,7 @@ class CallLowering {
       Diagnostic& found =
           analysis_.error(code::unknown_method, method.name.at, fmt::format("unknown method `{}`", method.name.text));
       if (analysis_.declarations.functions.contains(method.name.text)) {
-        found.help = fmt::format("functions of the program are called as `{}(...)`", method.name.text);
+        found.help = fmt::format("user-defined functions are not methods; write `{}(...)`", method.name.text);
       } else {
         std::vector<std::string> candidates;
         for (const FunctionDescriptor* each : analysis_.catalog.functions()) {
@@ -119,7 +118,7 @@ class CallLowering {
         if (found.help.empty()) found.help = operator_meant(method.name.text);
         if (found.help.empty()) {
           suggest_word(found, method.name.at, method.name.text, candidates,
-                  "a method is a builtin function whose first argument stands before the dot; see `varpulis list functions`");
+                       "`x.f(a)` calls the built-in function `f(x, a)`; see `varpulis list functions`");
         }
       }
       (void)lower(analysis_, scope_, *method.object);
@@ -153,7 +152,7 @@ class CallLowering {
         lambda = lower_lambda(*node);
       } else if (wants_lambda) {
         analysis_.error(code::misplaced_lambda, argument->at,
-                        fmt::format("{}() needs a lambda here: `x => ...`", function.name));
+                        fmt::format("invalid argument of {}(): expected a lambda such as `x => ...`", function.name));
         (void)lower(analysis_, scope_, *argument);
         placed.ok = false;
       } else {
@@ -189,9 +188,10 @@ class CallLowering {
     const bool is_warning = forgiven && analysis_.options.purpose != Purpose::check;
     Diagnostic& found = is_warning ? analysis_.warning(code::wrong_argument_count, at_, std::move(message))
                                    : analysis_.error(code::wrong_argument_count, at_, std::move(message));
-    found.help = fmt::format("it is called as {}", signature);
+    found.help = fmt::format("usage: {}", signature);
     if (given == 0 && analysis_.catalog.aggregate(name) != nullptr) {
-      found.help = fmt::format("over events it stands in `.aggregate(name: {}({}))`, behind `.window(...)`", name, name == "count" ? "" : "x");
+      found.help = fmt::format("to aggregate events, write `.aggregate(name: {}({}))` after `.window(...)`", name,
+                               name == "count" ? "" : "x");
     }
     return false;
   }
@@ -202,7 +202,7 @@ class CallLowering {
     for (const catalog::ExpressionPtr& argument : arguments) constants.push_back(argument->constant());
     if (const std::optional<std::string> reason = function.check(constants)) {
       analysis_.error(code::argument_out_of_domain, at_,
-                      fmt::format("{}() can have no value here: {}", function.name, *reason));
+                      fmt::format("invalid argument of {}(): {}", function.name, *reason));
     }
   }
 

@@ -86,7 +86,7 @@ class ElementReads {
       alias = name;
       step = *found->second.step;
     }
-    if (step != *found->second.step) refuse(expression.at, "this is another step");
+    if (step != *found->second.step) refuse(expression.at, "refers to a different step");
     return true;
   }
 
@@ -94,9 +94,9 @@ class ElementReads {
     if (is_parameter(name)) return;
     const bool is_local = scope_.locals != nullptr && scope_.locals->find(name) != nullptr;
     if (!is_local && variable_meant(analysis_, scope_, name)) {
-      if (analysis_.declarations.variables.at(name).is_mutable) refuse(expression.at, "this variable may change");
+      if (analysis_.declarations.variables.at(name).is_mutable) refuse(expression.at, "mutable variable");
     } else {
-      refuse(expression.at, note_step(expression) ? "these are all its events" : "this is no field of the step");
+      refuse(expression.at, note_step(expression) ? "refers to all events of the step" : "not a field of the step");
     }
   }
 
@@ -106,18 +106,18 @@ class ElementReads {
     const bool is_of_field = call.arguments.size() == 1 && call.arguments[0].value &&
                              std::holds_alternative<vpl::Member>(call.arguments[0].value->node);
     if (name != nullptr && analysis_.declarations.functions.contains(*name)) {
-      refuse(call.callee->at, "this is a function of the program");
+      refuse(call.callee->at, "user-defined function");
     } else if (builtin != nullptr && !builtin->pure) {
-      refuse(call.callee->at, "this depends on more than its arguments");
+      refuse(call.callee->at, "result depends on more than the arguments");
     } else if (name != nullptr && is_of_field && (*name == "prev" || analysis_.catalog.aggregate(*name) != nullptr)) {
-      refuse(call.callee->at, "this is a function over several events");
+      refuse(call.callee->at, "operates on multiple events");
     }
     if (const auto* method = std::get_if<vpl::Member>(&call.callee->node)) visit(method->object.get());
     for (const vpl::Argument& each : call.arguments) visit(each.value.get());
   }
 
   void visit_lambda(const vpl::Lambda& lambda, SourceSpan at) {
-    if (lambda.block) refuse(at, "this is a function of the program");
+    if (lambda.block) refuse(at, "user-defined function");
     for (const vpl::Name& parameter : lambda.parameters) parameters_.push_back(parameter.text);
     visit(lambda.body.get());
     parameters_.resize(parameters_.size() - lambda.parameters.size());
@@ -135,7 +135,7 @@ class ElementReads {
     if (const auto* lambda = std::get_if<vpl::Lambda>(&node)) return visit_lambda(*lambda, expression->at);
     if (const auto* member = std::get_if<vpl::Member>(&node)) {
       if (!note_step(*member->object)) visit(member->object.get());
-      else if (member->name.text == "LEN") refuse(expression->at, "this is a function over several events");
+      else if (member->name.text == "LEN") refuse(expression->at, "operates on multiple events");
     } else if (const auto* unary = std::get_if<vpl::Unary>(&node)) {
       visit(unary->operand.get());
     } else if (const auto* test = std::get_if<vpl::IsNull>(&node)) {
@@ -175,19 +175,21 @@ std::optional<Element> lower_element(Analysis& analysis, const Scope& scope, std
                                      const vpl::Expression& argument) {
   const ElementReads reads(analysis, scope, argument);
   if (reads.alias == nullptr) {
-    analysis.error(code::element_expression, argument.at,
-                   fmt::format("this argument of {}() must read a step", function));
+    analysis
+        .error(code::element_expression, argument.at,
+               fmt::format("this argument of {}() does not refer to a pattern step", function))
+        .help = "use a field of a step, such as `a.price`";
     return std::nullopt;
   }
   const std::string alias = written_name(*reads.alias);
   const auto refuse = [&](SourceSpan at, std::string_view why) {
-    Diagnostic& found = analysis.error(
-        code::element_expression, at,
-        fmt::format("{}() is over the events of `{}` here: it takes their fields, constants and built-in functions",
-                    function, alias));
+    Diagnostic& found = analysis.error(code::element_expression, at,
+                                       fmt::format("unsupported expression in {}() over step `{}`: only that step's "
+                                                   "fields, constants and built-in functions are allowed",
+                                                   function, alias));
     found.label = why;
     found.help = fmt::format(
-        "move this part out of {}(), compute the value in a stream that the pattern reads, or go through the events: "
+        "move this expression out of {}(), compute it in a stream that the pattern reads, or iterate over the events: "
         "`collect({}).map(e => ...)`",
         function, alias);
     return std::nullopt;
@@ -212,8 +214,8 @@ std::optional<Element> lower_element(Analysis& analysis, const Scope& scope, std
   const Typed lowered = lower(analysis, own, argument);
   computed->expression = lowered.expression;
   if (analysis.errors > errors) return std::nullopt;
-  if (!nested.empty()) return refuse(argument.at, "this holds a function over several events");
-  if (slots.size() > captures_max) return refuse(argument.at, "this reads too many fields");
+  if (!nested.empty()) return refuse(argument.at, "contains a function that operates on multiple events");
+  if (slots.size() > captures_max) return refuse(argument.at, "reads too many fields");
   for (catalog::CapturedField& slot : slots) computed->fields.push_back(std::move(slot.field));
   computed->constants = analysis.bound.globals;
   return Element{.step = reads.step, .kind = lowered.type.kind, .computed = std::move(computed)};

@@ -91,17 +91,17 @@ class Lowering {
     const StaticKind kind = operand.type.kind;
     switch (node.op) {
       case vpl::UnaryOperator::negate:
-        if (is_known(kind) && !is_number(kind)) never(fmt::format("`-` needs a number, found {}", describe(kind)));
+        if (is_known(kind) && !is_number(kind)) never(fmt::format("`-` requires a number, found {}", describe(kind)));
         return {expr::unary(expr::UnaryOperator::negate, operand.expression),
                 {is_number(kind) ? kind : StaticKind::unknown}};
       case vpl::UnaryOperator::bit_not:
         if (is_known(kind) && kind != StaticKind::integer && kind != StaticKind::number) {
-          never(fmt::format("`~` needs an int, found {}", describe(kind)));
+          never(fmt::format("`~` requires an integer, found {}", describe(kind)));
         }
         return {expr::unary(expr::UnaryOperator::bit_not, operand.expression), {StaticKind::integer}};
       case vpl::UnaryOperator::logical_not:
         if (is_known(kind) && kind != StaticKind::boolean)
-          never(fmt::format("`not` needs a bool, found {}", describe(kind)));
+          never(fmt::format("`not` requires a boolean, found {}", describe(kind)));
         return {expr::unary(expr::UnaryOperator::logical_not, operand.expression), {StaticKind::boolean}};
     }
     return no_value();
@@ -134,7 +134,10 @@ class Lowering {
     switch (node.op) {
       case Op::logical_xor:
       case Op::followed_by:
-        analysis_.error(code::operator_argument, node.op_at, "`xor` and `->` combine steps only inside `.pattern`");
+        analysis_
+            .error(code::operator_argument, node.op_at,
+                   "`xor` and `->` are not allowed in an expression outside `.pattern`")
+            .help = "for exclusive or, write `a != b`; for a sequence, write `stream S = A -> B`";
         return no_value();
       case Op::equal:
       case Op::not_equal:
@@ -149,15 +152,16 @@ class Lowering {
       case Op::greater:
       case Op::greater_equal:
         result.type.kind = StaticKind::boolean;
-        if (!orderable(a, b)) never(fmt::format("{} and {} have no order", describe(a), describe(b)));
+        if (!orderable(a, b))
+          never(fmt::format("cannot compare {} with {} using `<`, `<=`, `>` or `>=`", describe(a), describe(b)));
         break;
       case Op::logical_or:
       case Op::logical_and:
         result.type.kind = StaticKind::boolean;
         for (const auto& [kind, side] : {std::pair{a, node.left.get()}, std::pair{b, node.right.get()}}) {
           if (is_known(kind) && kind != StaticKind::boolean) {
-            never_at(side->at, fmt::format("`{}` needs bools, found {}", node.op == Op::logical_or ? "or" : "and",
-                                           describe(kind)));
+            never_at(side->at, fmt::format("`{}` requires boolean operands, found {}",
+                                           node.op == Op::logical_or ? "or" : "and", describe(kind)));
           }
         }
         break;
@@ -165,7 +169,7 @@ class Lowering {
       case Op::not_in:
         result.type.kind = StaticKind::boolean;
         if (is_known(b) && b != StaticKind::array && b != StaticKind::map && b != StaticKind::text) {
-          never(fmt::format("`in` looks into an array, a map or a string, found {}", describe(b)));
+          never(fmt::format("the right operand of `in` must be an array, a map or a string, found {}", describe(b)));
         }
         break;
       case Op::range:
@@ -185,9 +189,12 @@ class Lowering {
         result.type.kind = arithmetic_kind(node.op, a, b, fits);
         if (!fits) {
           Diagnostic& found =
-              never(fmt::format("{} and {} cannot be combined by this operator", describe(a), describe(b)));
+              never(fmt::format("this operator cannot be applied to {} and {}", describe(a), describe(b)));
           if (node.op == Op::add && (a == StaticKind::text || b == StaticKind::text)) {
-            found.help = "only numbers join a text; convert the other operand with to_string(...), or write f\"... {value} ...\"";
+            found.help =
+                "only strings and numbers can be concatenated with a string; convert the other operand with "
+                "to_string(...), or write "
+                "f\"... {value} ...\"";
           }
         }
         break;
@@ -230,8 +237,8 @@ class Lowering {
   Typed operator()(const vpl::CallExpression& node) { return lower_call(analysis_, scope_, node, at_); }
 
   Typed operator()(const vpl::Lambda&) {
-    analysis_.error(code::misplaced_lambda, at_,
-                    "a lambda can only be the argument of a function that takes one, such as `.map(x => ...)`");
+    analysis_.error(code::misplaced_lambda, at_, "a lambda is not allowed here").help =
+        "pass the lambda to a function that accepts one, such as `.map(x => ...)`";
     return no_value();
   }
 
@@ -245,7 +252,8 @@ class Lowering {
   Diagnostic& never(std::string message) { return never_at(at_, std::move(message)); }
   Diagnostic& never_at(SourceSpan at, std::string message) {
     Diagnostic& found = analysis_.warning(code::never_has_value, at, std::move(message));
-    found.help = "values of different kinds are unequal and unordered; convert one of them";
+    found.help =
+        "convert the operand to a compatible type; values of different types are never equal and cannot be ordered";
     return found;
   }
 
@@ -275,13 +283,15 @@ class Lowering {
     const auto declares = [&](const auto& event) { return event.second.shape.find(text) != nullptr; };
     const auto event = std::ranges::find_if(analysis_.declarations.events, declares);
     if (event == analysis_.declarations.events.end()) return;
-    std::string message = fmt::format("`{}` is the declared field here, not the top-level `{}`", text, variable.keyword);
+    std::string message =
+        fmt::format("declared field `{}` hides the top-level `{}` with the same name", text, variable.keyword);
     for (const Diagnostic& told : analysis_.diagnostics.all()) {
       if (told.code == code::field_hides_variable && told.message == message) return;
     }
     Diagnostic& found = analysis_.warning(code::field_hides_variable, at_, std::move(message));
-    found.labels.push_back({.at = variable.at, .message = "the top-level name"});
-    found.help = fmt::format("rename one of them; the field can be written `{}.{}`", written_name(event->first), written_name(text));
+    found.labels.push_back({.at = variable.at, .message = "hidden by the field"});
+    found.help = fmt::format("rename one of them, or refer to the field as `{}.{}`", written_name(event->first),
+                             written_name(text));
   }
 
   Typed alias_of_aggregate(const std::string& text, bool is_global) {
@@ -289,11 +299,10 @@ class Lowering {
     // `window_start` and `window_end`, which are no fields but known behind a window.
     const bool is_of_window = scope_.shape != nullptr && std::ranges::find(scope_.shape->open_prefixes, text) != scope_.shape->open_prefixes.end();
     if (!is_earlier && !is_global && !is_of_window) {
-      Diagnostic& found = analysis_.error(
-          code::bare_field_in_aggregate, at_,
-          fmt::format("`{}` is a field of each event, but an aggregate needs one value for all of them", text));
-      found.label = "which event's value?";
-      found.help = fmt::format("use last({})", written_name(text));
+      Diagnostic& found = analysis_.error(code::bare_field_in_aggregate, at_,
+                                          fmt::format("field `{}` is used outside an aggregate function", text));
+      found.label = "has one value per event";
+      found.help = fmt::format("use an aggregate function such as last({})", written_name(text));
       found.fixes.push_back({.at = at_, .replacement = fmt::format("last({})", written_name(text)), .title = found.help, .applicability = Applicability::maybe_incorrect});
     }
     return {expr::field(text, is_earlier ? std::nullopt : analysis_.global_slot(text)), {}};
@@ -302,20 +311,20 @@ class Lowering {
   Typed initialiser_name(const std::string& text) {
     const auto known = analysis_.declarations.variables.find(text);
     if (known == analysis_.declarations.variables.end() || known->second.slot >= scope_.globals_visible) {
-      Diagnostic& found = analysis_.error(code::unknown_name, at_,
-                                          fmt::format("`{}` is no variable that is declared before this place", text));
+      Diagnostic& found =
+          analysis_.error(code::unknown_name, at_, fmt::format("variable `{}` is not declared before this use", text));
       suggest(found, at_, text, names_of(analysis_.declarations.variables),
-              "variables are set in the order of the program, before any event");
+              "declare the variable first; variables are initialized in program order, before any event is processed");
       return no_value();
     }
     return {expr::global(text, known->second.slot), known->second.type};
   }
 
   Typed bare(const std::string& text) {
-    Diagnostic& found =
-        analysis_.error(code::bare_alias, at_, fmt::format("`{}` is an alias of an event, not a value", text));
+    Diagnostic& found = analysis_.error(code::bare_alias, at_,
+                                        fmt::format("`{}` is an event alias and cannot be used as a value", text));
     found.label = "an event has no single value";
-    found.help = fmt::format("use a field, `{0}.field`, or the number of its events, `count({0})`", text);
+    found.help = fmt::format("use a field, `{0}.field`, or the event count, `count({0})`", text);
     return no_value();
   }
 
@@ -336,8 +345,8 @@ class Lowering {
 
   void absent_field(const std::string& text) {
     if (scope_.absent_field.empty() || text.starts_with('_') || text == "timestamp") return;
-    Diagnostic& found = analysis_.warning(scope_.absent_field, at_,
-                                          fmt::format("no field, alias or variable is called `{}` here", text));
+    Diagnostic& found =
+        analysis_.warning(scope_.absent_field, at_, fmt::format("unknown field, alias or variable `{}`", text));
     std::vector<std::string> candidates = names_of(scope_.shape->fields);
     for (const std::string& variable : names_of(analysis_.declarations.variables)) candidates.push_back(variable);
     for (const auto& [name, alias] : scope_.aliases) {
@@ -345,16 +354,18 @@ class Lowering {
     }
     const std::string of_steps = fmt::format("{}", fmt::join(fields_of_steps(text), " or "));
     if (scope_.absent_field == code::emits_own_name) {
-      suggest_field(found, at_, text, candidates,
-              fmt::format("it comes out as the text \"{0}\": write {0} in quotes if that is meant{1}{2}", text,
-                          of_steps.empty() ? "" : ", or ", of_steps));
+      suggest_field(
+          found, at_, text, candidates,
+          fmt::format("the name is emitted as the string \"{0}\"; put {0} in quotes if that is intended{1}{2}", text,
+                      of_steps.empty() ? "" : ", or write ", of_steps));
       return;
     }
     suggest_field(found, at_, text, candidates,
-            !of_steps.empty()    ? fmt::format("events of the pattern may have it: write {}{}", of_steps,
-                                               scope_.is_condition ? ", or put the condition into the step: `T where ...`" : "")
-            : candidates.empty() ? std::string("the event has no fields here")
-                                 : fmt::format("known here: {}", fmt::join(candidates, ", ")));
+                  !of_steps.empty()
+                      ? fmt::format("to read the field from a pattern step, write {}{}", of_steps,
+                                    scope_.is_condition ? ", or move the condition to the step: `T where ...`" : "")
+                  : candidates.empty() ? std::string("the event has no fields here")
+                                       : fmt::format("available names: {}", fmt::join(candidates, ", ")));
   }
 
   Analysis& analysis_;
@@ -411,17 +422,18 @@ catalog::ExpressionPtr lower_condition(Analysis& analysis, Scope& scope, const v
   if (kind == StaticKind::unknown || kind == StaticKind::boolean) return condition.expression;
   if (condition.expression->constant() != nullptr) {
     Diagnostic& found = analysis.error(code::condition_literal, expression.at,
-                                       fmt::format("a condition must be a bool, found {}", describe(kind)));
-    found.help = "compare it with something: numbers and strings are never true by themselves";
+                                       fmt::format("condition must be a boolean, found {}", describe(kind)));
+    found.help = "use a comparison; numbers and strings are never true by themselves";
   } else if (std::holds_alternative<vpl::NameExpression>(expression.node) ||
              std::holds_alternative<vpl::Member>(expression.node)) {
     Diagnostic& found = analysis.warning(code::condition_not_bool, expression.at,
-                                         fmt::format("a condition must be a bool, but this is {}", describe(kind)));
-    found.help = "compare it with something: the condition is never true as it stands";
+                                         fmt::format("condition must be a boolean, found {}", describe(kind)));
+    found.help = "add a comparison; as written, the condition is never true";
   } else {
-    Diagnostic& found = analysis.warning(code::condition_arithmetic, expression.at,
-                                         fmt::format("a condition must be a bool, but this gives {}", describe(kind)));
-    found.help = "compare the result with something: the condition is never true as it stands";
+    Diagnostic& found =
+        analysis.warning(code::condition_arithmetic, expression.at,
+                         fmt::format("condition must be a boolean, but evaluates to {}", describe(kind)));
+    found.help = "compare the result with a value; as written, the condition is never true";
   }
   return condition.expression;
 }

@@ -34,8 +34,10 @@ class FunctionLowering {
     scope_.hidden_variables = hidden_variables;
     for (const vpl::Field& parameter : function.parameters) {
       if (locals_.find(parameter.name.text) != nullptr) {
-        analysis_.error(code::given_twice, parameter.name.at,
-                        fmt::format("parameter `{}` is declared twice", parameter.name.text));
+        analysis_
+            .error(code::given_twice, parameter.name.at,
+                   fmt::format("parameter `{}` is declared twice", parameter.name.text))
+            .help = "rename or remove one of the parameters";
       }
       add_parameter(parameter.name.text, resolve_type(analysis_.declarations, parameter.type));
     }
@@ -106,17 +108,18 @@ class FunctionLowering {
     const std::string& name = node.name.text;
     if (const auto let = immutable_.find(name); let != immutable_.end()) {
       Diagnostic& found = analysis_.warning(code::reassigned_let, node.name.at,
-                                            fmt::format("`{}` is declared with `let` and assigned again", name));
+                                            fmt::format("`{}` is declared with `let` but is reassigned", name));
       found.labels.push_back({.at = let->second, .message = "declared here"});
       found.help = "declare it with `var`";
     } else if (!declared_.contains(name) && !parameters_.contains(name)) {
       const auto global = analysis_.declarations.variables.find(name);
       if (global != analysis_.declarations.variables.end()) {
-        Diagnostic& found =
-            analysis_.warning(code::assigns_local, node.name.at,
-                              fmt::format("this sets a local variable; the top-level `{}` stays as it is", name));
+        Diagnostic& found = analysis_.warning(
+            code::assigns_local, node.name.at,
+            fmt::format("this assignment sets a local variable and does not change the top-level `{}`", name));
         found.labels.push_back({.at = global->second.at, .message = "the top-level variable"});
-        found.help = fmt::format("write `var {} = ...` to make a local on purpose, or choose another name", name);
+        found.help =
+            fmt::format("write `var {} = ...` to declare a local variable explicitly, or use another name", name);
       }
     }
     out.push_back({expr::Assign{.slot = slot(name), .value = value(node.value)}});
@@ -161,8 +164,8 @@ class FunctionLowering {
 
   void lower_statement(const vpl::EmitStatement& node, expr::Block& out) {
     if (is_lambda_) {
-      analysis_.error(code::misplaced_statement, at_, "`emit` cannot stand inside a lambda").help =
-          "a lambda gives a value; emit from a function called by `.process`";
+      analysis_.error(code::misplaced_statement, at_, "`emit` is not allowed inside a lambda").help =
+          "move `emit` to a function called by `.process`; a lambda only returns a value";
       return;
     }
     expr::Emit result{.type = node.type.text, .fields = {}};
@@ -170,7 +173,7 @@ class FunctionLowering {
       if (!field.value) continue;
       const std::string* bare = bare_name(*field.value);
       if (!field.name && bare == nullptr) {
-        analysis_.error(code::operator_argument, field.at, "a field of an emitted event needs a name").help =
+        analysis_.error(code::operator_argument, field.at, "missing name for this field of the emitted event").help =
             "write `name: value`";
         continue;
       }
@@ -185,14 +188,14 @@ class FunctionLowering {
 
   template <typename Declaration>
   void lower_statement(const Declaration&, expr::Block&) {
-    analysis_.error(code::misplaced_statement, at_, "a declaration cannot stand inside a function").help =
+    analysis_.error(code::misplaced_statement, at_, "this declaration is not allowed inside a function").help =
         "move it to the top level";
   }
 
   bool in_loop(std::string_view word) {
     if (loops_ > 0) return true;
-    analysis_.error(code::misplaced_statement, at_, fmt::format("`{}` stands outside of a loop", word)).help =
-        "it ends or continues a `for` or `while`";
+    analysis_.error(code::misplaced_statement, at_, fmt::format("`{}` is not allowed outside a loop", word)).help =
+        "move the statement into a `for` or `while` loop, or remove it";
     return false;
   }
 

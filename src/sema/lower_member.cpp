@@ -27,7 +27,7 @@ class MemberLowering {
  private:
   Diagnostic& needs_map(SourceSpan at, std::string message) {
     Diagnostic& found = analysis_.warning(code::never_has_value, at, std::move(message));
-    found.help = "only maps and events have members";
+    found.help = "remove the member access; only maps and events have members";
     return found;
   }
 
@@ -43,7 +43,8 @@ class MemberLowering {
         type = *field;
       }
     } else if (!may_have_members(object.type.kind)) {
-      needs_map(node.name.at, fmt::format("`.{}` needs a map, found {}", node.name.text, describe(object.type.kind)));
+      needs_map(node.name.at, fmt::format("member access `.{}` requires a map, found {}", node.name.text,
+                                          describe(object.type.kind)));
     }
     if (node.name.text == "timestamp" && may_be_element(scope_, *node.object))
       return {expr::element_timestamp(object.expression, node.null_safe), type};
@@ -55,9 +56,9 @@ class MemberLowering {
     StaticType type;
     const bool is_made = is_over_rows(scope_) && scope_.earlier_aliases->contains(object);
     if (is_over_rows(scope_) && !is_made && !analysis_.global_slot(object)) {
-      Diagnostic& found = analysis_.error(code::bare_field_in_aggregate, at_,
-                                          "a field of each event, but an aggregate needs one value for all of them");
-      found.help = "put it into an aggregate function, for example last(...)";
+      Diagnostic& found =
+          analysis_.error(code::bare_field_in_aggregate, at_, "this field is used outside an aggregate function");
+      found.help = "use an aggregate function such as last(...)";
       return no_value();
     }
     bool is_event = false;
@@ -70,8 +71,8 @@ class MemberLowering {
       if (alias->second.is_later) {
         Diagnostic& found =
             analysis_.error(code::alias_bound_later, node.object->at,
-                            fmt::format("`{}` is bound by a later step and has no event yet here", object));
-        found.help = "move the condition to the later step: it sees the earlier ones";
+                            fmt::format("`{}` refers to a later step, which has not matched an event yet", object));
+        found.help = "move the condition to the later step, which can refer to earlier steps";
       } else if (const StaticType* known = shape.find(field)) {
         type = *known;
       } else if (!shape.may_have(field) && field != "timestamp" && !(scope_.is_pattern && field == "LEN") && !is_flat_field(object, field)) {
@@ -85,7 +86,7 @@ class MemberLowering {
     } else if (!is_over_rows(scope_) && !scope_.in_function &&
                (scope_.shape == nullptr || !scope_.shape->may_have(object)) && !is_flat_field(object, field)) {
       Diagnostic& found = analysis_.error(code::unknown_name, node.object->at,
-                                          fmt::format("`{}` is no alias, field or variable here", object));
+                                          fmt::format("unknown alias, field or variable `{}`", object));
       std::vector<std::string> candidates;
       for (const auto& [name, known] : scope_.aliases) {
         if (known.is_declared) candidates.push_back(name);
@@ -93,7 +94,7 @@ class MemberLowering {
       if (scope_.shape != nullptr) {
         for (const std::string& each : names_of(scope_.shape->fields)) candidates.push_back(each);
       }
-      suggest(found, node.object->at, object, candidates, "declare it with `as` after the event type");
+      suggest(found, node.object->at, object, candidates, "declare the alias with `as` after the event type");
     }
     return {expr::qualified(object, field, is_event, variable, node.null_safe), type};
   }
@@ -122,8 +123,8 @@ class MemberLowering {
         type = *known;
       }
     } else if (!may_have_members(of.kind)) {
-      needs_map(node.name.at,
-                fmt::format("`{}` is {}, not a map: it has no `.{}`", object, describe(of.kind), node.name.text));
+      needs_map(node.name.at, fmt::format("`{}` is {}, not a map, and has no member `.{}`", object, describe(of.kind),
+                                          node.name.text));
     }
     return {expr::qualified(object, node.name.text, false, std::nullopt, node.null_safe), type};
   }

@@ -60,8 +60,10 @@ std::uint32_t index_among(std::vector<catalog::SequenceValue>& known, catalog::S
 Typed captured(Analysis& analysis, const Scope& scope, SourceSpan at, catalog::SequenceValue value, StaticType type) {
   for (const auto& [name, alias] : scope.aliases) {
     if (alias.step != value.step || !alias.is_later) continue;
-    analysis.error(code::alias_bound_later, at, fmt::format("`{}` is bound by a later step and has no event yet here", name)).help =
-        "move the condition to the later step: it sees the earlier ones";
+    analysis
+        .error(code::alias_bound_later, at,
+               fmt::format("`{}` refers to a later step, which has not matched an event yet", name))
+        .help = "move the condition to the later step, which can refer to earlier steps";
     return {no_value().expression, type};
   }
   Captures& captures = *scope.captures;
@@ -78,8 +80,10 @@ Typed column(Analysis& analysis, Scope& scope, SourceSpan at, catalog::SequenceV
   const StaticType type = type_of(value);
   if (scope.captures != nullptr && scope.sequence_values != nullptr) return captured(analysis, scope, at, std::move(value), type);
   if (scope.sequence_values == nullptr) {
-    analysis.warning(code::never_has_value, at, fmt::format("`{}` has no value here: it is of all steps", value.name)).help =
-        "filter the matches: `.where(...)` behind the pattern";
+    analysis
+        .warning(code::never_has_value, at,
+                 fmt::format("`{}` has no value here because it depends on the complete match", value.name))
+        .help = "move the condition to a `.where(...)` after the pattern";
     return {no_value().expression, type};
   }
   const std::string name = value.name;
@@ -204,8 +208,10 @@ std::optional<Typed> computed_value(Analysis& analysis, Scope& scope, const vpl:
   const std::string text = expression->text();
   if (counts_true) expression = expr::conditional(expression, expr::literal(data::Value::boolean(true)), expr::literal(data::Value::null()));
   if (*name == "count" && element->kind == StaticKind::boolean) {
-    analysis.warning(code::count_of_condition, call.callee->at, "count() counts the events for which this condition has a value, true or false").help =
-        "`count_if(condition)` counts those for which it is true";
+    analysis
+        .warning(code::count_of_condition, call.callee->at,
+                 "count() also counts events for which this condition is false")
+        .help = "use `count_if(condition)` to count only events for which the condition is true";
   }
   return column(analysis, scope, call.callee->at,
                 {.kind = function->kind, .step = element->step, .field = text, .name = fmt::format("{}({})", *name, text), .computed = std::move(element->computed)});
@@ -224,7 +230,7 @@ std::optional<Typed> distinct_count_with_nulls(Analysis& analysis, Scope& scope,
   const std::string* const word = bare_name(*nulls.value);
   if (word == nullptr || (*word != "skip" && *word != "count")) {
     analysis.error(code::argument_out_of_domain, nulls.value->at,
-                   "distinct_count(): `nulls` must be `skip` or `count`");
+                   "invalid argument of distinct_count(): `nulls` must be `skip` or `count`");
     return no_value();
   }
   std::optional<Element> element = lower_element(analysis, scope, *name, *argument.value);
@@ -287,7 +293,8 @@ Typed catalog_value(Analysis& analysis, Scope& scope, const catalog::AggregateDe
     argument_texts[position] = std::exchange(each->name, fmt::format("last({})", each->name));
     if (!value) value = std::move(each);
     else if (each->step != value->step)
-      analysis.error(code::element_expression, argument->at, "the arguments must read the same step");
+      analysis.error(code::element_expression, argument->at, "the arguments of this aggregate refer to different steps")
+          .help = "use fields of the same step in all arguments";
     else if (scope.sequence_values != nullptr) bound.further.push_back(index_among(*scope.sequence_values, *each));
   }
   if (!value || analysis.errors > errors) return no_value();
@@ -309,8 +316,10 @@ std::optional<StepName> element_step(const Scope& scope, const vpl::Expression& 
 }  // namespace
 
 Typed absent_event(Analysis& analysis, std::string_view alias, SourceSpan at) {
-  analysis.warning(code::never_has_value, at, fmt::format("`{}` is an event that must stay away for the pattern to match: nothing of it has a value", alias)).help =
-      "read the fields of the steps before it";
+  analysis
+      .warning(code::never_has_value, at,
+               fmt::format("`{}` refers to a negated step, so its fields never have a value", alias))
+      .help = "use the fields of an earlier step";
   return no_value();
 }
 

@@ -11,7 +11,7 @@ struct Word {
   std::string_view word, help;
 };
 
-constexpr std::string_view no_counterpart = "it has no counterpart here; `fn` declares functions of your own";
+constexpr std::string_view no_counterpart = "VPL has no built-in equivalent; define your own function with `fn`";
 
 constexpr Word functions[] = {
     {"AND", "write `a and b`"},
@@ -35,27 +35,27 @@ constexpr Word functions[] = {
     {"length", "write `len(x)`"},
     {"like", "write `regex_match(text, \"pattern\")` or `contains(text, \"part\")`"},
     {"list", "write `collect(x)`"},
-    {"ln", "`log(x)` is the natural logarithm"},
+    {"ln", "write `log(x)` for the natural logarithm"},
     {"log2", "write `log(x) / log(2)`"},
     {"lpad", no_counterpart},
-    {"ltrim", "`trim(x)` removes white space at both ends"},
+    {"ltrim", "write `trim(x)`, which removes whitespace at both ends"},
     {"match", "write `regex_match(text, \"pattern\")`"},
     {"matches", "write `regex_match(text, \"pattern\")`"},
     {"mean", "write `avg(x)`"},
     {"mid", "write `substring(text, start, end)`"},
     {"mod", "write `a % b`"},
     {"nunique", "write `count_distinct(x)`"},
-    {"nvl", "write `coalesce(x, instead)`"},
+    {"nvl", "write `coalesce(x, fallback)`"},
     {"power", "write `pow(x, y)`"},
     {"previous", "write `prev(x)`"},
-    {"quantile", "write `percentile(x, q)`, with the share q from 0 to 1"},
+    {"quantile", "write `percentile(x, q)`, with the quantile q from 0 to 1"},
     {"rand", "write `random()`"},
     {"regexp", "write `regex_match(text, \"pattern\")`"},
     {"rpad", no_counterpart},
-    {"rtrim", "`trim(x)` removes white space at both ends"},
+    {"rtrim", "write `trim(x)`, which removes whitespace at both ends"},
     {"sign", "write `if x > 0 then 1 else if x < 0 then -1 else 0`"},
     {"size", "write `len(x)`"},
-    {"sqr", "write `x ** 2`, or `sqrt(x)` for the root"},
+    {"sqr", "write `x ** 2`, or `sqrt(x)` for the square root"},
     {"std", "write `stddev(x)`"},
     {"stdev", "write `stddev(x)`"},
     {"strlen", "write `len(x)`"},
@@ -64,24 +64,28 @@ constexpr Word functions[] = {
     {"sum_if", "write `sum(if condition then x else 0)`"},
     {"sumif", "write `sum(if condition then x else 0)`"},
     {"to_timestamp", no_counterpart},
-    {"top", "write `.order_by(x desc) .limit(n)` behind `.window(...)`, for the first n of each window"},
+    {"top", "write `.order_by(x desc) .limit(n)` after `.window(...)` for the top n rows of each window"},
     {"ucase", "write `upper(x)`"},
     {"var", "write `variance(x)`"},
 };
 
-constexpr std::string_view as_aggregate = "functions over several events stand in `.aggregate(name: ...)`, behind `.window(...)`";
+constexpr std::string_view as_aggregate = "use aggregate functions in `.aggregate(name: ...)`, after `.window(...)`";
 
-constexpr std::string_view as_throttle = "write `.throttle(..., per: key)`, with the time for which a key stays quiet behind a row";
-constexpr std::string_view as_sliding = "write `.window(..., sliding: ...)`, with what one result covers and the step from one to the next";
+constexpr std::string_view as_throttle =
+    "write `.throttle(..., per: key)`, with the minimum interval between rows of the same key";
+constexpr std::string_view as_sliding =
+    "write `.window(..., sliding: ...)`, with the window size and the slide interval";
 
 constexpr Word operators[] = {
     {"avg", as_aggregate},
-    {"batch", "write `.window(...)`, with the number of events or the time that belong together"},
+    {"batch", "write `.window(...)`, with the event count or duration of a batch"},
     {"count", as_aggregate},
     {"debounce", as_throttle},
-    {"dedup", "write `.distinct(key, within: ...)`, with the longest time after which a repetition may come"},
-    {"dedupe", "write `.distinct(key, within: ...)`, with the longest time after which a repetition may come"},
-    {"every", "write `.throttle(..., per: key)` for one event in that time, `.window(...)` for all of them together"},
+    {"dedup", "write `.distinct(key, within: ...)`, with the maximum time between duplicates"},
+    {"dedupe", "write `.distinct(key, within: ...)`, with the maximum time between duplicates"},
+    {"every",
+     "write `.throttle(..., per: key)` to pass one event per interval, or `.window(...)` to group the events of each "
+     "interval"},
     {"group", "write `.partition_by(key)`"},
     {"group_by", "write `.partition_by(key)`"},
     {"groupby", "write `.partition_by(key)`"},
@@ -103,7 +107,7 @@ constexpr Word operators[] = {
     {"take", "write `.limit(n)` for the first n rows"},
     {"then", "write `A as a -> B as b`"},
     {"followed_by", "write `A as a -> B as b`"},
-    {"tumbling", "write `.window(...)`, with the time that one result covers"},
+    {"tumbling", "write `.window(...)`, with the window duration"},
     {"unique", "write `.distinct(key)`"},
 };
 
@@ -112,14 +116,14 @@ struct ArgumentWord {
 };
 
 constexpr ArgumentWord arguments[] = {
-    {"distinct", "for", "write `within:` before the time for which a key is remembered"},
+    {"distinct", "for", "use `within:` to set how long a key is retained"},
     {"limit", "by", "write `per: key`"},
     {"order_by", "by", "write `.order_by(x desc)`"},
     {"throttle", "by", "write `per: key`"},
     {"throttle", "key", "write `per: key`"},
     {"window", "advance", as_sliding},
     {"window", "every", as_sliding},
-    {"window", "gap", "write `.window(session: ...)`, with the pause that ends a session"},
+    {"window", "gap", "write `.window(session: ...)`, with the inactivity gap that ends a session"},
     {"window", "hop", as_sliding},
     {"window", "slide", as_sliding},
     {"window", "step", as_sliding},

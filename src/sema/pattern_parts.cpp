@@ -79,7 +79,8 @@ PatternPart PatternParts::part(const vpl::Pattern& pattern, bool inner) {
   const auto* sequence = std::get_if<vpl::PatternSequence>(&pattern.node);
   const bool ends_with_not = !result.steps.empty() && !result.gaps.empty() && is_absence(result, result.gaps.back());
   if (sequence != nullptr && sequence->items.empty()) {
-    analysis_.error(code::pattern_structure, pattern.at, "a sequence needs a step").help = "name the events in their order: `SEQ(A, B)`";
+    analysis_.error(code::pattern_structure, pattern.at, "this sequence has no steps").help =
+        "list the events in order: `SEQ(A, B)`";
   } else if (inner && ends_with_not) {
     refuse_inner_not(pattern.at);
   }
@@ -102,23 +103,26 @@ PatternPart PatternParts::conjunction(const vpl::Pattern& pattern, bool inner) {
   }
   if (result.parts.empty()) {
     is_sound_ = false;
-    analysis_.error(code::negation_without_bound, pattern.at, "a pattern of nothing but NOT can never be complete").help = "say which event must come";
+    analysis_.error(code::negation_without_bound, pattern.at, "a pattern that contains only NOT steps can never match")
+        .help = "add an event that must occur";
   }
   return result;
 }
 
 void PatternParts::refuse_inner_not(SourceSpan at) {
   is_sound_ = false;
-  analysis_.error(code::negation_without_bound, at, "what must stay away until the time is over belongs to the whole pattern, not to a part of it").help =
-      "write it beside the others, `A AND B AND NOT C`, or give the part a stream of its own";
+  analysis_
+      .error(code::negation_without_bound, at,
+             "a NOT that lasts until the pattern timeout is not allowed in a subpattern")
+      .help = "move the NOT to the top level, as in `A AND B AND NOT C`, or move the subpattern to a separate stream";
 }
 
 void PatternParts::add_sequence(const vpl::Pattern& pattern, PatternPart& to, bool inner) {
   if (const auto* step = std::get_if<vpl::Step>(&pattern.node)) {
     if (inner && bound_before(*step) != nullptr) {
       is_sound_ = false;
-      analysis_.error(code::pattern_structure, step->at, "`NOT ... within` before the first event belongs to the whole pattern, not to a part of it").help =
-          "give the part a stream of its own and name that as a step";
+      analysis_.error(code::pattern_structure, step->at, "a leading `NOT ... within` is not allowed in a subpattern")
+          .help = "move the subpattern to a separate stream and use that stream as a step";
       return;
     }
     add(*step, to);
@@ -129,8 +133,11 @@ void PatternParts::add_sequence(const vpl::Pattern& pattern, PatternPart& to, bo
   } else {
     is_sound_ = false;
     const bool is_and = std::holds_alternative<vpl::PatternAnd>(pattern.node);
-    analysis_.error(code::pattern_structure, pattern.at, is_and ? "a sequence inside AND holds steps only" : "a sequence holds steps and AND, not alternatives").help =
-        "give the inner pattern a stream of its own and name that as a step";
+    analysis_
+        .error(code::pattern_structure, pattern.at,
+               is_and ? "a sequence inside AND cannot contain another AND"
+                      : "a sequence cannot contain alternatives, only steps and AND")
+        .help = "move the subpattern to a separate stream and use that stream as a step";
   }
 }
 
@@ -213,8 +220,8 @@ void PatternParts::add(const vpl::Step& step, PatternPart& to) {
   if (step.mark == vpl::StepMark::counted && step.count_max == 0) {
     analysis_
         .error(code::pattern_structure, step.mark_at,
-               fmt::format("a step that takes no `{}` at all says nothing", step.type.text))
-        .help = fmt::format("write `NOT {}` if none may come, or leave the step out", step.type.text);
+               fmt::format("step `{}` cannot have a repetition count of zero", step.type.text))
+        .help = fmt::format("write `NOT {}` if the event must not occur, or remove the step", step.type.text);
   }
   PatternStep bound;
   bound.type = step.type.text;
@@ -234,8 +241,11 @@ void PatternParts::refuse_within(const vpl::Step& step) {
   const vpl::Expression* bound = bound_before(step);
   if (bound == nullptr) return;
   is_sound_ = false;
-  analysis_.error(code::pattern_structure, bound->at, "`within` belongs to a NOT only before the first event").help =
-      "bound the whole pattern: `.within(...)` behind the steps of a stream, `within ...` behind a named pattern";
+  analysis_
+      .error(code::pattern_structure, bound->at, "`NOT ... within` is not allowed after the first event of a pattern")
+      .help =
+      "set a timeout for the whole pattern: `.within(...)` after the steps of a stream, or `within ...` after a named "
+      "pattern";
 }
 
 std::uint32_t PatternParts::add_negation(const vpl::Step& step) {
@@ -244,8 +254,8 @@ std::uint32_t PatternParts::add_negation(const vpl::Step& step) {
   if (counted.min != 1) {
     analysis_
         .error(code::pattern_structure, step.mark_at,
-               fmt::format("`NOT` says that no `{}` comes, and this how many do", step.type.text))
-        .help = "remove one of the two";
+               fmt::format("negated step `NOT {}` cannot have a quantifier", step.type.text))
+        .help = "remove either `NOT` or the quantifier";
   }
   const auto number = static_cast<std::uint32_t>(pattern_.negations.size());
   items.push_back({.step = &step, .negated = true, .number = number});
@@ -259,8 +269,10 @@ std::optional<std::uint64_t> PatternParts::bound_of(const vpl::Call& suffix) {
   if (suffix.arguments.size() == 1 && suffix.arguments[0].value && !suffix.arguments[0].name) {
     return constant_duration(analysis_, *suffix.arguments[0].value, "`within`");
   }
-  analysis_.error(code::operator_argument, suffix.at, fmt::format("`.within` of a step takes one duration, found {} arguments", suffix.arguments.size()))
-      .help = "say how long after the step before it the event may come: `.within(...)`";
+  analysis_
+      .error(code::operator_argument, suffix.at,
+             fmt::format("`.within` on a step takes one duration, found {} arguments", suffix.arguments.size()))
+      .help = "specify the maximum time since the previous step: `.within(...)`";
   return std::nullopt;
 }
 

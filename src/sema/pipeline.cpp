@@ -95,8 +95,8 @@ class PipelineBinding {
     if (name == "any" || name == "all") {
       analysis_
           .error(code::misplaced_fork_result, call.name.at,
-                 fmt::format("`.{}` must stand directly after `.fork(...)`", name))
-          .help = "it tells how many of the branches must produce something";
+                 fmt::format("`.{}` does not directly follow `.fork(...)`", name))
+          .help = "put the operator directly after `.fork(...)` to set how many branches must produce a row";
     } else {
       std::vector<std::string> candidates;
       for (const OperatorDescriptor* each : analysis_.catalog.operators()) {
@@ -107,7 +107,9 @@ class PipelineBinding {
       Diagnostic& found =
           analysis_.error(code::unknown_operator, call.name.at, fmt::format("unknown stream operation `.{}`", name));
       found.help = std::move(meant);
-      if (found.help.empty()) suggest_word(found, call.name.at, name, candidates, "`varpulis list operators` shows them all");
+      if (found.help.empty())
+        suggest_word(found, call.name.at, name, candidates,
+                     "run `varpulis list operators` to see the available operators");
     }
     look_at_arguments(analysis_, pipeline_, call.arguments);
     pipeline_.shape = {};
@@ -128,8 +130,10 @@ class PipelineBinding {
     if (call.as_type) {
       bound.as_type = call.as_type->text;
       if (!descriptor.traits.allows_as_type) {
-        analysis_.error(code::operator_argument, call.as_type->at, fmt::format("`.{}` takes no `as`", call.name.text))
-            .help = "only `.emit as T (...)` names a type";
+        analysis_
+            .error(code::operator_argument, call.as_type->at,
+                   fmt::format("`.{}` does not support `as`", call.name.text))
+            .help = "remove `as`; only `.emit as T (...)` accepts an event type";
       }
     }
     previous_.clear();
@@ -156,7 +160,7 @@ class PipelineBinding {
       if (!is_accepted_setting && !is_misplaced && pipeline_.can_run) {
         Diagnostic& found =
             analysis_.not_yet(code::operator_not_run, call.name.at,
-                              fmt::format("`.{}` is not run by this version of the engine", call.name.text));
+                              fmt::format("`.{}` is not supported by this version of the engine", call.name.text));
         found.help = descriptor.unavailable;
       }
     } else if (arguments_fit && analysis_.errors == errors) {
@@ -170,9 +174,11 @@ class PipelineBinding {
   /// `.partition_by(a, b)`, also written as two calls, has the key [a, b].
   void join_keys(const vpl::Call& call, BoundCall& bound) {
     if (!partition_keys_.empty()) {
-      Diagnostic& found = analysis_.warning(code::repeated_partition, call.name.at, "`.partition_by` stands here twice: all keys count");
-      found.labels.push_back({.at = partition_at_, .message = "the first"});
-      found.help = "write `.partition_by(a, b)`";
+      Diagnostic& found = analysis_.warning(code::repeated_partition, call.name.at,
+                                            "`.partition_by` is specified twice: events are partitioned "
+                                            "by all the keys");
+      found.labels.push_back({.at = partition_at_, .message = "first specified here"});
+      found.help = "combine the keys: `.partition_by(a, b)`";
     }
     partition_at_ = call.name.at;
     for (const catalog::BoundArgument& argument : bound.arguments) partition_keys_.push_back(argument.expression);
@@ -198,8 +204,8 @@ class PipelineBinding {
       const bool is_count = count.kind() == data::Kind::integer && count.as_integer() >= 1;
       if (call.name.text != "any" || !is_count || call.arguments.size() > 1) {
         analysis_.error(code::operator_argument, argument.at,
-                        fmt::format("`.{}` after `.fork` takes {}", call.name.text,
-                                    call.name.text == "any" ? "one constant int of at least 1" : "no argument"));
+                        fmt::format("invalid argument: `.{}` after `.fork` takes {}", call.name.text,
+                                    call.name.text == "any" ? "one constant integer of at least 1" : "no arguments"));
         return;
       }
       bound.qualifier_arguments.push_back({.name = "count", .at = argument.at, .constant = count});

@@ -19,8 +19,8 @@ PlacedArguments place_arguments(Analysis& analysis, std::string_view function,
         Diagnostic& unknown = analysis.error(code::unknown_parameter, argument.name->at,
                                              fmt::format("{}() has no parameter `{}`", function, argument.name->text));
         suggest(unknown, argument.name->at, argument.name->text, parameters,
-                parameters.empty() ? std::string("it takes none")
-                                   : fmt::format("its parameters: {}", fmt::join(parameters, ", ")));
+                parameters.empty() ? std::string("remove the argument; this function has no parameters")
+                                   : fmt::format("valid parameters: {}", fmt::join(parameters, ", ")));
         placed.ok = false;
         continue;
       }
@@ -30,7 +30,8 @@ PlacedArguments place_arguments(Analysis& analysis, std::string_view function,
     }
     if (placed.arguments.size() <= index) placed.arguments.resize(index + 1, nullptr);
     if (placed.arguments[index] != nullptr || index < first) {
-      analysis.error(code::given_twice, argument.at, fmt::format("this argument of {}() is given twice", function));
+      analysis.error(code::given_twice, argument.at, fmt::format("this argument of {}() is specified twice", function))
+          .help = "pass the argument once, either by position or by name";
       placed.ok = false;
     }
     placed.arguments[index] = argument.value.get();

@@ -57,15 +57,17 @@ bool reads_previous(const catalog::OperatorDescriptor& descriptor) {
 Typed lower_previous(Analysis& analysis, Scope& scope, const vpl::CallExpression& call, SourceSpan at) {
   const bool in_lambda = scope.locals != nullptr && !scope.locals->entries.empty();
   if (scope.previous == nullptr || in_lambda) {
-    Diagnostic& found = analysis.error(code::misplaced_prev, call.callee->at, "prev() cannot stand here");
-    found.help = scope.aggregates != nullptr
-                     ? "`lag(x)` is x of the event before the last one; or compute it before the window: `.select(step: x - prev(x))`"
-                     : "it stands in `.where`, `.having`, `.select`, `.emit` and `.print` of a stream; steps of a pattern name earlier steps: `a.x`";
+    Diagnostic& found = analysis.error(code::misplaced_prev, call.callee->at, "prev() is not allowed here");
+    found.help = scope.aggregates != nullptr ? "use `lag(x)` for the value in the second-to-last event, or call prev() "
+                                               "before the window: `.select(step: x - prev(x))`"
+                                             : "use prev() directly in `.where`, `.having`, `.select`, `.emit` or "
+                                               "`.print`; in a pattern step, refer to an earlier step: `a.x`";
     return no_value();
   }
   if (call.arguments.size() != 1 || !call.arguments[0].value || call.arguments[0].name) {
-    analysis.error(code::wrong_argument_count, at, fmt::format("prev() takes 1 argument, found {}", call.arguments.size())).help =
-        "it is called as prev(x)";
+    analysis
+        .error(code::wrong_argument_count, at, fmt::format("prev() takes 1 argument, found {}", call.arguments.size()))
+        .help = "usage: prev(x)";
     return no_value();
   }
   const Typed value = lower(analysis, scope, *call.arguments[0].value);

@@ -6,7 +6,7 @@
 namespace varpulis::sema::remedy {
 
 inline constexpr std::string_view absence_bound =
-    "add `.within(...)`, or `within ...` to a named pattern, with the longest time that the awaited event may take";
-inline constexpr std::string_view join_window = "the longest time that may lie between two events that belong together";
+    "add `.within(...)`, or `within ...` to a named pattern, with the maximum time to wait for the event";
+inline constexpr std::string_view join_window = "the maximum time between two events to be joined";
 
 }  // namespace varpulis::sema::remedy

@@ -285,8 +285,11 @@ catalog::ExpressionPtr StepConditions::of_candidate(const vpl::Expression& expre
 void StepConditions::bind_monotony(const vpl::Call& call, Seen& seen, std::uint32_t number, StepCondition& to) {
   const std::string* field = call.arguments.size() == 1 && call.arguments[0].value ? bare_name(*call.arguments[0].value) : nullptr;
   if (field == nullptr) {
-    analysis_.error(code::operator_argument, call.at, fmt::format("`.{}` takes the name of a field", call.name.text)).help =
-        fmt::format("for other expressions compare with the event before: `all {0} where a - b {1} x.a - x.b as x`",
+    analysis_
+        .error(code::operator_argument, call.at,
+               fmt::format("invalid argument of `.{}`: expected a field name", call.name.text))
+        .help =
+        fmt::format("for other expressions, compare with the previous event: `all {0} where a - b {1} x.a - x.b as x`",
                     pattern_.steps[number].type, call.name.text == "increasing" ? ">" : "<");
     return;
   }

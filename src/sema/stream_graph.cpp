@@ -85,10 +85,11 @@ void report_cycle(Analysis& analysis, const std::vector<std::string>& loop) {
     found.labels.push_back(
         {.at = place(loop[i], loop[i + 1]), .message = fmt::format("`{}` reads `{}` here", loop[i], loop[i + 1])});
   }
-  found.help = loop.size() == 2
-                   ? fmt::format("give the stream another name than its source; `{}` would receive what it produces",
-                                 first.name.text)
-                   : std::string("let one of them read an event type instead of a stream of the loop");
+  found.help =
+      loop.size() == 2
+          ? fmt::format("use different names for the stream and its source; otherwise `{}` receives its own output",
+                        first.name.text)
+          : std::string("break the cycle: make one of these streams read an event type instead");
 }
 
 /// `left`: the streams that could not be ordered: those on cycles, and those that read from cycles.
@@ -338,10 +339,10 @@ void route_emitted_types(Analysis& analysis) {
           continue;
         }
         bound.routes_left_out.emplace(emitted.type, reading);
-        Diagnostic& warning =
-            analysis.warning(code::route_left_out, emitted.at,
-                             fmt::format("rows of type `{}` do not go from `{}` to `{}`: that would close the loop {}",
-                                         emitted.type, name, reading, fmt::join(loop, " <- ")));
+        Diagnostic& warning = analysis.warning(
+            code::route_left_out, emitted.at,
+            fmt::format("rows of type `{}` are not routed from `{}` to `{}` because that would create the cycle {}",
+                        emitted.type, name, reading, fmt::join(loop, " <- ")));
         warning.labels.push_back(
             {.at = reader->name.at, .message = fmt::format("`{}` reads `{}`", reading, emitted.type)});
         warning.help =

@@ -42,9 +42,11 @@ std::optional<Typed> lower_trend_key(Analysis& analysis, const Scope& scope, con
   if (is_key || !scope.shape->closed) return std::nullopt;
   Diagnostic& found = analysis.error(
       code::field_of_trends, member.name.at,
-      fmt::format("a result of `.trend_aggregate` stands for many trends, and they need not share `{}`", field));
-  found.help = fmt::format("make it a key, `.partition_by({0})`, or aggregate it: `min_trends({0})`, `max_trends({0})`",
-                           written_name(field));
+      fmt::format("cannot read `{}` after `.trend_aggregate`: the field can differ between the aggregated trends",
+                  field));
+  found.help =
+      fmt::format("partition by the field, `.partition_by({0})`, or aggregate it: `min_trends({0})`, `max_trends({0})`",
+                  written_name(field));
   return no_value();
 }
 

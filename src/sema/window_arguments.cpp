@@ -91,8 +91,12 @@ void add_window_context(Analysis& analysis, const Pipeline& pipeline, const vpl:
   const WindowSurroundings surroundings(*stream->second, window);
   if (const catalog::BoundArgument* empty = bound.find("empty");
       empty != nullptr && empty->constant.is_true() && !surroundings.is_aggregated) {
-    analysis.error(code::operator_argument, empty->at, "`empty: true` needs `.aggregate` directly after `.window`")
-        .help = "an empty window has no events to pass on; put `.partition_by` and filters before `.window`";
+    analysis
+        .error(code::operator_argument, empty->at,
+               "`empty: true` cannot be used without `.aggregate` directly after `.window`")
+        .help =
+        "add `.aggregate` there, because an empty window has no events to emit; put `.partition_by` and filters before "
+        "`.window`";
   }
   // The windows of trends do not lie on a grid under `.watermark`.
   if (surroundings.under_watermark && trend_call(*stream->second) == nullptr)
