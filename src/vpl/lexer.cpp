@@ -123,13 +123,13 @@ class Lexer {
       if (length == 0) {
         report(syntax::invalid_utf8, i, i + 1,
                fmt::format("expected UTF-8 text, found the byte 0x{:02X}", static_cast<unsigned char>(text_[i])))
-            .help = "save the file in the encoding UTF-8";
+            .help = "save the file as UTF-8";
         break;
       }
       if (text_[i] == '\0' && !nul) {
         nul = true;
-        report(syntax::nul_byte, i, i + 1, "expected text, found a NUL byte").help =
-            "remove the byte; is this a text file?";
+        report(syntax::nul_byte, i, i + 1, "unexpected NUL byte").help =
+            "remove the byte, and check that the file is UTF-8 text";
       }
       i += length;
     }
@@ -194,7 +194,7 @@ class Lexer {
     const std::size_t close = text_.find("*/", at_ + 2);
     if (close != std::string_view::npos) return comment(close + 2);
     report(syntax::unterminated_comment, at_, at_ + 2,
-           "expected `*/` at the end of the comment, found the end of the text")
+           "expected `*/` at the end of the comment, found the end of the input")
         .help = "close the comment with `*/`; block comments do not nest";
     comment(text_.size());
   }
@@ -234,14 +234,14 @@ class Lexer {
           report(syntax::number_range, begin, i,
                  floating ? fmt::format("expected a number below 1.8e308, found {}", clipped(number))
                           : fmt::format("expected an integer of at most 2^63-1, found {}", clipped(number)));
-      error.help = "integers have 64 bits, with sign; write a float such as 1.0e19 for larger numbers";
+      error.help = "integers are signed 64-bit values; write a float such as 1.0e19 for larger numbers";
       return push(TokenKind::floating, begin, i);
     }
     if (!floating && unit_ns(suffix)) {
       if (!duration_value(text_.substr(begin, i - begin))) {
         report(syntax::number_range, begin, i,
                fmt::format("expected a duration of at most 2^64-1 nanoseconds (584 years), found {}", clipped(number)))
-            .help = "durations are 64-bit nanoseconds";
+            .help = "use a shorter duration; durations are stored as 64-bit nanosecond counts";
       }
       return push(TokenKind::duration, begin, i);
     }
@@ -250,7 +250,7 @@ class Lexer {
         report(
             syntax::number_range, begin, i,
             fmt::format("expected at most {} months, found `{}`", months_max, clipped(text_.substr(begin, i - begin))))
-            .help = "a calendar window covers at most 100 years";
+            .help = "use a calendar window of at most 100 years";
       }
       return push(TokenKind::duration, begin, i);
     }
@@ -274,16 +274,16 @@ class Lexer {
       if (!floating) {
         error.help =
             fmt::format("the units are ns, us, ms, s, m, h, d, w, mo and y: write `{}{}`", clipped(number), unit);
-        fix(error, number_end, end, std::string(unit), fmt::format("replace by `{}`", unit));
+        fix(error, number_end, end, std::string(unit), fmt::format("replace with `{}`", unit));
       } else {
-        error.help = "a duration is a whole number and a unit: write 1500ms instead of 1.5s";
+        error.help = "use an integer with a smaller unit: write 1500ms instead of 1.5s";
       }
     } else if (number == "0" && (suffix[0] == 'x' || suffix[0] == 'X' || suffix[0] == 'b' || suffix[0] == 'o')) {
-      error.help = "numbers are decimal";
+      error.help = "write the number in decimal; hexadecimal, binary and octal are not supported";
     } else if (suffix[0] == '_') {
-      error.help = "digits are written without separators";
+      error.help = "remove the `_` digit separators";
     } else if (suffix[0] == 'e' || suffix[0] == 'E') {
-      error.help = fmt::format("a number with an exponent has a point as well: write `{}.0{}`",
+      error.help = fmt::format("an exponent requires a decimal point: write `{}.0{}`",
                                clipped(text_.substr(begin, integer_end - begin)), clipped(suffix));
     } else {
       error.help = "put a space or an operator between the number and the name";
@@ -338,15 +338,15 @@ class Lexer {
     std::size_t end = at_ + 1;
     while (end < text_.size() && text_[end] != '\'' && text_[end] != '\n') end += text_[end] == '\\' ? 2U : 1U;
     if (end >= text_.size() || text_[end] != '\'') {
-      report(syntax::stray_character, at_, at_ + 1, "expected a token, found `'`").help =
-          "strings stand in double quotes";
+      report(syntax::stray_character, at_, at_ + 1, "unexpected character `'`").help =
+          "enclose strings in double quotes";
       ++at_;
       return;
     }
     const std::string content(text_.substr(at_ + 1, end - at_ - 1));
     Diagnostic& error =
         report(syntax::single_quotes, at_, end + 1, "expected a string in double quotes, found single quotes");
-    error.help = "strings stand in double quotes";
+    error.help = "enclose strings in double quotes";
     if (content.find('"') == std::string::npos && content.find('\\') == std::string::npos) {
       fix(error, at_, end + 1, '"' + content + '"', "use double quotes");
     }
@@ -382,8 +382,8 @@ class Lexer {
            i == begin + 1 ? std::string("expected a timestamp after `@`")
                           : fmt::format("expected a timestamp, found `{}`", clipped(text_.substr(begin, i - begin))))
         .help =
-        "write @2024-02-29 or @2024-02-29T12:00:00, then nothing, Z, +01:30 or -05:00; a time that exists, 1678 to "
-        "2262";
+        "write @2024-02-29 or @2024-02-29T12:00:00, optionally followed by Z, +01:30 or -05:00; use a valid date from "
+        "1678 to 2262";
     push(TokenKind::timestamp, begin, i);
   }
 
@@ -392,8 +392,8 @@ class Lexer {
     std::size_t end = text_.find('`', at_ + 1);
     while (end < line_end && end + 1 < text_.size() && text_[end + 1] == '`') end = text_.find('`', end + 2);
     if (end >= line_end) {
-      report(syntax::stray_character, at_, at_ + 1, "expected a second backtick at the end of the name, found the end of the line").help =
-          "a name between backticks may hold anything but a line end; a backtick in it is doubled";
+      report(syntax::stray_character, at_, at_ + 1, "expected a closing backtick, found the end of the line").help =
+          "close the name on the same line; double a backtick to include it in the name";
       return push(TokenKind::name, at_, at_ + 1 + plain_name_length(text_.substr(at_ + 1)));
     }
     if (end == at_ + 1) {
@@ -406,7 +406,8 @@ class Lexer {
   void no_letters() {
     const std::size_t begin = at_;
     if (starts("\xC2\xA0")) {  // a no-break space, from a word processor
-      report(syntax::stray_character, begin, begin + 2, "expected a token, found a no-break space");
+      report(syntax::stray_character, begin, begin + 2, "unexpected no-break space (U+00A0)").help =
+          "replace it with a regular space";
       at_ += 2;
       return;
     }
@@ -419,7 +420,7 @@ class Lexer {
       const std::size_t end = std::min(i + (straight ? 1 : curly ? 3 : 0), text_.size());
       Diagnostic& error =
           report(syntax::stray_character, begin, end, "expected a string in straight quotes, found a curly quote");
-      error.help = "use the quote on the keyboard: \"";
+      error.help = "use the ASCII double quote: \"";
       return push(TokenKind::text, begin, end);
     }
     std::size_t i = begin;
@@ -427,8 +428,9 @@ class Lexer {
     const std::size_t other = begin + plain_name_length(text_.substr(begin));
     if (utf8_length(text_.substr(other)) != 0) {  // bytes that are no character have been reported
       const std::string found = clipped_characters(text_.substr(begin, i - begin));
-      report(syntax::stray_character, begin, i, fmt::format("expected a name of letters, digits and _, found `{}`", found)).help =
-          fmt::format("names with other characters stand between backticks: `{}`", found);
+      report(syntax::stray_character, begin, i,
+             fmt::format("invalid character in name `{}`: expected ASCII letters, digits or _", found))
+          .help = fmt::format("enclose names with other characters in backticks: `{}`", found);
     }
     push(TokenKind::name, begin, i);
   }
@@ -449,24 +451,23 @@ class Lexer {
       Diagnostic& error = report(syntax::foreign_operator, at_, at_ + other.text.size(),
                                  fmt::format("expected `{}`, found `{}`", other.instead, other.text));
       fix(error, at_, at_ + other.text.size(), std::string(other.instead),
-          fmt::format("replace by `{}`", other.instead));
+          fmt::format("replace with `{}`", other.instead));
       return push(other.kind, at_, at_ + other.text.size());
     }
     for (const Symbol& symbol : symbols) {
       if (starts(symbol.text)) return push(symbol.kind, at_, at_ + symbol.text.size());
     }
     const unsigned char c = static_cast<unsigned char>(peek());
-    Diagnostic& error =
-        report(syntax::stray_character, at_, at_ + 1,
-               c < 0x20 || c == 0x7F ? fmt::format("expected a token, found the control character 0x{:02X}", c)
-                                     : fmt::format("expected a token, found `{}`", peek()));
+    Diagnostic& error = report(syntax::stray_character, at_, at_ + 1,
+                               c < 0x20 || c == 0x7F ? fmt::format("unexpected control character 0x{:02X}", c)
+                                                     : fmt::format("unexpected character `{}`", peek()));
     if (c == ';') {
-      error.help = "statements end with their line or where the next one begins; there is no `;`";
+      error.help = "remove `;`; statements need no terminator";
       fix(error, at_, at_ + 1, "", "remove `;`");
     } else if (c == '$') {
-      error.help = "names are written without `$`";
+      error.help = "write the name without `$`";
     } else if (c == '\\') {
-      error.help = "a statement goes on over line ends without a mark";
+      error.help = "remove the backslash; statements can span lines without a continuation character";
     }
     ++at_;
   }
@@ -491,7 +492,7 @@ std::vector<Token> lex_part(std::string_view text, std::size_t begin, std::size_
 
 std::string_view describe(TokenKind kind) {
   switch (kind) {
-    case TokenKind::end: return "the end of the text";
+    case TokenKind::end: return "the end of the input";
     case TokenKind::name: return "a name";
     case TokenKind::integer: return "an integer";
     case TokenKind::floating: return "a number";

@@ -184,7 +184,7 @@ class LoopExpander {
       const bool refused = pass == loop_passes_max;
       if (refused) {
         report(syntax::loop_passes, loop->begin, loop->header_end,
-               fmt::format("compile-time loops are nested more than {} deep", loop_passes_max))
+               fmt::format("compile-time loops are nested more than {} levels deep", loop_passes_max))
             .help = "unroll the innermost loops by hand";
       }
       next_ = {};
@@ -267,7 +267,7 @@ class LoopExpander {
     const auto result = std::from_chars(digits.data(), digits.data() + digits.size(), value);
     if (result.ec == std::errc()) return true;
     report(syntax::number_range, loop.range_begin, loop.range_end,
-           fmt::format("expected numbers between -2^63 and 2^63-1, found {}", digits));
+           fmt::format("expected loop bounds between -2^63 and 2^63-1, found {}", digits));
     return false;
   }
 

@@ -44,7 +44,7 @@ Block Parser::block(std::size_t outer) {
   if (!token().first_on_line) {
     error(syntax::block_on_same_line, token(),
           fmt::format("expected a new line and an indented block after `:`, found {}", found()))
-        .help = "a block begins on the next line, indented";
+        .help = "move the block to the next line and indent it";
     const std::size_t line = line_token_;
     statements.push_back(statement(false));
     if (panicking_ && line == line_token_) {
@@ -63,7 +63,7 @@ void Parser::block_statements(Block& into, std::size_t level, std::size_t outer)
     if (!token().first_on_line) {
       error(syntax::end_of_line_expected, token(),
             fmt::format("expected the end of the line after the statement, found {}", found()))
-          .help = "one statement per line";
+          .help = "put each statement on its own line";
       skip_broken_lines(level);
       continue;
     }
@@ -71,9 +71,9 @@ void Parser::block_statements(Block& into, std::size_t level, std::size_t outer)
     if (here <= outer) return;
     if (here != level && !((at_word("else") || at_word("elif")) && control_starts())) {
       error(syntax::wrong_indentation, token(),
-            fmt::format("expected an indentation of {} as in the lines before, or {} to end the block, found {}", level,
-                        outer, here))
-          .help = "the statements of a block are indented alike; a tab counts as one";
+            fmt::format("expected an indentation of {} to continue the block, or {} to end it, found {}", level, outer,
+                        here))
+          .help = "indent all statements of a block equally; a tab counts as one column";
     }
     const std::size_t before = position_;
     into.push_back(statement(false));

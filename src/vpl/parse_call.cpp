@@ -8,7 +8,7 @@ Call Parser::call() {
   const std::size_t first = position_;
   advance();  // the dot
   Call call;
-  call.name = expect_name("the name of an operator after `.`");
+  call.name = expect_name("an operator name after `.`");
   if (panicking_) {
     call.at = span_from(first);
     return call;
@@ -24,7 +24,7 @@ Call Parser::call() {
   } else {
     Diagnostic& missing = unexpected(fmt::format("`(` after `.{}`", call.name.text));
     if (missing.help.empty())
-      missing.help = fmt::format("operators are called with brackets, also without arguments: `.{}()`", call.name.text);
+      missing.help = fmt::format("add parentheses, even if there are no arguments: `.{}()`", call.name.text);
     // What follows may well be the next operator.
     if (at(Kind::end) || at(Kind::dot) || at(Kind::arrow) || token().first_on_line) panicking_ = false;
   }
@@ -58,7 +58,7 @@ void Parser::close_before_operator(std::string_view name) {
   const Token missing{.begin = end, .end = end, .kind = Kind::right_paren};
   const std::string next(text(tokens_[place + 1]));
   Diagnostic& diagnostic = error(syntax::unclosed_bracket, missing, fmt::format("expected `)` before `.{}`", next));
-  diagnostic.help = fmt::format("close the bracket of `.{}`", name);
+  diagnostic.help = fmt::format("add the closing parenthesis of `.{}`", name);
   diagnostic.labels.push_back({.at = span(tokens_[open]), .message = "opened here"});
   errors_.fix(diagnostic, end, end, ")", "insert `)`");
   tokens_.insert(tokens_.begin() + static_cast<std::ptrdiff_t>(place), missing);
@@ -95,11 +95,11 @@ Argument Parser::argument(bool pipeline, bool is_condition) {
   } else if (!is_condition && at(Kind::name) && at(Kind::equals, 1)) {
     // `.emit(a = 1)` or `f(a = 1)`: it cannot be told which is meant, but what follows is a value in both cases.
     Diagnostic& diagnostic = error(syntax::single_equals, token(1), "expected `:` or `==`, found `=`");
-    diagnostic.help = "`name: value` gives a name to an argument, `a == b` compares";
+    diagnostic.help = "write `name: value` for a named argument, or `a == b` for a comparison";
     for (const std::string_view meant : {":", " =="}) {
       const bool compares = meant != ":";
       errors_.fix(diagnostic, compares ? token(1).begin : token().end, token(1).end, compares ? "==" : ":",
-                  fmt::format("replace by `{}`", compares ? "==" : ":"), Applicability::maybe_incorrect);
+                  fmt::format("replace with `{}`", compares ? "==" : ":"), Applicability::maybe_incorrect);
     }
     argument.name = take_name();
     advance();

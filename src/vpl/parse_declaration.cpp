@@ -16,10 +16,10 @@ ConnectorDeclaration Parser::connector_declaration() {
   advance();
   ConnectorDeclaration declaration{.name = take_name()};
   if (!expect(Kind::equals)) return declaration;
-  declaration.type = expect_name("the type of the connector (mqtt, kafka, http, ...)");
+  declaration.type = expect_name("a connector type (mqtt, kafka, http, ...)");
   if (panicking_) return declaration;
   if (at(Kind::left_paren)) declaration.parameters = arguments(false);
-  else unexpected("`(` and the parameters of the connector");
+  else unexpected("`(` and the connector parameters");
   return declaration;
 }
 
@@ -31,7 +31,7 @@ ConfigDeclaration Parser::config_declaration() {
   const auto entry = [&] {
     const std::size_t first = position_;
     Argument setting;
-    setting.name = expect_name("the name of a setting");
+    setting.name = expect_name("a setting name");
     if (panicking_ || !expect(Kind::colon)) return;
     setting.value = expression_pointer();
     setting.at = span_from(first);
@@ -42,7 +42,7 @@ ConfigDeclaration Parser::config_declaration() {
     advance();
     if (at(Kind::end) || !token().first_on_line || indentation(position_) <= own) {
       error(syntax::missing_block, tokens_[position_ - 1], "expected indented settings after `config:`").help =
-          "or write `config name { setting: value }`";
+          "indent the settings on the following lines, or write `config name { setting: value }`";
       return declaration;
     }
     while (!at(Kind::end) && !(token().first_on_line && indentation(position_) <= own)) {
@@ -84,13 +84,13 @@ Statement::Node Parser::import_statement() {
   if (!panicking_ && accept(Kind::arrow)) import.result = type();
   if (panicking_) return import;
   if (!accept_word("from")) {
-    unexpected("`from` and the path of the module");
+    unexpected("`from` and the module path");
   } else if (at(Kind::text)) {
     import.path = string_value();
     import.raw = at_raw_string();
     advance();
   } else {
-    unexpected("the path of the module, a string");
+    unexpected("the module path as a string");
   }
   return import;
 }
@@ -104,7 +104,7 @@ EventDeclaration Parser::event_declaration() {
   }
   if (accept(Kind::time_note)) {
     if (at(Kind::left_paren)) declaration.time = arguments(false);
-    else unexpected("`(` and where the time is: `@time(field: ts)`");
+    else unexpected("`(` and arguments, as in `@time(field: ts)`");
     if (panicking_) return declaration;
   }
   if (at(Kind::left_brace)) {
@@ -144,7 +144,7 @@ VariableDeclaration Parser::variable_declaration() {
   if (panicking_) return declaration;
   if (at(Kind::assign)) {
     Diagnostic& diagnostic = error(syntax::foreign_operator, token(), "expected `=` in a declaration, found `:=`");
-    diagnostic.help = "`=` gives a declared name its first value, `:=` assigns later";
+    diagnostic.help = "use `=` to initialize a variable, and `:=` to reassign it";
     fix(diagnostic, token(), "=");
     advance();
   } else if (!expect(Kind::equals)) {
@@ -167,7 +167,7 @@ FunctionDeclaration Parser::function_declaration() {
 std::vector<Field> Parser::parameters() {
   std::vector<Field> parameters;
   if (!at(Kind::left_paren)) {
-    unexpected("`(` and the parameters of the function");
+    unexpected("`(` and the function parameters");
     return parameters;
   }
   list(Kind::right_paren, [&] { parameters.push_back(field()); });
@@ -177,14 +177,14 @@ std::vector<Field> Parser::parameters() {
 Field Parser::field() {
   const std::size_t first = position_;
   Field field;
-  field.name = expect_name("the name of a field or parameter");
+  field.name = expect_name("a field or parameter name");
   if (panicking_) return field;
   if (!accept(Kind::colon)) {
     Diagnostic& missing = unexpected(fmt::format("`:` and the type of `{}`", field.name.text));
     missing.code = missing.code.empty() ? "" : std::string(syntax::missing_type);
     missing.help = fmt::format(
-        "write for example `{}: float`; the types are int, float, bool, str, timestamp, duration, names of events, "
-        "[t], {{k: v}}",
+        "add a type, as in `{}: float`; valid types are int, float, bool, str, timestamp, duration, event names, [t] "
+        "and {{k: v}}",
         field.name.text);
     field.at = span_from(first);
     // `f(a, b)` is understood, the rest can be checked.
@@ -211,10 +211,10 @@ std::vector<Field> Parser::fields_after_colon() {
     if (at_word("config") && field_follows && token().first_on_line && token(2).first_on_line && at(Kind::colon, 3))
       break;
     if (indented && token().first_on_line && indentation(position_) != level) {
-      error(
-          syntax::wrong_indentation, token(),
-          fmt::format("expected an indentation of {} as in the field before, found {}", level, indentation(position_)))
-          .help = "the fields of a declaration are indented alike";
+      error(syntax::wrong_indentation, token(),
+            fmt::format("expected an indentation of {} to match the previous field, found {}", level,
+                        indentation(position_)))
+          .help = "indent all fields of a declaration equally";
     }
     fields.push_back(field());
     if (panicking_ && indented) synchronize_block_line();
@@ -245,7 +245,7 @@ Type Parser::type_base() {
     list(Kind::right_paren, [&] { tuple.elements.push_back(type()); });
     if (!panicking_ && tuple.elements.size() < 2) {
       error(syntax::unexpected_token, tokens_[first], "expected a tuple of at least two types").help =
-          "write the type without brackets";
+          "write a single type without parentheses";
     }
     result.node = std::move(tuple);
     return result;

@@ -36,8 +36,8 @@ Expression Parser::make(Expression::Node node, std::size_t first, std::size_t he
   Expression expression{.node = std::move(node), .at = span_from(first)};
   if (height > expression_depth_max) {
     error(syntax::expression_depth, tokens_[first],
-          fmt::format("expected an expression of at most {} chained operators, found more", expression_depth_max))
-        .help = "use `in [...]` instead of many comparisons, or name parts of the expression in a function";
+          fmt::format("expression has more than {} chained operators", expression_depth_max))
+        .help = "use `in [...]` instead of many comparisons, or split the expression into functions";
     expression.node = ErrorExpression{};
     height_ = 0;
   }
@@ -158,12 +158,12 @@ void Parser::check_infix(const Infix& infix) {
   if (const std::string_view logic = foreign_logic(); !logic.empty()) foreign(logic);
   if (op.kind == Kind::equals) {
     Diagnostic& diagnostic = error(syntax::single_equals, op, "expected `==` in a comparison, found `=`");
-    diagnostic.help = "`==` compares";
+    diagnostic.help = "use `==` to test for equality";
     fix(diagnostic, op, "==");
   }
   if (infix.op == BinaryOperator::logical_xor && !mode_.pattern_body) {
-    error(syntax::foreign_operator, op, "expected an operator, found `xor`").help =
-        "write `a != b`; `xor` stands only in `.pattern(name: ...)`";
+    error(syntax::foreign_operator, op, "`xor` is not allowed in this expression").help =
+        "write `a != b`; `xor` is supported only in `.pattern(name: ...)`";
   }
 }
 
@@ -228,7 +228,7 @@ void Parser::is_operand(Expression& left, std::size_t first) {
                                    fmt::format("expected `null` or `not null` after `is`, found {}", found()));
     diagnostic.help = "`is` tests only for null; compare values with `==` and `!=`";
     if (at_word("not")) {
-      errors_.fix(diagnostic, word.begin, token().end, "!=", "replace by `!=`");
+      errors_.fix(diagnostic, word.begin, token().end, "!=", "replace with `!=`");
       advance();
     } else {
       fix(diagnostic, word, "==");
@@ -246,7 +246,7 @@ Expression Parser::prefix() {
   if (!word && foreign_logic() != "not") return unary();
   if (!word) {
     Diagnostic& diagnostic = error(syntax::foreign_operator, token(), fmt::format("expected `not`, found {}", found()));
-    errors_.fix(diagnostic, token().begin, token().end, at(Kind::bang) ? "not " : "not", "replace by `not`");
+    errors_.fix(diagnostic, token().begin, token().end, at(Kind::bang) ? "not " : "not", "replace with `not`");
   }
   Nest nest(*this);
   if (!nest.ok) return too_deep_expression(first);
@@ -284,7 +284,7 @@ Expression Parser::postfix_rest(Expression operand, std::size_t first) {
       if (mode_.filter == FilterEnd::any_operator && at(Kind::dot) && at_word("emit", 1) && at_word("as", 2)) break;
       const bool null_safe = at(Kind::question_dot);
       advance();
-      Name name = expect_name("the name of a field or method after `.`");
+      Name name = expect_name("a field or method name after `.`");
       operand = make(Member{.object = std::make_unique<Expression>(std::move(operand)),
                             .name = std::move(name),
                             .null_safe = null_safe},

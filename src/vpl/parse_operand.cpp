@@ -41,9 +41,9 @@ Expression Parser::primary() {
   const std::size_t first = position_;
   Diagnostic& diagnostic = unexpected("an expression");
   if (position_ > 0 && token().first_on_line && tokens_[position_ - 1].kind == Kind::equals)
-    diagnostic.help = "a value follows `=`";
-  if (at(Kind::arrow) && diagnostic.help.empty()) diagnostic.help = "`->` joins the steps of a pattern";
-  if (at(Kind::plus)) diagnostic.help = "numbers have no sign `+`";
+    diagnostic.help = "add a value after `=`";
+  if (at(Kind::arrow) && diagnostic.help.empty()) diagnostic.help = "use `->` only between the steps of a pattern";
+  if (at(Kind::plus)) diagnostic.help = "remove the leading `+`; unary plus is not supported";
   return error_expression(first);
 }
 
@@ -180,7 +180,7 @@ ExpressionPtr Parser::value_in_text(std::size_t begin, std::size_t end) {
   if (colon < end) {
     const auto at = static_cast<std::uint32_t>(colon);
     error(syntax::unexpected_token, {.begin = at, .end = at + 1, .kind = Kind::colon}, "expected `}`, found `:`").help =
-        "there are no formats such as `{x:.1f}`; compute what is to be shown: `{round(x * 10) / 10.0}`";
+        "format specifiers such as `{x:.1f}` are not supported; compute the value instead: `{round(x * 10) / 10.0}`";
   }
   Parser inside(text_, lex_part(text_, begin, colon, errors_), errors_, options_);
   inside.nesting_ = nesting_;

@@ -28,7 +28,7 @@ Step Parser::step(StepPlace place, std::optional<Call>* from) {
     }
   }
   step.type =
-      expect_name(place == StepPlace::source ? "the source: an event type or stream" : "an event type or stream");
+      expect_name(place == StepPlace::source ? "a source (an event type or stream)" : "an event type or stream");
   if (!panicking_) {
     if (from != nullptr && at(Kind::dot) && at_word("from", 1) && at(Kind::left_paren, 2)) *from = call();
     step_mark(step, place);
@@ -59,8 +59,8 @@ void Parser::step_mark(Step& into, StepPlace place) {
   }
   if (mark == StepMark::one) return;
   if (into.mark != StepMark::one) {
-    error(syntax::repeated_clause, token(), fmt::format("expected one mark of repetition, found `all` and {}", found()))
-        .help = "`all T` and `T+` mean the same";
+    error(syntax::repeated_clause, token(), fmt::format("expected one quantifier, found both `all` and {}", found()))
+        .help = "remove one of the two; `all T` is equivalent to `T+`";
   }
   into.mark = mark;
   if (mark == StepMark::counted) {
@@ -82,7 +82,7 @@ void Parser::step_count(Step& into) {
   advance();
   const auto count = [&](std::uint32_t& value) {
     if (!at(Kind::integer)) {
-      unexpected("a number of repetitions");
+      unexpected("a repetition count");
       return;
     }
     const auto number = integer_value(text(token()));
@@ -103,7 +103,7 @@ void Parser::step_count(Step& into) {
   if (!panicking_ && into.count_max < into.count_min) {
     error(syntax::reversed_count, tokens_[open],
           fmt::format("expected a count of at least {} after the comma, found {}", into.count_min, into.count_max))
-        .help = "`{n,m}` means n to m repetitions";
+        .help = "put the minimum first: `{n,m}` means n to m repetitions";
   }
 }
 
@@ -151,8 +151,8 @@ bool Parser::step_tail_part(Step& into, StepPlace place) {
   const bool filter_call = !into.filter && at_filter_call();
   if (filter_call || (at_word("where") && starts_operand(1))) {
     if (into.filter) {
-      error(syntax::repeated_clause, word, "expected one `where` for a step, found a second one").help =
-          "join the conditions by `and`";
+      error(syntax::repeated_clause, word, "duplicate `where` clause on this step").help =
+          "combine the conditions with `and`";
     }
     into.filter_as_call = filter_call;
     if (filter_call) {
@@ -190,8 +190,7 @@ bool Parser::step_tail_part(Step& into, StepPlace place) {
   }
   if (at_word("as") && !at(Kind::assign, 1)) {
     if (into.alias) {
-      error(syntax::repeated_clause, word, "expected one `as` for a step, found a second one").help =
-          "a step has one name";
+      error(syntax::repeated_clause, word, "duplicate `as` clause on this step").help = "remove one of the aliases";
     }
     advance();
     into.alias = expect_name("a name after `as`");
@@ -236,8 +235,8 @@ PatternDeclaration Parser::pattern_declaration() {
     more = true;
     ExpressionPtr& clause = partition ? declaration.partition_by : declaration.within;
     if (clause) {
-      error(syntax::repeated_clause, word,
-            fmt::format("expected one `{}` clause, found a second one", partition ? "partition by" : "within"));
+      error(syntax::repeated_clause, word, fmt::format("duplicate `{}` clause", partition ? "partition by" : "within"))
+          .help = "remove one of the two";
     }
     if (within && position_ == pattern_within_.begin) {
       position_ = pattern_within_.end;
@@ -343,9 +342,9 @@ Pattern Parser::pattern_primary() {
     return inner;
   }
   if ((at_word("AND") || at_word("OR") || at_word("seq") || at_word("Seq")) && at(Kind::left_paren, 1)) {
-    Diagnostic& diagnostic = unexpected("a pattern: SEQ(...), an event type, NOT, or a pattern in brackets");
+    Diagnostic& diagnostic = unexpected("a pattern: SEQ(...), an event type, NOT, or a pattern in parentheses");
     if (at_word("AND") || at_word("OR"))
-      diagnostic.help = fmt::format("`{}` stands between its operands: `A {} B`", text(token()), text(token()));
+      diagnostic.help = fmt::format("put `{}` between its operands: `A {} B`", text(token()), text(token()));
     else fix(diagnostic, token(), "SEQ");
     advance();
     skip_brackets();

@@ -105,9 +105,8 @@ Statement::Node Parser::control_statement(bool top_level) {
   }
   const Token& word = token();
   if (at_word("elif") || at_word("else")) {
-    error(syntax::else_without_if, word,
-          fmt::format("expected a statement, found `{}` without an `if` of the same indentation before it", text(word)))
-        .help = "`elif` and `else` stand below their `if`, indented as it is";
+    error(syntax::else_without_if, word, fmt::format("`{}` has no matching `if` at the same indentation", text(word)))
+        .help = "indent `elif` and `else` to the same level as their `if`";
     const std::size_t own = indentation();
     advance();
     if (!at(Kind::colon)) (void)expression();
@@ -117,11 +116,10 @@ Statement::Node Parser::control_statement(bool top_level) {
   if (top_level) {
     Diagnostic& diagnostic =
         error(syntax::not_at_top_level, word, fmt::format("expected a declaration, found `{}`", text(word)));
-    diagnostic.help =
-        at_word("for")
-            ? "at the beginning of a line, with literal bounds and an indented body, `for x in 1..3:` repeats "
-              "declarations; other loops stand in functions"
-            : fmt::format("`{}` stands in the body of a function", text(word));
+    diagnostic.help = at_word("for") ? "move the loop into a function; to repeat declarations, write an unindented "
+                                       "`for x in 1..3:` with literal bounds and an indented "
+                                       "body"
+                                     : fmt::format("move `{}` into a function body", text(word));
     skip_statement(indentation());
     return ErrorStatement{};
   }
@@ -141,8 +139,8 @@ Statement::Node Parser::misspelt_statement(bool top_level) {
   const Token& word = token();
   if (at(Kind::name) && declaration_word(text(word)) && !at(Kind::left_paren, 1) && !at(Kind::dot, 1) &&
       !at(Kind::compound_assign, 1) && (token(1).first_on_line || !infix_word(1))) {
-    const std::string expected = at_word("import") ? "the path of a file, a string, after `import`"
-                                                   : fmt::format("a name after `{}`", text(word));
+    const std::string expected =
+        at_word("import") ? "a quoted file path after `import`" : fmt::format("a name after `{}`", text(word));
     advance();
     unexpected(expected);
     return ErrorStatement{};
@@ -192,7 +190,7 @@ Statement::Node Parser::misspelt_statement(bool top_level) {
     Diagnostic& diagnostic = error(syntax::foreign_operator, token(1),
                                    fmt::format("expected `:=` in an assignment, found `{}`", text(token(1))));
     if (at(Kind::equals, 1)) {
-      diagnostic.help = "`:=` assigns, `let` and `var` declare";
+      diagnostic.help = "use `:=` to assign to a variable, or `let` or `var` to declare one";
       fix(diagnostic, token(1), ":=");
     } else {
       diagnostic.help = fmt::format("write `{} := {} {} ...`", text(word), text(word), text(token(1)).substr(0, 1));
@@ -208,7 +206,8 @@ Statement::Node Parser::expression_statement(bool top_level) {
   const Token& first = token();
   if (closes(kind())) {
     error(syntax::unmatched_bracket, first,
-          fmt::format("expected a statement, found {} without an opening bracket", describe(kind())));
+          fmt::format("unexpected {} without a matching opening bracket", describe(kind())))
+        .help = "remove the bracket, or add the opening bracket";
     advance();
     panicking_ = true;
     return ErrorStatement{};
@@ -217,17 +216,16 @@ Statement::Node Parser::expression_statement(bool top_level) {
     Diagnostic& diagnostic =
         error(syntax::statement_expected, first,
               fmt::format("expected {}, found {}", top_level ? "a declaration" : "a statement", found()));
-    if (at(Kind::dot) || at(Kind::arrow))
-      diagnostic.help = "an operator belongs to the `stream` before it; this one has no stream";
+    if (at(Kind::dot) || at(Kind::arrow)) diagnostic.help = "attach the operator to a `stream` declaration";
     else if (const std::string_view word = word_with_colons(); !word.empty())
-      diagnostic.help = fmt::format("a name that is no plain word stands in backticks: `` `{}` ``", word);
+      diagnostic.help = fmt::format("enclose names with special characters in backticks: `` `{}` ``", word);
     panicking_ = true;
     advance();
     return ErrorStatement{};
   }
   if (top_level && at(Kind::left_brace) && at(Kind::integer, 1)) {
     error(syntax::statement_expected, first, "expected a declaration, found `{`").help =
-        "how often a step repeats stands directly behind its type: `T{3} where ...`, `T{3}.increasing(f)`";
+        "put the repetition count directly after the event type: `T{3} where ...`, `T{3}.increasing(f)`";
     panicking_ = true;
     advance();
     return ErrorStatement{};
@@ -239,7 +237,8 @@ Statement::Node Parser::expression_statement(bool top_level) {
     Diagnostic& diagnostic =
         error(syntax::statement_expected, first, fmt::format("expected a declaration, found {}", found_text));
     diagnostic.help =
-        "at the top level stand declarations (stream, event, pattern, fn, let, ...), assignments with `:=` and calls";
+        "only declarations (stream, event, pattern, fn, let, ...), assignments with `:=` and calls are allowed at the "
+        "top level";
     if (first.kind == Kind::name) {
       std::string meant(meant_by(text(first)));
       if (meant.empty()) meant = nearest_name(text(first), declaration_words()).value_or("");
@@ -274,7 +273,7 @@ Statement::Node Parser::if_rest(std::size_t own, Expression condition) {
       Diagnostic& diagnostic = errors_.report(
           syntax::unknown_statement, token().begin, last.end,
           fmt::format("expected `elif`, found `{}`", text_.substr(token().begin, last.end - token().begin)));
-      errors_.fix(diagnostic, token().begin, last.end, "elif", "replace by `elif`");
+      errors_.fix(diagnostic, token().begin, last.end, "elif", "replace with `elif`");
       if (two_words) advance();
     } else if (!(at_word("elif") && starts_operand(1))) {
       break;

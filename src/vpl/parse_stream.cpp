@@ -41,13 +41,17 @@ void Parser::links(std::vector<Link>& into) {
     } else if (at_word_between_steps()) {
       Diagnostic& found_word = error(syntax::foreign_operator, token(), fmt::format("expected `->` between steps, found {}", found()));
       const std::string_view word = at_word("or") || at_word("OR") || at(Kind::or_or) ? "OR" : "AND";
-      const std::string_view meant = word == "OR" ? "one of them" : "both in any order";
+      const std::string_view meant = word == "OR" ? "either event" : "both in any order";
       const auto is_step = [](const Link& link) { return std::holds_alternative<Step>(link); };
       if (!into.empty() && is_step(into.back())) {
         const std::string& before = std::get<Step>(into.back()).type.text;
-        found_word.help = fmt::format("for {} put brackets around them: `-> ({} {} {})`", meant, before, word, text(token(1)));
+        found_word.help =
+            fmt::format("to match {}, add parentheses: `-> ({} {} {})`", meant, before, word, text(token(1)));
       } else {
-        found_word.help = fmt::format("`A -> B` is one after the other; for {} write `pattern P = A {} B within ...`, with the longest time that a match may take, and read P: `stream S = P`", meant, word);
+        found_word.help = fmt::format(
+            "`A -> B` matches events in order; to match {}, declare `pattern P = A {} B within ...`, with the maximum "
+            "duration of a match, and use it as the source: `stream S = P`",
+            meant, word);
       }
       advance();
       into.emplace_back(step(StepPlace::arrow));  // what follows is about a pattern
@@ -87,8 +91,10 @@ Source Parser::source() {
       skip_brackets();
     }
   } else if (at(Kind::left_paren)) {
-    unexpected("the source: an event type or stream").help =
-        "events in any order are a pattern with a name: write `pattern P = A AND B within ...`, with the longest time that a match may take, and read P: `stream S = P`";
+    unexpected("a source (an event type or stream)").help =
+        "to match events in any order, declare `pattern P = A AND B within ...`, with the maximum duration of a match, "
+        "and use it as the source: "
+        "`stream S = P`";
   } else {
     EventSource event;
     event.step = step(StepPlace::source, &event.from);
@@ -119,7 +125,7 @@ SourceItem Parser::source_item() {
     item.on = expression_pointer();
   } else if (!panicking_ && at_word("as") && at(Kind::name, 1)) {
     Diagnostic& diagnostic = unexpected("`,` or `)`");
-    diagnostic.help = fmt::format("in a join a source is renamed by `stream {} = {}`", text(token(1)), item.type.text);
+    diagnostic.help = fmt::format("to rename a join source, write `stream {} = {}`", text(token(1)), item.type.text);
   }
   item.at = span_from(first);
   return item;
@@ -133,8 +139,8 @@ SequenceSource Parser::sequence_source() {
     if (panicking_ || !expect(Kind::colon)) return;
     Step next = step(StepPlace::sequence);
     if (next.alias && !panicking_) {
-      error(syntax::repeated_clause, tokens_[position_ - 1], "expected one name for the step, found a second one")
-          .help = "in `sequence(...)` the name stands before the colon";
+      error(syntax::repeated_clause, tokens_[position_ - 1], "this step has two aliases").help =
+          "remove the `as` clause; in `sequence(...)`, the alias precedes the colon";
     }
     next.alias = std::move(alias);
     next.at = span_from(first);

@@ -13,7 +13,7 @@ Program parse(std::string_view text, const ParserOptions& options, Diagnostics& 
     diagnostics
         .error(std::string(syntax::program_size), {.file = options.file},
                fmt::format("expected a program of at most {} MB, found {} bytes", program_bytes_max >> 20, text.size()))
-        .help = "split the program into files";
+        .help = "split the program into several files and use `import`";
     return program;
   }
   const ExpandedText expanded = expand_loops(text, options.file, diagnostics);

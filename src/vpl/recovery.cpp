@@ -8,7 +8,7 @@ namespace varpulis::vpl {
 
 std::string Parser::found() const {
   const std::string_view written = text(token());
-  if (at(Kind::end)) return in_text_ ? "`}`" : "the end of the text";
+  if (at(Kind::end)) return in_text_ ? "`}`" : "the end of the input";
   const bool printable = std::ranges::all_of(written, [](char c) { return c >= ' ' && c < 127; });
   if ((!printable && !at(Kind::name)) || written.size() > 40) return std::string(describe(kind()));
   return at(Kind::text) || written.starts_with('`') ? std::string(written) : fmt::format("`{}`", written);
@@ -33,17 +33,17 @@ Diagnostic& Parser::unexpected(std::string_view expected) {
     const Token& number = tokens_[position_ - 1];
     if (!unit.empty() && here.begin > number.end) {
       diagnostic.code = syntax::detached_unit;
-      diagnostic.help = fmt::format("a duration is written without a space: `{}{}`", text(number), unit);
+      diagnostic.help = fmt::format("remove the space before the unit: `{}{}`", text(number), unit);
       errors_.fix(diagnostic, number.end, here.end, std::string(unit), "join number and unit");
     }
   } else if (at(Kind::question)) {
-    diagnostic.help = "there is no `c ? a : b`; write `if c then a else b`";
+    diagnostic.help = "`c ? a : b` is not supported; write `if c then a else b`";
   } else if (at(Kind::equals)) {
-    diagnostic.help = "`==` compares, `:` names an argument, `:=` assigns";
+    diagnostic.help = "use `==` to compare, `:` to name an argument, or `:=` to assign";
   } else if (at(Kind::colon) && position_ > 0 && tokens_[position_ - 1].kind == Kind::text) {
-    diagnostic.help = "names of arguments are written without quotes";
+    diagnostic.help = "write the argument name without quotes";
   } else if (const std::string_view word = word_with_colons(); !word.empty()) {
-    diagnostic.help = fmt::format("a name that is no plain word stands in backticks: `` `{}` ``", word);
+    diagnostic.help = fmt::format("enclose names with special characters in backticks: `` `{}` ``", word);
   }
   return diagnostic;
 }
@@ -61,13 +61,13 @@ std::string_view Parser::word_with_colons() const {
 }
 
 void Parser::fix(Diagnostic& to, const Token& at, std::string replacement) {
-  std::string title = fmt::format("replace by `{}`", replacement);
+  std::string title = fmt::format("replace with `{}`", replacement);
   errors_.fix(to, at.begin, at.end, std::move(replacement), std::move(title));
 }
 
 void Parser::fix_spelling(Diagnostic& to, const Token& at, const std::string& meant, const std::vector<std::string>& words) {
   const bool certain = is_certain_misspelling(text(at), meant, words);
-  errors_.fix(to, at.begin, at.end, meant, fmt::format("replace by `{}`", meant),
+  errors_.fix(to, at.begin, at.end, meant, fmt::format("replace with `{}`", meant),
               certain ? Applicability::machine_applicable : Applicability::maybe_incorrect);
 }
 
@@ -77,8 +77,8 @@ void Parser::fix_insert(Diagnostic& to, std::uint32_t at, std::string inserted) 
 }
 
 void Parser::too_deep(const Token& at) {
-  error(syntax::nesting, at, fmt::format("expected at most {} levels of nesting, found more", nesting_max)).help =
-      "name a part of the expression, or move it into a function";
+  error(syntax::nesting, at, fmt::format("nesting exceeds the limit of {} levels", nesting_max)).help =
+      "move a subexpression into a variable or function";
   panicking_ = true;
 }
 

@@ -10,8 +10,10 @@ Diagnostic& SyntaxErrors::report(std::string_view code, std::uint32_t begin, std
   if (full_ || !seen_.emplace(code, at.begin, at.end).second) return surplus_;
   if (seen_.size() > syntax_errors_max) {
     full_ = true;
-    diagnostics_.error(std::string(syntax::too_many_errors), at,
-                       fmt::format("more than {} syntax errors, the rest is not shown", syntax_errors_max));
+    diagnostics_
+        .error(std::string(syntax::too_many_errors), at,
+               fmt::format("more than {} syntax errors; the rest are not shown", syntax_errors_max))
+        .help = "check that the file is a VPL program, and fix the first errors";
     return surplus_;
   }
   return diagnostics_.error(std::string(code), at, std::move(message));
