@@ -136,7 +136,8 @@ OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
     if (!webhook->bare_name.empty()) {
       plan.sinks.push_back({.index = webhook->sink});
     } else {
-      diagnostics.warning("W121", webhook->at, "this is no address of a web server, so the alert is only printed").help = "write the whole address: \"https://...\"";
+      diagnostics.warning("W121", webhook->at, "`webhook` is not an HTTP or HTTPS URL, so the alert is only printed")
+          .help = "specify the full URL: \"https://...\"";
     }
   }
   if (const BoundArgument* const message = call.find("message"); message != nullptr && message->constant.is_missing()) plan.computed = message->expression;
@@ -154,19 +155,20 @@ OperatorDescriptor alert_operator() {
                       .kind = ParameterKind::text,
                       .required = false,
                       .named = true,
-                      .summary = "Address of a web server that gets the alert, by POST."},
+                      .summary = "The URL that receives the alert as a POST request."},
                      {.name = "to",
                       .kind = ParameterKind::connector,
                       .required = false,
                       .named = true,
-                      .summary = "A declared connector that gets the alert, such as one of type email, slack or "
-                                 "syslog. Parameters for it may stand beside it."},
+                      .summary = "A declared connector that receives the alert, such as email, slack or syslog. "
+                                 "Connector parameters may follow."},
                      {.name = "message",
                       .kind = ParameterKind::text,
                       .required = false,
                       .named = true,
-                      .summary = "A text in which `{name}` and `{a.f}` stand for fields, or f\"...\" with any "
-                                 "expressions; without it, all fields."},
+                      .summary = "The message: a string with field placeholders such as `{name}` and `{a.f}`, or "
+                                 "f\"...\" with any expressions. "
+                                 "Default: all fields."},
                      {.name = "severity",
                       .kind = ParameterKind::expression,
                       .required = false,
@@ -176,11 +178,11 @@ OperatorDescriptor alert_operator() {
                                  "whether `.emit` comes before or after `.alert`, else \"medium\"."}},
       .summary = "Raises an alert for every event and passes the event on.",
       .details =
-          "A place that names no field of the event stays as written. `run` prints the line `ALERT [<stream>] "
-          "<message>` and sends the alert: a web server "
-          "gets `{\"event_type\": \"alert\", \"timestamp\": ..., \"text\": <message>, \"stream\": <stream>, "
-          "\"severity\": <severity>}`. The program does not wait for it; what does not "
-          "arrive is sent again. `simulate` sends nothing.",
+          "A placeholder that does not name a field is left unchanged. `run` prints the line `ALERT [<stream>] "
+          "<message>` and sends the alert: a "
+          "webhook receives `{\"event_type\": \"alert\", \"timestamp\": ..., \"text\": <message>, \"stream\": "
+          "<stream>, \"severity\": "
+          "<severity>}`. Delivery is asynchronous, and failed deliveries are retried. `simulate` sends nothing.",
       .example = "stream Hot = Reading .where(celsius > 90) .alert(message: \"{unit} is at {celsius} °C\")",
       .example_input = R"(
           @0s Reading {unit: "P1", celsius: 85}

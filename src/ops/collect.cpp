@@ -67,7 +67,10 @@ class Collect final : public Operator {
  private:
   static void report_left_out(const data::Rows& rows, std::size_t begin, std::size_t count, OperatorContext& context) {
     context.effects.count(Counter::left_out_of_array, count);
-    context.effects.warn_once(rows, begin, "collect left out", fmt::format(".collect left out {} events: its array was full", count));
+    context.effects.warn_once(rows, begin, "collect left out",
+                              fmt::format(".collect omitted {} events because its array is full. Hint: raise "
+                                          "`max:`, or use a smaller window",
+                                          count));
   }
 
   RootNumbers roots_;
@@ -128,11 +131,11 @@ OperatorDescriptor collect_operator() {
                       .summary = "The maximum number of events. Default: 10,000."}},
       .summary = "Turns the current list of events into one event with the array `items`.",
       .details =
-          "The list is what `.window` or `.process` has just given; a single event is a list of one. Each element is a "
-          "map of one "
-          "event's fields, in list order. The event has the time of the list's last one. Events beyond `max` "
-          "are omitted, counted and reported; "
-          "then the output carries `_truncated: true`.",
+          "The list is the latest output of `.window` or `.process`; a single event is a list of one. Each element is "
+          "a map of one event's "
+          "fields, in list order. The result has the timestamp of the last event. Events beyond `max` are omitted, "
+          "counted and reported, and the "
+          "output then carries `_truncated: true`.",
       .example = "stream Batches = Order .window(2) .collect() .emit(items: items)",
       .example_input = R"(
           @0s Order {id: 1, amount: 20}

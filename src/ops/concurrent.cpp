@@ -35,9 +35,9 @@ OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
     if (!whole || workers->constant.as_integer() < 1 || workers->constant.as_integer() > workers_max) {
       diagnostics
           .error("E091", workers->at,
-                 fmt::format(".concurrent needs a number of workers from 1 to {}, found {}", workers_max,
+                 fmt::format("`workers` of .concurrent must be between 1 and {}, found {}", workers_max,
                              data::display(workers->constant)))
-          .help = "give `workers` the number of cores that it may use, or leave it out to use all cores";
+          .help = "set `workers` to the number of cores to use, or omit it to use all cores";
       return nullptr;
     }
     says.workers = static_cast<std::uint32_t>(workers->constant.as_integer());
@@ -45,7 +45,8 @@ OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
   const BoundArgument* key = call.find("partition_key");
   const BoundArgument* other = call.find("partition_by");
   if (key != nullptr && other != nullptr) {
-    diagnostics.error("E091", other->at, "`partition_by` and `partition_key` of .concurrent mean the same: give one of them");
+    diagnostics.error("E091", other->at,
+                      ".concurrent has both `partition_key` and its alias `partition_by`: remove one of them");
     return nullptr;
   }
   if (key == nullptr) key = other;
@@ -63,22 +64,28 @@ OperatorDescriptor concurrent_operator() {
                       .kind = ParameterKind::integer,
                       .required = false,
                       .named = true,
-                      .summary = "How many threads at most, 1 to 128; all cores without it."},
+                      .summary = "The maximum number of threads, 1 to 128. Default: all cores."},
                      {.name = "partition_key",
                       .kind = ParameterKind::expression,
                       .required = false,
                       .named = true,
-                      .summary = "The field by which rows are to be divided. The program says by which one they can be; a warning says if it is another."},
+                      .summary = "The field by which to distribute rows. The usable key is derived from the program; a "
+                                 "different key causes a warning."},
                      {.name = "partition_by",
                       .kind = ParameterKind::expression,
                       .required = false,
                       .named = true,
-                      .summary = "Another name of `partition_key`."}},
-      .summary = "Divides the rows of the stream and of those connected with it among threads, where that changes nothing.",
-      .details = "Without it `--workers` says among how many; with both the smaller number counts. Results, and their order, are the same "
-                 "with any number of workers. Where rows cannot be divided a warning says why.",
-      .example = "stream Hot = Reading .concurrent(workers: 4, partition_key: unit) .where(celsius > 90)"
-                 " .emit(unit: unit)",
+                      .summary = "An alias of `partition_key`."}},
+      .summary =
+          "Distributes the rows of this stream and of connected streams across threads, if that does not affect the "
+          "results.",
+      .details =
+          "By default, `--workers` sets the number of threads; if both are set, the smaller number applies. The "
+          "results and their order "
+          "are the same for any number of workers. If rows cannot be distributed, a warning explains why.",
+      .example =
+          "stream Hot = Reading .concurrent(workers: 4, partition_key: unit) .where(celsius > 90)"
+          " .emit(unit: unit)",
       .example_input = R"(
           @0s Reading {unit: "P1", celsius: 85}
           @1m Reading {unit: "P1", celsius: 93}

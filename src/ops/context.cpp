@@ -34,8 +34,8 @@ OperatorDescriptor context_operator() {
       .name = "context",
       .topic = OperatorTopic::running,
       .parameters = {{.name = "context", .kind = ParameterKind::name, .summary = "A declared context."}},
-      .summary = "Places the stream in a declared context.",
-      .details = "Contexts say which streams may run on a thread of their own; results never depend on them.",
+      .summary = "Assigns the stream to a declared context.",
+      .details = "Contexts specify which streams may run on a dedicated thread. They never affect the results.",
       .example = "context edge (cores: [0, 1])\n"
                  "stream Hot = Reading .context(edge) .where(celsius > 90) .emit(unit: unit)",
       .example_input = R"(

@@ -158,7 +158,8 @@ class DistinctSpec final : public OperatorSpec {
   }
   [[nodiscard]] std::string state_bound() const override {
     if (keys_max_) return fmt::format("at most {} keys", *keys_max_);
-    return within_ ? fmt::format("the keys of {}", within_->text()) : std::string("all keys, up to the memory budget");
+    return within_ ? fmt::format("the keys of the last {}", within_->text())
+                   : std::string("all keys, up to the memory budget");
   }
   [[nodiscard]] std::size_t budget_shares() const override { return within_ == nullptr ? 1 : 0; }
 
@@ -185,18 +186,19 @@ OperatorDescriptor distinct_operator() {
       .parameters = {{.name = "key",
                       .kind = ParameterKind::expression,
                       .required = false,
-                      .summary = "What must differ, several in brackets: `[user, country]`; without it the whole "
-                                 "event, field order included."},
+                      .summary = "The deduplication key. Put several keys in brackets: `[user, country]`. Default: the "
+                                 "whole event, including "
+                                 "field order."},
                      {.name = "per",
                       .kind = ParameterKind::expression,
                       .required = false,
                       .named = true,
-                      .summary = "Compare only events with an equal value of this expression."},
+                      .summary = "Deduplicates separately for each value of this expression."},
                      {.name = "within",
                       .kind = ParameterKind::duration,
                       .required = false,
                       .named = true,
-                      .summary = "How long a key is remembered after it was seen last; without it, for ever."},
+                      .summary = "How long a key is retained after it was last seen. Default: indefinitely."},
                      {.name = "max_keys",
                       .kind = ParameterKind::integer,
                       .required = false,
@@ -204,10 +206,11 @@ OperatorDescriptor distinct_operator() {
                       .summary = "The maximum number of keys to store. Default: as many as the memory budget allows."}},
       .summary = "Passes an event only if its key was not seen before.",
       .details =
-          "Keys are equal when `==` is true: 1 and 1.0 are one key, 1 and \"1\" two; events without value are one "
-          "group, null "
-          "another. At `max_keys` or the memory budget, the least recently seen key is evicted and counted. With "
-          "`within:` the budget does not apply.",
+          "Keys are compared with `==`: 1 and 1.0 are the same key, 1 and \"1\" are not. Events with a missing key "
+          "form one group, and events "
+          "with a null key another. At `max_keys` or the memory budget, the least recently seen key is evicted and "
+          "counted. With `within:` the "
+          "budget does not apply.",
       .example = "stream Seen = Login .distinct(user) .emit(user: user)",
       .example_input = R"(
           @0s Login {user: "ann"}

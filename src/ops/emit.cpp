@@ -97,11 +97,15 @@ OperatorDescriptor emit_operator() {
   return {
       .name = "emit",
       .topic = OperatorTopic::results,
-      .summary = "Sends an event with the listed fields out of the engine and passes it on.",
-      .details = "The event's type is the stream's name, or T with `.emit as T (...)`; its time is that of the event it is made of. "
-                 "Without arguments all fields pass. If all arguments are bare names or texts, a name that is no field, variable or "
-                 "constant comes out as its own text with a warning, unless the program uses it as a field elsewhere or gives it out under its "
-                 "own name (`user: user`). Fields without value are left out and counted.",
+      .summary = "Outputs an event with the listed fields and passes it on.",
+      .details =
+          "The event's type is the stream's name, or T with `.emit as T (...)`. Its timestamp is that of the input "
+          "event. Without "
+          "arguments, all fields are emitted. If all arguments are bare names or strings, a name that is not a field, "
+          "variable or constant "
+          "is emitted as a string, with a warning, unless the program uses it as a field elsewhere or emits it under "
+          "its own name (`user: "
+          "user`). Fields without a value are omitted and counted.",
       .example = "stream Hot = Reading .where(celsius > 90) .emit(unit: unit, over: celsius - 90)",
       .example_input = R"(
           @0s Reading {unit: "P1", celsius: 85}

@@ -72,7 +72,7 @@ OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
   regex::NamedGroups groups(pattern.constant.as_text());
   if (!groups.error().empty()) {
     diagnostics.error("E154", pattern.at, groups.error()).help =
-        "write it like `.extract(line, \"from (?<ip>\\\\S+)\")`, which adds the field `ip`";
+        "for example, `.extract(line, \"from (?<ip>\\\\S+)\")` adds the field `ip`";
     return nullptr;
   }
   std::vector<std::string> arguments;
@@ -89,16 +89,19 @@ OperatorDescriptor extract_operator() {
   return {
       .name = "extract",
       .topic = OperatorTopic::change_events,
-      .parameters = {{.name = "text", .kind = ParameterKind::expression, .summary = "The text to search."},
+      .parameters = {{.name = "text", .kind = ParameterKind::expression, .summary = "The string to search."},
                      {.name = "pattern",
                       .kind = ParameterKind::text,
                       .summary = "A regular expression with named groups, `(?<name>...)` or `(?P<name>...)`."}},
-      .summary = "Adds what the named groups of a regular expression match in a text, as fields.",
-      .details = "All events pass. Where the pattern does not match, a field that the event has keeps its value, and a new one is null. Values "
-                 "are texts; int(port) makes a number of one.",
-      .example = "stream Failed = Line"
-                 " .extract(line, \"Failed password for (?<user>\\\\S+) from (?<ip>\\\\S+)\")"
-                 " .emit(user: user, ip: ip)",
+      .summary = "Matches a regular expression against a string and adds its named groups as fields.",
+      .details =
+          "All events pass. If the pattern does not match, existing fields are unchanged and new fields are null. "
+          "Values are strings; "
+          "convert them as in int(port).",
+      .example =
+          "stream Failed = Line"
+          " .extract(line, \"Failed password for (?<user>\\\\S+) from (?<ip>\\\\S+)\")"
+          " .emit(user: user, ip: ip)",
       .example_input = R"(@0s Line {line: "Failed password for root from 192.0.2.7 port 22"})",
       .bind = &bind,
   };

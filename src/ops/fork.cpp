@@ -452,7 +452,7 @@ OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
   for (const BoundArgument& argument : call.arguments) {
     if (std::ranges::find(plan.branches, argument.name, &ForkPlan::Branch::name) != plan.branches.end()) {
       diagnostics.error("E166", argument.at, fmt::format(".fork has two branches named `{}`", argument.name)).help =
-          "give the second one another name";
+          "rename one of the branches";
     }
     const bool complete = std::ranges::all_of(argument.branch, [](const BoundOperator& each) { return each.spec != nullptr; });
     if (!complete) return nullptr;  // reported where the operator was bound
@@ -474,8 +474,9 @@ OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
       const auto count = static_cast<std::int64_t>(plan.branches.size());
       const bool whole = needed.constant.kind() == data::Kind::integer;
       if (!whole || needed.constant.as_integer() < 1 || needed.constant.as_integer() > count) {
-        diagnostics.error("E154", needed.at, fmt::format(".any needs a number of branches from 1 to {}, found {}", count,
-                                                         data::display(needed.constant)));
+        diagnostics.error("E154", needed.at,
+                          fmt::format("the branch count of .any must be between 1 and {}, found {}", count,
+                                      data::display(needed.constant)));
         return nullptr;
       }
       plan.branches_needed = static_cast<std::size_t>(needed.constant.as_integer());
@@ -491,17 +492,25 @@ OperatorDescriptor fork_operator() {
   return {
       .name = "fork",
       .topic = OperatorTopic::several_streams,
-      .summary = "Runs several chains of operators on the same events and passes on what they give.",
-      .details = "Results come branch by branch for each event. Directly after it, `.any(k)` passes them only if at least k branches "
-                 "gave something (1 without k), `.all()` only if every branch did, `.first()` only those of the first branch that did.",
-      .example = "stream Rated = Reading .fork(hot: .where(celsius > 90) .select(level: \"hot\"), cold:"
-                 " .where(celsius < 0) .select(level: \"cold\")) .emit(level: level)",
+      .summary = "Runs several operator chains on the same events and passes on their results.",
+      .details =
+          "The results for each event are emitted in branch order. Directly after `.fork`, `.any(k)` passes them only "
+          "if at least k "
+          "branches produced a result (default: 1), `.all()` only if every branch did, and `.first()` passes only the "
+          "results of the first "
+          "branch that did.",
+      .example =
+          "stream Rated = Reading .fork(hot: .where(celsius > 90) .select(level: \"hot\"), cold:"
+          " .where(celsius < 0) .select(level: \"cold\")) .emit(level: level)",
       .example_input = R"(
           @0s Reading {celsius: 93}
           @1m Reading {celsius: 20}
           @2m Reading {celsius: -5}
       )",
-      .traits = {.open_arguments = true, .open_kind = ParameterKind::branch, .stateful = true, .qualifiers = {"any", "all", "first"}},
+      .traits = {.open_arguments = true,
+                 .open_kind = ParameterKind::branch,
+                 .stateful = true,
+                 .qualifiers = {"any", "all", "first"}},
       .bind = &bind,
   };
 }

@@ -183,7 +183,8 @@ OperatorSpecPtr bind_limit(const BoundCall& call, Diagnostics& diagnostics) {
   if (rows == nullptr || rows->constant.kind() != data::Kind::integer || rows->constant.as_integer() < 0) {
     const SourceSpan at = rows == nullptr ? call.at : rows->at;
     const std::string found = rows == nullptr ? "nothing" : data::display(rows->constant);
-    diagnostics.error("E154", at, fmt::format("limit() needs a row count of 0 or more, found {}", found)).help = "give it the number of rows that may pass";
+    diagnostics.error("E154", at, fmt::format("limit() needs a row count of 0 or more, found {}", found)).help =
+        "specify the number of rows to pass, as in `.limit(10)`";
     return nullptr;
   }
   return std::make_shared<LimitSpec>(call.name, static_cast<std::uint64_t>(rows->constant.as_integer()), per_of(call),
@@ -198,7 +199,7 @@ constexpr Parameter per_parameter = {.name = "per",
                                      .kind = ParameterKind::expression,
                                      .required = false,
                                      .named = true,
-                                     .summary = "Count for each value of this expression on its own."};
+                                     .summary = "Counts separately for each value of this expression."};
 
 }  // namespace
 
@@ -206,12 +207,19 @@ OperatorDescriptor limit_operator() {
   return {
       .name = "limit",
       .topic = OperatorTopic::choose_events,
-      .parameters = {{.name = "rows", .kind = ParameterKind::integer, .summary = "How many events pass; 0 blocks everything."},
+      .parameters = {{.name = "rows",
+                      .kind = ParameterKind::integer,
+                      .summary = "The number of events to pass; 0 blocks all events."},
                      per_parameter},
-      .summary = "Passes the first n events over the program's whole life; directly behind `.window(...) .order_by(...)`, those of each window.",
-      .details = "`.window(1m) .order_by(ms desc) .limit(3)` gives the three slowest of every minute, of each key under `.partition_by`. Elsewhere "
-                 "the count is part of checkpoints. It is global, also under `.partition_by`; use `per:` to count each key. Events "
-                 "without a key count as one group.",
+      .summary =
+          "Passes the first n events in the pipeline's lifetime or, directly after `.window(...) .order_by(...)`, in "
+          "each window.",
+      .details =
+          "`.window(1m) .order_by(ms desc) .limit(3)` passes the three slowest events of every minute, per key under "
+          "`.partition_by`. In "
+          "any other position, the count is stored in checkpoints and is global, even under `.partition_by`; use "
+          "`per:` to count per key. "
+          "Events without a key count as one group.",
       .example = "stream Top = Tick .limit(2) .emit(symbol: symbol, price: price)",
       .example_input = R"(
           @0s Tick {symbol: "A", price: 10}
@@ -229,7 +237,7 @@ OperatorDescriptor first_operator() {
       .topic = OperatorTopic::choose_events,
       .parameters = {per_parameter},
       .summary = "Passes the first event only; the same as `.limit(1)`.",
-      .details = "Directly after `.fork(...)` it passes the results of the first branch that gave any.",
+      .details = "Directly after `.fork(...)`, passes the results of the first branch that produced any.",
       .example = "stream Opening = Tick .first(per: symbol) .emit(symbol: symbol, price: price)",
       .example_input = R"(
           @0s Tick {symbol: "A", price: 10}

@@ -168,8 +168,9 @@ class PatternSpec final : public OperatorSpec {
 
 OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
   if (call.arguments.size() != 1) {
-    diagnostics.error("E154", call.at, fmt::format(".pattern takes one condition, found {}", call.arguments.size())).help =
-        "write `.pattern(name: events => ...)`";
+    diagnostics
+        .error("E154", call.at, fmt::format(".pattern requires exactly one condition, found {}", call.arguments.size()))
+        .help = "write `.pattern(name: events => ...)`";
     return nullptr;
   }
   return std::make_shared<PatternSpec>(call.arguments.front());
@@ -182,12 +183,17 @@ OperatorDescriptor pattern_operator() {
       .name = "pattern",
       .topic = OperatorTopic::windows,
       .summary = "Passes the current list only if a condition over it holds.",
-      .details = "The body is a lambda over the list as an array of maps, each with an event's fields and its type as `event_type` "
-                 "(`events => events.len() > 2`), or names of event types joined by `->` (in this order), `and`, `or`, `xor`, "
-                 "`not`. A lambda also sees the fields of the list's last event. A list is dropped when the condition is false; "
-                 "when it has no value or is no bool the list passes, with a warning.",
-      .example = "stream Bursts = Order .window(5m) .pattern(many: orders => orders.len() > 2)"
-                 " .aggregate(orders: count()) .emit(orders: orders)",
+      .details =
+          "The body is either a lambda or event type names combined with `->` (in this order), `and`, `or`, `xor` and "
+          "`not`. A lambda "
+          "(`events => events.len() > 2`) receives the list as an array of maps, each with an event's fields and its "
+          "type in `event_type`, "
+          "and can also read the fields of the last event. The list is dropped if the condition is false. If the "
+          "condition has no value or "
+          "is not a boolean, the list passes with a warning.",
+      .example =
+          "stream Bursts = Order .window(5m) .pattern(many: orders => orders.len() > 2)"
+          " .aggregate(orders: count()) .emit(orders: orders)",
       .example_input = R"(
           @0s Order {id: 1}
           @1m Order {id: 2}

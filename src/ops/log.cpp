@@ -74,7 +74,7 @@ OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
     const std::string name = text ? std::string(level->constant.as_text()) : level->bare_name;
     plan.level = level_of(name);
     if (plan.level == LogLevel::info && name != "info") {
-      diagnostics.warning("W120", level->at, fmt::format(".log does not know the level `{}` and uses info", name)).help =
+      diagnostics.warning("W120", level->at, fmt::format("unknown level `{}` in .log; using info", name)).help =
           "use error, warn, info, debug or trace";
     }
   }
@@ -93,19 +93,19 @@ OperatorDescriptor log_operator() {
                       .kind = ParameterKind::text,
                       .required = false,
                       .named = true,
-                      .summary = "error, warn, info (without it), debug or trace."},
+                      .summary = "The log level: error, warn, info, debug or trace. Default: info."},
                      {.name = "message",
                       .kind = ParameterKind::expression,
                       .required = false,
                       .named = true,
-                      .summary = "What the line says; without it, the event's type."},
+                      .summary = "The log message. Default: the event's type."},
                      {.name = "data",
                       .kind = ParameterKind::expression,
                       .required = false,
                       .named = true,
-                      .summary = "What follows the message; without it, all fields."}},
+                      .summary = "The data to log after the message. Default: all fields."}},
       .summary = "Writes a line per event to the engine's log and passes the event on.",
-      .details = "The line is `<message>: <data>` under the stream's name; data without value is left out.",
+      .details = "The line is `<message>: <data>`, logged under the stream's name. Data without a value is omitted.",
       .example = "stream Hot = Reading .where(celsius > 90)"
                  R"( .log(level: "warn", message: "too hot", data: celsius))",
       .example_input = R"(

@@ -58,9 +58,13 @@ OperatorDescriptor map_operator() {
   return {
       .name = "map",
       .topic = OperatorTopic::change_events,
-      .parameters = {{.name = "fields", .kind = ParameterKind::expression, .summary = "A map: the fields of the new event."}},
-      .summary = "Replaces the event by the entries of a map.",
-      .details = "Event type and time stay. An event for which the expression is no map is dropped and counted.",
+      .parameters = {{.name = "fields",
+                      .kind = ParameterKind::expression,
+                      .summary = "A map: the fields of the new event."}},
+      .summary = "Replaces the event's fields with the entries of a map.",
+      .details =
+          "The event type and timestamp are preserved. If the expression is not a map, the event is dropped and "
+          "counted.",
       .example = "stream Short = Reading .map({unit: unit, over: celsius - 90}) .emit()",
       .example_input = R"(@0s Reading {unit: "P1", celsius: 93, load: 0.7})",
       .bind = &bind,

@@ -82,15 +82,21 @@ OperatorDescriptor on_error_operator() {
   return {
       .name = "on_error",
       .topic = OperatorTopic::running,
-      .parameters = {{.name = "handler", .kind = ParameterKind::call, .summary = "A call of a function; it sees the event's fields."}},
-      .summary = "Calls a function for every event in which a later operator had an error.",
-      .details = "An error is an evaluation that failed for another reason than a missing field, or a function that ran out of fuel or "
-                 "depth. What the function emits goes to streams that read its type; the event itself goes on as usual.",
-      .example = "fn complain(unit: str):\n"
-                 "    emit Complaint(unit: unit)\n"
-                 "\n"
-                 "stream Half = Reading .on_error(complain(unit)) .emit(unit: unit, share: 100 / load)\n"
-                 "stream Complaints = Complaint .emit(unit: unit)",
+      .parameters = {{.name = "handler",
+                      .kind = ParameterKind::call,
+                      .summary = "A function call, which can use the event's fields."}},
+      .summary = "Calls a function for every event that causes an error in a later operator.",
+      .details =
+          "An error is an evaluation that failed for any reason other than a missing field, or a function call that "
+          "reached the fuel or "
+          "recursion limit. Events that the handler emits go to the streams that read their type. The original event "
+          "is processed as usual.",
+      .example =
+          "fn complain(unit: str):\n"
+          "    emit Complaint(unit: unit)\n"
+          "\n"
+          "stream Half = Reading .on_error(complain(unit)) .emit(unit: unit, share: 100 / load)\n"
+          "stream Complaints = Complaint .emit(unit: unit)",
       .example_input = R"(
           @0s Reading {unit: "P1", load: 20}
           @1m Reading {unit: "P2", load: 0}

@@ -107,14 +107,20 @@ OperatorDescriptor order_by_operator() {
       .parameters = {{.name = "keys",
                       .kind = ParameterKind::expression,
                       .repeated = true,
-                      .summary = "What to sort by, most important first; `desc` after one, with or without a comma, turns it round."}},
+                      .summary = "The sort keys, most significant first. `desc` after a key, with or without a comma, "
+                                 "reverses its order."}},
       .summary = "Sorts the current list of events.",
-      .details = "The list is what `.window` or `.process` has just given; a single event is a list of one. Numbers and amounts are sorted by value, "
-                 "texts by bytes, timestamps and durations by time; events with equal keys keep their order. Events whose key "
-                 "cannot be compared (missing, null, bools, NaN, arrays, maps) stay at their place in the list, and of keys of "
-                 "different kinds each kind is sorted over the places that it holds.",
-      .example = "stream Ranked = Order .window(5m) .order_by(amount desc, customer)"
-                 " .emit(customer: customer, amount: amount)",
+      .details =
+          "The list is the latest output of `.window` or `.process`; a single event is a list of one. Numbers and "
+          "amounts sort by value, "
+          "strings by bytes, and timestamps and durations by time. The sort is stable. Events whose key is not "
+          "comparable (missing, null, "
+          "booleans, NaN, arrays, maps) stay at their positions. If keys have different types, each type is sorted "
+          "within the positions "
+          "that it occupies.",
+      .example =
+          "stream Ranked = Order .window(5m) .order_by(amount desc, customer)"
+          " .emit(customer: customer, amount: amount)",
       .example_input = R"(
           @0s Order {customer: "bob", amount: 20}
           @1m Order {customer: "ann", amount: 50}

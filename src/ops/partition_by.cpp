@@ -33,12 +33,18 @@ OperatorDescriptor partition_by_operator() {
       .parameters = {{.name = "key",
                       .kind = ParameterKind::expression,
                       .repeated = true,
-                      .summary = "Events with an equal value belong together; of several keys, where all are equal."}},
-      .summary = "Keeps windows, aggregates and pattern matches of each key apart.",
-      .details = "`.partition_by(a, b)` is `.partition_by([a, b])`. Keys are equal when `==` is true; events without value are the group `default`, null one of its own. It does not "
-                 "concern `limit`, `first` and `distinct`, which take `per:`.",
-      .example = "stream Totals = Order .partition_by(shop) .window(2) .aggregate(total: sum(amount))"
-                 " .emit(shop: shop, total: total)",
+                      .summary =
+                          "The partition key. With several keys, events share a partition if all keys are equal."}},
+      .summary = "Maintains separate windows, aggregates and pattern matches for each key.",
+      .details =
+          "`.partition_by(a, b)` equals `.partition_by([a, b])`. Keys are compared with `==`. Events with a missing "
+          "key form the group "
+          "`default`, and null is a separate group. Partitioning does not affect `limit`, `first` and `distinct`, "
+          "which accept `per:` "
+          "instead.",
+      .example =
+          "stream Totals = Order .partition_by(shop) .window(2) .aggregate(total: sum(amount))"
+          " .emit(shop: shop, total: total)",
       .example_input = R"(
           @0s Order {shop: "north", amount: 20}
           @1m Order {shop: "south", amount: 50}

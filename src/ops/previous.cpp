@@ -181,12 +181,16 @@ OperatorDescriptor previous_operator() {
   return {
       .name = "prev(x)",
       .topic = OperatorTopic::choose_events,
-      .summary = "In `.where`, `.having`, `.select`, `.emit` and `.print`: x of the row before.",
-      .details = "The row before is the last one that came to this place of the stream, under `.partition_by(e)` the last one with the same key. "
-                 "Operators directly behind each other mean the same row, whatever the first of them lets pass. For the first one it is null, and a "
-                 "condition that needs it is false.",
-      .example = "stream Rising = Reading .partition_by(unit) .where(celsius > prev(celsius))"
-                 " .emit(unit: unit, rise: celsius - prev(celsius))",
+      .summary = "Returns x of the previous row, in `.where`, `.having`, `.select`, `.emit` and `.print`.",
+      .details =
+          "The previous row is the last row that reached this point in the stream or, under `.partition_by(e)`, the "
+          "last row with the same "
+          "key. Consecutive operators refer to the same previous row, even if the first operator filtered it out. For "
+          "the first row, the "
+          "value is null and a condition that depends on it is false.",
+      .example =
+          "stream Rising = Reading .partition_by(unit) .where(celsius > prev(celsius))"
+          " .emit(unit: unit, rise: celsius - prev(celsius))",
       .example_input = R"(
           @0s Reading {unit: "P1", celsius: 85}
           @1m Reading {unit: "P2", celsius: 60}

@@ -81,10 +81,12 @@ OperatorDescriptor print_operator() {
                       .kind = ParameterKind::expression,
                       .required = false,
                       .repeated = true,
-                      .summary = "What to print; without any, the event's type and fields."}},
+                      .summary = "The values to print. Default: the event's type and fields."}},
       .summary = "Writes a line per event to standard output and passes the event on.",
-      .details = "Values stand in display form, separated by a space; one without value as `null`. With `--json` the lines go to "
-                 "standard error.",
+      .details =
+          "Values are printed in display form, separated by spaces. A missing value prints as `null`. With `--json`, "
+          "the lines go to "
+          "standard error.",
       .example = "stream Hot = Reading .where(celsius > 90) .print(unit, celsius)",
       .example_input = R"(
           @0s Reading {unit: "P1", celsius: 85}

@@ -54,16 +54,22 @@ OperatorDescriptor process_operator() {
   return {
       .name = "process",
       .topic = OperatorTopic::change_events,
-      .parameters = {{.name = "call", .kind = ParameterKind::expression, .summary = "A call of a function that emits events."}},
-      .summary = "Calls a function for every event and goes on with the events that it emits.",
-      .details = "Every `emit T(...)` that runs makes an event with the time of the incoming one, which is dropped; the function's result "
-                 "is not used. The stream's events go by the stream's name, and by T to streams that read T. Without `.emit` they are "
-                 "the stream's output.",
-      .example = "fn split(total: int):\n"
-                 "    for part in 0..total:\n"
-                 "        emit Chunk(number: part)\n"
-                 "\n"
-                 "stream Chunks = Shipment .process(split(boxes))",
+      .parameters = {{.name = "call",
+                      .kind = ParameterKind::expression,
+                      .summary = "A call of a function that emits events."}},
+      .summary = "Calls a function for every event and passes on the events that the function emits.",
+      .details =
+          "Each executed `emit T(...)` creates an event with the timestamp of the input event. The input event is "
+          "dropped and the return "
+          "value is ignored. Other streams can read the new events by this stream's name or by the type T. Without "
+          "`.emit`, these events "
+          "are the stream's output.",
+      .example =
+          "fn split(total: int):\n"
+          "    for part in 0..total:\n"
+          "        emit Chunk(number: part)\n"
+          "\n"
+          "stream Chunks = Shipment .process(split(boxes))",
       .example_input = R"(@0s Shipment {boxes: 2})",
       .traits = {.outputs_final = true, .stateful = true},
       .bind = &bind,

@@ -42,8 +42,10 @@ OperatorDescriptor select_operator() {
   return {
       .name = "select",
       .topic = OperatorTopic::change_events,
-      .summary = "Replaces the event by one with exactly the listed fields.",
-      .details = "A bare name copies that field. Fields without value are left out and counted. Event type and time stay.",
+      .summary = "Replaces the event's fields with the listed fields.",
+      .details =
+          "A bare name copies that field. Fields without a value are omitted and counted. The event type and timestamp "
+          "are preserved.",
       .example = "stream Short = Reading .select(unit, over: celsius - 90) .emit()",
       .example_input = R"(@0s Reading {unit: "P1", celsius: 93, load: 0.7})",
       .traits = {.open_arguments = true},

@@ -102,8 +102,9 @@ OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
     if (!(share > 0 && share <= 1) || 1 / share > 1e15) {
       diagnostics
           .error("E154", sample->at,
-                 fmt::format("`sample` of .tap needs a share above 0 and up to 1, found {}", data::display(sample->constant)))
-          .help = "write `sample: 0.1` to take every tenth event";
+                 fmt::format("`sample` of .tap must be greater than 0 and at most 1, found {}",
+                             data::display(sample->constant)))
+          .help = "write `sample: 0.1` to sample every tenth event";
       return nullptr;
     }
     plan.every = static_cast<std::uint64_t>(std::llround(1 / share));
@@ -117,24 +118,28 @@ OperatorDescriptor tap_operator() {
   return {
       .name = "tap",
       .topic = OperatorTopic::results,
-      .parameters = {{.name = "counter", .kind = ParameterKind::text, .required = false, .named = true, .summary = "Counts events under this name."},
+      .parameters = {{.name = "counter",
+                      .kind = ParameterKind::text,
+                      .required = false,
+                      .named = true,
+                      .summary = "Counts events under this name."},
                      {.name = "labels",
                       .kind = ParameterKind::names,
                       .required = false,
                       .named = true,
-                      .summary = "Fields by whose values the counter is split."},
+                      .summary = "The fields to use as labels of the counter."},
                      {.name = "log",
                       .kind = ParameterKind::text,
                       .required = false,
                       .named = true,
-                      .summary = "Logs this text and the event's fields."},
+                      .summary = "Logs this message and the event's fields."},
                      {.name = "sample",
                       .kind = ParameterKind::number,
                       .required = false,
                       .named = true,
-                      .summary = "Takes every round(1/x)-th event only; 0 < x <= 1."}},
+                      .summary = "The sampling rate x, where 0 < x <= 1. Every round(1/x)-th event is sampled."}},
       .summary = "Counts or logs events without changing them.",
-      .details = "Counters stand in the run's statistics. Sampling counts events over the program's whole life.",
+      .details = "Counters appear in the run's statistics. Sampling counts events over the pipeline's lifetime.",
       .example = R"(stream Hot = Reading .tap(counter: "readings", log: "seen", sample: 0.5))"
                  " .where(celsius > 90) .emit(unit: unit)",
       .example_input = R"(

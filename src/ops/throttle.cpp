@@ -152,7 +152,7 @@ class ThrottleSpec final : public OperatorSpec {
     return "throttle" + keys;
   }
   [[nodiscard]] std::string state_bound() const override {
-    return plan_->keys.empty() ? std::string("1 counter") : "the keys of the time, and others up to the memory budget";
+    return plan_->keys.empty() ? std::string("1 counter") : "the throttled keys, and idle keys up to the memory budget";
   }
   [[nodiscard]] std::size_t budget_shares() const override { return plan_->keys.empty() ? 0 : 1; }
   [[nodiscard]] StateScope state_scope() const override {
@@ -182,17 +182,22 @@ OperatorDescriptor throttle_operator() {
   return {
       .name = "throttle",
       .topic = OperatorTopic::choose_events,
-      .parameters = {{.name = "time", .kind = ParameterKind::duration, .summary = "For how long no other event passes."},
+      .parameters = {{.name = "time",
+                      .kind = ParameterKind::duration,
+                      .summary = "How long to suppress events after one has passed."},
                      {.name = "per",
                       .kind = ParameterKind::expression,
                       .required = false,
                       .named = true,
-                      .summary = "Each value of this expression on its own."}},
-      .summary = "Passes an event, and then none for some time.",
-      .details = "The next event that passes tells in the field `_suppressed` how many were held back since, if there were any. Time is that of "
-                 "the events. Under `.partition_by` each key is on its own.",
-      .example = "stream Hot = Reading .where(celsius > 90) .throttle(10m, per: unit)"
-                 " .emit(unit: unit, more: coalesce(_suppressed, 0))",
+                      .summary = "Throttles separately for each value of this expression."}},
+      .summary = "Passes an event, then suppresses further events for a period.",
+      .details =
+          "If events were suppressed, the next event that passes has their count in the field `_suppressed`. The "
+          "period is measured in "
+          "event time. Under `.partition_by`, each key is throttled separately.",
+      .example =
+          "stream Hot = Reading .where(celsius > 90) .throttle(10m, per: unit)"
+          " .emit(unit: unit, more: coalesce(_suppressed, 0))",
       .example_input = R"(
           @0s Reading {unit: "P1", celsius: 93}
           @5m Reading {unit: "P1", celsius: 95}

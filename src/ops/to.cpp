@@ -45,7 +45,9 @@ class WriteToSink final : public Operator {
       if (found->is_missing(i)) {
         if (!has_name) continue;
         context.effects.warn_once(rows, i, fmt::format("topic: {}", plan_->topic_name),
-                                  fmt::format("`{0}` in .to is no field of the event: the topic is \"{0}\"", plan_->topic_name));
+                                  fmt::format("`{0}` in .to is not a field of the event, so the topic is \"{0}\". "
+                                              "Hint: put a literal topic in quotes",
+                                              plan_->topic_name));
       }
       has_topic.set(i);
       topics.text(i, found->is_missing(i) ? plan_->topic_name : data::display(found->value(i)));
@@ -107,12 +109,17 @@ OperatorDescriptor to_operator() {
   return {
       .name = "to",
       .topic = OperatorTopic::results,
-      .parameters = {{.name = "connector", .kind = ParameterKind::connector, .summary = "A declared connector; parameters for it may follow."}},
+      .parameters = {{.name = "connector",
+                      .kind = ParameterKind::connector,
+                      .summary = "A declared connector; parameters for it may follow."}},
       .summary = "Sends every event to a connector and passes it on.",
-      .details = "Parameters override those of the connector's declaration. `topic` may be computed from the event: a bare name that is "
-                 "no field is the topic itself, and an event whose topic has no value is not sent, which is counted.",
-      .example = "connector Out = console()\n"
-                 "stream Hot = Reading .where(celsius > 90) .to(Out)",
+      .details =
+          "Parameters override those of the connector's declaration. `topic` may be computed from the event. A bare "
+          "name that is not a "
+          "field is used as a literal topic. An event whose topic has no value is counted and not sent.",
+      .example =
+          "connector Out = console()\n"
+          "stream Hot = Reading .where(celsius > 90) .to(Out)",
       .example_input = R"(
           @0s Reading {unit: "P1", celsius: 85}
           @1s Reading {unit: "P1", celsius: 93}

@@ -102,7 +102,7 @@ OperatorSpecPtr bind_top(const BoundCall& call, Diagnostics& diagnostics) {
     diagnostics
         .error("E154", rows.at,
                fmt::format("`.top` needs a row count of 1 or more, found {}", rows.constant.as_integer()))
-        .help = "write the number of rows to keep of each window: `.top(3, by: n desc)`";
+        .help = "specify the number of rows per window, as in `.top(3, by: n desc)`";
     return nullptr;
   }
   TopPlan plan{.rows_max = static_cast<std::uint64_t>(rows.constant.as_integer()), .keys = {}};
@@ -120,7 +120,7 @@ OperatorDescriptor top_operator() {
       .name = "top",
       .topic = OperatorTopic::windows,
       .parameters =
-          {{.name = "rows", .kind = ParameterKind::integer, .summary = "The number of rows to keep of each window."},
+          {{.name = "rows", .kind = ParameterKind::integer, .summary = "The number of rows to pass per window."},
            {.name = "by",
             .kind = ParameterKind::expression,
             .repeated = true,

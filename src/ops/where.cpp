@@ -42,7 +42,9 @@ OperatorDescriptor descriptor(std::string_view name, std::string_view summary, s
   return {
       .name = name,
       .topic = OperatorTopic::choose_events,
-      .parameters = {{.name = "condition", .kind = ParameterKind::condition, .summary = "Which events to keep."}},
+      .parameters = {{.name = "condition",
+                      .kind = ParameterKind::condition,
+                      .summary = "The condition that an event must satisfy."}},
       .summary = summary,
       .details = details,
       .example = example,
@@ -57,8 +59,9 @@ constexpr std::string_view readings = R"(
 )";
 
 constexpr std::string_view without_value =
-    "A condition without value (a missing field, a comparison of different kinds) and a null count as false; such events are counted, "
-    "and the first of each cause gives a warning.";
+    "A condition that is null or has no value (a missing field, a comparison of different types) counts as false. Such "
+    "events are counted, and "
+    "each cause produces one warning.";
 
 }  // namespace
 
@@ -75,7 +78,7 @@ OperatorDescriptor filter_operator() {
 }
 
 OperatorDescriptor having_operator() {
-  return descriptor("having", "Keeps the aggregated events for which a condition is true; stands after `.aggregate`.", without_value,
+  return descriptor("having", "After `.aggregate`: keeps the results for which a condition is true.", without_value,
                     "stream Busy = Order .window(2) .aggregate(total: sum(amount)) .having(total > 100)"
                     " .emit(total: total)",
                     R"(

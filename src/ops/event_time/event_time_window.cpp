@@ -376,7 +376,8 @@ class EventTimeWindows final : public Operator {
     std::uint64_t slot = 0, count = 0, fed = 0, split = 0;
     VARPULIS_CHECK(from.get(slot));
     VARPULIS_CHECK(from.get(count));
-    if (slot >= windows_.size()) return Error(ErrorCode::invalid_data, "the snapshot has a window of no key");
+    if (slot >= windows_.size())
+      return Error(ErrorCode::invalid_data, "corrupt snapshot: a window refers to an unknown key");
     KeyRows& key = windows_[slot];
     for (std::uint64_t i = 0; i < count; ++i) {
       KeptRow row;
@@ -405,7 +406,7 @@ class EventTimeWindows final : public Operator {
       spellings_.folded(static_cast<std::uint32_t>(slot), spelling, keys_.key(static_cast<std::uint32_t>(slot)));
     }
     if ((count == 0 && !key.folded && empty_.retained == 0) || fed > count || split > count)
-      return Error(ErrorCode::invalid_data, "the snapshot has a window that cannot be");
+      return Error(ErrorCode::invalid_data, "corrupt snapshot: a window has inconsistent row counts");
     key.fed = static_cast<std::uint32_t>(fed);
     key.stale = key.stale || closed_->has_missed(key);
     key.split = static_cast<std::uint32_t>(split);
@@ -510,7 +511,7 @@ class EventTimeWindowSpec final : public OperatorSpec {
   /// Of the aggregates behind it: call by call (ops/windows/window_fold.h). Version 3 adds the last end and the empty windows of each key.
   [[nodiscard]] std::uint32_t state_version() const override { return closes_keys_together() ? 3 : 2; }
   [[nodiscard]] std::string state_bound() const override {
-    return fmt::format("{} and of the out-of-order bound{}", plan_->holds,
+    return fmt::format("{} plus the out-of-order bound{}", plan_->holds,
                        plan_->partition ? fmt::format(" for each value of {}", plan_->partition->key->text()) : "");
   }
 

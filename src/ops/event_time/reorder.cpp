@@ -283,7 +283,7 @@ class ReorderSpec final : public OperatorSpec {
   [[nodiscard]] bool needs_time() const override { return true; }
   [[nodiscard]] bool holds_rows() const override { return true; }
   [[nodiscard]] EventTime earliest_deadline(EventTime row) const override { return row; }
-  [[nodiscard]] std::string state_bound() const override { return "the rows of the out-of-order bound"; }
+  [[nodiscard]] std::string state_bound() const override { return "the rows within the out-of-order bound"; }
 };
 
 }  // namespace

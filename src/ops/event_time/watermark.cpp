@@ -7,11 +7,12 @@ namespace {
 
 using namespace catalog;
 
-constexpr Parameter late_to = {.name = "late_to",
-                               .kind = ParameterKind::name,
-                               .required = false,
-                               .named = true,
-                               .summary = "The type under which late events go on; without it they are only counted."};
+constexpr Parameter late_to = {
+    .name = "late_to",
+    .kind = ParameterKind::name,
+    .required = false,
+    .named = true,
+    .summary = "The event type under which late events are forwarded. Default: late events are only counted."};
 
 std::uint64_t duration(const BoundArgument* argument) { return argument == nullptr ? 0 : argument->constant.as_duration(); }
 
@@ -72,15 +73,20 @@ OperatorDescriptor watermark_operator() {
                       .kind = ParameterKind::duration,
                       .required = false,
                       .named = true,
-                      .summary = "How late events may come; 0 without it."},
+                      .summary = "The maximum delay of out-of-order events. Default: 0."},
                      late_to},
-      .summary = "Lets the stream work by event time, waiting for late events up to a bound.",
-      .details = "The watermark is the minimum, over the names that the stream reads itself, of the largest timestamp seen less the "
-                 "bound. Time windows then lie on a grid from the epoch and close when the watermark reaches their end; operators that "
-                 "depend on order get events by timestamp, once the watermark reaches them. Older events are late: they are counted, "
-                 "and with `late_to:` go on under that type.",
-      .example = "stream Totals = Order .watermark(out_of_order: 10s) .window(1m)"
-                 " .aggregate(total: sum(amount)) .emit(total: total)",
+      .summary = "Processes the stream in event time, waiting up to a bound for out-of-order events.",
+      .details =
+          "The watermark is the minimum, over the stream's direct inputs, of the largest timestamp seen minus the "
+          "bound. Time windows are "
+          "then aligned to the Unix epoch and close when the watermark reaches their end. Order-dependent operators "
+          "receive events in "
+          "timestamp order, once the watermark reaches them. Older events are late: they are counted and, with "
+          "`late_to:`, forwarded under "
+          "that type.",
+      .example =
+          "stream Totals = Order .watermark(out_of_order: 10s) .window(1m)"
+          " .aggregate(total: sum(amount)) .emit(total: total)",
       .example_input = R"(
           @50s Order {amount: 20}
           @65s Order {amount: 5}
@@ -96,12 +102,17 @@ OperatorDescriptor allowed_lateness_operator() {
   return {
       .name = "allowed_lateness",
       .topic = OperatorTopic::running,
-      .parameters = {{.name = "bound", .kind = ParameterKind::duration, .summary = "How much older than the watermark an event may be."},
+      .parameters = {{.name = "bound",
+                      .kind = ParameterKind::duration,
+                      .summary = "How much older than the watermark an event may be."},
                      late_to},
       .summary = "Under `.watermark`: admits events that are older than the watermark, up to a bound.",
-      .details = "They join windows that are still open and pass other operators at once; closed windows are not corrected.",
-      .example = "stream Totals = Order .watermark(out_of_order: 5s) .allowed_lateness(10s) .window(1m)"
-                 " .aggregate(total: sum(amount)) .emit(total: total)",
+      .details =
+          "Admitted events enter windows that are still open and pass through other operators immediately. Closed "
+          "windows are not corrected.",
+      .example =
+          "stream Totals = Order .watermark(out_of_order: 5s) .allowed_lateness(10s) .window(1m)"
+          " .aggregate(total: sum(amount)) .emit(total: total)",
       .example_input = R"(
           @30s Order {amount: 20}
           @50s Order {amount: 5}

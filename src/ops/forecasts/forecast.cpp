@@ -36,7 +36,7 @@ class ForecastBinding {
       mode = std::ranges::find(modes, given->constant.as_text(), &Mode::name);
       if (mode == modes.end()) {
         diagnostics_
-            .error("E154", given->at, fmt::format("`mode` of `.forecast` is one of three, found \"{}\"", given->constant.as_text()))
+            .error("E154", given->at, fmt::format("unknown `mode` \"{}\" for `.forecast`", given->constant.as_text()))
             .help = "write \"fast\", \"balanced\" or \"accurate\"";
         return;
       }
@@ -65,22 +65,27 @@ class ForecastBinding {
     if (const BoundArgument* given = call_.find("confidence")) {
       settings_.confidence = given->constant.as_double();
       if (!(settings_.confidence >= 0 && settings_.confidence <= 1))
-        wrong(*given, fmt::format("`confidence` is a probability from 0 to 1, found {}", settings_.confidence), "0.7 tells of what is likely, 0 of everything");
+        wrong(*given, fmt::format("`confidence` must be between 0 and 1, found {}", settings_.confidence),
+              "use 0.7 to report only likely matches, or 0 to report every forecast");
     }
     if (const BoundArgument* given = call_.find("horizon")) {
       settings_.horizon = given->constant.as_duration();
-      if (*settings_.horizon == 0) wrong(*given, "`horizon` is how far to look ahead, found 0s", "leave it out to look as far as `.within`");
+      if (*settings_.horizon == 0)
+        wrong(*given, "`horizon` must be greater than 0, found 0s", "omit `horizon` to look ahead as far as `.within`");
     }
     if (const BoundArgument* given = call_.find("warmup")) {
       const std::int64_t events = given->constant.as_integer();
-      if (events < 0) wrong(*given, fmt::format("`warmup` is a number of events, found {}", events), "100 is the default");
+      if (events < 0)
+        wrong(*given, fmt::format("`warmup` must be 0 or more events, found {}", events),
+              "omit `warmup` to use the default of 100");
       settings_.warmup = static_cast<std::uint64_t>(std::max<std::int64_t>(events, 0));
       settings_.adaptive_warmup = false;
     }
     if (const BoundArgument* given = call_.find("max_depth")) {
       const std::int64_t depth = given->constant.as_integer();
       if (depth < 0 || depth > forecast::depth_max)
-        wrong(*given, fmt::format("`max_depth` is a number of events from 0 to {}, found {}", forecast::depth_max, depth), "3 is the default, 5 that of \"accurate\"");
+        wrong(*given, fmt::format("`max_depth` must be between 0 and {}, found {}", forecast::depth_max, depth),
+              "omit `max_depth` to use the default of 3, or 5 in mode \"accurate\"");
       settings_.max_depth = static_cast<std::uint32_t>(std::clamp<std::int64_t>(depth, 0, forecast::depth_max));
     }
   }
@@ -93,32 +98,39 @@ class ForecastBinding {
   void check_pattern() {
     const PatternDescription& pattern = *call_.pattern;
     if (pattern.alternatives.size() != 1 || pattern.alternatives.front().kind != PatternPart::Kind::sequence) {
-      conflict("`.forecast` is for steps in order, and this pattern has AND or OR", "forecast each of its sequences in a stream of its own");
+      conflict("`.forecast` does not support patterns with AND or OR", "forecast each sequence in a separate stream");
       return;
     }
     const PatternPart& sequence = pattern.alternatives.front();
     if (std::ranges::any_of(pattern.steps, is_silence)) {
-      conflict("`.forecast` knows of no time before the first event", "let a stream of its own find the first event (`NOT A within ... -> B as b`) and begin with that");
+      conflict("`.forecast` does not support patterns that start with NOT",
+               "detect the first event in a separate stream (`NOT A within ... -> B as b`) "
+               "and start this pattern with that stream");
       return;
     }
     if (std::ranges::any_of(sequence.gaps, [&](const PatternPart::Gap& gap) { return is_absence(sequence, gap); })) {
-      conflict("`.forecast` predicts events, and this pattern waits for the absence of one",
-               "forecast the event that must not come: `A -> B` instead of `A -> NOT B`");
+      conflict("`.forecast` does not support patterns that wait for the absence of an event",
+               "forecast the negated event: `A -> B` instead of `A -> NOT B`");
       return;
     }
     if (pattern.selection != MatchSelection::next) {
-      conflict("`.selection` and `.forecast` exclude each other: forecasts are for runs that take the next event that fits", "remove `.selection`");
+      conflict(
+          "`.forecast` cannot be combined with `.selection`: forecasts assume that each step consumes the next "
+          "matching event",
+          "remove `.selection`");
       return;
     }
     const forecast::PatternShape shape = forecast_shape(pattern, forecast::symbols_max + 1);
     if (shape.alphabet() > forecast::symbols_max) {
-      conflict(fmt::format("`.forecast` tells at most {} kinds of events apart, and the conditions of this pattern make more", forecast::symbols_max),
-               "use fewer different conditions on events of one type, or prepare the kinds in streams of their own");
+      conflict(fmt::format("the conditions of this pattern define more than {} event classes, the limit of `.forecast`",
+                           forecast::symbols_max),
+               "use fewer distinct conditions per event type, or classify the events in separate streams first");
       return;
     }
     if (const std::uint64_t levels = forecast::PatternAutomaton::levels_of(shape); levels > forecast::Forecaster::levels_max) {
-      conflict(fmt::format("`.forecast` follows at most {} events of a pattern, and this one counts to {}", forecast::Forecaster::levels_max, levels),
-               "use smaller numbers in `{n,m}`");
+      conflict(fmt::format("`.forecast` supports patterns of at most {} events, but this pattern has {}",
+                           forecast::Forecaster::levels_max, levels),
+               "use smaller repetition counts in `{n,m}`");
     }
   }
 
@@ -157,25 +169,36 @@ OperatorDescriptor forecast_operator() {
   return {
       .name = "forecast",
       .topic = OperatorTopic::patterns,
-      .parameters = {parameter("confidence", ParameterKind::number, "Report from this probability on; 0.5 without it."),
-                     parameter("horizon", ParameterKind::duration, "How far to look ahead; the `.within` bound, else 5 minutes."),
+      .parameters = {parameter("confidence", ParameterKind::number, "The minimum probability to report. Default: 0.5."),
+                     parameter("horizon", ParameterKind::duration,
+                               "How far to look ahead. Default: the `.within` bound, or 5 minutes if there is none."),
                      parameter("warmup", ParameterKind::integer,
-                               "Events to learn from before the first forecast; 100 without it, and then until forecasts have settled."),
-                     parameter("max_depth", ParameterKind::integer, "How many earlier events a prediction regards, 0 to 10; 3 without it."),
-                     parameter("hawkes", ParameterKind::boolean, "Regard that events come in bursts; true without it."),
-                     parameter("conformal", ParameterKind::boolean, "Add intervals that hold nine of ten outcomes; true without it."),
-                     parameter("mode", ParameterKind::text, "\"fast\", \"balanced\" or \"accurate\": defaults for the others.")},
-      .summary = "Estimates how likely the most advanced unfinished match is to complete.",
+                               "The number of events to learn from before the first forecast. Default: 100, extended "
+                               "until the forecasts stabilize."),
+                     parameter("max_depth", ParameterKind::integer,
+                               "The number of preceding events that a prediction uses, 0 to 10. Default: 3."),
+                     parameter("hawkes", ParameterKind::boolean, "Whether to model bursts of events. Default: true."),
+                     parameter("conformal", ParameterKind::boolean,
+                               "Whether to add 90% prediction intervals. Default: true."),
+                     parameter("mode", ParameterKind::text,
+                               "A preset for the other parameters: \"fast\", \"balanced\" or \"accurate\".")},
+      .summary = "Estimates the probability that the most advanced partial match completes.",
       .details =
-          "Learns from the stream itself, and passes forecasts on instead of matches: at every event of the pattern's types after which a match "
-          "is open, if it completes within `horizon` at least with the probability `confidence`. A forecast has the time and the fields of that "
-          "event, `stream`, `forecast_probability`, `forecast_time` (int, ns) and the same as a duration `forecast_expected_time`, "
-          "`forecast_state`, `forecast_context_depth`, `active_runs`, `forecast_lower` and `forecast_upper`, `forecast_confidence`, and for "
-          "steps already taken `alias_field`. With `.partition_by` the events of each key are a sequence of their own; one model is learnt from "
-          "all of them. Other operators stand behind it.",
-      .example = "stream Soon = Order as o -> Payment where order == o.id as p .within(1h)"
-                 " .forecast(confidence: 0.7, warmup: 4)"
-                 " .emit(order: o_id, percent: round(100 * forecast_probability))",
+          "Learns from the stream itself and emits forecasts instead of matches. After each event of the pattern's "
+          "types, a forecast is emitted "
+          "if a partial match will complete within `horizon` with a probability of at least `confidence`. A forecast "
+          "has the timestamp and fields "
+          "of that event, `stream`, `forecast_probability`, `forecast_time` (int, ns), `forecast_expected_time` (the "
+          "same as a duration), "
+          "`forecast_state`, `forecast_context_depth`, `active_runs`, `forecast_lower`, `forecast_upper`, "
+          "`forecast_confidence`, and "
+          "`alias_field` for the steps matched so far. With `.partition_by`, each key has its own event sequence, and "
+          "all keys train one model. "
+          "Other operators must come after `.forecast`.",
+      .example =
+          "stream Soon = Order as o -> Payment where order == o.id as p .within(1h)"
+          " .forecast(confidence: 0.7, warmup: 4)"
+          " .emit(order: o_id, percent: round(100 * forecast_probability))",
       .example_input = R"(
           @1m Order {id: 1}
           @1m Payment {order: 1}

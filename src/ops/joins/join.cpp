@@ -79,8 +79,8 @@ class JoinSpec final : public OperatorSpec {
   }
   [[nodiscard]] std::string state_bound() const override {
     const JoinOptions& options = plan_->options;
-    const std::string cap = options.rows_max ? fmt::format("at most {} of each key and source", *options.rows_max)
-                                             : "up to the memory budget";
+    const std::string cap =
+        options.rows_max ? fmt::format("at most {} per key and source", *options.rows_max) : "up to the memory budget";
     return fmt::format("rows of the last {}, {}", duration(options.window), cap);
   }
   [[nodiscard]] std::size_t budget_shares() const override { return 1; }
@@ -102,8 +102,10 @@ bool is_second(const BoundCall& call, std::string_view parameter, std::string_vi
   if (argument == nullptr || argument->bare_name == first) return false;
   if (argument->bare_name != second) {
     diagnostics
-        .error("E154", argument->at, fmt::format("`{}` of `.on` must be `{}` or `{}`, found `{}`", parameter, first, second, argument->bare_name))
-        .help = fmt::format("without it the join works as with `{}: {}`", parameter, first);
+        .error("E154", argument->at,
+               fmt::format("`{}` of `.on` must be `{}` or `{}`, found `{}`", parameter, first, second,
+                           argument->bare_name))
+        .help = fmt::format("omit the argument to use the default, `{}: {}`", parameter, first);
   }
   return true;
 }
@@ -117,24 +119,27 @@ void bind_bounds(const BoundCall& call, JoinPlan& plan, Diagnostics& diagnostics
   if (before != nullptr) bounds.before = before->constant.as_duration();
   if (after != nullptr) bounds.after = after->constant.as_duration();
   if (plan.width() != 2) {
-    diagnostics.error("E154", any->at, fmt::format("`before` and `after` compare two sources, and this join has {}", plan.width())).help =
-        "join two of them in a stream of its own";
+    diagnostics
+        .error("E154", any->at,
+               fmt::format("`before` and `after` require exactly two sources, but this join has {}", plan.width()))
+        .help = "join two of the sources in a separate stream";
   }
   const std::uint64_t larger = std::max(bounds.before, bounds.after);
   if (!call.join->window) {
     plan.options.window = larger;
   } else if (*call.join->window < larger) {
     Diagnostic& found = diagnostics.error(
-        "E154", any->at, fmt::format("the bounds reach over {}, but the join keeps events for {} only", duration(larger), duration(*call.join->window)));
+        "E154", any->at,
+        fmt::format("the join bound of {} exceeds the window of {}", duration(larger), duration(*call.join->window)));
     found.labels.push_back({.at = call.join->window_at, .message = "the window"});
-    found.help = "leave `.window` out: the larger bound is the window then";
+    found.help = "omit `.window` to use the larger bound as the window";
   }
   plan.options.bounds = bounds;
 }
 
 OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
   if (call.join == nullptr) {
-    diagnostics.error("E154", call.at, ".on says how the sources of a join belong together, and this stream is no join").help =
+    diagnostics.error("E154", call.at, ".on specifies a join condition, but this stream is not a join").help =
         "use `.where(...)` to filter events";
     return nullptr;
   }
@@ -148,8 +153,10 @@ OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
   plan.options.all_pairs = is_second(call, "pairs", "latest", "all", diagnostics);
   plan.options.at_expiry = is_second(call, "unmatched", "at_once", "at_expiry", diagnostics);
   if (plan.options.at_expiry && plan.kind == JoinKind::inner) {
-    diagnostics.error("E154", call.find("unmatched")->at, "nothing comes out unmatched of `join`").help =
-        "use `left_join`, `right_join` or `full_join`, or leave `unmatched` out";
+    diagnostics
+        .error("E154", call.find("unmatched")->at,
+               "`unmatched` does not apply to an inner `join`, which never emits unmatched events")
+        .help = "use `left_join`, `right_join` or `full_join`, or omit `unmatched`";
   }
   bind_bounds(call, plan, diagnostics);
   plan.options.rows_max = explicit_cap(call, "max_per_key", diagnostics);
@@ -162,52 +169,56 @@ OperatorDescriptor on_operator() {
   return {
       .name = "on",
       .topic = OperatorTopic::several_streams,
-      .parameters = {{.name = "condition",
-                      .kind = ParameterKind::condition,
-                      .required = false,
-                      .summary = "Equalities of fields of the joined streams, joined by `and`."},
-                     {.name = "pairs",
-                      .kind = ParameterKind::name,
-                      .required = false,
-                      .named = true,
-                      .summary = "`latest`: an event joins with the latest partner; `all`: with every partner in the "
-                                 "window. `latest` without it."},
-                     {.name = "unmatched",
-                      .kind = ParameterKind::name,
-                      .required = false,
-                      .named = true,
-                      .summary = "When an outer join gives an event without partner: `at_once`, or `at_expiry` of its "
-                                 "window. `at_once` without it."},
-                     {.name = "before",
-                      .kind = ParameterKind::duration,
-                      .required = false,
-                      .named = true,
-                      .summary = "How long before the first source's event that of the second may be; 0 without it if "
-                                 "`after` is given."},
-                     {.name = "after",
-                      .kind = ParameterKind::duration,
-                      .required = false,
-                      .named = true,
-                      .summary = "How long after the first source's event that of the second may be; 0 without it if "
-                                 "`before` is given."},
-                     {.name = "max_per_key",
-                      .kind = ParameterKind::integer,
-                      .required = false,
-                      .named = true,
-                      .summary = "The maximum number of events to store for one key and source. Default: as many as "
-                                 "the memory budget allows."}},
-      .summary = "Says which events of a join belong together.",
+      .parameters =
+          {{.name = "condition",
+            .kind = ParameterKind::condition,
+            .required = false,
+            .summary = "Equality comparisons between fields of the joined streams, combined with `and`."},
+           {.name = "pairs",
+            .kind = ParameterKind::name,
+            .required = false,
+            .named = true,
+            .summary = "Which events to pair: the `latest` matching event, or `all` matching events in the window. "
+                       "Default: `latest`."},
+           {.name = "unmatched",
+            .kind = ParameterKind::name,
+            .required = false,
+            .named = true,
+            .summary =
+                "When an outer join emits an unmatched event: `immediately`, or `at_expiry` of its window. Default: "
+                "`immediately`."},
+           {.name = "before",
+            .kind = ParameterKind::duration,
+            .required = false,
+            .named = true,
+            .summary = "The maximum time by which the second source's event may precede the first source's. Default: 0 "
+                       "if `after` is "
+                       "set."},
+           {.name = "after",
+            .kind = ParameterKind::duration,
+            .required = false,
+            .named = true,
+            .summary = "The maximum time by which the second source's event may follow the first source's. Default: 0 "
+                       "if `before` is "
+                       "set."},
+           {.name = "max_per_key",
+            .kind = ParameterKind::integer,
+            .required = false,
+            .named = true,
+            .summary = "The maximum number of events to store for one key and source. Default: as many as "
+                       "the memory budget allows."}},
+      .summary = "Specifies the join condition.",
       .details =
-          "Every equality must reach every source. Without any the field `symbol` is compared, with a warning. Each "
-          "arriving event "
-          "joins with the latest event of every other source that has its key and is not older than `.window` (1 "
-          "minute without it). "
-          "With `pairs: all` it joins with each of them, in order of arrival, the first source's outermost. With "
-          "`unmatched: at_expiry` an event that is in no result comes out alone when its window has passed, or when "
-          "the input ends. "
-          "With bounds the larger one is the window unless `.window` says more. At `max_per_key` or the memory budget, "
-          "the oldest events of "
-          "a busy key are evicted and counted.",
+          "Every equality must cover every source. Without a condition, the field `symbol` is compared, with a "
+          "warning. Each arriving event joins "
+          "with the latest event of every other source that has the same key and is not older than `.window` (default: "
+          "1 minute). With `pairs: "
+          "all` it joins with all such events in arrival order, with the first source as the outermost loop. With "
+          "`unmatched: at_expiry`, an "
+          "unmatched event is emitted alone when its window expires or the input ends. With `before` or `after`, the "
+          "larger bound is the window "
+          "unless `.window` is longer. At `max_per_key` or the memory budget, the oldest events of a busy key are "
+          "evicted and counted.",
       .example =
           "stream Pump = join(Pressure, Flow) .on(Pressure.pump == Flow.pump) .window(30s)"
           " .emit(pump: Pressure.pump, bar: Pressure.bar, lpm: Flow.lpm)",

@@ -135,8 +135,10 @@ void JoinInput::report_keyless(std::uint32_t source, const Rows& rows, std::size
                                   OperatorContext& context) {
   const JoinSource& from = plan_.sources[source];
   context.effects.count(Counter::join_without_key, count);
-  context.effects.warn_once(rows, first, fmt::format("no key {}", source),
-                            fmt::format("rows of `{}` without `{}` take no part in the join", from.type, fmt::join(from.key, "` or `")));
+  context.effects.warn_once(
+      rows, first, fmt::format("no key {}", source),
+      fmt::format("the join skips rows of `{}` that lack `{}`. Hint: check the field names in `.on`", from.type,
+                  fmt::join(from.key, "` or `")));
 }
 
 }  // namespace varpulis::ops

@@ -440,12 +440,14 @@ Result<void> JoinOperator::load(state::SnapshotReader& from) {
     VARPULIS_CHECK(from.get(matched));
     VARPULIS_CHECK(load_key(key, from));
     VARPULIS_CHECK(from.get(has_fields));
-    if (source >= plan_->width()) return Error(ErrorCode::invalid_data, "the snapshot has a row of a source that the join does not have");
+    if (source >= plan_->width())
+      return Error(ErrorCode::invalid_data, "corrupt snapshot: a join row refers to an unknown source");
     std::uint32_t row = none;
     if (has_fields) {
       data::Value fields;
       VARPULIS_CHECK(from.get(fields));
-      if (fields.kind() != data::Kind::map) return Error(ErrorCode::invalid_data, "the snapshot has a row that is no map");
+      if (fields.kind() != data::Kind::map)
+        return Error(ErrorCode::invalid_data, "corrupt snapshot: a join row is not a map");
       row = rows_[source].keep(fields.as_map());
     }
     const std::uint32_t id = keys_.find_or_add(key).id;

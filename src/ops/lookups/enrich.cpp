@@ -66,7 +66,7 @@ std::string answer_text(const LookupAnswer& answer, std::span<const std::string>
 }
 
 Result<LookupAnswer> answer_of(std::string_view text, std::span<const std::string> fields) {
-  LookupAnswer answer{.fields = {}, .cause = "so it did before the program was started again"};
+  LookupAnswer answer{.fields = {}, .cause = "the failure was recorded before the pipeline restarted"};
   state::SnapshotReader from(text);
   std::uint64_t outcome = 0;
   VARPULIS_CHECK(from.get(outcome));
@@ -307,7 +307,9 @@ class EnrichSpec final : public OperatorSpec {
     if (std::ranges::find(plan_->added, field) != plan_->added.end()) return std::nullopt;
     return OperatorSpec::carried(field);
   }
-  [[nodiscard]] std::string state_bound() const override { return plan_->is_local ? "none" : "at most 100,000 answers"; }
+  [[nodiscard]] std::string state_bound() const override {
+    return plan_->is_local ? "none" : "at most 100,000 cached lookup results";
+  }
 
  private:
   std::shared_ptr<const EnrichPlan> plan_;
@@ -337,17 +339,24 @@ bool check_source(const BoundCall& call, EnrichPlan& plan, Diagnostics& diagnost
   const BoundArgument& connector = *call.find("connector");
   const std::string& name = plan.lookup->settings.connector;
   if (const Result<void> known = local->set_question(plan.key_name, plan.fields); !known.ok()) {
-    diagnostics.error("E240", call.find("key")->at, fmt::format("the key has no name by which `{}` could have a column", name)).help =
-        known.error().message();
+    diagnostics
+        .error("E240", call.find("key")->at,
+               fmt::format("cannot determine the key column of `{}`, because the key expression has no name", name))
+        .help = known.error().message();
     return false;
   }
   if (const Result<void> tried = will_ask ? local->try_out() : Result<void>(); !tried.ok()) {
     if (tried.error().code() == ErrorCode::invalid_data) {
-      diagnostics.error("E241", connector.at, fmt::format("the table `{}` cannot be used: {}", name, tried.error().message())).help =
-          "it is looked for from the folder in which the program was started";
+      diagnostics
+          .error("E241", connector.at,
+                 fmt::format("cannot use the lookup table `{}`: {}", name, tried.error().message()))
+          .help = "check the file and its path, which is relative to the working directory";
     } else {
-      diagnostics.error("E181", connector.at, fmt::format("lookups in connectors of type {} cannot be made here: {}",
-                                                          plan.lookup->settings.type, tried.error().message())).help = support.package;
+      diagnostics
+          .error("E181", connector.at,
+                 fmt::format("lookups in {} connectors are not available in this installation: {}",
+                             plan.lookup->settings.type, tried.error().message()))
+          .help = support.package;
     }
     return false;
   }
@@ -372,8 +381,10 @@ OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
   if (const BoundArgument* fields = call.find("fields")) {
     for (const std::string& name : fields->names) {
       if (name == "enrich_status" || name == "enrich_latency_ms") {
-        diagnostics.error("E154", fields->at, fmt::format("`{}` is added to every event and cannot be asked for", name)).help =
-            "rename it where the answer is made";
+        diagnostics
+            .error("E154", fields->at,
+                   fmt::format("`{}` is not allowed in `fields`, because .enrich adds this field to every event", name))
+            .help = "remove the name from `fields`, or rename the field in the lookup source";
         return nullptr;
       }
       if (std::ranges::find(plan.fields, name) == plan.fields.end()) plan.fields.push_back(name);
@@ -386,7 +397,8 @@ OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
   if (const BoundArgument* timeout = call.find("timeout")) {
     plan.timeout = timeout->constant.as_duration();
     if (plan.timeout == 0) {
-      diagnostics.error("E154", timeout->at, "`timeout` of .enrich has to be above 0").help = "give it the longest time that an event may wait for its answer";
+      diagnostics.error("E154", timeout->at, "`timeout` of .enrich must be greater than 0").help =
+          "specify the maximum time to wait for a lookup, as in `timeout: 5s`";
       return nullptr;
     }
   } else if (const data::Value* usual = plan.lookup->settings.find("timeout");
@@ -395,7 +407,8 @@ OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
   }
   if (const BoundArgument* fallback = call.find("fallback")) {
     if (fallback->expression->constant() == nullptr) {
-      diagnostics.error("E157", fallback->at, "`fallback` of .enrich has to be a constant").help = "write `fallback: \"unknown\"` or `fallback: null`";
+      diagnostics.error("E157", fallback->at, "`fallback` of .enrich must be a constant").help =
+          "write `fallback: \"unknown\"` or `fallback: null`";
       return nullptr;
     }
     plan.fallback = *fallback->expression->constant();
@@ -414,34 +427,42 @@ OperatorDescriptor enrich_operator() {
   return {
       .name = "enrich",
       .topic = OperatorTopic::change_events,
-      .parameters = {{.name = "connector", .kind = ParameterKind::connector, .summary = "An http, database, redis or file connector, declared or made here: `file(\"customers.csv\")`."},
-                     {.name = "key", .kind = ParameterKind::expression, .named = true, .summary = "What to look up."},
-                     {.name = "fields",
-                      .kind = ParameterKind::names,
-                      .required = false,
-                      .named = true,
-                      .summary = "Which fields of the answer to add."},
-                     {.name = "cache_ttl",
-                      .kind = ParameterKind::duration,
-                      .required = false,
-                      .named = true,
-                      .summary = "How long answers are remembered; 5 minutes without it, 0s: not at all."},
-                     {.name = "timeout",
-                      .kind = ParameterKind::duration,
-                      .required = false,
-                      .named = true,
-                      .summary = "How long to wait for an answer; without it the connector's, and without that 5 seconds."},
-                     {.name = "fallback",
-                      .kind = ParameterKind::expression,
-                      .required = false,
-                      .named = true,
-                      .summary = "A constant for every field when there is no answer; without it such events are dropped."}},
-      .summary = "Adds fields that a connector knows about the event.",
-      .details = "Adds `enrich_status` (ok, cached, error, timeout) and `enrich_latency_ms` too. Events keep their order. Answers are "
-                 "remembered by key, by the engine's clock; failures are not. A file is read again when it changes.",
-      .example = "stream Named = Order"
-                 " .enrich(file(\"examples/shop/customers.csv\"), key: user, fields: [name, city])"
-                 " .emit(name: name, city: city, sum: sum)",
+      .parameters =
+          {{.name = "connector",
+            .kind = ParameterKind::connector,
+            .summary = "An http, database, redis or file connector, declared or "
+                       "inline: `file(\"customers.csv\")`."},
+           {.name = "key", .kind = ParameterKind::expression, .named = true, .summary = "The value to look up."},
+           {.name = "fields",
+            .kind = ParameterKind::names,
+            .required = false,
+            .named = true,
+            .summary = "The fields of the lookup result to add."},
+           {.name = "cache_ttl",
+            .kind = ParameterKind::duration,
+            .required = false,
+            .named = true,
+            .summary = "How long lookup results are cached; 0s disables the cache. Default: 5 minutes."},
+           {.name = "timeout",
+            .kind = ParameterKind::duration,
+            .required = false,
+            .named = true,
+            .summary = "The lookup timeout. Default: the connector's timeout, or 5 seconds if it has none."},
+           {.name = "fallback",
+            .kind = ParameterKind::expression,
+            .required = false,
+            .named = true,
+            .summary = "A constant to use for every field when the lookup returns no result. Default: such events are "
+                       "dropped."}},
+      .summary = "Looks up a key in a connector and adds the resulting fields to the event.",
+      .details =
+          "Also adds `enrich_status` (ok, cached, error, timeout) and `enrich_latency_ms`. Event order is preserved. "
+          "Results are cached by "
+          "key and expire by the engine's clock; failures are not cached. A file is reloaded when it changes.",
+      .example =
+          "stream Named = Order"
+          " .enrich(file(\"examples/shop/customers.csv\"), key: user, fields: [name, city])"
+          " .emit(name: name, city: city, sum: sum)",
       .example_input = R"(@0s Order {user: "ada", sum: 40})",
       .traits = {.stateful = true},
       .bind = &bind,

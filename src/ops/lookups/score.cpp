@@ -62,7 +62,8 @@ class Score final : public Operator {
           in.push_back(static_cast<float>(value.as_double()));
           continue;
         }
-        left_out(rows, i, fmt::format("field `{}` {}", plan_->inputs[f], value.is_missing() ? "is missing" : "is no number"),
+        left_out(rows, i,
+                 fmt::format("field `{}` {}", plan_->inputs[f], value.is_missing() ? "is missing" : "is not a number"),
                  plan_->inputs[f], context);
         break;
       }
@@ -109,7 +110,7 @@ class Score final : public Operator {
         std::ranges::copy(*earlier, own.begin());
         failures[k].clear();
       } else {
-        failures[k] = "the model failed before the program was started again";
+        failures[k] = "the model failed before the pipeline restarted";
       }
     }
     log.keep();
@@ -178,19 +179,24 @@ bool open_model(const BoundCall& call, ScorePlan& plan, Diagnostics& diagnostics
   Result<std::shared_ptr<const client::Model>> opened = client::Model::open(plan.path, plan.options);
   const SourceSpan at = call.find("model")->at;
   if (!opened.ok() && opened.error().code() != ErrorCode::invalid_data) {
-    diagnostics.error("E181", call.at, fmt::format("`.score` cannot run models here: {}", opened.error().message())).help =
-        "install ONNX Runtime (libonnxruntime-dev, or a release from its makers) and build varpulis with -DVARPULIS_ONNX_ROOT=folder";
+    diagnostics
+        .error("E181", call.at,
+               fmt::format("`.score` is not available in this installation: {}", opened.error().message()))
+        .help =
+        "install ONNX Runtime (libonnxruntime-dev, or an official release) and build varpulis with "
+        "-DVARPULIS_ONNX_ROOT=DIRECTORY";
     return false;
   }
   if (!opened.ok()) {
-    diagnostics.error("E182", at, fmt::format("the model \"{}\" cannot be opened: {}", plan.path, opened.error().message())).help =
-        "paths are relative to the folder in which the program was started";
+    diagnostics.error("E182", at, fmt::format("cannot open the model \"{}\": {}", plan.path, opened.error().message()))
+        .help = "check the file and its path, which is relative to the working directory";
     return false;
   }
   plan.model = std::move(*opened);
   if (plan.model->inputs() != 0 && plan.model->inputs() != plan.inputs.size()) {
-    diagnostics.error("E182", at, fmt::format("the model \"{}\" takes {} numbers for an event, found {} in `inputs`", plan.path,
-                                              plan.model->inputs(), plan.inputs.size()));
+    diagnostics.error("E182", at,
+                      fmt::format("the model \"{}\" expects {} inputs per event, but `inputs` lists {}", plan.path,
+                                  plan.model->inputs(), plan.inputs.size()));
     return false;
   }
   return true;
@@ -199,7 +205,9 @@ bool open_model(const BoundCall& call, ScorePlan& plan, Diagnostics& diagnostics
 bool is_count(const BoundArgument& argument, std::int64_t least, std::int64_t most, Diagnostics& diagnostics) {
   const data::Value& value = argument.constant;
   if (value.kind() == data::Kind::integer && value.as_integer() >= least && value.as_integer() <= most) return true;
-  diagnostics.error("E154", argument.at, fmt::format("`{}` of .score is from {} to {}, found {}", argument.name, least, most, data::display(value)));
+  diagnostics.error("E154", argument.at,
+                    fmt::format("`{}` of .score must be between {} and {}, found {}", argument.name, least, most,
+                                data::display(value)));
   return false;
 }
 
@@ -209,7 +217,9 @@ OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
   plan.inputs = call.find("inputs")->names;
   for (const std::string& name : call.find("outputs")->names) {
     if (std::ranges::find(plan.outputs, name) != plan.outputs.end()) {
-      diagnostics.error("E154", call.find("outputs")->at, fmt::format("`outputs` of .score names `{}` twice", name));
+      diagnostics.error(
+          "E154", call.find("outputs")->at,
+          fmt::format("`outputs` of .score lists `{}` twice: use a different name for each output", name));
       return nullptr;
     }
     plan.outputs.push_back(name);
@@ -243,23 +253,49 @@ OperatorDescriptor score_operator() {
   return {
       .name = "score",
       .topic = OperatorTopic::change_events,
-      .parameters = {{.name = "model", .kind = ParameterKind::text, .named = true, .summary = "Path of an ONNX file.", .names_file = true},
-                     {.name = "inputs", .kind = ParameterKind::names, .named = true, .summary = "Numeric fields, in the model's order."},
-                     {.name = "outputs", .kind = ParameterKind::names, .named = true, .summary = "Fields for the model's results."},
-                     {.name = "gpu", .kind = ParameterKind::boolean, .required = false, .named = true, .summary = "Allow a GPU; same values."},
+      .parameters = {{.name = "model",
+                      .kind = ParameterKind::text,
+                      .named = true,
+                      .summary = "Path of an ONNX file.",
+                      .names_file = true},
+                     {.name = "inputs",
+                      .kind = ParameterKind::names,
+                      .named = true,
+                      .summary = "Numeric fields, in the model's order."},
+                     {.name = "outputs",
+                      .kind = ParameterKind::names,
+                      .named = true,
+                      .summary = "Fields for the model's results."},
+                     {.name = "gpu",
+                      .kind = ParameterKind::boolean,
+                      .required = false,
+                      .named = true,
+                      .summary = "Whether a GPU may be used. The results are the same."},
                      {.name = "batch_size",
                       .kind = ParameterKind::integer,
                       .required = false,
                       .named = true,
-                      .summary = "Events given to the model at once; 1 without it."},
-                     {.name = "device_id", .kind = ParameterKind::integer, .required = false, .named = true, .summary = "Which GPU; 0 without it."},
-                     {.name = "device", .kind = ParameterKind::integer, .required = false, .named = true, .summary = "Another name of `device_id`."}},
-      .summary = "Adds the results of a machine-learned model to the event.",
-      .details = "The inputs become one row of 32-bit floats; the numbers of the model's first output become float fields, 0.0 where there are "
-                 "fewer. An event whose inputs are missing or not numeric passes unchanged, counted and with a warning. Needs ONNX Runtime.",
-      .example = "stream Scored = Reading"
-                 R"( .score(model: "wear.onnx", inputs: [celsius, load], outputs: [wear]))"
-                 " .emit(unit: unit, wear: wear)",
+                      .summary = "The number of events per model call. Default: 1."},
+                     {.name = "device_id",
+                      .kind = ParameterKind::integer,
+                      .required = false,
+                      .named = true,
+                      .summary = "The index of the GPU. Default: 0."},
+                     {.name = "device",
+                      .kind = ParameterKind::integer,
+                      .required = false,
+                      .named = true,
+                      .summary = "An alias of `device_id`."}},
+      .summary = "Adds the results of a machine learning model to the event.",
+      .details =
+          "The inputs form one row of 32-bit floats. The values of the model's first output become float fields; "
+          "surplus fields are 0.0. "
+          "An event with missing or non-numeric inputs passes unchanged, is counted and causes a warning. Requires "
+          "ONNX Runtime.",
+      .example =
+          "stream Scored = Reading"
+          R"( .score(model: "wear.onnx", inputs: [celsius, load], outputs: [wear]))"
+          " .emit(unit: unit, wear: wear)",
       .bind = &bind,
   };
 }

@@ -65,7 +65,7 @@ void ElementEvaluation::report_failures(const data::Rows& rows, const std::uint6
     effects.count(catalog::Counter::type_error);
     effects.failed(rows, i);
     effects.warn_once(rows, i, fmt::format("{}: {}", value_.name, catalog::name(why.cause)),
-                      fmt::format("`{}` passes over an event: {}", value_.name, why.text));
+                      fmt::format("`{}` skipped an event: {}", value_.name, why.text));
   }
 }
 

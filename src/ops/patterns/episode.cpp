@@ -139,7 +139,7 @@ class EpisodeOperator final : public Operator {
       VARPULIS_CHECK(from.get(fields));
       VARPULIS_CHECK(from.get(order));
       if (fields.kind() != data::Kind::map || order.kind() != data::Kind::array) {
-        return Error(ErrorCode::invalid_data, "the snapshot has an episode without a match");
+        return Error(ErrorCode::invalid_data, "corrupt snapshot: an episode has no match");
       }
       episode.flags = static_cast<std::uint8_t>(flags);
       std::vector<std::string> names;
@@ -358,7 +358,9 @@ class EpisodeSpec final : public OperatorSpec {
   [[nodiscard]] bool holds_rows() const override { return true; }
   [[nodiscard]] Lineage lineage() const override { return {.begins = true}; }
   [[nodiscard]] EventTime earliest_deadline(EventTime time) const override { return {later_by(time.ns, gap_)}; }
-  [[nodiscard]] std::string state_bound() const override { return "the last match of each partition with one in the last " + data::described_duration(gap_); }
+  [[nodiscard]] std::string state_bound() const override {
+    return "the latest match of each partition that matched in the last " + data::described_duration(gap_);
+  }
 
  private:
   std::uint64_t gap_;
@@ -379,13 +381,20 @@ OperatorDescriptor episode_operator() {
   return {
       .name = "episode",
       .topic = OperatorTopic::patterns,
-      .parameters = {{.name = "gap", .kind = ParameterKind::duration, .named = true, .summary = "Matches that follow within this time are one."}},
-      .summary = "Joins matches that belong together into one event.",
-      .details = "Matches of a partition, each no more than `gap` after the one before, come out as one event when `gap` has passed without "
-                 "another, or at the end of input: the fields of the last match, `count`, `first_time` (of the first match's first event) and "
-                 "`last_time` (of the last match).",
-      .example = "stream Storms = Fault as f -> Fault as g .within(1m) .episode(gap: 5m)"
-                 " .emit(matches: count)",
+      .parameters = {{.name = "gap",
+                      .kind = ParameterKind::duration,
+                      .named = true,
+                      .summary = "The maximum time between consecutive matches of one episode."}},
+      .summary = "Merges consecutive matches into one event.",
+      .details =
+          "Consecutive matches of a partition that are at most `gap` apart form an episode. The episode is emitted "
+          "when `gap` passes "
+          "without another match, or at the end of the input. The event has the fields of the last match, `count`, "
+          "`first_time` (of the "
+          "first match's first event) and `last_time` (of the last match).",
+      .example =
+          "stream Storms = Fault as f -> Fault as g .within(1m) .episode(gap: 5m)"
+          " .emit(matches: count)",
       .example_input = R"(
           @0s  Fault {}
           @20s Fault {}

@@ -52,8 +52,11 @@ void EpochMatchOperator::end(const Rows& rows, OperatorContext& context, catalog
   if (const std::uint64_t timed_out = matching_.take_timed_out(); timed_out > 0) context.effects.count(catalog::Counter::timed_out, timed_out);
   if (evicted_ > 0) {
     context.effects.count(catalog::Counter::run_evicted, evicted_);
-    context.effects.warn_once(rows, evicted_at_, "state",
-                              fmt::format("unfinished matches need more than {} MB: the oldest are given up", state_max_ / 1'000'000));
+    context.effects.warn_once(
+        rows, evicted_at_, "state",
+        fmt::format("partial matches exceed {} MB, so the oldest are evicted. Hint: shorten `.within`, or raise "
+                    "--max-state-memory",
+                    state_max_ / 1'000'000));
     evicted_ = 0;
   }
   events_.rows().keep(matching_.rows_to_keep());

@@ -282,7 +282,8 @@ Result<void> LeadingNot::load_v1(state::SnapshotReader& from, std::span<const st
     VARPULIS_CHECK(from.get(stretch.root));
     VARPULIS_CHECK(from.get(row));
     if (compares_) {
-      if (row >= rows.size()) return Error(ErrorCode::invalid_data, "the snapshot lacks an event that a pattern compares");
+      if (row >= rows.size())
+        return Error(ErrorCode::invalid_data, "corrupt snapshot: a pattern refers to a missing event");
       stretch.row = rows[row];
       events.add_reference(stretch.row);
     }

@@ -116,17 +116,20 @@ class MatchSpec final : public OperatorSpec {
   [[nodiscard]] std::string state_bound() const override {
     const std::string partition = pattern_->partition ? fmt::format(" of each {}", pattern_->partition->text()) : std::string();
     if (pattern_->selection != MatchSelection::next) {
-      return pattern_->within ? fmt::format("events of steps{} of the last {}", partition, data::described_duration(*pattern_->within))
-                              : fmt::format("all events of steps{}, for ever", partition);
+      return pattern_->within ? fmt::format("events of steps{} of the last {}", partition,
+                                            data::described_duration(*pattern_->within))
+                              : fmt::format("all events of steps{}, indefinitely", partition);
     }
     if (keeps_silence_only()) {
       std::uint64_t longest = 0;
       for (const PatternStep& step : pattern_->steps) longest = std::max(longest, is_silence(step) ? step.within.value_or(0) : 0);
-      return fmt::format("when events that must not come before the first one came, for the last {}", data::described_duration(longest));
+      return fmt::format("timestamps of the events of the leading NOT, for the last {}",
+                         data::described_duration(longest));
     }
     const std::string chain = plan()->is_chain ? ", in a chain" : "";
-    return pattern_->within ? fmt::format("unfinished matches{} of the last {}{}", partition, data::described_duration(*pattern_->within), chain)
-                            : fmt::format("unfinished matches{} for ever{}", partition, chain);
+    return pattern_->within ? fmt::format("partial matches{} of the last {}{}", partition,
+                                          data::described_duration(*pattern_->within), chain)
+                            : fmt::format("partial matches{} indefinitely{}", partition, chain);
   }
   [[nodiscard]] ExpressionPtr grows_with() const override { return pattern_->within || keeps_silence_only() ? nullptr : pattern_->partition; }
 
@@ -183,13 +186,19 @@ OperatorDescriptor match_operator() {
       .name = "->",
       .topic = OperatorTopic::patterns,
       .summary = "Matches the steps of a pattern.",
-      .details = "Not called by name: every pattern stream begins with it. A match is an event of the stream's name with `stream`, "
-                 "`match_duration_ms`, `match_count`, `match_rate` and, for every step with an alias, `alias_field` of the last event "
-                 "that it took. Behind it `a.f` is that field, and `count(a)`, `sum(a.f)`, `avg`, `min`, `max`, `distinct_count`, "
-                 "`first(a)`, `last(a)`, `a[i]` and `collect(a)` look at all events that step a took. `match_id`, `match_rule` and "
-                 "`match_positions` name the match, its rule and the places of its events in the input.",
-      .example = "stream Paid = Order as o -> Payment where order == o.id as p .within(1h)"
-                 " .emit(order: o.id, sum: p.sum)",
+      .details =
+          "This operator is implicit at the start of every pattern stream. A match is an event named after the stream, "
+          "with `stream`, "
+          "`match_duration_ms`, `match_count`, `match_rate` and, for every aliased step, `alias_field` from the last "
+          "event that the step "
+          "matched. In later operators, `a.f` refers to that field, and `count(a)`, `sum(a.f)`, `avg`, `min`, `max`, "
+          "`distinct_count`, "
+          "`first(a)`, `last(a)`, `a[i]` and `collect(a)` operate on all events that step a matched. `match_id`, "
+          "`match_rule` and "
+          "`match_positions` identify the match, its rule and the input positions of its events.",
+      .example =
+          "stream Paid = Order as o -> Payment where order == o.id as p .within(1h)"
+          " .emit(order: o.id, sum: p.sum)",
       .example_input = R"(
           @0s Order {id: 7}
           @1m Order {id: 8}

@@ -318,8 +318,11 @@ void MatchOperator::end(const Rows& rows, OperatorContext& context, catalog::Emi
   }
   if (evicted_ > 0) {
     context.effects.count(catalog::Counter::run_evicted, evicted_);
-    context.effects.warn_once(rows, evicted_at_, "state",
-                              fmt::format("unfinished matches need more than {} MB: the oldest are given up", state_max_ / 1'000'000));
+    context.effects.warn_once(
+        rows, evicted_at_, "state",
+        fmt::format("partial matches exceed {} MB, so the oldest are evicted. Hint: shorten `.within`, or raise "
+                    "--max-state-memory",
+                    state_max_ / 1'000'000));
     evicted_ = 0;
   }
   if (watch_) watch_->end();
@@ -336,15 +339,21 @@ void MatchOperator::report(const Rows& rows, OperatorContext& context) {
   while (marked + 1 < rows.size() && (rows.flags(marked) & data::Keys::truncated) == 0) ++marked;
   if (left_out > 0) {
     context.effects.count(catalog::Counter::matches_not_produced, left_out);
-    context.effects.warn_once(rows, marked, "matches",
-                              fmt::format("a completion has more than {} results: the rest is not produced, and the last one is marked",
-                                          context.evaluation.matches_max));
+    context.effects.warn_once(
+        rows, marked, "matches",
+        fmt::format(
+            "one event completed more than {} matches; the rest are omitted and the last result is marked. Hint: "
+            "narrow the pattern, or raise --max-matches",
+            context.evaluation.matches_max));
   }
   if (of_arrays > 0) {
     context.effects.count(catalog::Counter::left_out_of_array, of_arrays);
-    context.effects.warn_once(rows, marked, "arrays",
-                              fmt::format("collect() left out {} events: an array holds {}, and the match is marked", of_arrays,
-                                          data::array_elements_max));
+    context.effects.warn_once(
+        rows, marked, "arrays",
+        fmt::format(
+            "collect() omitted {} events because an array holds at most {}; the match is marked. Hint: limit the "
+            "repetition, or shorten `.within`",
+            of_arrays, data::array_elements_max));
   }
 }
 

@@ -10,11 +10,16 @@ OperatorDescriptor not_operator() {
   return {
       .name = "not",
       .topic = OperatorTopic::patterns,
-      .parameters = {{.name = "step", .kind = ParameterKind::step, .summary = "An event type, with or without `where`."}},
-      .summary = "Cancels unfinished matches when such an event comes.",
-      .details = "With the same type and condition as the last step, within a bound: reports that the step stayed away.",
-      .example = "stream Kept = Booking as b -> Arrival where id == b.id as a .within(30d)"
-                 " .not(Cancelled where id == b.id) .emit(id: b.id)",
+      .parameters = {{.name = "step",
+                      .kind = ParameterKind::step,
+                      .summary = "An event type, with or without `where`."}},
+      .summary = "Cancels partial matches when the specified event arrives.",
+      .details =
+          "If the type and condition equal those of the last step and the pattern has a timeout, the pattern reports "
+          "the absence of that step.",
+      .example =
+          "stream Kept = Booking as b -> Arrival where id == b.id as a .within(30d)"
+          " .not(Cancelled where id == b.id) .emit(id: b.id)",
       .example_input = R"(
           @0s Booking {id: 7}
           @1m Booking {id: 8}

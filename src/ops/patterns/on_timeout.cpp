@@ -47,7 +47,8 @@ class TimeoutsSpec final : public OperatorSpec {
 OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
   if (!call.pattern) return nullptr;  // reported where the stream is checked
   if (!call.pattern->within) {
-    diagnostics.error("E154", call.at, "without a time limit no match runs out of time").help = "add `.within(...)`";
+    diagnostics.error("E154", call.at, "`.on_timeout` requires a pattern timeout, but this pattern has none").help =
+        "add `.within(...)`";
     return nullptr;
   }
   call.pattern->on_timeout = std::make_shared<TimeoutsSpec>(output_fields(call.arguments, "on_timeout", diagnostics));
@@ -60,12 +61,16 @@ OperatorDescriptor on_timeout_operator() {
   return {
       .name = "on_timeout",
       .topic = OperatorTopic::patterns,
-      .summary = "Sends an event for every unfinished match that runs out of time.",
-      .details = "For a match that has its first event and is not complete when `.within` has passed. Fields as in `.emit` (all without arguments), plus "
-                 "`_timeout: true`; the event's type is the stream's name and its time the deadline. It leaves the engine and goes to the "
-                 "stream's consumers without the operators behind the pattern.",
-      .example = "stream Paid = Order as o -> Payment where order == o.id as p .within(1h)"
-                 " .on_timeout(order: o.id) .emit(order: o.id, sum: p.sum)",
+      .summary = "Emits an event for every partial match that times out.",
+      .details =
+          "Applies to a match that has started but is incomplete when `.within` expires. Fields are specified as in "
+          "`.emit` (default: "
+          "all), and `_timeout: true` is added. The event's type is the stream's name, and its timestamp is the "
+          "deadline. The event "
+          "bypasses the operators after the pattern and goes to the output and to the stream's consumers.",
+      .example =
+          "stream Paid = Order as o -> Payment where order == o.id as p .within(1h)"
+          " .on_timeout(order: o.id) .emit(order: o.id, sum: p.sum)",
       .example_input = R"(
           @0s  Order {id: 7}
           @5m  Order {id: 8}

@@ -25,9 +25,12 @@ OperatorDescriptor setting(std::string_view name, std::vector<Parameter> paramet
 }  // namespace
 
 OperatorDescriptor within_operator() {
-  return setting("within", {{.name = "bound", .kind = ParameterKind::duration, .summary = "The longest time from first to last event."}},
-                 "Bounds the time that a match may take.",
-                 "Event time, inclusive. Without it, unfinished matches are kept for ever.",
+  return setting("within",
+                 {{.name = "bound",
+                   .kind = ParameterKind::duration,
+                   .summary = "The maximum time from the first event to the last."}},
+                 "Sets the pattern timeout: the maximum duration of a match.",
+                 "The bound is inclusive and measured in event time. By default, partial matches never expire.",
                  "stream Paid = Order as o -> Payment where order == o.id as p .within(1h)"
                  " .emit(order: o.id, sum: p.sum)",
                  R"(
@@ -39,7 +42,8 @@ OperatorDescriptor within_operator() {
 }
 
 OperatorDescriptor strict_operator() {
-  return setting("strict", {}, "Each step must take the very next event of its partition.", "A run ends at the first event that does not fit.",
+  return setting("strict", {}, "Requires each step to match the very next event of its partition (strict contiguity).",
+                 "A partial match ends at the first event that does not match.",
                  "stream Pairs = Up as a -> Down as b .within(1m) .strict() .emit(a: a.n, b: b.n)",
                  R"(
                      @0s Up {n: 1}
@@ -50,8 +54,9 @@ OperatorDescriptor strict_operator() {
 }
 
 OperatorDescriptor stnm_operator() {
-  return setting("stnm", {}, "One open run per partition, which skips events that do not fit.",
-                 "Skip till next match: while a run is open, no other one is opened.", "stream Pairs = Up as a -> Down as b .within(1m) .stnm() .emit(a: a.n, b: b.n)",
+  return setting("stnm", {}, "Allows one partial match per partition, which skips non-matching events.",
+                 "Skip till next match: while a partial match is open, no other starts.",
+                 "stream Pairs = Up as a -> Down as b .within(1m) .stnm() .emit(a: a.n, b: b.n)",
                  R"(
                      @0s Up {n: 1}
                      @1s Up {n: 2}
@@ -61,10 +66,11 @@ OperatorDescriptor stnm_operator() {
 }
 
 OperatorDescriptor stam_operator() {
-  return setting("stam", {}, "Every event that fits the first step opens a run; the default.",
-                 "Given explicitly it also switches off the rules that replace the anchor of self-referring steps.",
-                 "stream Pairs = Up as a -> Down as b .within(1m) .stam() .emit(a: a.n, b: b.n)",
-                 R"(
+  return setting(
+      "stam", {}, "Starts a partial match at every event that matches the first step. This is the default.",
+      "When specified explicitly, also disables the rules that replace the anchor of self-referencing steps.",
+      "stream Pairs = Up as a -> Down as b .within(1m) .stam() .emit(a: a.n, b: b.n)",
+      R"(
                      @0s Up {n: 1}
                      @1s Up {n: 2}
                      @2s Down {n: 3}
@@ -73,7 +79,8 @@ OperatorDescriptor stam_operator() {
 }
 
 OperatorDescriptor each_operator() {
-  return setting("each", {}, "A match at every element of the repeated step.", "Without a mode, a repeated last step does this too.",
+  return setting("each", {}, "Emits a match for every event of the repeated step.",
+                 "This is the default if the last step is repeated.",
                  "stream Rise = Start as s -> all Tick.increasing(price) as t .within(1m) .each()"
                  " .emit(prices: collect(t.price))",
                  R"(
@@ -85,8 +92,9 @@ OperatorDescriptor each_operator() {
 }
 
 OperatorDescriptor longest_operator() {
-  return setting("longest", {}, "One match for the longest repetition, when it ends.",
-                 "It ends at a break, at its deadline or at the end of input.", "stream Rise = Start as s -> all Tick.increasing(price) as t .within(1m) .longest()"
+  return setting("longest", {}, "Emits one match for the longest repetition, when the repetition ends.",
+                 "A repetition ends when an event breaks it, at its deadline or at the end of the input.",
+                 "stream Rise = Start as s -> all Tick.increasing(price) as t .within(1m) .longest()"
                  " .emit(prices: collect(t.price))",
                  R"(
                      @0s Start {}
@@ -97,8 +105,10 @@ OperatorDescriptor longest_operator() {
 }
 
 OperatorDescriptor subsets_operator() {
-  return setting("subsets", {}, "A match for every subset of the repeated step's events that satisfies its condition.",
-                 "Exponential in the number of events; enumeration stops after 10,000 results per completion, which is reported.",
+  return setting("subsets", {},
+                 "Emits a match for every subset of the repeated step's events that satisfies its condition.",
+                 "The cost is exponential in the number of events. Enumeration stops, with a warning, after 10,000 "
+                 "results per completion.",
                  "stream Climb = Start as s -> all Tick as t -> End as e .within(1m) .subsets()"
                  " .emit(prices: collect(t.price))",
                  R"(
@@ -110,11 +120,12 @@ OperatorDescriptor subsets_operator() {
 }
 
 OperatorDescriptor selection_operator() {
-  return setting("selection", {{.name = "strategy", .kind = ParameterKind::name, .summary = "any, last or max."}},
-                 "Says which combinations of events make matches.",
-                 "`any`: every combination; `last`: the latest events; `max`: no event could be added.",
-                 "stream Pairs = Up as a -> Down as b .within(1m) .selection(any) .emit(a: a.n, b: b.n)",
-                 R"(
+  return setting(
+      "selection", {{.name = "strategy", .kind = ParameterKind::name, .summary = "any, last or max."}},
+      "Selects which combinations of events form matches.",
+      "`any`: every combination; `last`: the latest events; `max`: combinations to which no event can be added.",
+      "stream Pairs = Up as a -> Down as b .within(1m) .selection(any) .emit(a: a.n, b: b.n)",
+      R"(
                      @0s Up {n: 1}
                      @1s Up {n: 2}
                      @2s Down {n: 3}
@@ -123,10 +134,16 @@ OperatorDescriptor selection_operator() {
 }
 
 OperatorDescriptor skip_operator() {
-  return setting("skip", {{.name = "strategy", .kind = ParameterKind::name, .summary = "none, past_last, to_next, to_first(step) or to_last(step)."}},
-                 "Says which unfinished matches a match ends.",
-                 "`none` (without it): none; `past_last`: all that began up to its last event; `to_next`: those with the same first event; "
-                 "`to_first(b)` and `to_last(b)`: those that began before the first or last event of step b.",
+  return setting("skip",
+                 {{.name = "strategy",
+                   .kind = ParameterKind::name,
+                   .summary = "none, past_last, to_next, to_first(step) or to_last(step)."}},
+                 "Selects which partial matches are discarded after a match.",
+                 "`none` (default) discards nothing. `past_last` discards the partial matches that started at or "
+                 "before the match's last event, "
+                 "`to_next` those with the same first event, and `to_first(b)` and `to_last(b)` those that started "
+                 "before the first or last event "
+                 "of step b.",
                  "stream Pairs = Up as a -> Down as b .within(1m) .skip(past_last) .emit(a: a.n, b: b.n)",
                  R"(
                      @0s Up {n: 1}
@@ -137,11 +154,14 @@ OperatorDescriptor skip_operator() {
 }
 
 OperatorDescriptor step_within_operator() {
-  return setting("step_within", {{.name = "bound", .kind = ParameterKind::duration, .summary = "The longest time since the step before."}},
-                 "Bounds the time between the step before it and that step's predecessor.", "Event time, inclusive.",
-                 "stream Paid = Order as o -> Payment where order == o.id as p .step_within(1h)"
-                 " .within(1d) .emit(order: o.id, sum: p.sum)",
-                 R"(
+  return setting(
+      "step_within",
+      {{.name = "bound", .kind = ParameterKind::duration, .summary = "The maximum time since the previous step."}},
+      "Limits the time between the step that it follows and the previous step.",
+      "The bound is inclusive and measured in event time.",
+      "stream Paid = Order as o -> Payment where order == o.id as p .step_within(1h)"
+      " .within(1d) .emit(order: o.id, sum: p.sum)",
+      R"(
                      @0s  Order {id: 7}
                      @5m  Order {id: 8}
                      @30m Payment {order: 7, sum: 40}

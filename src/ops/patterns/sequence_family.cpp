@@ -215,7 +215,9 @@ bool SequenceFamily::take_over(std::span<const catalog::Operator* const> members
 
 /// Fails for what a family cannot go on with as well.
 Result<void> SequenceFamily::load(std::size_t member, state::SnapshotReader& from, SequenceTrie::Open& open) {
-  const auto refused = [] { return Error(ErrorCode::invalid_data, "these runs are not of events that came in their order"); };
+  const auto refused = [] {
+    return Error(ErrorCode::invalid_data, "the saved partial matches contain out-of-order events");
+  };
   VARPULIS_CHECK(from.get(matches_[member]));
   EventTime time;
   bool inferred = false;

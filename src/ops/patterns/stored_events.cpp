@@ -102,7 +102,8 @@ Result<void> EventsReader::begin(const catalog::PatternDescription& pattern) {
     std::string name;
     VARPULIS_CHECK(from_.get(name));
     if (steps != pattern.steps.size() || name != step_name(pattern, step)) {
-      return Error(ErrorCode::version_mismatch, "the snapshot holds unfinished matches of a pattern with other steps");
+      return Error(ErrorCode::version_mismatch,
+                   "the snapshot contains partial matches of a pattern with different steps");
     }
     VARPULIS_CHECK(get(captured_.emplace_back()));
   }

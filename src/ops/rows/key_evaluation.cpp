@@ -30,8 +30,8 @@ data::ColumnPtr evaluate_part(const catalog::BoundExpression& part, const data::
     if (std::exchange(warned, type) == type) continue;
     context.effects.warn_once(
         affected, i, fmt::format("key {} of {}", text, type),
-        fmt::format("`{}` has no value for an event of type `{}`: such events are a partition of their own{}", text,
-                    type, catalog::field_hint(text, rows)));
+        fmt::format("`{}` has no value for an event of type `{}`: such events form a separate partition{}", text, type,
+                    catalog::field_hint(text, rows)));
   }
   if (lacking.empty()) lacking = std::move(missing);
   else lacking |= missing;

@@ -27,15 +27,15 @@ std::string remedy(std::string_view argument, std::string_view text) {
     return is_field ? fmt::format("declare `{0}: float`, or write `float({0})`", argument)
                     : fmt::format("write `float({})`", argument);
   }
-  return fmt::format("make numbers of them, as in `float(replace({}, \"$\", \"\"))`, or leave such events out",
+  return fmt::format("convert them to numbers, as in `float(replace({}, \"$\", \"\"))`, or filter out such events",
                      argument);
 }
 
 std::string of_both_kinds(std::string_view argument) {
   return fmt::format(
-      "`{}` has numbers and durations, of which an aggregate takes those of the first one's kind: make durations of "
-      "the "
-      "numbers, as `x * 1s` does",
+      "`{}` mixes numbers and durations; an aggregate uses only the values of the type that came first. Hint: convert "
+      "the numbers to durations, "
+      "as in `x * 1s`",
       argument);
 }
 
@@ -50,11 +50,10 @@ std::string written(std::string_view path) {
 
 void warn_of_text(std::string_view argument, std::string_view text, const data::Rows& rows, std::size_t i,
                   catalog::Effects& effects) {
-  effects.warn_once(
-      rows, i, fmt::format("aggregate of texts: {}", argument),
-      fmt::format(
-          "`{}` has texts such as `{}`, which an aggregate of numbers passes over; of texts alone it is null: {}",
-          argument, example_of(text), remedy(argument, text)));
+  effects.warn_once(rows, i, fmt::format("aggregate of texts: {}", argument),
+                    fmt::format("`{}` contains strings such as `{}`, which a numeric aggregate skips; the result is "
+                                "null if all values are strings. Hint: {}",
+                                argument, example_of(text), remedy(argument, text)));
 }
 
 void report_texts(std::string_view argument, const data::Column& column, const data::Rows& rows,

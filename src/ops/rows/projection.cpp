@@ -59,9 +59,10 @@ data::ColumnPtr Projection::evaluate_field(const OutputField& field, const data:
     std::size_t first = 0;
     while (!missing[first]) ++first;
     context.effects.count(Counter::lookup_fallback, missing.count());
-    context.effects.warn_once(rows, first, fmt::format("lookup: {}", field.text),
-                              fmt::format("`{0}` in {1} is no field of the event and came out as the text \"{0}\"{2}", field.text, owner_,
-                                          field_hint(field.text, rows)));
+    context.effects.warn_once(
+        rows, first, fmt::format("lookup: {}", field.text),
+        fmt::format("`{0}` in {1} is not a field of the event and was emitted as the string \"{0}\"{2}", field.text,
+                    owner_, field_hint(field.text, rows)));
     if (missing.all()) return data::repeat(text, rows.size());
   }
   data::ColumnBuilder builder;

@@ -23,7 +23,7 @@ Result<std::uint32_t> load_row(data::KeptEvents& store, state::SnapshotReader& f
   VARPULIS_CHECK(from.get(fields));
   VARPULIS_CHECK(from.get(hidden));
   if (fields.kind() != data::Kind::map || hidden.kind() != data::Kind::map || flags > 0xff)
-    return Error(ErrorCode::invalid_data, "the snapshot has a kept row whose fields or marks are none");
+    return Error(ErrorCode::invalid_data, "corrupt snapshot: a buffered row has invalid fields or flags");
   return store.add(type, time, root, static_cast<std::uint8_t>(flags), fields.as_map(), hidden.as_map());
 }
 

@@ -82,9 +82,10 @@ class TrendSpec final : public OperatorSpec {
       if (aligned() != nullptr) return std::string(" of one window");
       if (plan->has_window(Kind::time)) return " of " + data::described_duration(plan->window()->size);
       if (plan->has_window(Kind::count)) return fmt::format(" of {} events", plan->window()->size);
-      if (plan->has_window(Kind::session)) return " of events without a pause of " + data::described_duration(plan->window()->size);
+      if (plan->has_window(Kind::session))
+        return " of one session with a gap of " + data::described_duration(plan->window()->size);
       if (pattern_->within) return " of the last " + data::described_duration(*pattern_->within);
-      return std::string(is_running ? "" : ", for ever");
+      return std::string(is_running ? "" : ", indefinitely");
     };
     return fmt::format("{}{}{}; {}", what, bound(), partition, cost(*plan));
   }
@@ -111,7 +112,7 @@ class TrendSpec final : public OperatorSpec {
   }
   /// What an event costs, for plans.
   [[nodiscard]] std::string cost(const TrendPlan& plan) const {
-    if (plan.program.slides()) return "an event costs O(1), amortised: a product of maps of totals";
+    if (plan.program.slides()) return "an event costs O(1), amortized: a product of maps of totals";
     const std::string_view starts = pattern_->within ? ", for each time at which live trends begin" : "";
     switch (plan.program.cost) {
       case trend::Cost::running: return fmt::format("an event costs O(1): running totals{}", starts);
@@ -132,15 +133,22 @@ OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
   const std::size_t states = trend_states(call.pattern);
   if (states > trend::states_max) {
     diagnostics
-        .error("E172", call.at,
-               fmt::format("the repetitions of this pattern may take {} events in all, and trends of more than {} are not counted one by one", states,
-                           trend::states_max))
-        .help = "make the bounds of the repetitions smaller, or leave out the greatest number: `T{2,}`";
+        .error(
+            "E172", call.at,
+            fmt::format(
+                "the repetition bounds of this pattern add up to {} events, but `.trend_aggregate` supports at most {}",
+                states, trend::states_max))
+        .help = "reduce the repetition bounds, or omit the upper bound: `T{2,}`";
     return nullptr;
   }
   if (TrendPlan(call.pattern, false).program.cost != trend::Cost::running && !call.pattern->within && !call.pattern->trends->window) {
-    diagnostics.warning("W106", call.pattern->at, "this pattern has no time limit: each event is compared with all that came before, which are kept for ever")
-        .help = "add `.within(...)` with the longest time that a trend may take, or `.window(...)` with the time that one result covers";
+    diagnostics
+        .warning("W106", call.pattern->at,
+                 "this pattern has no timeout: all events are stored indefinitely, and each new event is "
+                 "compared with all of them")
+        .help =
+        "add `.within(...)` with the maximum duration of a trend, or `.window(...)` with the period that one result "
+        "covers";
   }
   return std::make_shared<TrendSpec>(call.pattern, false, true, true, RootNumbers(call), std::make_shared<const std::string>(call.stream));
 }
@@ -151,18 +159,19 @@ OperatorDescriptor trend_aggregate_operator() {
   return {
       .name = "trend_aggregate",
       .topic = OperatorTopic::patterns,
-      .summary = "Aggregates over all matches of a pattern with a repeated step, without listing them.",
+      .summary = "Aggregates over all matches of a pattern with a repeated step, without enumerating them.",
       .details =
-          "A trend is any way to take events for the steps, in order: events may be passed over. Functions: "
-          "count_trends(), "
-          "count_events(a) or count_events() of all steps, sum_trends(a.f), avg_trends(a.f), min_trends(a.f), "
-          "max_trends(a.f); a bare "
-          "field means that of every step. Each event that completes a trend gives a result over all trends of live "
-          "events, those "
-          "of the last `.within`; with `.window(d)`, `.window(n)` or `.window(session: d)` there is one result at its "
-          "end; a window of time also accepts `align`, `zone`, `offset` and `empty`. Result: the functions, `stream`, "
-          "and the "
-          "fields of the partition's key, which may also be written as those of a step: `a.symbol`.",
+          "A trend is any assignment of events to the steps, in order; events may be skipped. The functions are "
+          "count_trends(), count_events(a), "
+          "count_events() for all steps, sum_trends(a.f), avg_trends(a.f), min_trends(a.f) and max_trends(a.f). A bare "
+          "field refers to that field "
+          "in every step. Each event that completes a trend produces a result over all trends in the last `.within` "
+          "period. With `.window(d)`, "
+          "`.window(n)` or `.window(session: d)`, one result is emitted at the end of each window; a time window also "
+          "accepts `align`, `zone`, "
+          "`offset` and `empty`. A result contains the aggregates, `stream`, and the partition key fields, which can "
+          "also be referenced through a "
+          "step: `a.symbol`.",
       .example =
           "stream Rises = Start as s -> all Tick.increasing(price) as t .within(1m)"
           " .trend_aggregate(rises: count_trends()) .emit(rises: rises)",

@@ -90,7 +90,7 @@ Result<void> TrendKinds::load(std::uint32_t partition, std::int64_t now, state::
     std::uint64_t kind = 0;
     VARPULIS_CHECK(from.get(kind));
     if (kind > static_cast<std::uint64_t>(Quantity::duration))
-      return Error(ErrorCode::invalid_data, "unknown kind in the state of trends");
+      return Error(ErrorCode::invalid_data, "corrupt snapshot: unknown value type in the state of a trend aggregate");
     own.kind = static_cast<Quantity>(kind);
     VARPULIS_CHECK(from.get(own.counted_at));
     VARPULIS_CHECK(from.get(own.has_text));

@@ -345,7 +345,9 @@ void TrendOperator::hand_on(OperatorContext& context, catalog::Emitter& out) {
     while ((results.flags(marked) & data::Keys::rounded) == 0) ++marked;
     context.effects.count(catalog::Counter::rounded_count, rounded);
     context.effects.warn_once(results, marked, "rounded",
-                              "there are more trends than an int can say: from here on their number is a float, which is rounded, and the result is marked");
+                              "the trend count exceeds the integer range and continues as a rounded float; the result "
+                              "is marked. Hint: shorten "
+                              "`.within` or the window for exact counts");
   }
   report_expired_keys(windows_.empty(), results, expired_, context.effects);
   expired_.clear();

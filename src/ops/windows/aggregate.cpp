@@ -194,7 +194,7 @@ OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
       diagnostics.error("E070", argument.at, ".aggregate needs a name for this item").help = "write `name: function(field)`";
     } else if (!aliases.insert(argument.name).second) {
       diagnostics.error("E166", argument.at, fmt::format(".aggregate has two items named `{}`", argument.name)).help =
-          "give the second one another name";
+          "rename one of the items";
     } else {
       plan.items.push_back(
           {.alias = argument.name, .expression = argument.expression, .text = text_of(*argument.expression, plan.calls)});
@@ -232,12 +232,17 @@ OperatorDescriptor aggregate_operator() {
       .name = "aggregate",
       .topic = OperatorTopic::windows,
       .summary = "Turns the current list of events into one event of aggregates.",
-      .details = "The fields are exactly the aliases, in order; an item may use those before it. Without `.window` the list is what one "
-                 "event has become so far: several events after `.process`, one otherwise. An aggregate without value is null. After "
-                 "`.partition_by(e)` each key present in the list makes an event of its own, in order of first appearance, with its text in "
-                 "`_partition` and, if e is a field, its value in that field.",
-      .example = "stream Totals = Order .window(3)"
-                 " .aggregate(total: sum(amount), spread: max(amount) - min(amount)) .emit()",
+      .details =
+          "The result's fields are exactly the aliases, in order; an item may refer to earlier items. Without "
+          "`.window`, the list holds "
+          "the rows derived from one event: several after `.process`, otherwise one. An aggregate without a value is "
+          "null. After "
+          "`.partition_by(e)`, each key in the list produces a separate event, in order of first appearance, with the "
+          "key as a string in "
+          "`_partition` and, if e is a field, its value in that field.",
+      .example =
+          "stream Totals = Order .window(3)"
+          " .aggregate(total: sum(amount), spread: max(amount) - min(amount)) .emit()",
       .example_input = R"(
           @0s Order {amount: 20}
           @1m Order {amount: 50}

@@ -220,8 +220,10 @@ data::Rows AggregateEvents::make(std::vector<data::ColumnPtr> results, data::Key
 void report_left_out(const AggregatePlan& plan, std::size_t call, std::uint64_t left_out, const data::Rows& rows, std::size_t i,
                      OperatorContext& context) {
   context.effects.count(Counter::left_out_of_array, left_out);
-  context.effects.warn_once(rows, i, fmt::format("left out {}", call),
-                            fmt::format("{}() left out {} values: its array was full", plan.calls[call].descriptor->name, left_out));
+  context.effects.warn_once(
+      rows, i, fmt::format("left out {}", call),
+      fmt::format("{}() omitted {} values because its array is full. Hint: raise `max:`, or use a smaller window",
+                  plan.calls[call].descriptor->name, left_out));
 }
 
 }  // namespace varpulis::ops

@@ -74,7 +74,7 @@ class AggregatedWindow final : public WindowedOperator {
       std::uint64_t slot = 0, rows = 0;
       VARPULIS_CHECK(from.get(slot));
       VARPULIS_CHECK(from.get(rows));
-      if (slot >= slots()) return Error(ErrorCode::invalid_data, "the snapshot has a window of an impossible key");
+      if (slot >= slots()) return Error(ErrorCode::invalid_data, "corrupt snapshot: a window refers to an unknown key");
       lacking_.resize(slots());
       lacking_[slot] = rows;
     }
@@ -185,7 +185,7 @@ class AggregatedWindowSpec final : public OperatorSpec {
   [[nodiscard]] std::string state_key() const override { return window_->describe(); }
   [[nodiscard]] std::string state_bound() const override {
     const std::string of_key = window_->partition ? fmt::format(" for each value of {}", window_->partition->key->text()) : "";
-    if (window_->policy->slides()) return fmt::format("what the aggregates need of {}{}", window_->holds, of_key);
+    if (window_->policy->slides()) return fmt::format("aggregate state for {}{}", window_->holds, of_key);
     return fmt::format("1 window of aggregates{}", of_key);
   }
 

@@ -127,7 +127,7 @@ class ClosingWindows final : public TimedWindows<ClosingWindows<Kind>> {
       std::uint64_t key_class = 0;
       VARPULIS_CHECK(from.get(key_class));
       entry.key_class = static_cast<std::uint32_t>(key_class);
-      if (slot >= slots_max) return Error(ErrorCode::invalid_data, "the snapshot has a window in an impossible place");
+      if (slot >= slots_max) return Error(ErrorCode::invalid_data, "corrupt snapshot: a window has an invalid slot");
       if (slot >= windows_.size()) windows_.resize(slot + 1);
       windows_[slot] = window;
       entry.time = window.end;

@@ -313,7 +313,8 @@ class SlidingWindows final : public TimedWindows<SlidingWindows> {
       VARPULIS_CHECK(from.get(position));
       window.rows.push(time, static_cast<std::uint32_t>(position));
     }
-    if (fresh > rows) return Error(ErrorCode::invalid_data, "the snapshot has a window that cannot be");
+    if (fresh > rows)
+      return Error(ErrorCode::invalid_data, "corrupt snapshot: a sliding window has inconsistent row counts");
     window.fresh = static_cast<std::uint32_t>(fresh);
     window.gone = static_cast<std::uint32_t>(gone);
     return {};

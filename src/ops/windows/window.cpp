@@ -76,7 +76,7 @@ class WindowBinding {
     const BoundArgument* early = call_.find("early");
     if (early != nullptr) {
       early_ = early->constant.as_duration();
-      if (early_ == 0) error(*early, "early results must be more than 0 apart");
+      if (early_ == 0) error(*early, "`early` of `.window` must be greater than 0");
     }
     if (zone != nullptr && session == nullptr) find_zone(*zone, align);
     if (session != nullptr) {
@@ -85,15 +85,16 @@ class WindowBinding {
       refuse_beside_session(align);
       refuse_beside_session(zone);
       const std::uint64_t gap = session->constant.as_duration();
-      if (gap == 0) error(*session, "the pause that ends a session must be longer than 0");
+      if (gap == 0) error(*session, "`session` of `.window` must be greater than 0");
       plan_.policy = session_window(gap, early_);
       plan_.text = "session: " + exact_duration(gap) + early_text();
       plan_.event_time = EventTimeWindow{.windows = {.grid = {}, .empty = {}, .text = plan_.text}, .gap = gap};
       refuse_grid_arguments("sessions");
-      plan_.holds = "rows without a pause of " + exact_duration(gap);
+      plan_.holds = "rows of one session with a gap of " + exact_duration(gap);
     } else if (size == nullptr) {
       diagnostics_.error("E154", call_.at, "`.window` needs a size, or `session:`").help =
-          "give it the time or the number of events that one result covers, or `session:` and the pause that ends one";
+          "specify a duration, an event count or a session gap: `.window(5m)`, `.window(100)` or `.window(session: "
+          "30s)`";
       failed_ = true;
     } else {
       bind_size(*size, slide, align, early);
@@ -107,10 +108,12 @@ class WindowBinding {
   void find_zone(const BoundArgument& zone, const BoundArgument* align) {
     const Result<const TimeZone*> found = find_time_zone(zone.constant.as_text());
     if (!found) {
-      diagnostics_.error("E225", zone.at, found.error().message()).help = "write a name of the time zone data such as \"Europe/Copenhagen\", \"UTC\" or \"+01:00\"";
+      diagnostics_.error("E225", zone.at, found.error().message()).help =
+          "use an IANA time zone name or an offset, such as "
+          "\"Europe/Copenhagen\", \"UTC\" or \"+01:00\"";
       failed_ = true;
     } else if (align == nullptr || !align->constant.is_true()) {
-      error(zone, "`zone` has a meaning for aligned windows: add `align: true`");
+      error(zone, "`zone` requires an aligned window: add `align: true`");
     } else {
       zone_ = *found;
     }
@@ -123,23 +126,23 @@ class WindowBinding {
     if (failed_) return;
     const bool by_time = size.kind() == data::Kind::duration;
     if (slide_argument != nullptr && slide.kind() != size.kind()) {
-      error(*slide_argument, by_time ? "`sliding` of a window of time is a duration, found a number of events"
-                                     : "`sliding` of a window of events is a number of events, found a duration");
+      error(*slide_argument, by_time ? "`sliding` of a time window must be a duration, found an event count"
+                                     : "`sliding` of a count window must be an event count, found a duration");
       return;
     }
     const bool is_aligned = align != nullptr && align->constant.is_true();
     if (is_aligned && !by_time) {
-      error(*align, "only windows of time can be aligned");
+      error(*align, "`align` does not apply to count windows: remove `align`");
       return;
     }
     if (early != nullptr && (!by_time || slide_argument != nullptr)) {
-      error(*early, "`early` gives results of windows of time that do not slide");
+      error(*early, "`early` does not apply to count windows or sliding windows: remove `early`");
       return;
     }
     if (by_time) {
       bind_time(size_argument, slide_argument, is_aligned);
     } else {
-      refuse_grid_arguments("windows that count events");
+      refuse_grid_arguments("count windows");
       const auto rows = static_cast<std::uint64_t>(size.as_integer());
       plan_.holds = fmt::format("{} row{}", rows, rows == 1 ? "" : "s");
       plan_.text = fmt::format("{}", rows);
@@ -181,7 +184,7 @@ class WindowBinding {
           name == "ranked" ? fmt::format("`.top` cannot rank across keys, because each key has its own {}", windows)
                            : fmt::format("`{}` does not apply to {}", name, windows);
       diagnostics_.error("E154", argument->at, message).help =
-          "use an aligned window of time, such as `.window(1m, align: true)`";
+          "use an aligned time window, such as `.window(1m, align: true)`";
       failed_ = true;
     }
   }
@@ -192,19 +195,22 @@ class WindowBinding {
     const bool positive = value.kind() == data::Kind::duration ? value.as_duration() > 0
                                                                : value.kind() == data::Kind::integer && value.as_integer() > 0;
     if (!positive) {
-      error(argument, fmt::format("`{}` of `.window` must be a duration or a number of events above 0, found {}", argument.name,
-                                  argument.expression->text()));
+      error(argument, fmt::format("`{}` of `.window` must be a positive duration or event count, found {}",
+                                  argument.name, argument.expression->text()));
     }
     return value;
   }
 
   void refuse_beside_session(const BoundArgument* argument) {
-    if (argument != nullptr) error(*argument, fmt::format("`{}` has no meaning beside `session`", argument->name));
+    if (argument != nullptr)
+      error(*argument, fmt::format("`{}` cannot be combined with `session`: remove one of them", argument->name));
   }
 
   void error(const BoundArgument& argument, std::string message) {
     diagnostics_.error("E154", argument.at, std::move(message)).help =
-        "give it the time (a number with s, m, h or d) or the number of events that one result covers, perhaps with `sliding:` and the step to the next; or `session:` and the pause that ends one";
+        "specify a duration (a number with s, m, h or d) or an event count, optionally with a `sliding:` step; or "
+        "specify `session:` with an "
+        "inactivity gap";
     failed_ = true;
   }
 
@@ -228,32 +234,32 @@ OperatorDescriptor window_operator() {
           {{.name = "size",
             .kind = ParameterKind::constant,
             .required = false,
-            .summary = "A duration, or a number of events; must be constant. Aligned windows may also be calendar "
+            .summary = "The window size: a constant duration or event count. Aligned windows also accept calendar "
                        "months or years: `3mo`, `1y`.",
             .takes_months = true},
            {.name = "sliding",
             .kind = ParameterKind::constant,
             .required = false,
             .named = true,
-            .summary = "How far the window moves on: a duration, or a number of events.",
+            .summary = "The step by which the window advances: a duration or an event count.",
             .takes_months = true},
            {.name = "session",
             .kind = ParameterKind::duration,
             .required = false,
             .named = true,
-            .summary = "Instead of a size: the pause that ends a window."},
+            .summary = "The inactivity gap that closes a session window. Replaces the size."},
            {.name = "align",
             .kind = ParameterKind::boolean,
             .required = false,
             .named = true,
-            .summary = "Start windows at multiples of the size (sliding ones: of `sliding`) instead of at the first "
-                       "event. Weeks (`1w`) begin on Monday, `7d` on Thursday."},
+            .summary = "Starts windows at multiples of the size (or of `sliding`, if set) instead of at the first "
+                       "event. Weeks (`1w`) begin on "
+                       "Monday, `7d` on Thursday."},
            {.name = "zone",
             .kind = ParameterKind::text,
             .required = false,
             .named = true,
-            .summary =
-                "Of aligned windows: the time zone whose clocks count, such as \"Europe/Copenhagen\"; UTC without it."},
+            .summary = "The time zone of aligned windows, such as \"Europe/Copenhagen\". Default: UTC."},
            {.name = "offset",
             .kind = ParameterKind::duration,
             .required = false,
@@ -277,17 +283,18 @@ OperatorDescriptor window_operator() {
             .kind = ParameterKind::duration,
             .required = false,
             .named = true,
-            .summary = "Gives results of open windows as well, so far apart, marked `_early`."},
+            .summary = "The interval at which open windows emit intermediate results, marked `_early`."},
            {.name = "policy",
             .kind = ParameterKind::expression,
             .required = false,
             .named = true,
-            .summary = "Accepted and without effect."}},
+            .summary = "Accepted but ignored."}},
       .summary = "Collects events into windows, each of which is one list for the operators after it.",
       .details =
-          "`.window(5s)` is tumbling, `.window(10s, sliding: 4s)` sliding, `.window(session: 30s)` ends after a pause, "
-          "`.window(100)` counts events. All of it by event time. After `.partition_by(e)` each key has windows of its "
-          "own.",
+          "`.window(5s)` is a tumbling window, `.window(10s, sliding: 4s)` a sliding window, `.window(session: 30s)` a "
+          "session window and "
+          "`.window(100)` a count window. Durations are measured in event time. After `.partition_by(e)`, each key has "
+          "its own windows.",
       .example = "stream Totals = Order .window(5m) .aggregate(total: sum(amount)) .emit(total: total)",
       .example_input = R"(
           @0s Order {amount: 20}

@@ -50,7 +50,7 @@ class AlignmentBinding {
       error(
           *early,
           fmt::format("`early` cannot be combined with {}", is_set("empty") ? "`empty: true`" : "`.top` over all keys"),
-          "compute the early results in a stream of their own");
+          "compute the early results in a separate stream");
     }
     return failed_ ? std::nullopt : std::optional(std::move(result_));
   }
@@ -64,7 +64,7 @@ class AlignmentBinding {
   void require_alignment(const BoundArgument& argument, std::string_view what) {
     if (failed_ || is_set("align") || call_.find("under_watermark") != nullptr) return;
     error(argument, fmt::format("{} must be aligned", what),
-          "add `align: true`; without it each window begins with its first event");
+          "add `align: true`; by default, each window starts at its first event");
   }
 
   void bind_offset(const BoundArgument& offset) {
@@ -99,7 +99,7 @@ class AlignmentBinding {
     if (retain != nullptr && (retained < 1 || retained > EmptyWindows::retained_max)) {
       error(*retain,
             fmt::format("`retain` must be between 1 and {} windows, found {}", EmptyWindows::retained_max, retained),
-            "it is the number of consecutive empty windows after which a key expires");
+            "specify the number of consecutive empty windows after which a key expires");
     }
     result_.empty = {.retained = static_cast<std::uint32_t>(retained), .warns_of_expiry = retain == nullptr};
     result_.text += fmt::format(", empty: true, retain: {}", retained);

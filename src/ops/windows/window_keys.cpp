@@ -53,9 +53,11 @@ void WindowKeys::look_for_mixture(const data::Column& column, const data::Rows& 
     const bool text = kind == data::Kind::text;
     if (!text && kind != data::Kind::integer && kind != data::Kind::real) return;
     if (std::exchange(text ? texts_ : numbers_, true)) return;
-    context.effects.warn_of_both(
-        rows, i, fmt::format("mixed keys: {}", key_->text()), text ? 1 : 0,
-        fmt::format("the key `{}` is a number in some events and a text in others; 1 and \"1\" are two keys", key_->text()));
+    context.effects.warn_of_both(rows, i, fmt::format("mixed keys: {}", key_->text()), text ? 1 : 0,
+                                 fmt::format("the key `{}` is a number in some events and a string in others; 1 and "
+                                             "\"1\" are different keys. Hint: convert the key with "
+                                             "`to_string(...)`",
+                                             key_->text()));
   };
   const auto first_present = [&] {
     std::size_t i = 0;
@@ -124,7 +126,8 @@ Result<void> WindowKeys::load(state::SnapshotReader& from) {
     std::uint64_t id = 0;
     VARPULIS_CHECK(from.get(id));
     VARPULIS_CHECK(load_key(key, from));
-    if (id < keys_.id_end() || id >= data::KeyTable::none) return Error(ErrorCode::invalid_data, "the snapshot has keys in a wrong order");
+    if (id < keys_.id_end() || id >= data::KeyTable::none)
+      return Error(ErrorCode::invalid_data, "corrupt snapshot: window keys are out of order");
     keys_.restore(static_cast<std::uint32_t>(id), key);
   }
   return {};
