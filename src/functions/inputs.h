@@ -17,7 +17,8 @@ namespace varpulis::functions {
 [[nodiscard]] inline Result<void> load_array(state::SnapshotReader& from, Array& array) {
   Value saved;
   VARPULIS_CHECK(from.get(saved));
-  if (saved.kind() != Kind::array) return Error(ErrorCode::invalid_data, "expected an array in the state of an aggregate");
+  if (saved.kind() != Kind::array)
+    return Error(ErrorCode::invalid_data, "corrupt snapshot: expected an array in the state of an aggregate");
   array = saved.as_array();
   return {};
 }

@@ -51,7 +51,7 @@ class ListOfQuantities final : public catalog::Accumulator {
     std::uint64_t kind = 0;
     VARPULIS_CHECK(from.get(kind));
     if (kind > static_cast<std::uint64_t>(Quantity::text))
-      return Error(ErrorCode::invalid_data, "unknown kind in the state of an aggregate");
+      return Error(ErrorCode::invalid_data, "corrupt snapshot: unknown value type in the state of an aggregate");
     quantities_ = Quantities(static_cast<Quantity>(kind));
     return from.get(of_other_kind_);
   }

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "base/time_zone.h"
+#include "data/text.h"
 #include "functions/vocabulary.h"
 
 namespace varpulis::functions {
@@ -18,7 +19,8 @@ namespace varpulis::functions {
 /// What is wrong with that argument, if it is constant.
 [[nodiscard]] inline std::optional<std::string> check_zone_argument(Constants constants, std::size_t index) {
   if (index >= constants.size() || constants[index] == nullptr || constants[index]->is_absent()) return std::nullopt;
-  if (constants[index]->kind() != Kind::text) return "the time zone is a text such as \"Europe/Copenhagen\"";
+  if (constants[index]->kind() != Kind::text)
+    return "the time zone must be a string such as \"Europe/Copenhagen\", found " + data::display(*constants[index]);
   const Result<const TimeZone*> zone = find_time_zone(constants[index]->as_text());
   return zone ? std::nullopt : std::optional(zone.error().message());
 }

@@ -105,7 +105,7 @@ std::unique_ptr<catalog::WindowedAggregate> make_windowed(Arguments constants, b
 AggregateDescriptor collect_aggregate() {
   return {
       .name = "collect",
-      .parameters = {{.name = "x", .summary = "The values to keep, of any kind."},
+      .parameters = {{.name = "x", .summary = "The values to collect, of any type."},
                      {.name = "max",
                       .kind = ParameterKind::integer,
                       .required = false,
@@ -114,9 +114,9 @@ AggregateDescriptor collect_aggregate() {
       .result = "array",
       .summary = "The values of x in the order of the events.",
       .details =
-          "Null values are kept, events without x are passed over. Values beyond `max` are counted and reported; its "
-          "default is the "
-          "size of the largest array that an input event may have. An empty array for none.",
+          "Includes null values and skips events without x. Values beyond `max` are omitted, counted and reported; the "
+          "default equals the maximum "
+          "array size of an input event. Returns an empty array if there are no values.",
       .example = "all: collect(ms)",
       .make = &make,
       .make_windowed = &make_windowed,

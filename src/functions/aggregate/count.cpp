@@ -89,10 +89,12 @@ std::unique_ptr<catalog::WindowedAggregate> make_windowed(Arguments, bool slidin
 AggregateDescriptor count_aggregate() {
   return {
       .name = "count",
-      .parameters = {{.name = "x", .required = false, .summary = "What has to be there for an event to count; default: every event counts."}},
+      .parameters = {{.name = "x",
+                      .required = false,
+                      .summary = "The value that an event must have to be counted. Default: all events are counted."}},
       .result = "int",
-      .summary = "The number of events, or of those that have a value.",
-      .details = "With an argument, events in which it is missing or null do not count. 0 for none.",
+      .summary = "The number of events, or the number of events in which x has a value.",
+      .details = "With an argument, skips events in which x is missing or null. Returns 0 if there are no events.",
       .example = "requests: count()",
       .make = &make,
       .make_windowed = &make_windowed,

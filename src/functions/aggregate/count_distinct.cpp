@@ -144,7 +144,7 @@ AggregateDescriptor count_distinct_aggregate() {
       .name = "count_distinct",
       .aliases = {"distinct_count"},
       .parameters =
-          {{.name = "x", .summary = "The values to compare, of any kind."},
+          {{.name = "x", .summary = "The values to compare, of any type."},
            {.name = "nulls",
             .kind = ParameterKind::name,
             .required = false,
@@ -152,11 +152,11 @@ AggregateDescriptor count_distinct_aggregate() {
             .summary =
                 "`skip` ignores null, as SQL does; `count` counts it as a value. Default: count it, with a warning."}},
       .result = "int",
-      .summary = "The number of different values.",
+      .summary = "The number of distinct values.",
       .details =
-          "Different as == tells: 1 and 1.0 are one, null is a value of its own unless `nulls: skip` is given, NaN "
-          "counts once. Events without x do not count. Keeps every "
-          "different value. 0 for none.",
+          "Values are compared with ==, so 1 and 1.0 are the same value. Null counts as a value unless `nulls: skip` "
+          "is set, and NaN counts once. "
+          "Skips events without x. Stores every distinct value. Returns 0 if there are no values.",
       .example = "users: count_distinct(user)",
       .make = &make,
       .make_windowed = &make_windowed,

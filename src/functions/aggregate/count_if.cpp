@@ -79,10 +79,13 @@ std::unique_ptr<catalog::WindowedAggregate> make_windowed(Arguments, bool slidin
 AggregateDescriptor count_if_aggregate() {
   return {
       .name = "count_if",
-      .parameters = {{.name = "condition", .kind = ParameterKind::condition, .summary = "What has to be true for an event to count."}},
+      .parameters = {{.name = "condition",
+                      .kind = ParameterKind::condition,
+                      .summary = "The condition that an event must satisfy to be counted."}},
       .result = "int",
       .summary = "The number of events for which a condition is true.",
-      .details = "Events for which it is false, null or without value do not count. 0 for none.",
+      .details =
+          "Skips events for which the condition is false, null or has no value. Returns 0 if there are no events.",
       .example = "errors: count_if(status >= 500)",
       .make = &make,
       .make_windowed = &make_windowed,

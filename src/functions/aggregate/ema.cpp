@@ -1,6 +1,7 @@
 // ema(x, n): exponential moving average.
 #include <cfloat>
 
+#include "data/text.h"
 #include "functions/inputs.h"
 #include "functions/of_quantities.h"
 #include "functions/window/two_stacks.h"
@@ -123,7 +124,7 @@ std::unique_ptr<catalog::WindowedAggregate> make_windowed(Arguments constants, b
 std::optional<std::string> check(Arguments constants) {
   const Value period = constant(constants, 1);
   if (period.is_missing() || (period.is_number() && period.as_double() > 0)) return std::nullopt;
-  return "the period of ema() must be a number above 0";
+  return "the period of ema() must be a number greater than 0, found " + data::display(period);
 }
 
 }  // namespace
@@ -132,11 +133,16 @@ AggregateDescriptor ema_aggregate() {
   return {
       .name = "ema",
       .parameters = {{.name = "x", .summary = "The numbers to average."},
-                     {.name = "n", .kind = ParameterKind::number, .required = false, .summary = "The period, above 0; default 12."}},
+                     {.name = "n",
+                      .kind = ParameterKind::number,
+                      .required = false,
+                      .summary = "The period, greater than 0. Default: 12."}},
       .result = "float",
-      .summary = "The exponential moving average with k = 2 / (n + 1), from the first number on.",
-      .details = "Each number x moves the average y to k * x + (1 - k) * y. Starts anew with every list of events. Null, NaN, missing and other "
-                 "kinds are passed over. Null for none. Of durations it is a duration.",
+      .summary = "The exponential moving average with k = 2 / (n + 1), initialized with the first number.",
+      .details =
+          "Each number x updates the average y to k * x + (1 - k) * y. The average resets for every list of events. "
+          "Skips null, NaN, "
+          "missing values and other types. Returns null if there are no values, and a duration for durations.",
       .example = "trend: ema(ms, 3)",
       .make = &make,
       .make_windowed = &make_windowed,

@@ -132,10 +132,12 @@ std::unique_ptr<catalog::Accumulator> make_last(Arguments) { return std::make_un
 AggregateDescriptor first_aggregate() {
   return {
       .name = "first",
-      .parameters = {{.name = "x", .summary = "Anything."}},
-      .result = "the kind of x",
+      .parameters = {{.name = "x", .summary = "Any value."}},
+      .result = "the type of x",
       .summary = "The value of x in the first event.",
-      .details = "Keeps its kind. Null if that event lacks x, even where later ones have it, and null for none.",
+      .details =
+          "Preserves the type. Returns null if there are no events or the first event lacks x, even if later events "
+          "have it.",
       .example = "earliest: first(ms)",
       .make = &make_first,
       .make_windowed = &make_windowed_first,
@@ -145,10 +147,12 @@ AggregateDescriptor first_aggregate() {
 AggregateDescriptor last_aggregate() {
   return {
       .name = "last",
-      .parameters = {{.name = "x", .summary = "Anything."}},
-      .result = "the kind of x",
+      .parameters = {{.name = "x", .summary = "Any value."}},
+      .result = "the type of x",
       .summary = "The value of x in the last event.",
-      .details = "Keeps its kind. Null if that event lacks x, even where earlier ones have it, and null for none.",
+      .details =
+          "Preserves the type. Returns null if there are no events or the last event lacks x, even if earlier events "
+          "have it.",
       .example = "latest: last(ms)",
       .make = &make_last,
       .make_windowed = &make_windowed_last,

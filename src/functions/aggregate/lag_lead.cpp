@@ -1,6 +1,7 @@
 // lag(x, n) and lead(x, n): x some events before the last, or after the first.
 #include <deque>
 
+#include "data/text.h"
 #include "functions/inputs.h"
 #include "functions/window/by_position.h"
 
@@ -77,7 +78,7 @@ std::optional<std::string> check(Arguments constants) {
   const Value distance = constant(constants, 1);
   const bool is_count = distance.kind() == data::Kind::integer && distance.as_integer() >= 0;
   if (distance.is_missing() || is_count) return std::nullopt;
-  return "the distance in events must be an int of 0 or more";
+  return "the offset `n` must be an integer of 0 or more, found " + data::display(distance);
 }
 
 }  // namespace
@@ -85,9 +86,12 @@ std::optional<std::string> check(Arguments constants) {
 AggregateDescriptor lag_aggregate() {
   return {
       .name = "lag",
-      .parameters = {{.name = "x", .summary = "Anything."},
-                     {.name = "n", .kind = ParameterKind::integer, .required = false, .summary = "How many events before the last; default 1."}},
-      .result = "the kind of x",
+      .parameters = {{.name = "x", .summary = "Any value."},
+                     {.name = "n",
+                      .kind = ParameterKind::integer,
+                      .required = false,
+                      .summary = "The number of events before the last. Default: 1."}},
+      .result = "the type of x",
       .summary = "The value of x in the n-th event before the last.",
       .details = "Null if there is no such event, or if it lacks x. lag(x, 0) is last(x).",
       .example = "previous: lag(ms)",
@@ -100,9 +104,12 @@ AggregateDescriptor lag_aggregate() {
 AggregateDescriptor lead_aggregate() {
   return {
       .name = "lead",
-      .parameters = {{.name = "x", .summary = "Anything."},
-                     {.name = "n", .kind = ParameterKind::integer, .required = false, .summary = "How many events after the first; default 1."}},
-      .result = "the kind of x",
+      .parameters = {{.name = "x", .summary = "Any value."},
+                     {.name = "n",
+                      .kind = ParameterKind::integer,
+                      .required = false,
+                      .summary = "The number of events after the first. Default: 1."}},
+      .result = "the type of x",
       .summary = "The value of x in the n-th event after the first.",
       .details = "Null if there is no such event, or if it lacks x. lead(x, 0) is first(x).",
       .example = "second: lead(ms)",

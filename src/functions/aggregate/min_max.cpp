@@ -319,9 +319,11 @@ AggregateDescriptor min_aggregate() {
       .result = "float",
       .summary = "The smallest number.",
       .details =
-          "A float, also of ints, except for an int that no float holds exactly. Of durations it is a duration. "
-          "Timestamps count where there is neither. Null, NaN, missing and other kinds are "
-          "passed over. Null for none.",
+          "Returns a float, even for integers, unless a float cannot represent the integer exactly. Returns a duration "
+          "for durations. Timestamps "
+          "are used only if there are no numbers or durations. Skips null, NaN, missing values and other types. "
+          "Returns null if there are no "
+          "values.",
       .example = "fastest: min(ms)",
       .make = &make<std::less<>>,
       .make_windowed = &make_windowed<std::less<>>,
@@ -335,9 +337,11 @@ AggregateDescriptor max_aggregate() {
       .result = "float",
       .summary = "The greatest number.",
       .details =
-          "A float, also of ints, except for an int that no float holds exactly. Of durations it is a duration. "
-          "Timestamps count where there is neither. Null, NaN, missing and other kinds are "
-          "passed over. Null for none.",
+          "Returns a float, even for integers, unless a float cannot represent the integer exactly. Returns a duration "
+          "for durations. Timestamps "
+          "are used only if there are no numbers or durations. Skips null, NaN, missing values and other types. "
+          "Returns null if there are no "
+          "values.",
       .example = "slowest: max(ms)",
       .make = &make<std::greater<>>,
       .make_windowed = &make_windowed<std::greater<>>,

@@ -60,11 +60,13 @@ std::unique_ptr<catalog::WindowedAggregate> make_windowed(Arguments, bool slidin
 AggregateDescriptor mode_aggregate() {
   return {
       .name = "mode",
-      .parameters = {{.name = "x", .summary = "The values to count, of any kind."}},
-      .result = "the kind of x",
+      .parameters = {{.name = "x", .summary = "The values to count, of any type."}},
+      .result = "the type of x",
       .summary = "The most frequent value.",
-      .details = "Of several the one that came first. Values are the same as == tells; null and missing do not count. Keeps every different value. Null "
-                 "for none.",
+      .details =
+          "In a tie, returns the value that occurred first. Values are compared with ==; null and missing values are "
+          "skipped. Stores every "
+          "distinct value. Returns null if there are no values.",
       .example = "usual: mode(status)",
       .make = &make,
       .make_windowed = &make_windowed,

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "data/text.h"
 #include "functions/inputs.h"
 #include "functions/of_quantities.h"
 #include "functions/window/windowed_ranks.h"
@@ -104,7 +105,7 @@ std::unique_ptr<catalog::WindowedAggregate> make_windowed_percentile(Arguments c
 std::optional<std::string> check_percentile(Arguments constants) {
   const Value q = constant(constants, 1);
   if (q.is_missing() || (q.is_number() && !std::isnan(q.as_double()))) return std::nullopt;
-  return "percentile() needs the share of the numbers that lie below, from 0 to 1";
+  return "the quantile of percentile() must be a number from 0 to 1, found " + data::display(q);
 }
 
 template <int percent>
@@ -118,8 +119,9 @@ std::unique_ptr<catalog::WindowedAggregate> make_windowed(Arguments, bool slidin
 }
 
 constexpr std::string_view rules =
-    "Linear interpolation between the two neighbours of position q * (n - 1) of the sorted numbers. Null, NaN, missing and other kinds are "
-    "passed over. Keeps every number. Null for none. Of durations it is a duration.";
+    "Interpolates linearly between the two neighbors of position q * (n - 1) in the sorted numbers. Skips null, NaN, "
+    "missing values and other "
+    "types. Stores every number. Returns null if there are no values, and a duration for durations.";
 
 }  // namespace
 
@@ -127,9 +129,11 @@ AggregateDescriptor percentile_aggregate() {
   return {
       .name = "percentile",
       .parameters = {{.name = "x", .summary = "The numbers to rank."},
-                     {.name = "q", .kind = ParameterKind::number, .summary = "The share of the numbers that lie below, 0 to 1; beyond, the nearer bound."}},
+                     {.name = "q",
+                      .kind = ParameterKind::number,
+                      .summary = "The quantile, 0 to 1. Values outside this range are clamped."}},
       .result = "float",
-      .summary = "The number below which a share q of the numbers lies.",
+      .summary = "The value below which a fraction q of the numbers lies.",
       .details = rules,
       .example = "slow: percentile(ms, 0.9)",
       .make = &make_percentile,

@@ -86,7 +86,8 @@ struct WindowedRank {
     VARPULIS_CHECK(from.get(state.rows));
     std::uint64_t kind = 0;
     VARPULIS_CHECK(from.get(kind));
-    if (kind > static_cast<std::uint64_t>(Number::Kind::real)) return Error(ErrorCode::invalid_data, "unknown kind of number in the state of rank()");
+    if (kind > static_cast<std::uint64_t>(Number::Kind::real))
+      return Error(ErrorCode::invalid_data, "corrupt snapshot: unknown number type in the state of rank()");
     state.last.kind = static_cast<Number::Kind>(kind);
     return from.get(state.last.bits);
   }
@@ -110,8 +111,10 @@ AggregateDescriptor rank_aggregate() {
       .parameters = {{.name = "x", .summary = "The numbers or durations to compare."}},
       .result = "int",
       .summary = "1 plus the number of events whose x exceeds the last one's.",
-      .details = "1 for the greatest; equal numbers have one rank. Null, missing and other kinds are passed over; null if the last event's x "
-                 "is no number, and for none. Keeps every number.",
+      .details =
+          "The largest value has rank 1, and equal values share a rank. Skips null, missing values and other types. "
+          "Returns null if there "
+          "are no events or the last event's x is not a number. Stores every number.",
       .example = "place: rank(ms)",
       .make = &make,
       .make_windowed = &make_windowed,

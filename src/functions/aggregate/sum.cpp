@@ -370,11 +370,12 @@ AggregateDescriptor sum_aggregate() {
       .result = "float",
       .summary = "The sum of the numbers.",
       .details =
-          "Null, NaN, missing and other kinds are passed over. The exact sum, rounded once to a float: neither the "
-          "order of the events nor "
-          "those that have left a sliding window matter. 0 for none, null for texts alone. Of durations it is a "
-          "duration. A sum of ints that no float holds exactly is an int; beyond 64 bits it is an evaluation error, "
-          "and null.",
+          "Skips null, NaN, missing values and other types. The sum is exact and rounded to a float once, so it "
+          "depends neither on event order "
+          "nor on events that have left a sliding window. Returns 0 if there are no values, null if there are only "
+          "strings, and a duration for "
+          "durations. An integer sum that a float cannot represent exactly is an int; beyond 64 bits, it causes an "
+          "evaluation error and is null.",
       .example = "total: sum(ms)",
       .make = &make<Total>,
       .make_windowed = &make_windowed<Wanted::total>,
@@ -387,7 +388,10 @@ AggregateDescriptor avg_aggregate() {
       .parameters = {{.name = "x", .summary = "The numbers to average."}},
       .result = "float",
       .summary = "The arithmetic mean of the numbers.",
-      .details = "Null, NaN, missing and other kinds are passed over. Summed as sum() does. Null for none. Of durations it is a duration.",
+      .details =
+          "Skips null, NaN, missing values and other types. Values are added as in sum(). Returns null if there are no "
+          "values, and a "
+          "duration for durations.",
       .example = "mean: avg(ms)",
       .make = &make<Average>,
       .make_windowed = &make_windowed<Wanted::average>,

@@ -132,7 +132,10 @@ AggregateDescriptor variance_aggregate() {
       .parameters = {{.name = "x", .summary = "The numbers of the sample."}},
       .result = "float",
       .summary = "The sample variance (n - 1) of the numbers.",
-      .details = "Null, NaN, missing and other kinds are passed over. Null for fewer than two numbers; NaN if one is infinite. Of durations it is a float, in square nanoseconds.",
+      .details =
+          "Skips null, NaN, missing values and other types. Returns null for fewer than two numbers, and NaN if any is "
+          "infinite. For "
+          "durations, returns a float in square nanoseconds.",
       .example = "spread: variance(ms)",
       .make = &make<Wanted::variance>,
       .make_windowed = &make_windowed<Wanted::variance>,
@@ -145,7 +148,9 @@ AggregateDescriptor stddev_aggregate() {
       .parameters = {{.name = "x", .summary = "The numbers of the sample."}},
       .result = "float",
       .summary = "The sample standard deviation (n - 1) of the numbers.",
-      .details = "The root of variance(). Null for fewer than two numbers; NaN if one is infinite. Of durations it is a duration.",
+      .details =
+          "The square root of variance(). Returns null for fewer than two numbers, NaN if any is infinite, and a "
+          "duration for durations.",
       .example = "noise: stddev(ms)",
       .make = &make<Wanted::deviation>,
       .make_windowed = &make_windowed<Wanted::deviation>,

@@ -23,10 +23,13 @@ ColumnPtr columns(ColumnArguments arguments, std::size_t rows) {
 FunctionDescriptor starts_with_function() {
   return {
       .name = "starts_with",
-      .parameters = {{.name = "text", .summary = "A text."}, {.name = "prefix", .summary = "What it may start with."}},
+      .parameters = {{.name = "text", .summary = "A string."},
+                     {.name = "prefix", .summary = "The prefix to test for."}},
       .result = "bool",
-      .summary = "Whether a text starts with another one.",
-      .details = "Compares bytes, so case and accents matter. Every text starts with the empty one. No value for anything but texts.",
+      .summary = "Whether a string starts with a prefix.",
+      .details =
+          "Compares bytes, so case and accents matter. Every string starts with the empty string. No value for "
+          "anything but strings.",
       .example = "starts_with(\"pump-7\", \"pump\")",
       .example_result = "true",
       .category = "text",
@@ -38,10 +41,13 @@ FunctionDescriptor starts_with_function() {
 FunctionDescriptor ends_with_function() {
   return {
       .name = "ends_with",
-      .parameters = {{.name = "text", .summary = "A text."}, {.name = "suffix", .summary = "What it may end with."}},
+      .parameters = {{.name = "text", .summary = "A string."},
+                     {.name = "suffix", .summary = "The suffix to test for."}},
       .result = "bool",
-      .summary = "Whether a text ends with another one.",
-      .details = "Compares bytes, so case and accents matter. Every text ends with the empty one. No value for anything but texts.",
+      .summary = "Whether a string ends with a suffix.",
+      .details =
+          "Compares bytes, so case and accents matter. Every string ends with the empty string. No value for anything "
+          "but strings.",
       .example = "ends_with(\"cmd.exe\", \".exe\")",
       .example_result = "true",
       .category = "text",

@@ -37,9 +37,9 @@ FunctionDescriptor first_function() {
   return {
       .name = "first",
       .parameters = {{.name = "array", .summary = "An array."}},
-      .result = "the element's kind",
+      .result = "the element's type",
       .summary = "The first element of an array.",
-      .details = "No value for an empty array and for other kinds.",
+      .details = "No value for an empty array or for other types.",
       .example = "first([4, 5, 6])",
       .example_result = "4",
       .category = "collections",
@@ -51,9 +51,9 @@ FunctionDescriptor last_function() {
   return {
       .name = "last",
       .parameters = {{.name = "array", .summary = "An array."}},
-      .result = "the element's kind",
+      .result = "the element's type",
       .summary = "The last element of an array.",
-      .details = "No value for an empty array and for other kinds.",
+      .details = "No value for an empty array or for other types.",
       .example = "last([4, 5, 6])",
       .example_result = "6",
       .category = "collections",
@@ -64,10 +64,11 @@ FunctionDescriptor last_function() {
 FunctionDescriptor push_function() {
   return {
       .name = "push",
-      .parameters = {{.name = "array", .summary = "An array."}, {.name = "x", .summary = "The element to append, null too."}},
+      .parameters = {{.name = "array", .summary = "An array."},
+                     {.name = "x", .summary = "The element to append, which may be null."}},
       .result = "array",
-      .summary = "A copy of an array with one more element at its end.",
-      .details = "The argument itself does not change. Linear. No value for anything but an array.",
+      .summary = "A copy of an array with one element appended.",
+      .details = "Does not modify the argument. Runs in linear time. No value for anything but an array.",
       .example = "push([1, 2], 3)",
       .example_result = "[1, 2, 3]",
       .category = "collections",
@@ -81,7 +82,9 @@ FunctionDescriptor pop_function() {
       .parameters = {{.name = "array", .summary = "An array."}},
       .result = "array",
       .summary = "A copy of an array without its last element.",
-      .details = "An empty array stays empty; last() gives the element itself. Linear. No value for anything but an array.",
+      .details =
+          "An empty array stays empty. Use last() to get the element itself. Runs in linear time. No value for "
+          "anything but an array.",
       .example = "pop([1, 2, 3])",
       .example_result = "[1, 2]",
       .category = "collections",

@@ -25,9 +25,11 @@ FunctionDescriptor clamp_function() {
                      {.name = "low", .summary = "The lower bound, an int or a float."},
                      {.name = "high", .summary = "The upper bound, an int or a float."}},
       .result = "int or float",
-      .summary = "x, or the bound that it exceeds.",
-      .details = "The result keeps the kind of the argument that it is. NaN stays NaN. No value for anything but numbers. Where low exceeds high, "
-                 "a number below low gives low, any other one high.",
+      .summary = "x, limited to the range from low to high.",
+      .details =
+          "The result has the type of the argument that is returned. NaN stays NaN. No value for anything but numbers. "
+          "If low exceeds "
+          "high, returns low for a number below low, and high otherwise.",
       .example = "clamp(12, 0, 10)",
       .example_result = "10",
       .category = "numbers",

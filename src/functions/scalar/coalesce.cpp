@@ -69,8 +69,8 @@ ColumnPtr columns(ColumnArguments arguments, std::size_t rows) {
 FunctionDescriptor coalesce_function() {
   return {
       .name = "coalesce",
-      .parameters = {{.name = "x", .repeated = true, .summary = "Anything, a missing field too."}},
-      .result = "the kind of the value chosen",
+      .parameters = {{.name = "x", .repeated = true, .summary = "Any value, or a missing field."}},
+      .result = "the type of the selected value",
       .summary = "The first of its arguments that is neither null nor missing.",
       .details = "Null if there is none.",
       .example = "coalesce(null, 3, 4)",
@@ -85,9 +85,10 @@ FunctionDescriptor coalesce_function() {
 FunctionDescriptor if_null_function() {
   return {
       .name = "if_null",
-      .parameters = {{.name = "x", .summary = "Anything, a missing field too."}, {.name = "otherwise", .summary = "What to take in its place."}},
-      .result = "the kind of the value chosen",
-      .summary = "x, or another value where x is null or missing.",
+      .parameters = {{.name = "x", .summary = "Any value, or a missing field."},
+                     {.name = "otherwise", .summary = "The replacement value."}},
+      .result = "the type of the selected value",
+      .summary = "x, or a replacement if x is null or missing.",
       .details = "Null if both are null or missing.",
       .example = "if_null(null, 7)",
       .example_result = "7",

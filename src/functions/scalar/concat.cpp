@@ -25,10 +25,14 @@ Value call(Arguments arguments, const CallContext&) {
 FunctionDescriptor concat_function() {
   return {
       .name = "concat",
-      .parameters = {{.name = "x", .required = false, .repeated = true, .summary = "Arrays only, or anything."}},
+      .parameters =
+          {{.name = "x", .required = false, .repeated = true, .summary = "The arrays or other values to concatenate."}},
       .result = "array or string",
-      .summary = "The elements of several arrays in one array, or the display texts of several values in one text.",
-      .details = "Gives an array if all arguments are arrays. Null shows as null. Without arguments: the empty text.",
+      .summary = "Concatenates arrays into one array, or other values into one string.",
+      .details =
+          "Returns an array if all arguments are arrays. Otherwise, values appear in display form, and null as null. "
+          "Returns the empty "
+          "string if there are no arguments.",
       .example = "concat(\"zone-\", 7)",
       .example_result = "zone-7",
       .category = "text",

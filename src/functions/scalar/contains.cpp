@@ -29,12 +29,14 @@ ColumnPtr columns(ColumnArguments arguments, std::size_t rows) { return test_tex
 FunctionDescriptor contains_function() {
   return {
       .name = "contains",
-      .parameters = {{.name = "container", .summary = "A text, an array or a map."},
-                     {.name = "x", .summary = "The part, the element or the key looked for."}},
+      .parameters = {{.name = "container", .summary = "A string, an array or a map."},
+                     {.name = "x", .summary = "The substring, element or key to find."}},
       .result = "bool",
-      .summary = "Whether a text has a part, an array an element or a map a key.",
-      .details = "Elements are compared as == does: 1 is found where 1.0 is, null where null is. Linear. No value for other kinds, and where "
-                 "a part or a key is no text.",
+      .summary = "Whether a string contains a substring, an array an element, or a map a key.",
+      .details =
+          "Elements are compared with ==: 1 matches 1.0, and null matches null. Runs in linear time. No value for "
+          "other types, or if the "
+          "substring or key is not a string.",
       .example = "contains(\"c:/services.exe\", \"services\")",
       .example_result = "true",
       .category = "collections",

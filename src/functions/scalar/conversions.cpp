@@ -77,11 +77,13 @@ FunctionDescriptor to_int_function() {
   return {
       .name = "to_int",
       .aliases = {"int"},
-      .parameters = {{.name = "x", .summary = "A number, a text or a bool."}},
+      .parameters = {{.name = "x", .summary = "A number, a string or a boolean."}},
       .result = "int",
-      .summary = "A value as an int.",
-      .details = "A float loses its fraction, true is 1, false 0; a text must be an optional sign and decimal digits, nothing else. No value "
-                 "for NaN, for what does not fit 64 bits, for other texts and other kinds; try_int() gives null there.",
+      .summary = "Converts a value to an int.",
+      .details =
+          "Floats are truncated; true is 1 and false is 0. A string must consist of an optional sign and decimal "
+          "digits. No value for NaN, "
+          "values beyond 64 bits, other strings and other types; try_int() returns null in these cases.",
       .example = "to_int(\"-42\")",
       .example_result = "-42",
       .category = "conversion",
@@ -92,10 +94,12 @@ FunctionDescriptor to_int_function() {
 FunctionDescriptor try_int_function() {
   return {
       .name = "try_int",
-      .parameters = {{.name = "x", .summary = "Anything."}},
+      .parameters = {{.name = "x", .summary = "Any value."}},
       .result = "int or null",
-      .summary = "A value as an int, or null where to_int() has no value.",
-      .details = "Converts as to_int() does, but takes an amount such as `$5` for the text that it is. A missing argument gives null too.",
+      .summary = "Converts a value to an int, or returns null if the conversion fails.",
+      .details =
+          "Converts like to_int(), but treats an amount such as `$5` as a plain string. Also returns null for a "
+          "missing argument.",
       .example = "try_int(\"4x\")",
       .example_result = "null",
       .category = "conversion",
@@ -108,11 +112,14 @@ FunctionDescriptor to_float_function() {
   return {
       .name = "to_float",
       .aliases = {"float"},
-      .parameters = {{.name = "x", .summary = "A number, a text or a bool."}},
+      .parameters = {{.name = "x", .summary = "A number, a string or a boolean."}},
       .result = "float",
-      .summary = "A value as a float.",
-      .details = "True is 1, false 0; a text must be a decimal number, with or without sign, fraction and exponent, or inf or nan. An int "
-                 "beyond 2^53 is rounded. No value for other texts and other kinds; try_float() gives null there.",
+      .summary = "Converts a value to a float.",
+      .details =
+          "True is 1 and false is 0. A string must be inf, nan, or a decimal number with an optional sign, fraction "
+          "and exponent. An int "
+          "beyond 2^53 is rounded. No value for other strings and other types; try_float() returns null in these "
+          "cases.",
       .example = "to_float(\"2.5e3\")",
       .example_result = "2500",
       .category = "conversion",
@@ -123,10 +130,12 @@ FunctionDescriptor to_float_function() {
 FunctionDescriptor try_float_function() {
   return {
       .name = "try_float",
-      .parameters = {{.name = "x", .summary = "Anything."}},
+      .parameters = {{.name = "x", .summary = "Any value."}},
       .result = "float or null",
-      .summary = "A value as a float, or null where to_float() has no value.",
-      .details = "Converts as to_float() does, but takes an amount such as `$5` for the text that it is. A missing argument gives null too.",
+      .summary = "Converts a value to a float, or returns null if the conversion fails.",
+      .details =
+          "Converts like to_float(), but treats an amount such as `$5` as a plain string. Also returns null for a "
+          "missing argument.",
       .example = "try_float(\"abc\")",
       .example_result = "null",
       .category = "conversion",

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "data/text.h"
 #include "functions/instant.h"
 #include "functions/zone_argument.h"
 
@@ -58,7 +59,8 @@ std::shared_ptr<const void> prepare_zone(Constants constants) {
 
 std::optional<std::string> check_truncation(Constants constants) {
   if (constants[0] != nullptr && !constants[0]->is_absent() && !truncation_unit(*constants[0])) {
-    return fmt::format("the first argument must be one of the units \"{}\"", fmt::join(truncation_units, "\", \""));
+    return fmt::format("unknown unit `{}`: use one of the units \"{}\"", data::display(*constants[0]),
+                       fmt::join(truncation_units, "\", \""));
   }
   return check_zone_argument(constants, 2);
 }

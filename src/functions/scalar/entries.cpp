@@ -85,10 +85,11 @@ FunctionDescriptor get_function() {
   return {
       .name = "get",
       .parameters = {{.name = "container", .summary = "A map or an array."},
-                     {.name = "key", .summary = "The key of an entry, or the position of an element from 0; negative from the end."}},
-      .result = "the element's kind",
-      .summary = "The value under a key of a map, or the element at a position of an array.",
-      .details = "No value where there is none, and for other kinds.",
+                     {.name = "key",
+                      .summary = "A map key, or a zero-based array index. Negative indexes count from the end."}},
+      .result = "the element's type",
+      .summary = "The value for a map key, or the element at an array index.",
+      .details = "No value if the key or index does not exist, or for other types.",
       .example = "get([4, 5, 6], -1)",
       .example_result = "6",
       .category = "collections",
@@ -100,11 +101,14 @@ FunctionDescriptor set_function() {
   return {
       .name = "set",
       .parameters = {{.name = "container", .summary = "A map or an array."},
-                     {.name = "key", .summary = "The key of an entry, or the position of an element from 0; negative from the end."},
-                     {.name = "value", .summary = "The new value, null too."}},
+                     {.name = "key",
+                      .summary = "A map key, or a zero-based array index. Negative indexes count from the end."},
+                     {.name = "value", .summary = "The new value, which may be null."}},
       .result = "map or array",
       .summary = "A copy of a map or an array with one value replaced.",
-      .details = "A new key is appended to a map; arrays do not grow: no value for a position outside. Linear. No value for other kinds.",
+      .details =
+          "A new key is appended to a map. Arrays do not grow. Runs in linear time. No value for an index out of "
+          "range, or for other types.",
       .example = "set([4, 5, 6], 0, 9)",
       .example_result = "[9, 5, 6]",
       .category = "collections",

@@ -15,8 +15,11 @@ FunctionDescriptor now_function() {
       .name = "now",
       .result = "timestamp",
       .summary = "The engine's clock at the current event.",
-      .details = "In a simulation, and wherever recorded input is replayed, the greatest event time so far; live the wall clock when the "
-                 "event was accepted. The same for everything that one event causes.",
+      .details =
+          "In a simulation or any replay of recorded input, returns the latest event time so far. In a live pipeline, "
+          "returns the "
+          "wall-clock time at which the event was accepted. The value is the same for all processing that one event "
+          "triggers.",
       .example = "type_of(now())",
       .example_result = "timestamp",
       .category = "event",
@@ -30,7 +33,7 @@ FunctionDescriptor event_time_function() {
       .name = "event_time",
       .result = "timestamp",
       .summary = "The timestamp of the current event.",
-      .details = "Of an event that a window, a join or a pattern made: the timestamp that it was given.",
+      .details = "For the result of a window, join or pattern, returns the timestamp assigned to that result.",
       .example = "type_of(event_time())",
       .example_result = "timestamp",
       .category = "event",
@@ -44,7 +47,7 @@ FunctionDescriptor event_type_function() {
       .name = "event_type",
       .result = "string",
       .summary = "The type of the current event.",
-      .details = "Of an event that comes from another stream: that stream's name.",
+      .details = "For an event from another stream, returns that stream's name.",
       .example = "type_of(event_type())",
       .example_result = "string",
       .category = "event",

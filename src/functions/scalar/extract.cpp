@@ -1,4 +1,5 @@
 // extract(text, pattern): what the named groups of a regular expression match, as a map.
+#include "data/text.h"
 #include "functions/vocabulary.h"
 #include "regex/named_groups.h"
 
@@ -34,7 +35,7 @@ std::shared_ptr<const void> prepare(Constants constants) {
 std::optional<std::string> check(Constants constants) {
   const Value* pattern = constants[1];
   if (pattern == nullptr) return std::nullopt;
-  if (pattern->kind() != Kind::text) return "the pattern must be a text";
+  if (pattern->kind() != Kind::text) return "the pattern must be a string, found " + data::display(*pattern);
   const NamedGroups groups(pattern->as_text());
   return groups.error().empty() ? std::nullopt : std::optional(groups.error());
 }
@@ -44,12 +45,15 @@ std::optional<std::string> check(Constants constants) {
 FunctionDescriptor extract_function() {
   return {
       .name = "extract",
-      .parameters = {{.name = "text", .summary = "The text to search."},
-                     {.name = "pattern", .summary = "A regular expression with named groups, (?<name>...) or (?P<name>...)."}},
+      .parameters = {{.name = "text", .summary = "The string to search."},
+                     {.name = "pattern",
+                      .summary = "A regular expression with named groups, (?<name>...) or (?P<name>...)."}},
       .result = "map",
-      .summary = "What the named groups of a regular expression match in a text, or null where it does not match.",
-      .details = "The first match anywhere in the text counts; a group that took no part in it is null. Values are texts. Syntax as for "
-                 "regex_match. The operator .extract adds the groups to the event as fields.",
+      .summary = "The named groups that a regular expression captures in a string, or null if there is no match.",
+      .details =
+          "Uses the first match anywhere in the string. A group that does not participate in the match is null. Values "
+          "are strings. The "
+          "syntax is that of regex_match. The operator .extract adds the groups to the event as fields.",
       .example = "extract(\"Failed password for root from 1.2.3.4\", \"for (?<user>\\\\S+) from (?<ip>\\\\S+)\").user",
       .example_result = "root",
       .category = "text",

@@ -27,12 +27,15 @@ Value call(Arguments arguments, const CallContext&) {
 FunctionDescriptor format_function() {
   return {
       .name = "format",
-      .parameters = {{.name = "template", .summary = "A text with a {} for every value."},
-                     {.name = "x", .required = false, .repeated = true, .summary = "What to put in the place of the next {}."}},
+      .parameters =
+          {{.name = "template", .summary = "A string with a {} placeholder for each value."},
+           {.name = "x", .required = false, .repeated = true, .summary = "The value for the next {} placeholder."}},
       .result = "string",
-      .summary = "A text with values put in its {} places, in order.",
-      .details = "Values show as to_string() gives them. Places without a value stay as they are, surplus values are left out. No value if "
-                 "the template is no text or one of the values is missing.",
+      .summary = "Replaces the {} placeholders in a string with values, in order.",
+      .details =
+          "Values are formatted as by to_string(). Surplus placeholders are unchanged, and surplus values are ignored. "
+          "No value if the "
+          "template is not a string or any value is missing.",
       .example = "format(\"{} of {}\", 3, 7.5)",
       .example_result = "3 of 7.5",
       .category = "text",

@@ -58,11 +58,11 @@ FunctionDescriptor haversine_km_function() {
   return {
       .name = "haversine_km",
       .parameters = {{.name = "lat1", .summary = "The latitude of the first point, in degrees."},
-                     {.name = "lon1", .summary = "Its longitude, in degrees."},
+                     {.name = "lon1", .summary = "The longitude of the first point, in degrees."},
                      {.name = "lat2", .summary = "The latitude of the second point."},
-                     {.name = "lon2", .summary = "Its longitude."}},
+                     {.name = "lon2", .summary = "The longitude of the second point."}},
       .result = "float",
-      .summary = "The great-circle distance between two points on Earth, in kilometres.",
+      .summary = "The great-circle distance between two points on Earth, in kilometers.",
       .details =
           "Uses a sphere with a radius of 6,371 km, which is accurate to about 0.5 %. No value for a latitude outside "
           "-90 to 90, and for anything but numbers.",

@@ -29,11 +29,11 @@ ColumnPtr timestamps_unchanged(ColumnArguments arguments, std::size_t) {
 FunctionDescriptor duration_between_function() {
   return {
       .name = "duration_between",
-      .parameters = {{.name = "a", .summary = "A timestamp, or a text such as 2024-02-29 10:30:15.", .is_time = true},
-                     {.name = "b", .summary = "Likewise.", .is_time = true}},
+      .parameters = {{.name = "a", .summary = "A timestamp, or a string such as 2024-02-29 10:30:15.", .is_time = true},
+                     {.name = "b", .summary = "A second timestamp or string.", .is_time = true}},
       .result = "duration",
-      .summary = "The time between two points in time, whichever comes first.",
-      .details = "Never negative. Strings are parsed as by timestamp(). No value for other kinds.",
+      .summary = "The duration between two points in time, in either order.",
+      .details = "Never negative. Strings are parsed as by timestamp(). No value for other types.",
       .example = "duration_between(\"2024-02-29 10:00:00\", \"2024-02-29 09:30:00\")",
       .example_result = "30m",
       .category = "time",
@@ -45,14 +45,16 @@ FunctionDescriptor timestamp_function() {
   return {
       .name = "timestamp",
       .parameters = {{.name = "time",
-                      .summary = "A text such as 2024-02-29 10:30:15, or a timestamp.",
+                      .summary = "A string such as 2024-02-29 10:30:15, or a timestamp.",
                       .is_time = true}},
       .result = "timestamp",
-      .summary = "A text as a timestamp.",
+      .summary = "Converts a string to a timestamp.",
       .details =
           "Uses the format, day/month order and time zone of the input's event times; the default zone is UTC. A date "
-          "such as 3/2/2024 has no value unless the input decides the order. A timestamp is unchanged. No value for "
-          "other kinds, except a number in the field that supplies the event time.",
+          "such as 3/2/2024 has no "
+          "value unless the input determines the order. A timestamp is unchanged. No value for other types, except a "
+          "number in the field that "
+          "supplies the event time.",
       .example = "timestamp(\"2024-02-29 10:30:00\")",
       .example_result = "@2024-02-29T10:30:00Z",
       .category = "time",

@@ -38,7 +38,7 @@ FunctionDescriptor parse_json_function() {
 FunctionDescriptor to_json_function() {
   return {
       .name = "to_json",
-      .parameters = {{.name = "value", .summary = "A value of any kind."}},
+      .parameters = {{.name = "value", .summary = "A value of any type."}},
       .result = "string",
       .summary = "Serializes a value as JSON.",
       .details =

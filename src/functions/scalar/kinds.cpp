@@ -48,7 +48,7 @@ template <Kind kind>
 FunctionDescriptor describe(std::string_view name, std::string_view summary, std::string_view example, std::string_view details) {
   return {
       .name = name,
-      .parameters = {{.name = "x", .summary = "Anything, a missing field too."}},
+      .parameters = {{.name = "x", .summary = "Any value, or a missing field."}},
       .result = "bool",
       .summary = summary,
       .details = details,
@@ -68,9 +68,9 @@ constexpr std::string_view false_for_null = "False for null and for a missing fi
 FunctionDescriptor type_of_function() {
   return {
       .name = "type_of",
-      .parameters = {{.name = "x", .summary = "Anything, a missing field too."}},
+      .parameters = {{.name = "x", .summary = "Any value, or a missing field."}},
       .result = "string",
-      .summary = "The name of a value's kind.",
+      .summary = "The name of a value's type.",
       .details = "One of null, bool, int, float, string, timestamp, duration, array, map; null for a missing field.",
       .example = "type_of(2.0)",
       .example_result = "float",
@@ -93,11 +93,11 @@ FunctionDescriptor is_float_function() {
 }
 
 FunctionDescriptor is_string_function() {
-  return describe<Kind::text>("is_string", "Whether a value is a text.", "is_string(\"a\")", false_for_null);
+  return describe<Kind::text>("is_string", "Whether a value is a string.", "is_string(\"a\")", false_for_null);
 }
 
 FunctionDescriptor is_bool_function() {
-  return describe<Kind::boolean>("is_bool", "Whether a value is true or false.", "is_bool(false)", false_for_null);
+  return describe<Kind::boolean>("is_bool", "Whether a value is a boolean.", "is_bool(false)", false_for_null);
 }
 
 FunctionDescriptor is_array_function() {

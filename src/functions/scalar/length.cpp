@@ -35,10 +35,10 @@ Value call_count(Arguments arguments, const CallContext&) {
 FunctionDescriptor len_function() {
   return {
       .name = "len",
-      .parameters = {{.name = "x", .summary = "A text, an array or a map."}},
+      .parameters = {{.name = "x", .summary = "A string, an array or a map."}},
       .result = "int",
-      .summary = "The number of characters of a text, of elements of an array or of entries of a map.",
-      .details = "Characters are Unicode code points. Linear in the length of a text. No value for other kinds.",
+      .summary = "The number of characters in a string, elements in an array or entries in a map.",
+      .details = "Characters are Unicode code points. Runs in linear time for strings. No value for other types.",
       .example = "len(\"año\")",
       .example_result = "3",
       .category = "collections",
@@ -53,7 +53,7 @@ FunctionDescriptor count_function() {
       .parameters = {{.name = "array", .summary = "An array."}},
       .result = "int",
       .summary = "The number of elements of an array.",
-      .details = "Null elements count. No value for anything but an array; len() takes texts and maps too.",
+      .details = "Null elements count. No value for anything but an array; len() also accepts strings and maps.",
       .example = "count([4, null, 6])",
       .example_result = "3",
       .category = "collections",

@@ -50,12 +50,15 @@ FunctionDescriptor describe(std::string_view name, std::vector<std::string_view>
   return {
       .name = name,
       .aliases = std::move(aliases),
-      .parameters = {{.name = "text", .summary = "A text."}},
+      .parameters = {{.name = "text", .summary = "A string."}},
       .result = "string",
       .summary = summary,
-      .details = "Character by character, without regard to language: Latin (with Latin-1, Extended-A, Vietnamese and Romanian letters), Greek, "
-                 "Cyrillic and Armenian letters by Unicode's simple mapping; everything else stays, also a sharp s, which has no single "
-                 "upper case. No value for anything but a text.",
+      .details =
+          "Applies Unicode's simple, locale-independent case mapping to Latin (including Latin-1, Extended-A, "
+          "Vietnamese and Romanian), "
+          "Greek, Cyrillic and Armenian letters. Other characters are unchanged, including the sharp s, which has no "
+          "single uppercase "
+          "character. No value for anything but a string.",
       .example = example,
       .example_result = example_result,
       .category = "text",
@@ -67,11 +70,13 @@ FunctionDescriptor describe(std::string_view name, std::vector<std::string_view>
 }  // namespace
 
 FunctionDescriptor lower_function() {
-  return describe<Lower>("lower", {"lowercase", "to_lower"}, "The text in lower case.", "lower(\"ÉTÉ 7\")", "été 7");
+  return describe<Lower>("lower", {"lowercase", "to_lower"}, "Converts a string to lowercase.", "lower(\"ÉTÉ 7\")",
+                         "été 7");
 }
 
 FunctionDescriptor upper_function() {
-  return describe<Upper>("upper", {"uppercase", "to_upper"}, "The text in upper case.", "upper(\"ok 7\")", "OK 7");
+  return describe<Upper>("upper", {"uppercase", "to_upper"}, "Converts a string to uppercase.", "upper(\"ok 7\")",
+                         "OK 7");
 }
 
 }  // namespace varpulis::functions

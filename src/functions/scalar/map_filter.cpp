@@ -30,10 +30,12 @@ FunctionDescriptor map_function() {
   return {
       .name = "map",
       .parameters = {{.name = "array", .summary = "An array."},
-                     {.name = "lambda", .kind = ParameterKind::lambda, .summary = "What to compute from each element: x => e."}},
+                     {.name = "lambda",
+                      .kind = ParameterKind::lambda,
+                      .summary = "The function to apply to each element: x => e."}},
       .result = "array",
-      .summary = "What a lambda makes of each element of an array.",
-      .details = "Elements for which the lambda has no value are left out. No value for anything but an array.",
+      .summary = "Applies a lambda to each element of an array.",
+      .details = "Elements for which the lambda has no value are omitted. No value for anything but an array.",
       .example = "[1, 2, 3].map(x => x * 2)",
       .example_result = "[2, 4, 6]",
       .category = "collections",
@@ -45,10 +47,14 @@ FunctionDescriptor filter_function() {
   return {
       .name = "filter",
       .parameters = {{.name = "array", .summary = "An array."},
-                     {.name = "lambda", .kind = ParameterKind::lambda, .summary = "The condition that an element has to meet: x => c."}},
+                     {.name = "lambda",
+                      .kind = ParameterKind::lambda,
+                      .summary = "The condition that an element must satisfy: x => c."}},
       .result = "array",
       .summary = "The elements of an array for which a lambda is true.",
-      .details = "Anything but true, also no value, leaves the element out. No value for anything but an array.",
+      .details =
+          "An element is omitted if the lambda returns anything but true or has no value. No value for anything but an "
+          "array.",
       .example = "[1, 2, 3].filter(x => x != 2)",
       .example_result = "[1, 3]",
       .category = "collections",

@@ -101,8 +101,10 @@ FunctionDescriptor describe(std::string_view name, std::string_view summary, std
                      {.name = "b", .required = false, .summary = "An int or a float."}},
       .result = "int or float",
       .summary = summary,
-      .details = "Takes durations as well. A NaN gives way to the other number. Elements of an array that are no numbers are passed over. No value for an array without "
-                 "numbers and for other kinds.",
+      .details =
+          "Also accepts durations. If one number is NaN, returns the other. Skips non-numeric array elements. No value "
+          "for an array "
+          "without numbers or for other types.",
       .example = example,
       .example_result = example_result,
       .category = "numbers",

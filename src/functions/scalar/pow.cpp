@@ -23,11 +23,14 @@ Value call(Arguments arguments, const CallContext&) {
 FunctionDescriptor pow_function() {
   return {
       .name = "pow",
-      .parameters = {{.name = "base", .summary = "An int or a float."}, {.name = "exponent", .summary = "An int or a float."}},
+      .parameters = {{.name = "base", .summary = "An int or a float."},
+                     {.name = "exponent", .summary = "An int or a float."}},
       .result = "int or float",
       .summary = "base to the power of exponent, as ** computes it.",
-      .details = "Two ints are computed as floats and truncated to an int: pow(2, -1) is 0, and from 2^53 on the last digits are not exact. "
-                 "No value where that does not fit 64 bits, and for anything but numbers.",
+      .details =
+          "Two ints are computed as floats and truncated to an int: pow(2, -1) is 0, and results of 2^53 or more may "
+          "be inexact. No value "
+          "if that result exceeds 64 bits, or for anything but numbers.",
       .example = "pow(2, 10)",
       .example_result = "1024",
       .category = "numbers",

@@ -32,8 +32,10 @@ FunctionDescriptor uuid_function() {
       .name = "uuid",
       .result = "string",
       .summary = "An identifier in the form of a random (version 4) UUID.",
-      .details = "Derived from the seed, the stream, the event's position and the place of the call: different for every call, the same when "
-                 "the same input is replayed. Not a secret.",
+      .details =
+          "Derived from the seed, the stream, the event's position and the call site. The value differs for every call "
+          "and is reproduced "
+          "when the same input is replayed. Do not use it as a secret.",
       .example = "len(uuid())",
       .example_result = "36",
       .category = "event",
@@ -46,9 +48,11 @@ FunctionDescriptor random_function() {
   return {
       .name = "random",
       .result = "float",
-      .summary = "A number from 0 up to, but not including, 1, equally distributed.",
-      .details = "Derived from the seed, the stream, the event's position and the place of the call: different for every call, the same when "
-                 "the same input is replayed. Not fit for secrets.",
+      .summary = "A uniformly distributed number from 0 (inclusive) to 1 (exclusive).",
+      .details =
+          "Derived from the seed, the stream, the event's position and the call site. The value differs for every call "
+          "and is reproduced "
+          "when the same input is replayed. Not cryptographically secure.",
       .example = "random() < 1",
       .example_result = "true",
       .category = "event",

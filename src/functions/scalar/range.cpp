@@ -26,12 +26,15 @@ Value call(Arguments arguments, const CallContext&) {
 FunctionDescriptor range_function() {
   return {
       .name = "range",
-      .parameters = {{.name = "a", .summary = "The first int; the end (from 0) if it is the only argument."},
-                     {.name = "b", .required = false, .summary = "The int after the last one."}},
+      .parameters = {{.name = "a",
+                      .summary = "The start (inclusive). With one argument, the end of a range that starts at 0."},
+                     {.name = "b", .required = false, .summary = "The end (exclusive)."}},
       .result = "array",
-      .summary = "The ints from 0 up to, but not including, a, or from a up to, but not including, b.",
-      .details = "Empty where the end is not above the start. No value beyond 10,000,000 elements and for anything but ints. Loops over "
-                 "a..b need no array.",
+      .summary = "The integers from 0 to a, or from a to b, excluding the end.",
+      .details =
+          "Empty if the end is not greater than the start. No value for more than 10,000,000 elements or for anything "
+          "but ints. Loops over "
+          "a..b do not allocate an array.",
       .example = "range(2, 5)",
       .example_result = "[2, 3, 4]",
       .category = "collections",

@@ -1,6 +1,7 @@
 // regex_match(text, pattern): RE2 regular expressions, which need linear time on hostile input.
 #include <re2/re2.h>
 
+#include "data/text.h"
 #include "functions/vocabulary.h"
 #include "regex/named_groups.h"
 
@@ -30,10 +31,10 @@ std::shared_ptr<const void> prepare(Constants constants) {
 std::optional<std::string> check(Constants constants) {
   const Value* pattern = constants[1];
   if (pattern == nullptr) return std::nullopt;
-  if (pattern->kind() != Kind::text) return "the pattern must be a text";
+  if (pattern->kind() != Kind::text) return "the pattern must be a string, found " + data::display(*pattern);
   const auto expression = compile(pattern->as_text());
   if (expression->ok()) return std::nullopt;
-  return "the pattern is not a regular expression: " + expression->error();
+  return "invalid regular expression: " + expression->error();
 }
 
 }  // namespace
@@ -41,12 +42,16 @@ std::optional<std::string> check(Constants constants) {
 FunctionDescriptor regex_match_function() {
   return {
       .name = "regex_match",
-      .parameters = {{.name = "text", .summary = "The text to search."}, {.name = "pattern", .summary = "A regular expression."}},
+      .parameters = {{.name = "text", .summary = "The string to search."},
+                     {.name = "pattern", .summary = "A regular expression."}},
       .result = "bool",
-      .summary = "Whether a regular expression matches anywhere in a text.",
-      .details = "Syntax of RE2: Perl's without look-around and back references; ^ and $ bind it to the ends, (?i) ignores case. Time is linear "
-                 "in the text. A constant pattern is compiled once, any other one for every event. No value for anything but texts and for "
-                 "patterns that are not valid.",
+      .summary = "Whether a regular expression matches anywhere in a string.",
+      .details =
+          "Uses RE2 syntax, which is Perl's without lookaround and backreferences. ^ and $ anchor the match, and (?i) "
+          "ignores case. Runs "
+          "in time linear in the string's length. A constant pattern is compiled once; other patterns are compiled for "
+          "every event. No "
+          "value for an invalid pattern or for anything but strings.",
       .example = "regex_match(\"host-042\", \"^host-[0-9]+$\")",
       .example_result = "true",
       .category = "text",

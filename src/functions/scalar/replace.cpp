@@ -40,13 +40,15 @@ Value call(Arguments arguments, const CallContext&) {
 FunctionDescriptor replace_function() {
   return {
       .name = "replace",
-      .parameters = {{.name = "text", .summary = "The text to change."},
-                     {.name = "from", .summary = "What to replace."},
-                     {.name = "to", .summary = "What to put in its place."}},
+      .parameters = {{.name = "text", .summary = "The input string."},
+                     {.name = "from", .summary = "The substring to replace."},
+                     {.name = "to", .summary = "The replacement."}},
       .result = "string",
-      .summary = "The text with all occurrences of one text replaced by another.",
-      .details = "From left to right; what was put in is not searched again. An empty text is found before every character and at the end. No "
-                 "value for anything but texts.",
+      .summary = "Replaces all occurrences of a substring.",
+      .details =
+          "Scans from left to right and does not rescan replacements. The empty string matches before every character "
+          "and at the end. No "
+          "value for anything but strings.",
       .example = "replace(\"a-b-c\", \"-\", \"+\")",
       .example_result = "a+b+c",
       .category = "text",

@@ -29,10 +29,11 @@ Value call(Arguments arguments, const CallContext&) {
 FunctionDescriptor reverse_function() {
   return {
       .name = "reverse",
-      .parameters = {{.name = "x", .summary = "An array or a text."}},
+      .parameters = {{.name = "x", .summary = "An array or a string."}},
       .result = "array or string",
-      .summary = "The elements of an array, or the characters of a text, in reverse order.",
-      .details = "Characters are code points: an accent that is a character of its own ends up before its letter. No value for other kinds.",
+      .summary = "The elements of an array, or the characters of a string, in reverse order.",
+      .details =
+          "Characters are code points, so a combining accent ends up before its letter. No value for other types.",
       .example = "reverse([1, 2, 3])",
       .example_result = "[3, 2, 1]",
       .category = "collections",

@@ -44,7 +44,7 @@ FunctionDescriptor describe(std::string_view name, std::string_view summary, std
       .parameters = {{.name = "x", .summary = "An int or a float."}},
       .result = "int",
       .summary = summary,
-      .details = "An int stays as it is. No value for NaN, for infinities, for results beyond 64 bits and for anything but a number.",
+      .details = "An int is unchanged. No value for NaN, infinities, results beyond 64 bits or anything but a number.",
       .example = example,
       .example_result = example_result,
       .category = "numbers",
@@ -55,12 +55,17 @@ FunctionDescriptor describe(std::string_view name, std::string_view summary, std
 
 }  // namespace
 
-FunctionDescriptor floor_function() { return describe<down>("floor", "The greatest int that is not above x.", "floor(-2.5)", "-3"); }
+FunctionDescriptor floor_function() {
+  return describe<down>("floor", "The largest integer less than or equal to x.", "floor(-2.5)", "-3");
+}
 
-FunctionDescriptor ceil_function() { return describe<up>("ceil", "The smallest int that is not below x.", "ceil(-2.5)", "-2"); }
+FunctionDescriptor ceil_function() {
+  return describe<up>("ceil", "The smallest integer greater than or equal to x.", "ceil(-2.5)", "-2");
+}
 
 FunctionDescriptor round_function() {
-  return describe<half_away_from_zero>("round", "The nearest int; halves go away from zero.", "round(2.5)", "3");
+  return describe<half_away_from_zero>("round", "The nearest integer; halves are rounded away from zero.", "round(2.5)",
+                                       "3");
 }
 
 }  // namespace varpulis::functions

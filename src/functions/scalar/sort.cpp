@@ -31,12 +31,15 @@ Value call(Arguments arguments, const CallContext&) {
 FunctionDescriptor sort_function() {
   return {
       .name = "sort",
-      .parameters = {{.name = "array", .summary = "An array, best of numbers, of texts, of timestamps or of durations."}},
+      .parameters = {{.name = "array", .summary = "An array, typically of numbers, strings, timestamps or durations."}},
       .result = "array",
       .summary = "The elements of an array in ascending order.",
-      .details = "Numbers by value, ints and floats together; texts by bytes; equal elements keep their order. Where neighbours have no order "
-                 "(different kinds, null, bools, NaN, arrays, maps) the parts before and after are sorted on their own. No value for "
-                 "anything but an array.",
+      .details =
+          "Sorts numbers by value (ints and floats together) and strings by bytes. The sort is stable. Where adjacent "
+          "elements are not "
+          "comparable (different types, null, booleans, NaN, arrays, maps), the segments before and after are sorted "
+          "separately. No value "
+          "for anything but an array.",
       .example = "sort([3, 1.5, 2])",
       .example_result = "[1.5, 2, 3]",
       .category = "collections",

@@ -50,11 +50,14 @@ Value call_join(Arguments arguments, const CallContext&) {
 FunctionDescriptor split_function() {
   return {
       .name = "split",
-      .parameters = {{.name = "text", .summary = "The text to cut."}, {.name = "separator", .summary = "The text to cut at."}},
+      .parameters = {{.name = "text", .summary = "The string to split."},
+                     {.name = "separator", .summary = "The string at which to split."}},
       .result = "array",
-      .summary = "The parts of a text between the occurrences of a separator.",
-      .details = "Always one part more than there are separators, empty ones included. An empty separator stands before every character and at "
-                 "the end. No value for anything but texts.",
+      .summary = "Splits a string at each occurrence of a separator.",
+      .details =
+          "Returns one more substring than there are separators, including empty substrings. An empty separator "
+          "matches before every "
+          "character and at the end. No value for anything but strings.",
       .example = "split(\"a,b,,c\", \",\")",
       .example_result = "[\"a\", \"b\", \"\", \"c\"]",
       .category = "text",
@@ -65,11 +68,14 @@ FunctionDescriptor split_function() {
 FunctionDescriptor join_function() {
   return {
       .name = "join",
-      .parameters = {{.name = "array", .summary = "The elements to put together, of any kind."},
-                     {.name = "separator", .summary = "The text between them."}},
+      .parameters = {{.name = "array", .summary = "The elements to join, of any type."},
+                     {.name = "separator", .summary = "The string to insert between elements."}},
       .result = "string",
-      .summary = "The display texts of an array's elements with a separator between them.",
-      .details = "Texts stand without quotes, null as null. Empty for an empty array. No value for other kinds.",
+      .summary = "Joins the elements of an array into a string, with a separator between them.",
+      .details =
+          "Elements appear in display form: strings without quotes, and null as null. Returns the empty string for an "
+          "empty array. No "
+          "value for other types.",
       .example = "join([1, \"b\", 2.5], \"-\")",
       .example_result = "1-b-2.5",
       .category = "text",

@@ -44,10 +44,11 @@ FunctionDescriptor sum_function() {
       .result = "float",
       .summary = "The sum of the numbers of an array.",
       .details =
-          "0 for an array without numbers; elements of other kinds are passed over, NaN is not. The exact sum, rounded "
-          "once; of durations "
-          "a duration. A sum of ints that no float holds exactly is an int, and has no value beyond 64 bits. No value "
-          "for texts without a number, and for anything but an array.",
+          "Skips elements of other types, but not NaN. Returns 0 for an array without numbers, and a duration for "
+          "durations. The sum is exact and "
+          "rounded once. An integer sum that a float cannot represent exactly is an int, and has no value beyond 64 "
+          "bits. No value for an array "
+          "that has strings but no numbers, or for anything but an array.",
       .example = "sum([1, 2.5, 3])",
       .example_result = "6.5",
       .category = "collections",
@@ -61,8 +62,10 @@ FunctionDescriptor avg_function() {
       .parameters = {{.name = "array", .summary = "An array."}},
       .result = "float",
       .summary = "The arithmetic mean of the numbers of an array.",
-      .details = "0 for an array without numbers; elements of other kinds are passed over, NaN is not. Of durations a duration. No value "
-                 "for texts without a number, and for anything but an array.",
+      .details =
+          "Skips elements of other types, but not NaN. Returns 0 for an array without numbers, and a duration for "
+          "durations. No value for "
+          "an array that has strings but no numbers, or for anything but an array.",
       .example = "avg([1, 2, 6])",
       .example_result = "3",
       .category = "collections",
@@ -76,7 +79,9 @@ FunctionDescriptor variance_function() {
       .parameters = {{.name = "array", .summary = "An array."}},
       .result = "float",
       .summary = "The sample variance (n - 1) of the numbers of an array.",
-      .details = "Elements of other kinds are passed over, NaN is not. No value for fewer than two numbers and for anything but an array.",
+      .details =
+          "Skips elements of other types, but not NaN. No value for fewer than two numbers or for anything but an "
+          "array.",
       .example = "variance([2, 4])",
       .example_result = "2",
       .category = "collections",

@@ -26,13 +26,17 @@ Value call(Arguments arguments, const CallContext&) {
 FunctionDescriptor substring_function() {
   return {
       .name = "substring",
-      .parameters = {{.name = "text", .summary = "A text."},
-                     {.name = "start", .summary = "Position of the first character, from 0."},
-                     {.name = "end", .required = false, .summary = "Position after the last character; default: the end of the text."}},
+      .parameters = {{.name = "text", .summary = "A string."},
+                     {.name = "start", .summary = "The zero-based position of the first character."},
+                     {.name = "end",
+                      .required = false,
+                      .summary = "The position after the last character. Default: the end of the string."}},
       .result = "string",
-      .summary = "The characters of a text from one position up to, but not including, another.",
-      .details = "Positions before the start or past the end of the text are moved there; empty where end is not above start. Slices, "
-                 "text[start:end], count negative positions from the end instead. No value for other kinds.",
+      .summary = "The characters of a string from start (inclusive) to end (exclusive).",
+      .details =
+          "Positions outside the string are clamped. The result is empty if end is not greater than start. In "
+          "contrast, slices "
+          "(text[start:end]) count negative positions from the end. No value for other types.",
       .example = "substring(\"señal\", 1, 3)",
       .example_result = "eñ",
       .category = "text",

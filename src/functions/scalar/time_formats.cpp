@@ -35,7 +35,8 @@ std::shared_ptr<const void> prepare_format(Constants constants) {
 template <CompileFormat Compile>
 std::optional<std::string> check_format(Constants constants) {
   if (constants[1] != nullptr && !constants[1]->is_absent()) {
-    if (constants[1]->kind() != Kind::text) return "the format must be a string such as \"%Y-%m-%d %H:%M\"";
+    if (constants[1]->kind() != Kind::text)
+      return "the format must be a string such as \"%Y-%m-%d %H:%M\", found " + data::display(*constants[1]);
     if (const Result<TimeFormat> format = Compile(constants[1]->as_text()); !format) return format.error().message();
   }
   return check_zone_argument(constants, 2);
@@ -73,8 +74,9 @@ FunctionDescriptor format_time_function() {
       .result = "string",
       .summary = "Formats a point in time.",
       .details =
-          "Accepts the letters of --time-format. Names are English, %f has six digits, and %Z is UTC or the offset. No "
-          "value for an invalid format or zone.",
+          "Accepts the specifiers of --time-format. Names are English, %f has six digits, and %Z is UTC or the offset. "
+          "No value for an invalid "
+          "format or zone.",
       .example = R"(format_time("2024-02-29T23:30:00Z", "%a %d.%m. %H:%M", "+01:00"))",
       .example_result = "Fri 01.03. 00:30",
       .category = "time",
@@ -91,13 +93,13 @@ FunctionDescriptor parse_time_function() {
                      {.name = "format", .summary = "As for --time-format, with a year: %d/%m/%Y %H:%M."},
                      {.name = "zone",
                       .required = false,
-                      .summary = "The time zone of a text without an offset. Default: UTC."}},
+                      .summary = "The time zone of a string without an offset. Default: UTC."}},
       .result = "timestamp",
       .summary = "Parses a time in the given format.",
       .details =
-          "Ignores the format and zone of the input. A local time that occurs twice is the first occurrence. No value "
-          "for a text that does not match, "
-          "or for an invalid format or zone.",
+          "Ignores the format and zone of the input. An ambiguous local time resolves to its first occurrence. No "
+          "value for a string that does "
+          "not match, or for an invalid format or zone.",
       .example = R"(parse_time("3/2/2024 10:30", "%m/%d/%Y %H:%M", "+01:00"))",
       .example_result = "@2024-03-02T09:30:00Z",
       .category = "time",

@@ -31,10 +31,12 @@ FunctionDescriptor to_string_function() {
   return {
       .name = "to_string",
       .aliases = {"str"},
-      .parameters = {{.name = "x", .summary = "Anything."}},
+      .parameters = {{.name = "x", .summary = "Any value."}},
       .result = "string",
-      .summary = "The display text of a value, as .print shows it.",
-      .details = "A text is its own display text; inside arrays and maps texts have quotes. An integral float shows no point. Null gives null.",
+      .summary = "Converts a value to its display form, as .print shows it.",
+      .details =
+          "A string is unchanged; strings inside arrays and maps are quoted. An integral float has no decimal point. "
+          "Null becomes null.",
       .example = "to_string(2.0)",
       .example_result = "2",
       .category = "conversion",

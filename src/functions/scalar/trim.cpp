@@ -28,10 +28,13 @@ Value call(Arguments arguments, const CallContext&) {
 FunctionDescriptor trim_function() {
   return {
       .name = "trim",
-      .parameters = {{.name = "text", .summary = "A text."}},
+      .parameters = {{.name = "text", .summary = "A string."}},
       .result = "string",
-      .summary = "The text without white space at both ends.",
-      .details = "White space is what Unicode calls so: blanks, tabs, line ends, no-break and typographic spaces. No value for anything but a text.",
+      .summary = "Removes leading and trailing whitespace from a string.",
+      .details =
+          "Uses the Unicode definition of whitespace: spaces, tabs, line breaks, and no-break and typographic spaces. "
+          "No value for "
+          "anything but a string.",
       .example = "trim(\"  pump 7 \")",
       .example_result = "pump 7",
       .category = "text",

@@ -22,8 +22,11 @@ FunctionDescriptor unique_function() {
       .name = "unique",
       .parameters = {{.name = "array", .summary = "An array."}},
       .result = "array",
-      .summary = "The different values of an array, in the order in which they first come.",
-      .details = "Different as == tells: of 1 and 1.0 the first one stays, NaN and null come once. No value for anything but an array.",
+      .summary = "The distinct values of an array, in order of first occurrence.",
+      .details =
+          "Values are compared with ==, so only the first of 1 and 1.0 remains. NaN and null each appear at most once. "
+          "No value for "
+          "anything but an array.",
       .example = "unique([3, 1, 3, 1.0])",
       .example_result = "[3, 1]",
       .category = "collections",

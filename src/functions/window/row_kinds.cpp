@@ -48,7 +48,8 @@ Result<void> RowKinds::load(state::SnapshotReader& from) {
     std::uint64_t kind = 0, rows = 0;
     VARPULIS_CHECK(from.get(kind));
     VARPULIS_CHECK(from.get(rows));
-    if (kind >= rows_.size()) return Error(ErrorCode::invalid_data, "unknown kind of row in the state of an aggregate");
+    if (kind >= rows_.size())
+      return Error(ErrorCode::invalid_data, "corrupt snapshot: unknown row type in the state of an aggregate");
     add(static_cast<Quantity>(kind), rows);
   }
   return {};
