@@ -34,7 +34,11 @@ void Catalog::add(OperatorDescriptor descriptor) { operators_.add(std::move(desc
 void Catalog::add(ConnectorDescriptor descriptor) {
   if (descriptor.is_source) add_message_parameters(descriptor);
   if (std::ranges::any_of(descriptor.parameters, &ConnectorParameter::secret)) {
-    descriptor.parameters.push_back({.name = "profile", .in_from = false, .in_to = false, .summary = "Name of a profile in the file of `--credentials`, whose properties count before these parameters."});
+    descriptor.parameters.push_back({.name = "profile",
+                                     .in_from = false,
+                                     .in_to = false,
+                                     .summary = "The name of a profile in the "
+                                                "`--credentials` file. Its properties override these parameters."});
   }
   const auto list_formats = [this](std::string_view& summary, std::string_view mark, codec::FormatUse use) {
     if (const std::size_t at = summary.find(mark); at != std::string_view::npos)

@@ -8,24 +8,26 @@ namespace {
 constexpr ConnectorParameter parameter(std::string_view name, ParameterKind kind, std::string_view summary) { return {.name = name, .kind = kind, .in_to = false, .summary = summary}; }
 
 constexpr ConnectorParameter parameters[] = {
-    parameter("format", ParameterKind::text, "How messages are written: {source formats}. Default: json."),
-    parameter(
-        "columns", ParameterKind::names,
-        "Of csv and w3c: the names of the columns, a list or a header line; without it each message begins with one. "
-        "Rows have these fields, also `event_type` and `timestamp`."),
-    parameter("decimal", ParameterKind::text, "Of csv: point (without it) or comma."),
+    parameter("format", ParameterKind::text, "The message format: {source formats}. Default: json."),
+    parameter("columns", ParameterKind::names,
+              "For csv and w3c: the column names, as an array or a header line. Rows have these fields, including "
+              "`event_type` and `timestamp`. "
+              "Default: each message starts with a header line."),
+    parameter("decimal", ParameterKind::text, "For csv: the decimal separator, point or comma. Default: point."),
     parameter("records", ParameterKind::text,
-              "For JSON and MessagePack: the list in each message whose elements are the events, such as Records[]. "
-              "For XML: the path of those elements."),
+              "For JSON and MessagePack: the array in each message that holds the events, such as Records[]. For XML: "
+              "the path of the event "
+              "elements."),
     parameter(
         "multiline", ParameterKind::boolean,
         "For logs: append lines without a time, such as stack traces, to the record before them. Default: false."),
-    parameter("encoding", ParameterKind::text, "The characters of messages, such as latin1; UTF-8 without it."),
+    parameter("encoding", ParameterKind::text, "The character encoding of messages, such as latin1. Default: UTF-8."),
     parameter("time_field", ParameterKind::text,
-              "The field with the time of an event, a path to it, or two fields with a comma between."),
+              "The field that holds the event time: a name, a path, or two comma-separated fields."),
     parameter("time_format", ParameterKind::text,
-              "How times are written, such as %d/%m/%Y %H:%M; without it the usual ways are known."),
-    parameter("time_zone", ParameterKind::text, "Of times that name none, such as Europe/Copenhagen; UTC without it."),
+              "The timestamp format, such as %d/%m/%Y %H:%M. Default: common formats are detected."),
+    parameter("time_zone", ParameterKind::text,
+              "The time zone of timestamps that specify none, such as Europe/Copenhagen. Default: UTC."),
 };
 
 }  // namespace
