@@ -80,8 +80,9 @@ bool either_amount(const Value& a, const Value& b) { return a.as_amount() != nul
 /// An operation on the numbers of amounts.
 Value of_amounts(BinaryOperator op, const Value& a, const Value& b, NoValue* why) {
   if ((op == BinaryOperator::add || op == BinaryOperator::subtract) && data::differ_in_unit(a, b)) {
-    return none(why, NoValueCause::type_error,
-                fmt::format("`{}` and `{}` have different units; float(...) gives their bare numbers", a.as_text(), b.as_text()));
+    return none(
+        why, NoValueCause::type_error,
+        fmt::format("`{}` and `{}` have different units; use float(...) to strip the units", a.as_text(), b.as_text()));
   }
   return apply(op, data::for_calculation(a), data::for_calculation(b), why);
 }
@@ -194,7 +195,7 @@ Value power(const Value& a, const Value& b, NoValue* why) {
 
 Value bitwise(BinaryOperator op, const Value& a, const Value& b, NoValue* why) {
   if (either_missing(a, b)) return {};
-  if (!both(a, b, Kind::integer)) return unfit(why, "bit operators take ints, found {} and {}", a, b);
+  if (!both(a, b, Kind::integer)) return unfit(why, "bitwise operators require integers, found {} and {}", a, b);
   const std::int64_t x = a.as_integer();
   const std::int64_t y = b.as_integer();
   switch (op) {
@@ -222,12 +223,13 @@ Value negate(const Value& a, NoValue* why) {
 
 Value bit_not(const Value& a, NoValue* why) {
   if (a.is_missing()) return {};
-  return a.kind() == Kind::integer ? Value::integer(~a.as_integer()) : unfit(why, "`~` takes an int, found {}", a, a);
+  return a.kind() == Kind::integer ? Value::integer(~a.as_integer())
+                                   : unfit(why, "`~` requires an integer, found {}", a, a);
 }
 
 Value range(const Value& a, const Value& b, bool inclusive, NoValue* why) {
   if (either_missing(a, b)) return {};
-  if (!both(a, b, Kind::integer)) return unfit(why, "a range takes ints, found {} and {}", a, b);
+  if (!both(a, b, Kind::integer)) return unfit(why, "range bounds must be integers, found {} and {}", a, b);
   const std::int64_t first = a.as_integer();
   const std::int64_t end = b.as_integer();
   if (end < first) return Value::array({});

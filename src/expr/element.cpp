@@ -13,7 +13,7 @@ using data::Value;
 
 Value out_of_range(NoValue* why, std::int64_t index, std::int64_t size) {
   if (why != nullptr)
-    *why = {NoValueCause::out_of_range, fmt::format("index {} is outside of {} elements", index, size)};
+    *why = {NoValueCause::out_of_range, fmt::format("index {} is out of range for {} elements", index, size)};
   return {};
 }
 
@@ -39,14 +39,14 @@ Value element(const Value& a, const Value& i, NoValue* why) {
     if (const Value object = codec::json_object_in(a.as_text()); !object.is_missing()) return element(object, i, why);
   }
   if (a.kind() == Kind::map) {
-    if (i.kind() != Kind::text) return unfit(why, "a map is indexed by a string, found {}", i);
+    if (i.kind() != Kind::text) return unfit(why, "a map key must be a string, found {}", i);
     const Value* found = a.as_map().find(i.as_text());
     if (found != nullptr) return *found;
     if (why != nullptr) *why = {NoValueCause::missing_field, fmt::format("the map has no entry `{}`", i.as_text())};
     return {};
   }
   if (a.kind() != Kind::array && a.kind() != Kind::text) return unfit(why, "cannot index {}", a);
-  if (i.kind() != Kind::integer) return unfit(why, "an index is an int, found {}", i);
+  if (i.kind() != Kind::integer) return unfit(why, "an index must be an integer, found {}", i);
   const std::int64_t size =
       a.kind() == Kind::array ? static_cast<std::int64_t>(a.as_array().size()) : count_code_points(a.as_text());
   std::int64_t at = i.as_integer();
@@ -66,7 +66,7 @@ Value slice(const Value& a, const Value* begin, const Value* end, NoValue* why) 
   if (a.kind() != Kind::array && a.kind() != Kind::text) return unfit(why, "cannot take a slice of {}", a);
   for (const Value* given : {begin, end}) {
     if (given != nullptr && given->kind() != Kind::integer)
-      return unfit(why, "the bound of a slice is an int, found {}", *given);
+      return unfit(why, "a slice bound must be an integer, found {}", *given);
   }
   const std::int64_t size =
       a.kind() == Kind::array ? static_cast<std::int64_t>(a.as_array().size()) : count_code_points(a.as_text());
@@ -89,7 +89,8 @@ Value member(const Value& a, std::string_view entry, bool null_safe, NoValue* wh
   }
   if (a.kind() != Kind::map) {
     if (why != nullptr)
-      *why = {NoValueCause::type_error, fmt::format("`.{}` takes a map, found {}", entry, name(a.kind())), a.is_null()};
+      *why = {NoValueCause::type_error, fmt::format("`.{}` requires a map, found {}", entry, name(a.kind())),
+              a.is_null()};
     return {};
   }
   const Value* found = a.as_map().find(entry);

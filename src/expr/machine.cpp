@@ -197,7 +197,8 @@ catalog::NoValue call_without_value(std::string_view function, const std::vector
     const data::Array& elements = arguments[0].as_array();
     const auto text = std::ranges::find(elements, data::Quantity::text, &data::quantity_of);
     if (text != elements.end()) {
-      kinds = fmt::format("an array of texts such as `{}`: make numbers of them with `map(..., x => float(x))`", text->as_text());
+      kinds =
+          fmt::format("an array of strings such as `{}`: convert them with `map(..., x => float(x))`", text->as_text());
     }
   }
   // try_int() and try_float() exist to return no value.

@@ -131,8 +131,8 @@ class Qualified final : public Node {
     NoValue reason;
     if (!object.is_absent()) static_cast<void>(member(object, reference_.name, false, &reason));
     if (reason.cause == NoValueCause::type_error) {
-      return {NoValueCause::type_error, fmt::format("`{}.{}` takes a map, found {}", reference_.alias, reference_.name,
-                                                    data::name(object.kind()))};
+      return {NoValueCause::type_error, fmt::format("`{}.{}` requires a map, found {}", reference_.alias,
+                                                    reference_.name, data::name(object.kind()))};
     }
     return {NoValueCause::missing_field, fmt::format("field `{}.{}` is missing", reference_.alias, reference_.name)};
   }

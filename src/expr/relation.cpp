@@ -20,7 +20,7 @@ bool is_boolean(const Value& value) { return value.kind() == Kind::boolean; }
 Value not_boolean(const char* text, const Value& a, const Value& b, NoValue* why) {
   if (why != nullptr && !a.is_missing() && !b.is_missing()) {
     const Value& culprit = is_boolean(a) ? b : a;
-    *why = {NoValueCause::type_error, fmt::format("`{}` takes bools, found {}", text, name(culprit.kind())),
+    *why = {NoValueCause::type_error, fmt::format("`{}` requires booleans, found {}", text, name(culprit.kind())),
             culprit.is_null()};
   }
   return {};
@@ -38,7 +38,9 @@ Value compare_amounts(BinaryOperator op, const Value& a, const Value& b, NoValue
   if (!data::differ_in_unit(a, b)) return compare(op, data::for_calculation(a), data::for_calculation(b), why);
   if (op == BinaryOperator::equal || op == BinaryOperator::not_equal) return Value::boolean(op == BinaryOperator::not_equal);
   if (why != nullptr)
-    *why = {NoValueCause::type_error, fmt::format("`{}` and `{}` have different units; float(...) gives their bare numbers", a.as_text(), b.as_text())};
+    *why = {
+        NoValueCause::type_error,
+        fmt::format("`{}` and `{}` have different units; use float(...) to strip the units", a.as_text(), b.as_text())};
   return {};
 }
 
