@@ -27,7 +27,9 @@ bool are_spelt_alike(const Value& a, const Value& b) {
 
 }  // namespace
 
-Error impossible_runs() { return {ErrorCode::invalid_data, "the snapshot holds runs that the pattern cannot have"}; }
+Error impossible_runs() {
+  return {ErrorCode::invalid_data, "corrupt snapshot: the partial matches are inconsistent with the pattern"};
+}
 
 // ---- Writing ----
 

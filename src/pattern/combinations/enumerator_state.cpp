@@ -19,7 +19,9 @@ constexpr unsigned number_at = 32;
 /// The name of the partition's key. No field is called so.
 constexpr std::string_view partition_key = "#partition";
 
-Error impossible_events() { return {ErrorCode::invalid_data, "the snapshot holds events that the pattern cannot have kept"}; }
+Error impossible_events() {
+  return {ErrorCode::invalid_data, "corrupt snapshot: the stored events are inconsistent with the pattern"};
+}
 
 }  // namespace
 

@@ -9,7 +9,9 @@ namespace varpulis::pattern {
 using data::Value;
 
 Result<void> Enumerator::load_v1(state::SnapshotReader& from, std::span<const std::uint32_t> rows, Events& events) {
-  const auto damaged = [] { return Error(ErrorCode::invalid_data, "the snapshot holds events that the pattern cannot have kept"); };
+  const auto damaged = [] {
+    return Error(ErrorCode::invalid_data, "corrupt snapshot: the stored events are inconsistent with the pattern");
+  };
   VARPULIS_CHECK(from.get(serial_));
   VARPULIS_CHECK(expired_.load(from));
   VARPULIS_CHECK(from.get(most_));
