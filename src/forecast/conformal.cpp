@@ -53,12 +53,13 @@ Result<void> Conformal::load(state::SnapshotReader& from) {
   VARPULIS_CHECK(from.section("conformal"));
   std::uint64_t count = 0;
   VARPULIS_CHECK(from.get(count));
-  if (count > scores_max) return Error(ErrorCode::invalid_data, "the snapshot holds more outcomes of forecasts than are kept");
+  if (count > scores_max) return Error(ErrorCode::invalid_data, "corrupt snapshot: too many forecast outcomes");
   in_order_.resize(count);
   oldest_ = 0;
   for (double& score : in_order_) {
     VARPULIS_CHECK(from.get(score));
-    if (!(score >= 0 && score <= 1)) return Error(ErrorCode::invalid_data, "the snapshot holds an outcome that no forecast can have");
+    if (!(score >= 0 && score <= 1))
+      return Error(ErrorCode::invalid_data, "corrupt snapshot: a forecast outcome is outside the range 0 to 1");
   }
   if (in_order_.empty()) return {};
   collect_highest();

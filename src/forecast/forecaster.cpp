@@ -365,7 +365,9 @@ void Forecaster::save(state::SnapshotWriter& to, std::span<const std::uint32_t> 
 }
 
 Result<void> Forecaster::load(state::SnapshotReader& from, std::span<const std::uint32_t> order) {
-  const auto damaged = [] { return Error(ErrorCode::invalid_data, "the snapshot holds runs that the forecast cannot have"); };
+  const auto damaged = [] {
+    return Error(ErrorCode::invalid_data, "corrupt snapshot: the partial matches are inconsistent with the forecast");
+  };
   VARPULIS_CHECK(from.section("forecaster"));
   const auto get = [&](std::uint32_t& value, std::uint64_t limit) -> Result<void> {
     std::uint64_t wide = 0;

@@ -45,7 +45,8 @@ Result<void> PendingForecasts::load(state::SnapshotReader& from, std::span<const
     VARPULIS_CHECK(from.get(each.upper));
     VARPULIS_CHECK(from.get(each.until));
     VARPULIS_CHECK(from.get(run));
-    if (run >= order.size()) return Error(ErrorCode::invalid_data, "the snapshot holds a forecast for a run that is not there");
+    if (run >= order.size())
+      return Error(ErrorCode::invalid_data, "corrupt snapshot: a forecast refers to a missing partial match");
     add(order[run], each.probability, each.lower, each.upper, each.until);
   }
   return {};

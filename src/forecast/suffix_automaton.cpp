@@ -95,7 +95,9 @@ void SuffixAutomaton::save(state::SnapshotWriter& to) const {
 }
 
 Result<void> SuffixAutomaton::load(state::SnapshotReader& from) {
-  const auto damaged = [] { return Error(ErrorCode::invalid_data, "the snapshot holds contexts that the forecast cannot have"); };
+  const auto damaged = [] {
+    return Error(ErrorCode::invalid_data, "corrupt snapshot: the forecast model has invalid contexts");
+  };
   VARPULIS_CHECK(from.section("suffix automaton"));
   std::uint64_t states = 0;
   VARPULIS_CHECK(from.get(states));

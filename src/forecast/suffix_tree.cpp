@@ -344,7 +344,7 @@ void SuffixTree::save(state::SnapshotWriter& to) const {
 
 namespace {
 
-Error damaged() { return {ErrorCode::invalid_data, "the snapshot holds a suffix tree that the forecast cannot have"}; }
+Error damaged() { return {ErrorCode::invalid_data, "corrupt snapshot: the forecast model has an invalid suffix tree"}; }
 
 }  // namespace
 
