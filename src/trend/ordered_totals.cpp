@@ -178,10 +178,11 @@ Result<void> OrderedTotals::load(const Layout& layout, state::SnapshotReader& fr
     VARPULIS_CHECK(get(node.right));
     VARPULIS_CHECK(node.own.load(layout, from));
     VARPULIS_CHECK(node.all.load(layout, from));
-    if (!is_node(node.left) || !is_node(node.right)) return Error(ErrorCode::invalid_data, "the snapshot holds totals in an impossible order");
+    if (!is_node(node.left) || !is_node(node.right))
+      return Error(ErrorCode::invalid_data, "corrupt snapshot: the tree of trend totals is invalid");
     nodes_.push_back(std::move(node));
   }
-  if (!is_node(root_)) return Error(ErrorCode::invalid_data, "the snapshot holds totals in an impossible order");
+  if (!is_node(root_)) return Error(ErrorCode::invalid_data, "corrupt snapshot: the tree of trend totals is invalid");
   VARPULIS_CHECK(from.get(count));
   for (std::uint64_t k = 0; k < count; ++k) {
     VARPULIS_CHECK(from.get(newest_keys_.emplace_back()));

@@ -398,7 +398,8 @@ Result<void> ScannedTrends::load(std::uint32_t number, state::SnapshotReader& fr
     Arrival each;
     std::uint64_t state = 0;
     VARPULIS_CHECK(from.get(state));
-    if (state >= program_.states.size()) return Error(ErrorCode::invalid_data, "the snapshot holds trends that the pattern cannot have");
+    if (state >= program_.states.size())
+      return Error(ErrorCode::invalid_data, "corrupt snapshot: the trends are inconsistent with the pattern");
     each.state = static_cast<std::uint32_t>(state);
     each.captured.resize(program_.states[state].slots.size());
     for (Value& value : each.captured) VARPULIS_CHECK(from.get(value));

@@ -272,7 +272,8 @@ Result<void> SlidingTrends::load(std::uint32_t number, state::SnapshotReader& fr
   VARPULIS_CHECK(from.get(partition.in_order));
   VARPULIS_CHECK(from.get(older));
   VARPULIS_CHECK(from.get(events));
-  if (older > events) return Error(ErrorCode::invalid_data, "the snapshot holds trends that the pattern cannot have");
+  if (older > events)
+    return Error(ErrorCode::invalid_data, "corrupt snapshot: the trends are inconsistent with the pattern");
   partition.older = older;
   for (std::uint64_t k = 0; k < events; ++k) {
     Event& event = partition.events.emplace_back();
