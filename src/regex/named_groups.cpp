@@ -43,14 +43,14 @@ std::shared_ptr<const re2::RE2> compile(std::string_view pattern) {
 
 NamedGroups::NamedGroups(std::string_view pattern) : expression_(compile(pattern)) {
   if (!expression_->ok()) {
-    error_ = "the pattern is not a regular expression: " + expression_->error();
+    error_ = "invalid regular expression: " + expression_->error();
     return;
   }
   for (const auto& [number, name] : expression_->CapturingGroupNames()) {
     numbers_.push_back(number);
     names_.push_back(name);
   }
-  if (names_.empty()) error_ = "the pattern names no group: write (?<name>...) around what is to be taken";
+  if (names_.empty()) error_ = "the regular expression has no named group: enclose the text to capture in (?<name>...)";
 }
 
 bool NamedGroups::match(std::string_view text, std::span<std::string_view> groups) const {
