@@ -40,7 +40,8 @@ class ClosedEnds {
       std::int64_t end = 0;
       VARPULIS_CHECK(from.get(key_class));
       VARPULIS_CHECK(from.get(end));
-      if (key_class >= data::key_classes) return Error(ErrorCode::invalid_data, "the snapshot has windows of an impossible class of keys");
+      if (key_class >= data::key_classes)
+        return Error(ErrorCode::invalid_data, "corrupt snapshot: a window has an invalid key class");
       add(static_cast<std::uint32_t>(key_class), end);
     }
     return {};

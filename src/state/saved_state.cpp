@@ -25,7 +25,9 @@ std::uint64_t number_at(std::string_view bytes, std::size_t at) {
   return number;
 }
 
-Error damaged(std::string_view why) { return {ErrorCode::invalid_data, fmt::format("the saved state is damaged: {}", why)}; }
+Error damaged(std::string_view why) {
+  return {ErrorCode::invalid_data, fmt::format("the saved state is corrupt: {} (restore it from a backup)", why)};
+}
 
 }  // namespace
 
@@ -77,14 +79,16 @@ void SavedStateWriter::finish() {
 
 Result<SavedState> SavedState::open(std::string_view bytes) {
   if (!bytes.starts_with(magic)) {
-    if (!bytes.starts_with(any_magic)) return damaged("it does not begin like one");
-    return Error(ErrorCode::version_mismatch, "the saved state is of a later release, which this one cannot read");
+    if (!bytes.starts_with(any_magic)) return damaged("invalid header");
+    return Error(ErrorCode::version_mismatch,
+                 "the saved state was written by a newer release (upgrade varpulis to read it)");
   }
-  if (bytes.size() < magic.size() + trailer_bytes || !bytes.ends_with(end_mark)) return damaged("its end is missing");
+  if (bytes.size() < magic.size() + trailer_bytes || !bytes.ends_with(end_mark))
+    return damaged("the data is truncated");
   const std::size_t trailer = bytes.size() - trailer_bytes;
-  if (XXH3_64bits(bytes.data(), trailer + 8) != number_at(bytes, trailer + 8)) return damaged("its bytes have changed");
+  if (XXH3_64bits(bytes.data(), trailer + 8) != number_at(bytes, trailer + 8)) return damaged("checksum mismatch");
   const std::uint64_t directory = number_at(bytes, trailer);
-  if (directory < magic.size() || directory > trailer) return damaged("its directory is elsewhere");
+  if (directory < magic.size() || directory > trailer) return damaged("invalid index offset");
 
   SavedState state;
   SnapshotReader from(bytes.substr(directory, trailer - directory));
@@ -101,7 +105,8 @@ Result<SavedState> SavedState::open(std::string_view bytes) {
     VARPULIS_CHECK(from.get(name.key));
     VARPULIS_CHECK(from.get(name.fingerprint));
     VARPULIS_CHECK(from.get(size));
-    if (size > directory - offset) return damaged(fmt::format("{} of {} goes on behind its end", name.part, name.stream));
+    if (size > directory - offset)
+      return damaged(fmt::format("{} of {} extends past the end of the data", name.part, name.stream));
     name.version = static_cast<std::uint32_t>(version);
     name.first_class = static_cast<std::uint32_t>(first_class);
     name.end_class = static_cast<std::uint32_t>(end_class);

@@ -100,12 +100,14 @@ void SnapshotWriter::put(const data::Value& value) {
 }
 
 Error SnapshotReader::damaged(std::string_view wanted) const {
-  return {ErrorCode::invalid_data, fmt::format("snapshot is damaged or of another program: expected {} at byte {}", wanted, at_)};
+  return {
+      ErrorCode::invalid_data,
+      fmt::format("the snapshot is corrupt or belongs to a different program: expected {} at byte {}", wanted, at_)};
 }
 
 Result<void> SnapshotReader::expect(std::uint8_t tag, std::size_t payload_bytes) {
   if (at_ >= bytes_.size() || static_cast<std::uint8_t>(bytes_[at_]) != tag || bytes_.size() - at_ - 1 < payload_bytes) {
-    return damaged(fmt::format("an item of tag {}", tag));
+    return damaged(fmt::format("an item with tag {}", tag));
   }
   ++at_;
   return {};
@@ -134,7 +136,7 @@ Result<void> SnapshotReader::get(double& value) {
 Result<void> SnapshotReader::get(std::string& text) {
   VARPULIS_CHECK(expect(tag_text, 8));
   const auto size = take_raw<std::uint64_t>(bytes_, at_);
-  if (size > bytes_.size() - at_) return damaged("a text");
+  if (size > bytes_.size() - at_) return damaged("a string");
   text.assign(bytes_.substr(at_, size));
   at_ += size;
   return {};
@@ -187,7 +189,7 @@ Result<void> SnapshotReader::get_value(data::Value& value, std::size_t depth) {
       data::Amount amount;
       std::string text;
       VARPULIS_CHECK(get_value(amount.number, depth + 1));
-      if (!amount.number.is_number() && !amount.number.is_null()) return damaged("the number of an amount");
+      if (!amount.number.is_number() && !amount.number.is_null()) return damaged("the numeric value of an amount");
       VARPULIS_CHECK(get(amount.unit));
       VARPULIS_CHECK(get(amount.may_be_code));
       VARPULIS_CHECK(get(text));
