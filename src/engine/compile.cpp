@@ -57,26 +57,32 @@ class Loader {
     const bool absolute = !import.path.empty() && import.path.front() == '/';
     const std::string path = normalize(absolute ? import.path : folder_of(chain_.back()) + import.path);
     if (const auto open = std::ranges::find(chain_, path); open != chain_.end()) {
-      auto& diagnostic = into_.diagnostics.error("E190", import.path_at, fmt::format("import of '{}' closes a cycle", import.path));
+      auto& diagnostic =
+          into_.diagnostics.error("E190", import.path_at, fmt::format("circular import of '{}'", import.path));
       std::string loop;
       for (auto each = open; each != chain_.end(); ++each) loop += *each + " -> ";
-      diagnostic.help = fmt::format("the cycle is {}{}; move what both files need into a third one", loop, path);
+      diagnostic.help = fmt::format("the cycle is {}{}; move the shared declarations into a separate file", loop, path);
       return;
     }
     if (files_.contains(path)) return;  // each file once
     if (chain_.size() > import_depth_max) {
-      into_.diagnostics.error("E191", import.path_at, fmt::format("imports are nested deeper than {}", import_depth_max)).help =
-          "import the file from a file nearer to the main program";
+      into_.diagnostics
+          .error("E191", import.path_at, fmt::format("imports are nested more than {} levels deep", import_depth_max))
+          .help = "import the file from the main program, or from a file closer to it";
       return;
     }
     if (!options_.read_file) {
-      into_.diagnostics.error("E192", import.path_at, fmt::format("cannot import '{}': this program has no folder to read from", import.path));
+      into_.diagnostics
+          .error("E192", import.path_at,
+                 fmt::format("cannot import '{}': this program has no directory to import from", import.path))
+          .help = "copy the imported declarations into the program";
       return;
     }
     Result<std::string> text = options_.read_file(path);
     if (!text.ok()) {
-      into_.diagnostics.error("E192", import.path_at, fmt::format("cannot import '{}': {}", import.path, text.error().message())).help =
-          "paths are relative to the folder of the importing file";
+      into_.diagnostics
+          .error("E192", import.path_at, fmt::format("cannot import '{}': {}", import.path, text.error().message()))
+          .help = "paths are relative to the directory of the importing file";
       return;
     }
     load(path, std::move(text).value());

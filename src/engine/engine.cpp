@@ -189,11 +189,15 @@ Result<std::vector<plan::StreamChange>> Engine::load(const state::SavedState& fr
   if (!implementation_->options.owns_saved_state && std::ranges::any_of(changes, is(Fate::is_gone)) &&
       std::ranges::all_of(changes,
                           [&](const auto& each) { return is(Fate::is_gone)(each) || is(Fate::is_new)(each); })) {
-    return Error(ErrorCode::version_mismatch, "the saved state is of another program: it has none of this one's streams");
+    return Error(ErrorCode::version_mismatch,
+                 "the saved state belongs to a different program: none of its streams match (use the original "
+                 "program, or start with empty state)");
   }
   std::uint64_t outputs = 0;
   const state::Blob* const blob = from.find({}, outputs_part);
-  if (blob == nullptr) return Error(ErrorCode::invalid_data, "the saved state does not say how many outputs there were");
+  if (blob == nullptr)
+    return Error(ErrorCode::invalid_data,
+                 "the saved state is corrupt: the output count is missing (restore it from a backup)");
   VARPULIS_CHECK(state::SnapshotReader(blob->bytes).get(outputs));
   implementation_->go_on(outputs);
   return changes;
@@ -206,7 +210,8 @@ Result<std::vector<plan::StreamChange>> Engine::load(std::string_view snapshot) 
   }
   state::SnapshotReader reader(snapshot);
   VARPULIS_CHECK(implementation_->graph->load_release_0_1(reader));
-  if (!reader.at_end()) return Error(ErrorCode::invalid_data, "the snapshot goes on where it should end");
+  if (!reader.at_end())
+    return Error(ErrorCode::invalid_data, "corrupt snapshot: unexpected trailing data (restore it from a backup)");
   implementation_->go_on(implementation_->outputs_of_streams());
   return std::vector<plan::StreamChange>();
 }
@@ -225,8 +230,13 @@ Result<void> Engine::set_variable(std::string_view name, data::Value value) {
   drain();
   auto& entries = implementation_->graph->globals().entries;
   const auto entry = std::ranges::find(entries, name, &catalog::Globals::Entry::name);
-  if (entry == entries.end()) return Error(ErrorCode::not_found, fmt::format("there is no variable '{}'", name));
-  if (!entry->is_mutable) return Error(ErrorCode::permission_denied, fmt::format("'{}' is immutable: declare it with var", name));
+  if (entry == entries.end())
+    return Error(ErrorCode::not_found, fmt::format("unknown variable '{}'. Hint: check the name, or declare it with "
+                                                   "`var` in the program",
+                                                   name));
+  if (!entry->is_mutable)
+    return Error(ErrorCode::permission_denied,
+                 fmt::format("cannot set '{}' because it is immutable. Hint: declare it with `var`", name));
   entry->value = std::move(value);
   return {};
 }

@@ -31,7 +31,10 @@ void MatchOrigins::add(const catalog::MatchRecord& record) {
 
 std::vector<std::string> MatchOrigins::losses() const {
   if (!holds_rows_ || forgotten_ == 0) return {};
-  return {fmt::format("{} matches were forgotten before the run was over: rows of theirs that were held longer came out without `_match`", forgotten_)};
+  return {
+      fmt::format("the origins of {} matches were evicted before the run ended; any of their rows that were still "
+                  "buffered lack `_match`",
+                  forgotten_)};
 }
 
 data::Rows MatchOrigins::of(const data::Rows& rows, std::size_t begin, std::size_t count) const {
