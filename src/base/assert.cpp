@@ -6,7 +6,8 @@
 namespace varpulis {
 
 void assertion_failed(const char* condition, const char* file, int line) {
-  std::fprintf(stderr, "varpulis: internal error: %s does not hold (%s:%d)\n", condition, file, line);
+  std::fprintf(stderr, "varpulis: internal error: %s does not hold (%s:%d). Please report this bug.\n", condition, file,
+               line);
   std::abort();
 }
 

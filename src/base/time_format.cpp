@@ -172,8 +172,9 @@ Result<TimeFormat> TimeFormat::compile_for_writing(std::string_view format) {
       result.parts_ += {'%', letter};
     } else {
       return Error(ErrorCode::invalid_argument,
-                   fmt::format("the time format `{}` has `%{}`, which is no part of a time; they are written as for "
-                               "strptime: %Y-%m-%d %H:%M:%S, %d.%m.%y, %I:%M %p, %b (Mar), %f (fraction), %z (zone)",
+                   fmt::format("the time format `{}` has the unknown specifier `%{}`; use strptime specifiers: "
+                               "%Y-%m-%d %H:%M:%S, %d.%m.%y, %I:%M "
+                               "%p, %b (Mar), %f (fraction), %z (zone)",
                                format, letter == '\0' ? std::string() : std::string(1, letter)));
     }
   }
@@ -191,7 +192,7 @@ Result<TimeFormat> TimeFormat::compile(std::string_view format) {
   const bool has_month = letters.find_first_of("mbBhjs") != std::string::npos;
   if (!has_day || !has_month) {
     return Error(ErrorCode::invalid_argument,
-                 fmt::format("the time format `{}` has no {}; it is written like %d/%m/%Y %H:%M:%S, or excel", format,
+                 fmt::format("the time format `{}` has no {}; use a format such as %d/%m/%Y %H:%M:%S, or excel", format,
                              has_month ? "day (%d)" : "month (%m or %b)"));
   }
   return result;

@@ -217,9 +217,10 @@ std::string in_lower_case(std::string text) {
 Error unknown_zone(std::string_view name) {
   std::error_code error;
   if (!std::filesystem::is_directory(zone_folder, error)) {
-    return {ErrorCode::not_found, std::string("there is no time zone data in ") + zone_folder + ": install the package tzdata"};
+    return {ErrorCode::not_found,
+            std::string("no time zone data found in ") + zone_folder + ": install the package tzdata"};
   }
-  std::string message = "there is no time zone `" + std::string(name) + "`";
+  std::string message = "unknown time zone `" + std::string(name) + "`";
   const std::string wanted = in_lower_case(std::string(name));
   const std::vector<std::string> names = zone_names();
   const auto found = std::find_if(names.begin(), names.end(), [&](const std::string& candidate) {
@@ -227,7 +228,7 @@ Error unknown_zone(std::string_view name) {
     return low == wanted || low.ends_with("/" + wanted);
   });
   const auto near = found != names.end() ? std::optional(*found) : nearest_name(name, names);
-  message += near ? ", did you mean `" + *near + "`?" : "; zones are named like `Europe/Copenhagen`";
+  message += near ? ", did you mean `" + *near + "`?" : "; use an IANA name such as `Europe/Copenhagen`";
   return {ErrorCode::not_found, std::move(message)};
 }
 
@@ -253,7 +254,9 @@ void TimeZone::add(std::int64_t utc_s, std::int32_t offset_s) {
 
 Result<void> TimeZone::continue_by_rule(std::string_view text) {
   Rule rule(text);
-  if (!rule.read()) return Error(ErrorCode::invalid_data, "the rule `" + std::string(text) + "` of the time zone " + name_ + " cannot be read");
+  if (!rule.read())
+    return Error(ErrorCode::invalid_data, "the rule `" + std::string(text) + "` of the time zone " + name_ +
+                                              " cannot be read: reinstall the package tzdata");
   if (!rule.changes()) return {};
   const std::int64_t known_s = changes_.empty() ? std::numeric_limits<std::int64_t>::min() : changes_.back().utc_s;
   const int first_year = changes_.empty() ? 1970 : static_cast<int>(civil_time({known_s * ns_per_s}).year);
@@ -268,7 +271,8 @@ Result<void> TimeZone::continue_by_rule(std::string_view text) {
 }
 
 Result<TimeZone> TimeZone::from_tzif(std::string_view name, std::string_view contents) {
-  const Error damaged(ErrorCode::invalid_data, "the data of the time zone " + std::string(name) + " is damaged");
+  const Error damaged(ErrorCode::invalid_data,
+                      "the data of the time zone " + std::string(name) + " is corrupt: reinstall the package tzdata");
   TimeZone zone;
   zone.name_ = name;
   Bytes bytes{contents};
