@@ -29,7 +29,7 @@ constexpr std::size_t message_bytes_max = 4000;  // fits into a pipe without a r
 Result<SnapshotProcess> SnapshotProcess::begin(const std::function<Result<void>()>& work) {
   VARPULIS_TRY(Pipe errors, make_pipe());
   const pid_t parent = ::getpid(), child = ::fork();
-  if (child < 0) return Error(ErrorCode::unavailable, "cannot start another process: " + last_error().message());
+  if (child < 0) return Error(ErrorCode::unavailable, "cannot start the snapshot process: " + last_error().message());
   if (child == 0) run_in_snapshot(work, parent, errors.writer);
   return SnapshotProcess(child, std::move(errors.reader));
 }
@@ -43,9 +43,10 @@ Result<void> SnapshotProcess::outcome(ExitStatus ended) const {
   if (ended.is_success()) return {};
   char message[message_bytes_max];
   if (const std::size_t size = errors_.read(message).value) return Error(ErrorCode::io, std::string(message, size));
-  if (ended.termination == 0) return Error(ErrorCode::unavailable, "the process that did it has ended without a word");
+  if (ended.termination == 0)
+    return Error(ErrorCode::unavailable, "the snapshot process failed without an error message");
   return Error(ErrorCode::unavailable,
-               fmt::format("the process that did it was ended by signal {}", ended.termination));
+               fmt::format("the snapshot process was terminated by signal {}", ended.termination));
 }
 
 }  // namespace varpulis::os

@@ -35,7 +35,8 @@ std::error_code remove_empty_directory(const std::string& path) { return error_o
 Result<TemporaryFolder> TemporaryFolder::make(const std::string& parent) {
   std::string name = parent + "/varpulis-XXXXXX";
   if (::mkdtemp(name.data()) != nullptr) return TemporaryFolder(std::move(name));
-  return Error(ErrorCode::io, fmt::format("cannot make a folder like {}: {}", name, last_error().message()));
+  return Error(ErrorCode::io,
+               fmt::format("cannot create the temporary directory {}: {}", name, last_error().message()));
 }
 
 TemporaryFolder::~TemporaryFolder() {

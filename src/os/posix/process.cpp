@@ -93,9 +93,10 @@ Result<std::string> feed_and_capture(const CaptureOptions& child, File& input, c
     const std::size_t count = output.read(block).value;
     if (count == 0) return text;
     text.append(block, count);
-    if (text.size() > child.output_bytes_max) return Error(ErrorCode::limit_exceeded, "it says too much");
+    if (text.size() > child.output_bytes_max)
+      return Error(ErrorCode::limit_exceeded, "the child process exceeded its output limit");
   }
-  return Error(ErrorCode::cancelled, "it took too long");
+  return Error(ErrorCode::cancelled, "the child process timed out");
 }
 
 }  // namespace
@@ -153,9 +154,10 @@ Result<std::string> output_of(const CaptureOptions& child) {
   for (File* const unused : {&input.reader, &output.writer, &errors.reader, &errors.writer}) unused->close();
   VARPULIS_TRY(std::string text, feed_and_capture(child, input.writer, output.reader));
   const auto [code, signal] = process.wait();
-  if (signal == SIGXCPU) return Error(ErrorCode::cancelled, "it took too long");
-  if (signal != 0) return Error(ErrorCode::unavailable, fmt::format("it was ended by signal {}", signal));
-  if (code != 0) return Error(ErrorCode::unavailable, fmt::format("it ended with code {}", code));
+  if (signal == SIGXCPU) return Error(ErrorCode::cancelled, "the child process timed out");
+  if (signal != 0)
+    return Error(ErrorCode::unavailable, fmt::format("the child process was terminated by signal {}", signal));
+  if (code != 0) return Error(ErrorCode::unavailable, fmt::format("the child process exited with code {}", code));
   return text;
 }
 
