@@ -231,7 +231,7 @@ class Completion {
     add_fields(visible.event, {});
     for (const auto& [name, known] : visible.aliases) {
       const Symbol* const declared = program_.names().find(SymbolKind::rows, name);
-      add(name, variable, declared == nullptr ? "event of this pattern" : "its event");
+      add(name, variable, declared == nullptr ? "event of this pattern" : "current event");
     }
     for (const auto& [name, kind] : program_.notes.variables) add(name, variable, kind_name(kind));
     next();

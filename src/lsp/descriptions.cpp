@@ -78,7 +78,8 @@ Signature signature_of(std::string_view name, std::span<const Parameter> paramet
 std::string description(const catalog::OperatorDescriptor& descriptor) {
   const std::string heading = descriptor.name == "->" ? "A -> B" : signature_of(fmt::format(".{}", descriptor.name), descriptor.parameters).text;
   std::string text = described(heading, descriptor.summary, descriptor.details, descriptor.example);
-  if (!descriptor.unavailable.empty()) text += fmt::format("\nNot run by this release: {}\n", descriptor.unavailable);
+  if (!descriptor.unavailable.empty())
+    text += fmt::format("\nNot supported in this release: {}\n", descriptor.unavailable);
   return text + list_of(descriptor.parameters);
 }
 
@@ -112,7 +113,7 @@ std::string description(const ProgramView& program, const Symbol& symbol, sema::
     if (symbol.kind == SymbolKind::field) {
       text += fmt::format("\nDeclared in `{}`, line {}{}\n", declaration.keyword, place.line, file);
     } else if (symbol.kind == SymbolKind::alias) {
-      text += fmt::format("\nStands for `{}`, line {}{}\n", declaration.keyword, place.line, file);
+      text += fmt::format("\nAlias of `{}`, line {}{}\n", declaration.keyword, place.line, file);
     } else {
       text += code(declaration_text(program, declaration)) + fmt::format("Line {}{}\n", place.line, file);
     }
@@ -121,7 +122,8 @@ std::string description(const ProgramView& program, const Symbol& symbol, sema::
   if (symbol.kind == SymbolKind::alias && !symbol.declarations.empty()) shape = symbol.declarations.front().keyword;
   const auto known = program.notes.events.find(shape);
   const bool has_fields = symbol.kind == SymbolKind::rows || symbol.kind == SymbolKind::alias;
-  if (has_fields && known != program.notes.events.end() && !known->second.fields.empty()) text += "\nIts events have" + fields_text(known->second) + "\n";
+  if (has_fields && known != program.notes.events.end() && !known->second.fields.empty())
+    text += "\nEvent fields:" + fields_text(known->second) + "\n";
   return text;
 }
 

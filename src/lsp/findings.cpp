@@ -75,7 +75,9 @@ Json code_actions(const ProgramView& program, Range range) {
   const vpl::FixedText fixed = vpl::apply_fixes(program.document.text(), 0, program.compilation.diagnostics);
   if (fixed.applied > 0) {
     const Json edit = {{"range", json_of(program.document.range({.file = 0, .begin = 0, .end = static_cast<std::uint32_t>(program.document.text().size())}))}, {"newText", fixed.text}};
-    actions.push_back({{"title", "Apply all remedies that are certain"}, {"kind", "source.fixAll"}, {"edit", {{"changes", {{program.uri, Json::array({edit})}}}}}});
+    actions.push_back({{"title", "Apply all safe fixes"},
+                       {"kind", "source.fixAll"},
+                       {"edit", {{"changes", {{program.uri, Json::array({edit})}}}}}});
   }
   return actions;
 }

@@ -21,7 +21,9 @@ bool begins_with(std::string_view line, std::string_view lower_case) {
 }  // namespace
 
 Result<std::optional<std::string>> Frames::next() {
-  const Error foreign(ErrorCode::invalid_data, "a message begins with `Content-Length: BYTES` and an empty line: this command speaks to editors, not to people");
+  const Error foreign(ErrorCode::invalid_data,
+                      "invalid LSP message: expected `Content-Length: BYTES` and an empty line. Hint: this command is "
+                      "not interactive; configure it as the language server of your editor");
   const std::size_t head = bytes_.find(end_of_head);
   if (head == std::string::npos && bytes_.size() > head_bytes_max) return foreign;
   if (head == std::string::npos) return std::optional<std::string>();

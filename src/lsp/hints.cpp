@@ -21,7 +21,7 @@ Json inlay_hints(const ProgramView& program, const SampleResults& results, Range
     for (const plan::Stage& stage : program.compilation.plan->stages) {
       for (const catalog::BoundOperator& each : stage.operators) {
         const std::string kept = plan::state_text(*each.spec);
-        if (!kept.empty() && each.at.file == 0) add(each.at.end, "keeps " + kept);
+        if (!kept.empty() && each.at.file == 0) add(each.at.end, "state: " + kept);
       }
     }
   }
@@ -70,7 +70,8 @@ Result<Json> formatting(const ProgramView& program, const catalog::Catalog& cata
   std::erase(text, '\r');
   Diagnostics diagnostics;
   std::optional<std::string> formatted = vpl::format(text, sema::parser_options(catalog), diagnostics);
-  if (!formatted) return Error(ErrorCode::invalid_data, "a program with syntax errors is not formatted");
+  if (!formatted)
+    return Error(ErrorCode::invalid_data, "cannot format a program with syntax errors. Hint: fix the errors first");
   if (has_returns) {
     for (std::size_t at = formatted->find('\n'); at != std::string::npos; at = formatted->find('\n', at + 2)) formatted->insert(at, 1, '\r');
   }

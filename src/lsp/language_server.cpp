@@ -94,18 +94,23 @@ void LanguageServer::keep_limits(const std::string& uri) {
   const bool is_one_too_many = workspace_.size() > host_.documents_max;
   if (!is_one_too_many && workspace_.document(uri)->text().size() <= host_.document_bytes_max) return;
   workspace_.close(uri);
-  const std::string why = is_one_too_many ? fmt::format("{} documents may be open: close one", host_.documents_max)
-                                          : fmt::format("a document may have {} bytes", host_.document_bytes_max);
+  const std::string why =
+      is_one_too_many
+          ? fmt::format("the limit of {} open documents is reached. Hint: close another document, then reopen this one",
+                        host_.documents_max)
+          : fmt::format("the document exceeds the limit of {} bytes. Hint: split it into smaller files",
+                        host_.document_bytes_max);
   constexpr int error = 1;
   send_({{"jsonrpc", "2.0"},
          {"method", "window/showMessage"},
-         {"params", {{"type", error}, {"message", fmt::format("{} is not looked at, since {}", uri, why)}}}});
+         {"params", {{"type", error}, {"message", fmt::format("cannot analyze {}: {}", uri, why)}}}});
 }
 
 /// Tests are looked for in all that the editor has open, or else in the folder of the program.
 Result<Json> LanguageServer::show_test_findings(const std::string& uri, const std::string& option) {
   const ProgramView* program = workspace_.program(uri);
-  if (program == nullptr) return Error(ErrorCode::not_found, fmt::format("{} is not open", uri));
+  if (program == nullptr)
+    return Error(ErrorCode::not_found, fmt::format("{} is not open. Hint: open the file in the editor first", uri));
   const bool is_in_root = !root_.empty() && program->path.starts_with(root_.ends_with('/') ? root_ : root_ + "/");
   const std::string folder = is_in_root ? root_ : program->path.substr(0, program->path.rfind('/') + 1);
   VARPULIS_TRY(TestFindings findings, ask_tests(*program, host_, folder, option));
@@ -119,12 +124,15 @@ Result<Json> LanguageServer::execute(const Json& parameters) {
   const std::string command = parameters.at("command").get<std::string>();
   const Json arguments = parameters.value("arguments", Json::array());
   const auto argument = [&](std::size_t place) { return place < arguments.size() && arguments[place].is_string() ? arguments[place].get<std::string>() : std::string(); };
-  if (host_.run == nullptr || argument(0).empty()) return Error(ErrorCode::invalid_argument, fmt::format("{} needs the address of a program", command));
+  if (host_.run == nullptr || argument(0).empty())
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("missing argument: {} requires the URI of a program", command));
   const std::string path = path_of(argument(0)), stream = argument(1), events = path_of(argument(2));
   if (command == "varpulis.explain") return Json(host_.run({"explain", path}));
   if (command == "varpulis.coverage") return show_test_findings(argument(0), "--coverage");
   if (command == "varpulis.mutate") return show_test_findings(argument(0), "--mutate");
-  if (events.empty()) return Error(ErrorCode::invalid_argument, fmt::format("{} needs a file of events", command));
+  if (events.empty())
+    return Error(ErrorCode::invalid_argument, fmt::format("missing argument: {} requires an event file", command));
   if (command == "varpulis.run") {
     workspace_.keep(argument(0), sample_results(host_.run({"simulate", "--immediate", "--json", "--program", path, "--events", events})));
     // The answer to this has no meaning for us.
@@ -132,7 +140,7 @@ Result<Json> LanguageServer::execute(const Json& parameters) {
     return Json(host_.run({"simulate", "--program", path, "--events", events}));
   }
   if (command == "varpulis.whynot") return Json(host_.run({"whynot", path, "--rule", stream, "--events", events}));
-  return Error(ErrorCode::not_found, fmt::format("there is no command {}", command));
+  return Error(ErrorCode::not_found, fmt::format("unknown command {}", command));
 }
 
 void LanguageServer::answer(const Json& id, Result<Json> result) {
@@ -144,9 +152,10 @@ void LanguageServer::refuse(const Json& id, int code, std::string_view message) 
 
 void LanguageServer::take(std::string_view text) {
   const Json message = Json::parse(text, nullptr, false);
-  if (message.is_discarded()) return refuse(nullptr, parse_error, "this is no JSON");
+  if (message.is_discarded()) return refuse(nullptr, parse_error, "the message is not valid JSON");
   if (!message.is_object() || !message.contains("method") || !message["method"].is_string()) {
-    if (message.is_object() && message.contains("id") && !message.contains("result") && !message.contains("error")) refuse(message["id"], invalid_request, "a request needs a method");
+    if (message.is_object() && message.contains("id") && !message.contains("result") && !message.contains("error"))
+      refuse(message["id"], invalid_request, "invalid request: `method` is missing or not a string");
     return;
   }
   const std::string method = message["method"].get<std::string>();
@@ -157,7 +166,7 @@ void LanguageServer::take(std::string_view text) {
     if (method == "exit") {
       ended_ = has_shut_down_ ? 0 : 1;
     } else if (is_request && has_shut_down_) {
-      refuse(id, invalid_request, "the server has been shut down");
+      refuse(id, invalid_request, "the server has been shut down. Hint: restart the language server");
     } else if (method == "initialize") {
       answer(id, initialize(parameters));
     } else if (method == "shutdown") {
@@ -179,7 +188,7 @@ void LanguageServer::take(std::string_view text) {
       answer(id, std::move(done));
     } else if (is_request) {
       const auto known = std::ranges::find(methods(), method, &Method::name);
-      if (known == methods().end()) return refuse(id, method_not_found, fmt::format("there is no method {}", method));
+      if (known == methods().end()) return refuse(id, method_not_found, fmt::format("unsupported method {}", method));
       const ProgramView* program = workspace_.program(uri_in(parameters));
       answer(id, program == nullptr ? Result<Json>(Json()) : known->run(*this, *program, parameters));
     }

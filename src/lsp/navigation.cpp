@@ -55,14 +55,21 @@ Json prepare_rename(const ProgramView& program, Position at) {
 
 Result<Json> rename(const ProgramView& program, Position at, const std::string& name) {
   const Occurrence* old = name_at(program, at);
-  if (old == nullptr) return Error(ErrorCode::invalid_argument, "there is no name here");
+  if (old == nullptr)
+    return Error(ErrorCode::invalid_argument, "nothing to rename at this position. Hint: place the cursor on a name");
   const Symbol& symbol = program.names().symbol(*old);
-  if (symbol.kind == SymbolKind::field) return Error(ErrorCode::invalid_argument, fmt::format("`{}` is a field: it is called as the events call it", symbol.name));
-  if (symbol.declarations.empty()) return Error(ErrorCode::invalid_argument, fmt::format("`{}` is not declared here: it is called as the events are", symbol.name));
-  if (name.empty()) return Error(ErrorCode::invalid_argument, "a name needs a character");
+  if (symbol.kind == SymbolKind::field)
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("cannot rename `{}`: field names must match the input events", symbol.name));
+  if (symbol.declarations.empty())
+    return Error(ErrorCode::invalid_argument, fmt::format("cannot rename `{}`: the name is not declared in this "
+                                                          "program and must match the input events",
+                                                          symbol.name));
+  if (name.empty()) return Error(ErrorCode::invalid_argument, "the new name must not be empty");
   for (const Symbol& other : program.names().symbols()) {
     if (&other != &symbol && other.kind == symbol.kind && other.scope == symbol.scope && other.name == name && !other.declarations.empty()) {
-      return Error(ErrorCode::invalid_argument, fmt::format("`{}` is declared already", name));
+      return Error(ErrorCode::invalid_argument,
+                   fmt::format("`{}` is already declared. Hint: choose a different name", name));
     }
   }
   Json changes = Json::object();

@@ -36,7 +36,7 @@ SampleResults sample_results(std::string_view lines) {
 }
 
 std::string label_of(const SampleResult& result) {
-  std::string label = result.count == 1 ? std::string("1 result: ") : fmt::format("{} results, the last: ", result.count);
+  std::string label = result.count == 1 ? std::string("1 result: ") : fmt::format("{} results, latest: ", result.count);
   if (result.last.size() <= label_bytes_max) return label + result.last;
   std::size_t end = label_bytes_max;
   while (end > 0 && (static_cast<unsigned char>(result.last[end]) & 0xc0U) == 0x80U) --end;  // within a character

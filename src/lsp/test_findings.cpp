@@ -22,7 +22,7 @@ Range range_in(const Document& document, const Json& found) {
 }
 
 TestFindings of_coverage(const Document& document, const Json& coverage) {
-  TestFindings findings{.summary = fmt::format("The tests reach {} of {} steps, conditions, branches and timeouts.",
+  TestFindings findings{.summary = fmt::format("The tests cover {} of {} steps, conditions, branches and timeouts.",
                                                coverage.at("reached").get<int>(), coverage.at("total").get<int>())};
   for (const Json& gap : coverage.at("gaps"))
     findings.all.push_back({.range = range_in(document, gap), .code = "coverage", .message = gap.at("message")});
@@ -30,8 +30,8 @@ TestFindings of_coverage(const Document& document, const Json& coverage) {
 }
 
 TestFindings of_mutations(const Document& document, const Json& mutations) {
-  TestFindings findings{.summary = fmt::format("The tests notice {} of {} mutations.",
-                                               mutations.at("noticed").get<int>(), mutations.at("total").get<int>())};
+  TestFindings findings{.summary = fmt::format("The tests kill {} of {} mutations.", mutations.at("noticed").get<int>(),
+                                               mutations.at("total").get<int>())};
   for (const Json& each : mutations.at("unnoticed")) {
     findings.all.push_back(
         {.range = range_in(document, each),
@@ -48,20 +48,23 @@ Result<TestFindings> ask_tests(const ProgramView& program, const Host& host, con
                                const std::string& option) {
   const Result<std::string> saved = host.read_file(program.path);
   if (!saved || *saved != program.document.text())
-    return Error(ErrorCode::invalid_argument, "tests read files as they are saved: save this one first");
+    return Error(ErrorCode::invalid_argument,
+                 "the file has unsaved changes, and tests read files from disk. Hint: save the file first");
   if (program.compilation.plan == nullptr)
-    return Error(ErrorCode::invalid_data, "the program has errors: mend them first");
+    return Error(ErrorCode::invalid_data,
+                 "cannot run tests because the program has errors. Hint: fix the errors first");
   const std::string printed = host.run({"test", option, "--format", "json", "--only", program.path, folder});
   const Json report =
       Json::parse(printed.substr(std::min(printed.find("{\"passed\""), printed.size())), nullptr, false);
   if (!report.is_object()) return Error(ErrorCode::invalid_data, printed);
   if (report.at("passed") == 0 && report.at("failed") == 0) {
-    return Error(ErrorCode::not_found,
-                 fmt::format("no test below {} runs this file: write a scenario with `--- program file={}` beside it",
-                             folder, program.path.substr(program.path.rfind('/') + 1)));
+    return Error(
+        ErrorCode::not_found,
+        fmt::format("no test under {} runs this file. Hint: add a scenario with `--- program file={}` next to the file",
+                    folder, program.path.substr(program.path.rfind('/') + 1)));
   }
   if (const Json& failures = report.at("failures"); !failures.empty())
-    return Error(ErrorCode::invalid_data, "a test fails: " + failures.front().at("message").get<std::string>());
+    return Error(ErrorCode::invalid_data, "a test failed: " + failures.front().at("message").get<std::string>());
   if (report.contains("coverage")) return of_coverage(program.document, report["coverage"]);
   return of_mutations(program.document, report.at("mutations"));
 }
