@@ -37,12 +37,15 @@ class Search {
     std::vector<Relaxation> all = relaxations(program_, rule_, answer_);
     for (const Relaxation& each : all) {
       if (tried_ >= changes_tried_max) {
-        answer_.notes.push_back(fmt::format("further changes were not tried: {} passes over the input are enough", changes_tried_max));
+        answer_.notes.push_back(fmt::format(
+            "further changes were not tried: the limit of {} input scans was reached", changes_tried_max));
         break;
       }
       VARPULIS_CHECK(attempt(each));
     }
-    if (has_too_many_) answer_.notes.push_back(fmt::format("of changes that give more than {} matches, only the first ones were looked at", Firings::firings_max));
+    if (has_too_many_)
+      answer_.notes.push_back(fmt::format(
+          "for changes that produce more than {} matches, only the first matches were examined", Firings::firings_max));
     std::ranges::stable_sort(answer_.changes, {}, [](const Change& change) { return std::make_pair(tier(change), change.cost); });
     answer_.changes_tried = all.size();
     return {};
@@ -142,8 +145,10 @@ class Search {
     VARPULIS_TRY(const std::vector<Firing> exact, firings(relaxation.with(text)));
     if (exact.empty()) return {};
     const std::string& type = pattern_->steps[*relaxation.step].type;
-    add(Kind::count, fmt::format("{} {} instead of {}: {} would have done", most, type, relaxation.count, times(relaxation.count - most, type)), exact.front(),
-        static_cast<double>(relaxation.count - most) / relaxation.count);
+    add(Kind::count,
+        fmt::format("{} {} instead of {}: {} needed", most, type, relaxation.count,
+                    times(relaxation.count - most, type)),
+        exact.front(), static_cast<double>(relaxation.count - most) / relaxation.count);
     return {};
   }
 
@@ -188,7 +193,8 @@ class Search {
     const std::string alias = reason.text.substr(6, reason.text.find(')') - 6);
     const std::int64_t missing = reason.right.as_integer() - reason.left.as_integer() + (reason.text.find(">=") == std::string::npos ? 1 : 0);
     for (const catalog::PatternStep& step : pattern_->steps) {
-      if (step.alias == alias && missing > 0) return fmt::format("; {} would have done", times(static_cast<std::uint64_t>(missing), step.type));
+      if (step.alias == alias && missing > 0)
+        return fmt::format("; {} needed", times(static_cast<std::uint64_t>(missing), step.type));
     }
     return {};
   }

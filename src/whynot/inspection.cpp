@@ -368,11 +368,16 @@ void Inspection::conclude(Answer& answer) {
   }
   answer.runs = std::move(finished_);
   if (subsets_looked_at_ > 0) {
-    answer.notes.push_back(fmt::format("of the subsets of a run the first {} were looked at, and others may have come out: narrow the question with --around", subsets_looked_at_));
+    answer.notes.push_back(fmt::format(
+        "only the first {} subsets of a partial match were examined; others may have been emitted. Hint: narrow "
+        "the search with --around",
+        subsets_looked_at_));
   }
   if (left_out_ > 0) {
-    answer.notes.push_back(fmt::format("{} further runs were not looked at, because {} were open: narrow the question with --where or --around",
-                                       left_out_, runs_open_max));
+    answer.notes.push_back(fmt::format(
+        "{} more partial matches were not examined, because {} were already open. Hint: narrow the search with "
+        "--where or --around",
+        left_out_, runs_open_max));
   }
 }
 

@@ -26,8 +26,10 @@ Result<const plan::Stage*> find_rule(const plan::Plan& plan, const std::string& 
   for (const plan::Stage& stage : plan.stages) {
     if (stage.name.find('#') == std::string::npos) names.push_back(stage.name);
   }
-  if (names.empty()) return Error(ErrorCode::not_found, fmt::format("the program has no stream `{}`: it has no streams at all", name));
-  return Error(ErrorCode::not_found, fmt::format("the program has no stream `{}`; it has {}", name, fmt::join(names, ", ")));
+  if (names.empty())
+    return Error(ErrorCode::not_found, fmt::format("unknown stream `{}`: the program declares no streams", name));
+  return Error(ErrorCode::not_found,
+               fmt::format("unknown stream `{}`. Hint: use one of {}", name, fmt::join(names, ", ")));
 }
 
 /// The condition, as the value of a declaration of its own.
@@ -39,9 +41,12 @@ Result<catalog::ExpressionPtr> bind_where(const Case& of, const engine::Compilat
   catalog::ExpressionPtr bound;
   if (!findings.has_errors() && declared != nullptr) bound = sema::bind_condition(program.program, of.catalog, declared->value, findings);
   for (const Diagnostic& each : findings.all()) {
-    if (each.severity == Severity::error) return Error(ErrorCode::invalid_argument, fmt::format("the condition `{}`: {}", where, each.message));
+    if (each.severity == Severity::error)
+      return Error(ErrorCode::invalid_argument, fmt::format("invalid condition `{}`: {}", where, each.message));
   }
-  if (!bound) return Error(ErrorCode::invalid_argument, fmt::format("`{}` is not a condition", where));
+  if (!bound)
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("`{}` is not a condition. Hint: use a boolean expression, such as `id == 7`", where));
   return bound;
 }
 
@@ -125,7 +130,8 @@ Result<std::vector<SurveyedMatch>> inspect(const Case& of, const engine::Compila
 
 Result<Answer> investigate(const Case& of, const Question& question) {
   const engine::Compilation program = compile(of, nullptr, {});
-  if (!program.plan) return Error(ErrorCode::invalid_argument, "the program has errors");
+  if (!program.plan)
+    return Error(ErrorCode::invalid_argument, "the program has errors. Hint: run `varpulis check` to list them");
   VARPULIS_TRY(const plan::Stage* const rule, find_rule(*program.plan, question.rule));
   VARPULIS_TRY(const catalog::ExpressionPtr where, bind_where(of, program, question.where));
   VARPULIS_TRY(const std::optional<EventTime> first, first_time(of, *program.plan));
@@ -160,7 +166,10 @@ Result<Answer> investigate(const Case& of, const Question& question) {
   std::vector<SurveyedMatch> matches;
   if (pattern && pattern->selection != catalog::MatchSelection::next) {
     // Runs are those of skip-till-next; a selection looks at combinations instead. What came out is what came out of the rule as it is.
-    answer.notes.emplace_back("the rule has `.selection`, which looks at combinations of events and not at runs: runs are told as they would be without it");
+    answer.notes.emplace_back(
+        "the rule uses `.selection`, which evaluates combinations of events; partial matches are shown as if the rule "
+        "had "
+        "no `.selection`");
     VARPULIS_CHECK(inspect(of, program, selection_edits(program, question.rule), question.rule, setting, slack, answer));
     Answer real;
     VARPULIS_CHECK(inspect(of, program, {}, question.rule, setting, slack, real));
@@ -176,7 +185,9 @@ Result<Answer> investigate(const Case& of, const Question& question) {
     answer.unknown_names = unknown_names(known, *program.plan, *rule, answer.fitting.empty() ? where.get() : nullptr);
   }
   if (answer.has_too_many_matches) {
-    answer.notes.push_back(fmt::format("behind the first {} matches the input was not looked at: narrow the question with --where or --around", answer.matches_seen));
+    answer.notes.push_back(fmt::format(
+        "the input after the first {} matches was not examined. Hint: narrow the search with --where or --around",
+        answer.matches_seen));
   }
   // Which of the matches that a change gives are new is known only where all are known that the rule gives.
   const bool can_compare = !answer.has_too_many_matches || !answer.has_come_out();

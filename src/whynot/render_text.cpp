@@ -1,6 +1,7 @@
 #include "whynot/render_text.h"
 
 #include <algorithm>
+#include <map>
 
 #include "base/digits.h"
 #include "base/display_width.h"
@@ -25,6 +26,22 @@ std::string positions_text(const std::vector<std::uint64_t>& positions) {
     text += fmt::format("{}{}", text.empty() ? "" : ", ", positions[i]);
   }
   return fmt::format("event{} {}", positions.size() == 1 ? "" : "s", text);
+}
+
+/// The keys of Answer::others are released JSON member names; the text report shows the standard terms.
+std::string_view outcome_label(std::string_view key) {
+  static const std::map<std::string_view, std::string_view> labels = {
+      {"ran out of time", "timed out"},
+      {"were ended by an event of a NOT", "canceled by a negated event"},
+      {"were ended by an event that they did not take", "ended by a non-matching event"},
+      {"gave way to a later first event", "replaced by a later first event"},
+      {"were dropped when another one matched", "discarded because another match completed"},
+      {"were given up to make room", "evicted at the memory limit"},
+      {"were open when the input ended", "still open when the input ended"},
+      {"began while many others were open, and were not looked at", "not examined, because too many were open"},
+  };
+  const auto found = labels.find(key);
+  return found == labels.end() ? key : found->second;
 }
 
 class Text {
@@ -56,11 +73,13 @@ class Text {
 
   void head() {
     const bool matched = answer_.has_come_out() || !answer_.matches.empty();
-    const std::string_view verb = answer_.is_pattern ? (matched ? "did match" : "did not match") : matched ? "let events through" : "let no event through";
+    const std::string_view verb = answer_.is_pattern ? (matched ? "did match" : "did not match")
+                                  : matched          ? "emitted events"
+                                                     : "emitted no events";
     std::string told = fmt::format("{} {}", answer_.rule, verb);
     if (!answer_.where.empty()) told += fmt::format(" where {}", answer_.where);
     if (answer_.around) told += fmt::format(", {} around {}", duration_text(static_cast<std::uint64_t>(*answer_.span)), format_time(*answer_.around));
-    if (matched && !answer_.has_come_out()) told += ", but nothing came out";
+    if (matched && !answer_.has_come_out()) told += ", but nothing was emitted";
     line("{}", told);
     if (answer_.is_pattern) line("  {}", answer_.pattern);
   }
@@ -70,23 +89,23 @@ class Text {
     for (const auto& [type, count] : answer_.fitting) all += count;
     out_ += '\n';
     if (all == 0) {
-      line("No event of the input fits.");
+      line("No input event matches the query.");
       unknown_names();
       return;
     }
     std::string types;
     for (const auto& [type, count] : answer_.fitting) types += fmt::format("{}{} {}", types.empty() ? "" : ", ", count, type);
-    line("{} fit{}: {}", counted(all, "event"), all == 1 ? "s" : "", types);
+    line("{} match{} the query: {}", counted(all, "event"), all == 1 ? "es" : "", types);
     unknown_names();
     if (!answer_.not_read.empty()) line("  {} does not read {}", answer_.rule, fmt::format("{}", fmt::join(answer_.not_read, ", ")));
     for (const Stop& stop : answer_.stops) {
-      line("  {} stayed at `{}` of {}", counted(stop.events, "event"), stop.by, stop.stream);
+      line("  {} stopped at `{}` of {}", counted(stop.events, "event"), stop.by, stop.stream);
       if (!stop.example) continue;
       line("    such as {}", event_line(*stop.example, {}));
       for (const Reason& reason : stop.reasons) line("    {}", reason_text(reason));
     }
-    for (const auto& [by, count] : answer_.went_into) line("  {} went into {}", counted(count, "event"), by);
-    if (!answer_.is_pattern && answer_.came_out > 0) line("  {} came out of {}", answer_.came_out, answer_.rule);
+    for (const auto& [by, count] : answer_.went_into) line("  {} consumed by {}", counted(count, "event"), by);
+    if (!answer_.is_pattern && answer_.came_out > 0) line("  {} emitted by {}", answer_.came_out, answer_.rule);
   }
 
   void unknown_names() {
@@ -96,12 +115,12 @@ class Text {
   void matches() {
     for (const FoundMatch& match : answer_.matches) {
       line("\nMatch {} at {}: {}", match.id, format_time(match.time), positions_text(match.positions));
-      if (match.came_out) line("  it came out of {}", answer_.rule);
+      if (match.came_out) line("  emitted by {}", answer_.rule);
       else if (match.stop) {
         line("  stopped by `{}`", match.stop->by);
         for (const Reason& reason : match.stop->reasons) line("    {}", reason_text(reason));
       } else {
-        line("  it went into a later operator, and was not told apart there");
+        line("  consumed by a later operator and not tracked further");
       }
     }
     if (answer_.matches_seen > answer_.matches.size()) line("\n{} more matches", answer_.matches_seen - answer_.matches.size());
@@ -119,29 +138,29 @@ class Text {
 
   void runs() {
     if (answer_.runs.empty() && answer_.matches.empty()) {
-      line("\nNo event that fits began a run.");
+      line("\nNo event that matches the query started a partial match.");
       for (std::size_t i = 0; i < answer_.not_opened.size() && i < refusals_shown_max; ++i) refusal(answer_.not_opened[i]);
       if (answer_.not_opened_count > refusals_shown_max) line("  and {} more", answer_.not_opened_count - refusals_shown_max);
     }
     std::size_t number = 0;
     for (const Run& run : answer_.runs) {
-      line("\nRun {}: {}", ++number, run.reached);
+      line("\nPartial match {}: {}", ++number, run.reached);
       events(run);
       line("  {}", ending_text(run));
-      for (const std::string& each : run.waited_for) line("  it waited for {}", each);
+      for (const std::string& each : run.waited_for) line("  expected {}", each);
       std::size_t shown = 0;
       for (const Refusal& each : run.refusals) {
         if (shown == refusals_shown_max) break;
         ++shown;
         refusal(each);
       }
-      if (run.refused > shown) line("  and {} more that it did not take", run.refused - shown);
+      if (run.refused > shown) line("  and {} more rejected", run.refused - shown);
     }
     std::uint64_t others = 0;
     for (const auto& [what, count] : answer_.others) others += count;
     if (others == 0) return;
-    line("\n{}:", others == 1 ? "1 more run" : fmt::format("{} more runs", others));
-    for (const auto& [what, count] : answer_.others) line("  {} {}", count, what);
+    line("\n{}:", others == 1 ? "1 more partial match" : fmt::format("{} more partial matches", others));
+    for (const auto& [what, count] : answer_.others) line("  {} {}", count, outcome_label(what));
   }
 
   void events(const Run& run) {
@@ -156,7 +175,7 @@ class Text {
   }
 
   void refusal(const Refusal& each) {
-    line("  not taken: {}", event_line(*each.event, {}));
+    line("  rejected: {}", event_line(*each.event, {}));
     for (const Reason& reason : each.reasons) line("    {}", reason_text(reason));
   }
 
@@ -164,17 +183,19 @@ class Text {
 
   void changes() {
     if (answer_.changes.empty()) {
-      if (answer_.changes_tried > 0) line("\nNo single change of the rule would have given a match ({} tried).", answer_.changes_tried);
+      if (answer_.changes_tried > 0)
+        line("\nNo single change to the rule would have produced a match ({} tried).", answer_.changes_tried);
       missing();
       return;
     }
-    line("\nIt would have matched");
+    line("\nThe rule would have matched");
     for (std::size_t i = 0; i < answer_.changes.size() && i < changes_shown_max; ++i) {
       const Change& change = answer_.changes[i];
       line("  {}. {}", i + 1, change.text);
       line("     at {}, with {}", format_time(change.time), positions_text(change.positions));
     }
-    if (answer_.changes.size() > changes_shown_max) line("  and by {} more changes (--json tells them)", answer_.changes.size() - changes_shown_max);
+    if (answer_.changes.size() > changes_shown_max)
+      line("  and with {} more changes (--json lists them)", answer_.changes.size() - changes_shown_max);
   }
 
   /// What the nearest run lacked.
@@ -182,7 +203,7 @@ class Text {
     if (answer_.runs.empty() || answer_.runs.front().waited_for.empty()) return;
     const Run& run = answer_.runs.front();
     const std::string until = run.deadline ? fmt::format(", until {}", format_time(*run.deadline)) : std::string();
-    line("Run 1 lacked {}{}.", run.waited_for.front(), until);
+    line("Partial match 1 lacked {}{}.", run.waited_for.front(), until);
   }
 
   const Answer& answer_;

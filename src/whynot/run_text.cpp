@@ -38,16 +38,18 @@ std::string ending_text(const Run& run) {
   using enum catalog::PatternObserver::End;
   const auto by = [&](std::string_view what) { return run.ended_by ? fmt::format("{} {}", what, event_line(*run.ended_by, {})) : fmt::format("{} time", what); };
   switch (run.end) {
-    case completed: return "it matched";
+    case completed: return "matched";
     case expired:
-      return run.deadline ? fmt::format("its time was over at {}, {} after its first event", format_time(*run.deadline),
-                                        duration_text(static_cast<std::uint64_t>(run.deadline->ns - run.events.front().event->time.ns)))
-                          : "its time was over";
-    case cancelled: return by("ended by an event that must not come:");
-    case broken: return by("ended by an event that it did not take:");
-    case replaced: return by("given up for a later first event:");
-    case superseded: return by("dropped, because another run matched:");
-    case evicted: return "given up to make room";
+      return run.deadline
+                 ? fmt::format(
+                       "timed out at {}, {} after its first event", format_time(*run.deadline),
+                       duration_text(static_cast<std::uint64_t>(run.deadline->ns - run.events.front().event->time.ns)))
+                 : "timed out";
+    case cancelled: return by("canceled by a negated event:");
+    case broken: return by("ended by a non-matching event:");
+    case replaced: return by("replaced by a later first event:");
+    case superseded: return by("discarded because another match completed:");
+    case evicted: return "evicted at the memory limit";
     case finished: return "still open when the input ended";
   }
   return {};

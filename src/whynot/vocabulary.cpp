@@ -13,7 +13,7 @@ namespace {
 constexpr std::size_t batch_size = 2048;
 
 std::string unknown(std::string_view what, std::string_view name, const std::set<std::string, std::less<>>& known) {
-  std::string text = fmt::format("no event of the input {} `{}`", what, name);
+  std::string text = fmt::format("no input event {} `{}`", what, name);
   const std::vector<std::string> names(known.begin(), known.end());
   std::optional<std::string> meant = nearest_name(name, names);
   if (!meant) meant = field_meant(name, names);
@@ -67,7 +67,7 @@ std::vector<std::string> unknown_names(const Vocabulary& known, const plan::Plan
     }
   }
   for (const std::string& type : types_awaited(plan, rule)) {
-    if (!known.types.contains(type)) lines.push_back(unknown("is of the type", type, known.types));
+    if (!known.types.contains(type)) lines.push_back(unknown("has the type", type, known.types));
   }
   return lines;
 }

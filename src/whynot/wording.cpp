@@ -130,10 +130,12 @@ Reason reason_of(const catalog::Obstacle& obstacle, const catalog::PatternDescri
     case Kind::within: return bound("within", "the first event");
     case Kind::step_within: return bound("step_within", "the step before");
     case Kind::partition: return made(fmt::format("partition by {}", pattern.partition->text()), comparison_text("==", obstacle.left, obstacle.right));
-    case Kind::barred: return made("no event of the NOT before it", "one has come");
-    case Kind::same_origin: return made("events of different origin", "it stems from an event that the run has taken");
-    case Kind::earlier: return made("order of time", "it is earlier than the run's first event");
-    case Kind::occupied: return made("one run at a time", "another one is open");
+    case Kind::barred: return made("no preceding NOT event", "a negated event occurred");
+    case Kind::same_origin:
+      return made("events of different origin",
+                  "the event derives from an input event that is already in the partial match");
+    case Kind::earlier: return made("time order", "the event is earlier than the first event of the partial match");
+    case Kind::occupied: return made("one partial match at a time", "another partial match is open");
   }
   return {};
 }
