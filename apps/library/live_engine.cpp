@@ -76,7 +76,8 @@ struct LiveEngine::Implementation {
     engine::CompileOptions how;
     how.read_file = [&version](const std::string& path) -> Result<std::string> {
       const auto found = std::ranges::find(version.files, path, &live::ProgramFiles::File::name);
-      if (found == version.files.end()) return Error(ErrorCode::not_found, "it was not kept");
+      if (found == version.files.end())
+        return Error(ErrorCode::not_found, "the file was not stored with this program version");
       return found->text;
     };
     const live::ProgramFiles::File& main = version.files.front();
@@ -212,7 +213,7 @@ std::optional<std::string> LiveEngine::feed(const std::vector<Event>& events) {
     VARPULIS_CHECK(own.end_on_error(own.instance->pass_on()));
     if (!own.instance->is_held_up()) return own.end_on_error(own.feed(events));
     return Error(ErrorCode::unavailable,
-                 "a sink has no room for more rows, and none of these events was taken: call step(), and try again");
+                 "a sink's buffer is full, so none of these events were accepted. Hint: call step(), then retry");
   });
 }
 
@@ -240,7 +241,8 @@ std::optional<std::string> LiveEngine::checkpoint() {
   Implementation& own = *implementation_;
   return own.unless_ended([&]() -> Result<void> {
     if (!own.state)
-      return Error(ErrorCode::unsupported, "there is no folder for checkpoints: set LiveOptions::state_dir");
+      return Error(ErrorCode::unsupported,
+                   "cannot write a checkpoint without a state directory. Hint: set LiveOptions::state_dir");
     return own.instance->save();
   });
 }
@@ -249,7 +251,9 @@ std::optional<std::string> LiveEngine::stop() {
   Implementation& own = *implementation_;
   if (own.ended) return own.ended;
   const Result<live::Instance::Closed> closed = own.instance->stop();
-  own.end(closed ? Error(ErrorCode::unavailable, "the program was stopped") : closed.error());
+  own.end(closed ? Error(ErrorCode::unavailable,
+                         "the pipeline was stopped. Hint: start a new LiveEngine to process more events")
+                 : closed.error());
   if (!closed) return own.ended;
   for (const std::string& kept : closed->kept) own.tell(Severity::note, kept);
   for (const std::string& loss : own.instance->losses()) own.tell(Severity::warning, loss);

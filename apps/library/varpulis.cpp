@@ -172,8 +172,11 @@ struct Engine::Implementation final : HandlerSink {
 
   void write(std::size_t sink, const data::Rows& rows, std::size_t, std::size_t count) override {
     if (handlers.warning && !compiled->plan->sinks[sink].for_alerts) {  // alerts were printed
-      handlers.warning(*rows.type, fmt::format("{} rows for connector '{}' stay here: an embedded engine opens no connectors", count,
-                                               compiled->plan->sinks[sink].connector));
+      handlers.warning(
+          *rows.type,
+          fmt::format(
+              "{} rows for connector '{}' were not sent, because Engine does not open connectors. Hint: use LiveEngine",
+              count, compiled->plan->sinks[sink].connector));
     }
   }
 
