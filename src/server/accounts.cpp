@@ -22,12 +22,12 @@ std::vector<std::string> clashes_of(const tenancy::Account& account, const tenan
   std::vector<std::string> notes;
   for (const tenancy::StoredKey& key : account.keys) {
     if (const auto here = directory.key_with_hash(key.hash); here && (here->id != key.id || here->tenant != key.tenant))
-      notes.push_back(fmt::format("the key {} is left out: this server has another one with its secret",
+      notes.push_back(fmt::format("skipped API key {}: another key on this server has the same secret",
                                   key.name.empty() ? key.id : key.name));
   }
   for (const tenancy::User& user : account.users) {
     if (const auto here = directory.user_named(user.name); here && here->id != user.id)
-      notes.push_back(fmt::format("the user {} stays as this server has it", user.name));
+      notes.push_back(fmt::format("skipped user {}: a user with that name already exists on this server", user.name));
   }
   return notes;
 }
@@ -36,9 +36,9 @@ Result<tenancy::Tenant> choose_tenant(const std::vector<tenancy::Tenant>& all, s
   if (const auto found = std::ranges::find(all, wanted, &tenancy::Tenant::id); found != all.end()) return *found;
   const auto named = std::ranges::count(all, wanted, &tenancy::Tenant::name);
   if (named == 1) return *std::ranges::find(all, wanted, &tenancy::Tenant::name);
-  if (named == 0) return Error(ErrorCode::not_found, fmt::format("there is no tenant with the name or id {}", wanted));
+  if (named == 0) return Error(ErrorCode::not_found, fmt::format("no tenant has the name or id {}", wanted));
   return Error(ErrorCode::invalid_argument,
-               fmt::format("{} tenants are called {}: say which by its id", named, wanted));
+               fmt::format("{} tenants are named {} (specify the tenant by id)", named, wanted));
 }
 
 Result<tenancy::Tenant> choose_tenant(const tenancy::Directory& directory, std::string_view wanted) {

@@ -2,6 +2,7 @@
 
 #include <charconv>
 
+#include "base/display_width.h"
 #include "base/time.h"
 #include "node/history/history.h"
 
@@ -39,7 +40,8 @@ void Audit::add_denied(tenancy::AuditEntry entry) {
       return;
     }
     ++denials.written;
-    if (const std::size_t left_out = std::exchange(denials.left_out, 0); left_out > 0) entry.detail += fmt::format("; {} more were refused before", left_out);
+    if (const std::size_t left_out = std::exchange(denials.left_out, 0); left_out > 0)
+      entry.detail += fmt::format("; {} earlier denials were not logged", left_out);
   }
   add(std::move(entry), nullptr);
 }
@@ -64,7 +66,8 @@ void Audit::write() {
   for (const Waiting& each : waiting) {
     if (!shared && each.unshared) {
       each.unshared(
-          fmt::format("this may have been done, but the audit log could not record it: {}; look before you repeat it",
+          fmt::format("the operation may have succeeded, but could not be recorded in the audit log: {}. Hint: check "
+                      "the result before you retry",
                       shared.error().message()));
     } else if (each.done) {
       each.done();
@@ -112,7 +115,10 @@ Result<tenancy::AuditPage> Audit::read_memory(const tenancy::AuditFilter& filter
     std::uint64_t given = 0;
     const auto [end, failure] = std::from_chars(from.data(), from.data() + from.size(), given);
     if (failure != std::errc() || end != from.data() + from.size()) {
-      return Error(ErrorCode::invalid_argument, "this is no place in the audit log: take the one that the page before names");
+      return Error(ErrorCode::invalid_argument,
+                   fmt::format("invalid audit log cursor \"{}\". Hint: pass the `next` value returned with the "
+                               "previous page",
+                               one_line(from.substr(0, 64))));
     }
     at = std::min(at, given);
   }
@@ -132,7 +138,7 @@ Result<tenancy::AuditPage> Audit::read_memory(const tenancy::AuditFilter& filter
 std::string Audit::take_trouble() {
   const MutexLock lock(mutex_);
   const std::uint64_t lost = std::exchange(lost_, 0);
-  return lost == 0 ? std::string() : fmt::format("{} entries of the audit log could not be written: {}", lost, trouble_);
+  return lost == 0 ? std::string() : fmt::format("failed to write {} audit log entries: {}", lost, trouble_);
 }
 
 }  // namespace varpulis::server

@@ -4,6 +4,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "codec/bad_record.h"
+
 namespace varpulis::server {
 namespace {
 
@@ -12,13 +14,13 @@ constexpr std::size_t depth_max = 100;
 
 std::string_view words(Shape::Kind kind) {
   switch (kind) {
-    case Shape::Kind::text: return "a text";
-    case Shape::Kind::integer: return "a whole number";
-    case Shape::Kind::count: return "a whole number from 0 on";
+    case Shape::Kind::text: return "a string";
+    case Shape::Kind::integer: return "an integer";
+    case Shape::Kind::count: return "a non-negative integer";
     case Shape::Kind::number: return "a number";
-    case Shape::Kind::boolean: return "true or false";
-    case Shape::Kind::time: return "a time such as 2026-03-02T09:00:00Z";
-    case Shape::Kind::list: return "a list";
+    case Shape::Kind::boolean: return "a boolean";
+    case Shape::Kind::time: return "a timestamp such as 2026-03-02T09:00:00Z";
+    case Shape::Kind::list: return "an array";
     case Shape::Kind::object: return "an object";
     case Shape::Kind::any:
     case Shape::Kind::choice:
@@ -44,16 +46,34 @@ bool is_of_kind(const nlohmann::json& value, Shape::Kind kind) {
   return true;
 }
 
+/// Reports only the type, because the value may be a password.
+std::string describe_json_value(const nlohmann::json& value) {
+  if (value.is_null()) return "null";
+  if (value.is_number_float()) return "a floating-point number";
+  if (value.is_number_integer()) return value.is_number_unsigned() ? "an integer" : "a negative integer";
+  return fmt::format("{} {}", value.is_structured() ? "an" : "a", value.type_name());
+}
+
+Error invalid_body_field(std::string_view path, std::string_view expected, std::string_view got) {
+  return {ErrorCode::invalid_data,
+          fmt::format("Invalid request body: field `{}` must be {}, got {}", path, expected, got)};
+}
+
+Error wrong_field_type(std::string_view path, Shape::Kind expected, const nlohmann::json& value) {
+  return invalid_body_field(path, words(expected), describe_json_value(value));
+}
+
 Result<void> check_value(const nlohmann::json& value, const Shape& shape, const std::string& path) {
-  const auto wrong = [&](std::string_view expected) { return Error(ErrorCode::invalid_data, fmt::format("Invalid request body: `{}` is {}", path, expected)); };
-  if (!is_of_kind(value, shape.kind)) return wrong(words(shape.kind));
+  if (!is_of_kind(value, shape.kind)) return wrong_field_type(path, shape.kind, value);
   if (shape.kind == Shape::Kind::named) {
     const auto named = std::ranges::find(named_shapes(), shape.name, &NamedShape::name);
     VARPULIS_TRY(const Shape meant, Shape::parse(named->text));
     return check_value(value, meant, path);
   }
   if (shape.kind == Shape::Kind::choice && (!value.is_string() || std::ranges::find(shape.choices, value.get<std::string>()) == shape.choices.end())) {
-    return wrong(fmt::format("one of {}", fmt::join(shape.choices, ", ")));
+    const std::string got = value.is_string() ? fmt::format("\"{}\"", codec::excerpt(value.get<std::string>()))
+                                              : describe_json_value(value);
+    return invalid_body_field(path, fmt::format("one of {}", fmt::join(shape.choices, ", ")), got);
   }
   if (shape.kind == Shape::Kind::list) {
     for (std::size_t i = 0; i < value.size(); ++i) VARPULIS_CHECK(check_value(value[i], shape.element.front(), fmt::format("{}[{}]", path, i)));
@@ -90,11 +110,20 @@ struct Body::Document {
 Result<void> Body::check(const Shape& shape) const { return check_value(document_->json, shape, {}); }
 
 Result<Body> Body::parse(std::string_view text) {
-  if (is_too_deep(text)) return Error(ErrorCode::invalid_data, fmt::format("Invalid request body: objects and lists may be within each other {} times", depth_max));
+  if (is_too_deep(text))
+    return Error(ErrorCode::invalid_data,
+                 fmt::format("Invalid request body: objects and arrays are nested more than {} "
+                             "levels deep",
+                             depth_max));
   auto document = std::make_shared<Document>();
   document->json = nlohmann::json::parse(text, nullptr, false);
-  if (document->json.is_discarded()) return Error(ErrorCode::invalid_data, "Invalid request body: it is no JSON");
-  if (!document->json.is_object()) return Error(ErrorCode::invalid_data, "Invalid request body: expected a JSON object");
+  if (document->json.is_discarded())
+    return Error(ErrorCode::invalid_data,
+                 "Invalid request body: not valid JSON. Hint: send a JSON object, and "
+                 "check its quoting");
+  if (!document->json.is_object())
+    return Error(ErrorCode::invalid_data, fmt::format("Invalid request body: expected a JSON object, got {}",
+                                                      describe_json_value(document->json)));
   Body body;
   body.document_ = std::move(document);
   return body;
@@ -103,7 +132,7 @@ Result<Body> Body::parse(std::string_view text) {
 Result<std::optional<std::string>> Body::text_if_given(std::string_view name) const {
   const auto member = document_->json.find(name);
   if (member == document_->json.end() || member->is_null()) return std::optional<std::string>();
-  if (!member->is_string()) return Error(ErrorCode::invalid_data, fmt::format("Invalid request body: `{}` is a text", name));
+  if (!member->is_string()) return wrong_field_type(name, Shape::Kind::text, *member);
   return std::optional(member->get<std::string>());
 }
 
@@ -116,14 +145,14 @@ Result<std::string> Body::text(std::string_view name) const {
 Result<std::optional<std::int64_t>> Body::number_if_given(std::string_view name) const {
   const auto member = document_->json.find(name);
   if (member == document_->json.end() || member->is_null()) return std::optional<std::int64_t>();
-  if (!member->is_number_integer()) return Error(ErrorCode::invalid_data, fmt::format("Invalid request body: `{}` is a whole number", name));
+  if (!member->is_number_integer()) return wrong_field_type(name, Shape::Kind::integer, *member);
   return std::optional(member->get<std::int64_t>());
 }
 
 Result<std::optional<bool>> Body::truth_if_given(std::string_view name) const {
   const auto member = document_->json.find(name);
   if (member == document_->json.end() || member->is_null()) return std::optional<bool>();
-  if (!member->is_boolean()) return Error(ErrorCode::invalid_data, fmt::format("Invalid request body: `{}` is true or false", name));
+  if (!member->is_boolean()) return wrong_field_type(name, Shape::Kind::boolean, *member);
   return std::optional(member->get<bool>());
 }
 

@@ -4,6 +4,7 @@
 
 #include "base/json_writer.h"
 #include "base/time.h"
+#include "codec/bad_record.h"
 
 namespace varpulis::server {
 namespace {
@@ -45,7 +46,10 @@ Result<std::size_t> Call::query_number(std::string_view name, std::size_t otherw
   const char* const end = given->second.data() + given->second.size();
   const auto [behind, failure] = std::from_chars(given->second.data(), end, value);
   if (failure == std::errc::result_out_of_range && behind == end) return std::numeric_limits<std::size_t>::max();
-  if (failure != std::errc() || behind != end) return Error(ErrorCode::invalid_argument, fmt::format("`{}` is a number from 0 on", name));
+  if (failure != std::errc() || behind != end)
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("query parameter `{}` must be a non-negative integer, got \"{}\"", name,
+                             codec::excerpt(given->second)));
   return value;
 }
 
@@ -60,7 +64,9 @@ Result<std::int64_t> Call::query_time(std::string_view name, std::int64_t otherw
   if (year.find_first_not_of("0123456789") == std::string_view::npos && (year <= "1678" || year >= "2262") &&
       parse_time(std::string(leap_year) + text.substr(year.size())))
     return year < leap_year ? INT64_MIN : INT64_MAX;
-  return Error(ErrorCode::invalid_argument, fmt::format("`{}` is a time such as 2026-03-02T09:00:00Z", name));
+  return Error(ErrorCode::invalid_argument,
+               fmt::format("query parameter `{}` must be a timestamp such as 2026-03-02T09:00:00Z, got \"{}\"", name,
+                           codec::excerpt(text)));
 }
 
 tenancy::AuditEntry entry_of(const Call& call, std::string_view action, std::string_view target) {

@@ -51,19 +51,23 @@ ShownCredential shown_by(const net::HttpRequest& request) {
 bool can_change(const net::HttpRequest& request) { return (request.method != "GET" && request.method != "HEAD") || net::HttpServer::is_upgrade(request); }
 
 constexpr std::string_view for_own_key =
-    "this is for administrators of the server: show the key with which it was started";
+    "this route requires a server administrator. Hint: use the key that the server was started with (--api-key)";
 
 std::optional<net::HttpAnswer> check_right(const Services& services, const Route& route, const Call& call) {
   if (route.access == Route::Access::operators && call.caller.tenant != services.own_tenant && !call.is_administrator)
-    return refusal(403, "forbidden", "this is about all tenants: show a key of the tenant `default`");
+    return refusal(403, "forbidden",
+                   "access denied: this route covers all tenants. Hint: use an API key of the tenant `default`");
   if (route.access == Route::Access::own_key || route.access == Route::Access::worker)
     return administers_server(services, call) ? std::nullopt : std::optional(refusal(403, "forbidden", for_own_key));
   if (route.access == Route::Access::administrator) {
     if (call.is_administrator) return std::nullopt;
-    return refusal(403, "forbidden", "this is for administrators of the server");
+    return refusal(
+        403, "forbidden",
+        "this route requires a server administrator. Hint: log in as one, or send the server's key in X-Admin-Key");
   }
   if (route.access == Route::Access::person && call.caller.user_id.empty()) {
-    return refusal(401, "not_signed_in", "this is for people who have signed in: a key has no session and no password");
+    return refusal(401, "not_signed_in",
+                   "this route requires a user session, not an API key. Hint: log in at /auth/login");
   }
   if (call.caller.rights.has(route.right)) return std::nullopt;
   return refusal(403, "forbidden", "Insufficient permissions for this operation");
@@ -81,7 +85,7 @@ std::optional<net::HttpAnswer> check_ticket(const Services& services, const Rout
                                             Call& call) {
   call.move = services.directory.move(tenancy::hash_of(ticket));
   if (!call.move || call.move->is_arrival() != route.path.starts_with(arrivals_path))
-    return refusal(401, "unknown_move", "it knows no move with this ticket");
+    return refusal(401, "unknown_move", "unknown move ticket. Hint: check `varpulis moves` on both servers");
   call.caller = {.key_id = call.move->id, .tenant = call.move->tenant, .name = "another server", .rights = {}};
   return std::nullopt;
 }
@@ -91,7 +95,9 @@ std::optional<net::HttpAnswer> admit(const Services& services, const SignIn::Kno
   const tenancy::User& user = *known.user;
   call.caller = {.key_id = {}, .tenant = services.sign_in->tenant_of(user), .name = user.name, .rights = rights_of(user.role), .user_id = user.id, .session_id = known.session.id};
   if (is_by_cookie && can_change(request) && !is_own_page(request.headers["Origin"], request.headers["Host"], services.public_url)) {
-    return refusal(403, "forbidden_origin", "only pages of this server may change something for those who have signed in there; others show a key or a token");
+    return refusal(
+        403, "forbidden_origin",
+        "cross-origin requests cannot make changes with a session cookie. Hint: send an API key or a bearer token");
   }
   call.is_administrator = user.tenant.empty() && user.role == tenancy::User::Role::admin;
   return check_right(services, route, call);

@@ -12,8 +12,10 @@ sema::Outside confined_to(const TenantFiles& files, const std::string& tenant, c
                           std::vector<std::string>& named) {
   sema::Outside outside;
   outside.credential = [](std::string_view reference) -> Result<std::string> {
-    return Error(ErrorCode::permission_denied,
-                 fmt::format("`{}` belongs to the server: programs that are deployed name a `profile`", reference));
+    return Error(ErrorCode::permission_denied, fmt::format("deployed programs cannot access `{}`, which belongs to the "
+                                                           "server. Hint: use a `profile` from the server's "
+                                                           "--credentials file",
+                                                           reference));
   };
   outside.file = [&files, &named, tenant](std::string_view path) {
     if (std::ranges::find(named, path) == named.end()) named.emplace_back(path);

@@ -37,10 +37,11 @@ std::map<std::string, ConnectorState> connectors_of(const hosting::Numbers& numb
   for (const auto& source : numbers.input.connectors) {
     if (source.name.empty()) continue;  // clients hand these events over
     const bool is_connected = source.is_connected.value_or(true);
-    note(source.name, is_connected ? Condition::up : Condition::down, "it does not reach its other side, and tries again");
+    note(source.name, is_connected ? Condition::up : Condition::down,
+         "the source cannot reach its endpoint and is retrying");
   }
   for (const live::SinkStatistics& sink : numbers.sinks) {
-    const std::string why = sink.state.empty() ? std::string("its other side takes nothing at the moment") : sink.state;
+    const std::string why = sink.state.empty() ? std::string("the sink's endpoint is not accepting rows") : sink.state;
     note(sink.connector, sink.waits_ns == 0 && !sink.is_failing ? Condition::up : Condition::down, why);
   }
   return all;
@@ -91,7 +92,9 @@ HealthReport ComponentHealth::renew(Services& services) {
     const Judgement judgement = judge(known[own].facts(*program), services.clock.date());
     trouble.cause = judgement.cause;
     if (!status) {
-      trouble.detail = fmt::format("it does not run: {}", program->reason.empty() ? "the server has said why when it started" : program->reason);
+      trouble.detail =
+          fmt::format("the pipeline is not running: {}",
+                      program->reason.empty() ? "see the server's startup log for the cause" : program->reason);
       add(report.pipelines, std::move(trouble));
       continue;
     }

@@ -29,9 +29,9 @@ std::string ConnectionCounts::take_news() {
   const MutexLock lock(mutex_);
   std::vector<std::string> parts;
   if (untold_ > 0)
-    parts.push_back(fmt::format("{} connections were refused, the last one {}", std::exchange(untold_, 0), last_));
+    parts.push_back(fmt::format("rejected {} connections, most recently {}", std::exchange(untold_, 0), last_));
   if (const std::uint64_t now = closed; now > told_closed_) {
-    parts.push_back(fmt::format("{} idle connections were closed for new ones: --max-connections is {}",
+    parts.push_back(fmt::format("evicted {} idle connections to accept new ones (--max-connections is {})",
                                 now - told_closed_, most.load()));
     told_closed_ = now;
   }
@@ -82,15 +82,16 @@ std::optional<net::HttpAnswer> ConnectionShares::take(Client client, std::shared
 std::optional<net::HttpAnswer> ConnectionShares::refusal_of(const Client& client) {
   using Limit = ConnectionCounts::Limit;
   const auto refuse = [&](Limit limit, int status, std::string_view code, const std::string& why) {
-    const std::string whose = client.tenant.empty() ? std::string() : fmt::format(" of the tenant {}", client.tenant);
+    const std::string whose = client.tenant.empty() ? std::string() : fmt::format(" (tenant {})", client.tenant);
     counts_.refused(limit, fmt::format("from {}{}: {}", client.address, whose, why));
-    net::HttpAnswer answer = refusal(status, code, why + ": try again when some are answered", "Retry-After: 1\r\n");
+    net::HttpAnswer answer =
+        refusal(status, code, why + ". Hint: retry when other requests have completed", "Retry-After: 1\r\n");
     answer.is_last = true;
     return answer;
   };
   const auto too_many = [&](Limit limit, std::string_view who, std::size_t most, std::string_view option) {
     return refuse(limit, 429, "too_many_connections",
-                  fmt::format("{} may have {} requests under way at a time ({})", who, most, option));
+                  fmt::format("{} has reached its limit of {} concurrent requests ({})", who, most, option));
   };
   const auto use_in = [](const Uses& uses, const std::string& name) {
     const auto use = uses.find(name);
@@ -99,11 +100,11 @@ std::optional<net::HttpAnswer> ConnectionShares::refusal_of(const Client& client
   if (!client.administers) {
     const Use tenant = use_in(tenants_, client.tenant);
     if (use_in(keys_, client.key).connections >= limits_.of_key)
-      return too_many(Limit::key, "one key", limits_.of_key, "--max-connections-per-key");
+      return too_many(Limit::key, "this API key", limits_.of_key, "--max-connections-per-key");
     if (tenant.connections >= 2 * limits_.of_key)
-      return too_many(Limit::tenant, "one tenant", 2 * limits_.of_key, "twice --max-connections-per-key");
+      return too_many(Limit::tenant, "this tenant", 2 * limits_.of_key, "twice --max-connections-per-key");
     if (use_in(addresses_, client.address).connections >= limits_.of_address) {
-      return too_many(Limit::address, "one address", limits_.of_address, "--max-connections-per-address");
+      return too_many(Limit::address, "this client address", limits_.of_address, "--max-connections-per-address");
     }
     // One request may always come: the limit of a single body is that of its route. Small ones cost less than their connection.
     constexpr std::uint64_t small_body = 16 << 10;
@@ -112,20 +113,20 @@ std::optional<net::HttpAnswer> ConnectionShares::refusal_of(const Client& client
     };
     if (exceeds(tenant, limits_.body_bytes / 2)) {
       return refuse(Limit::bodies, 429, "too_many_connections",
-                    fmt::format("the requests under way of one tenant may have {} MB together (by --max-memory)",
+                    fmt::format("the tenant's in-flight request bodies would exceed {} MB (derived from --max-memory)",
                                 limits_.body_bytes / 2 >> 20U));
     }
     if (exceeds(all_, limits_.body_bytes)) {
-      return refuse(
-          Limit::bodies, 503, "unavailable",
-          fmt::format("all requests under way may have {} MB together (by --max-memory)", limits_.body_bytes >> 20U));
+      return refuse(Limit::bodies, 503, "unavailable",
+                    fmt::format("the server's in-flight request bodies would exceed {} MB (derived from --max-memory)",
+                                limits_.body_bytes >> 20U));
     }
   }
   const std::size_t most = limits_.all - limits_.all / (client.administers ? new_share : reserved_share);
   if (all_.connections < most) return std::nullopt;
   return refuse(
       Limit::server, 503, "unavailable",
-      fmt::format("the server has {} requests under way, as many as --max-connections allows", all_.connections));
+      fmt::format("the server has reached its limit of {} concurrent requests (--max-connections)", all_.connections));
 }
 
 }  // namespace varpulis::server

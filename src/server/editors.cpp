@@ -15,7 +15,8 @@ constexpr std::uint16_t socket_has_ended = 1000, socket_breaks_rules = 1008;  //
 
 /// An editor learns here what a deployment would refuse.
 Result<std::string> refuse_import(const std::string& /*path*/) {
-  return Error(ErrorCode::permission_denied, "a program of a server is one text: copy into it what it imports");
+  return Error(ErrorCode::permission_denied,
+               "imports are not supported in deployed programs. Hint: copy the imported code into the program");
 }
 
 }  // namespace
@@ -38,7 +39,7 @@ class Editors::Editor final : public std::enable_shared_from_this<Editor> {
     const MutexLock lock(mutex_);
     if (has_ended_) return;
     if (waiting_.size() >= waiting_max || waiting_bytes_ + message.size() > waiting_bytes_max)
-      return end(socket_breaks_rules, "too many messages wait: ask again when answers have come");
+      return end(socket_breaks_rules, "too many pending messages; wait for responses before sending more");
     waiting_.emplace_back(message);
     waiting_bytes_ += message.size();
     if (!std::exchange(has_turn_, true)) queue_up();
@@ -64,7 +65,7 @@ class Editors::Editor final : public std::enable_shared_from_this<Editor> {
       waiting_.pop_front();
       waiting_bytes_ -= message.size();
     }
-    if (is_too_deep(message)) return end(socket_breaks_rules, "a message has too many objects within each other");
+    if (is_too_deep(message)) return end(socket_breaks_rules, "the JSON of a message is nested too deeply");
     server_.take(message);
     if (server_.ended()) return end(socket_has_ended, "exit");
     if (!is_awaited()) server_.tell_findings();
@@ -81,7 +82,7 @@ class Editors::Editor final : public std::enable_shared_from_this<Editor> {
   void say(const lsp::Json& message) {
     if (has_ended_) return;
     if (!call_->client->send(call_->number, message.dump(-1, ' ', false, lsp::Json::error_handler_t::replace)))
-      end(socket_breaks_rules, "the editor does not take its answers");
+      end(socket_breaks_rules, "the editor is not reading its responses");
   }
 
   void end(std::uint16_t code, std::string_view why) {
@@ -115,9 +116,10 @@ void Editors::leave_place(const std::string& owner) {
 void Editors::open(const CallPtr& call, std::string files) {
   std::string owner(tenancy::family_of(call->caller.tenant));
   if (!take_place(owner)) {
-    return call->refuse(429, "rate_limited",
-                        fmt::format("a tenant may have {} editors open: close one of them", connections_max),
-                        "Retry-After: 5\r\n");
+    return call->refuse(
+        429, "rate_limited",
+        fmt::format("the tenant has reached its limit of {} open editors. Hint: close one", connections_max),
+        "Retry-After: 5\r\n");
   }
   const auto editor = std::make_shared<Editor>(*this, call, std::move(owner), std::move(files));
   call->client->open_socket(

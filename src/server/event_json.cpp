@@ -17,7 +17,7 @@ Error wrong(std::string_view why) { return {ErrorCode::invalid_data, fmt::format
 
 /// Makes a body readable for a cursor, and gives its end.
 Result<const char*> prepare(std::string& body) {
-  if (!codec::is_ascii(body) && !codec::is_utf8(body)) return wrong("it is not in UTF-8");
+  if (!codec::is_ascii(body) && !codec::is_utf8(body)) return wrong("not valid UTF-8");
   // Between the tokens of JSON a blank is as good as a line end.
   for (std::size_t at = body.find('\n'); at != std::string::npos; at = body.find('\n', at + 1)) body[at] = ' ';
   const std::size_t size = body.size();
@@ -42,7 +42,15 @@ bool take_apart(JsonCursor& cursor, EventParts& parts) {
 /// Why it is no event; empty: it is one.
 std::string_view flaw_of(const EventParts& parts) {
   if (parts.type.empty()) return "missing field `event_type`";
-  return parts.type.starts_with('"') ? "" : "`event_type` is a text";
+  switch (parts.type.front()) {
+    case '"': return {};
+    case '{': return "field `event_type` must be a string, got an object";
+    case '[': return "field `event_type` must be a string, got an array";
+    case 't':
+    case 'f': return "field `event_type` must be a string, got a boolean";
+    case 'n': return "field `event_type` must be a string, got null";
+    default: return "field `event_type` must be a string, got a number";
+  }
 }
 
 /// Collects the events of a body.
@@ -161,7 +169,8 @@ Result<EventList> event_of_body(std::string& body) {
   JsonCursor cursor(body);
   EventParts parts;
   if (!take_apart(cursor, parts)) return wrong(cursor.error());
-  if (!cursor.is_at(end)) return wrong("something follows the event");
+  if (!cursor.is_at(end))
+    return wrong("unexpected data after the event. Hint: send one event per request, or use the batch route");
   if (const std::string_view flaw = flaw_of(parts); !flaw.empty()) return wrong(flaw);
   ListWriter writer(parts.whole.size());
   writer.add(parts);
@@ -184,8 +193,8 @@ Result<EventList> events_of_body(std::string& body, bool fast_paths) {
     return cursor.value(text);
   });
   if (!is_object) return wrong(cursor.error());
-  if (!cursor.is_at(end)) return wrong("something follows the object");
-  if (!has_list) return wrong("`events` is a list of events");
+  if (!cursor.is_at(end)) return wrong("unexpected data after the JSON object");
+  if (!has_list) return wrong("field `events` is missing or is not an array");
   return list;
 }
 

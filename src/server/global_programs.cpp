@@ -73,7 +73,12 @@ Result<void> GlobalPrograms::try_for_tenants(const std::string& original, const 
     const Programs::Deployed done = copy ? programs_.reload_copy(*copy, source, Programs::Copying::trial)
                                          : programs_.deploy_copy({.id = id, .tenant = tenant->id, .name = name, .source = source}, Programs::Copying::trial);
     if (done.program) return {};
-    if (!first) first = done.error ? *done.error : Error(ErrorCode::invalid_data, done.mistakes ? done.mistakes->message : "its copy was removed meanwhile");
+    if (!first)
+      first = done.error ? *done.error
+                         : Error(ErrorCode::invalid_data, done.mistakes
+                                                              ? done.mistakes->message
+                                                              : "a tenant's copy of the global "
+                                                                "pipeline was removed during the request. Hint: retry");
   }
   return first ? Result<void>(*first) : programs_.check_connectors(std::string(tenancy::administration), name, source);
 }
@@ -87,7 +92,7 @@ std::string GlobalPrograms::trouble_of(const tenancy::Program& original) const {
     const MutexLock lock(given_up_mutex_);
     const auto given_up = given_up_.find({id, original.changed_at});
     if (given_up != given_up_.end() && (!copy || copy->source != original.source)) cause = given_up->second;
-    if (!cause.empty()) return fmt::format("it does not run for the tenant {}: {}", tenant->id, cause);
+    if (!cause.empty()) return fmt::format("not running for tenant {}: {}", tenant->id, cause);
   }
   return {};
 }
@@ -136,8 +141,7 @@ void GlobalPrograms::bring_up_to_date(const tenancy::Program& original, const st
   const auto give_up = [&](const std::string& cause) {
     const MutexLock lock(given_up_mutex_);
     given_up_.emplace(std::pair(id, original.changed_at), cause);
-    programs_.tell(fmt::format("the pipeline {} of the administration does not run for the tenant {}: {}",
-                               original.name, tenant, cause));
+    programs_.tell(fmt::format("global pipeline {} is not running for tenant {}: {}", original.name, tenant, cause));
   };
   if (copy && copy->source == original.source) {
     const Result<void> renamed =

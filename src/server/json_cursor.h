@@ -24,7 +24,7 @@ class JsonCursor {
   template <typename Read>
   [[nodiscard]] bool object(Read read) {
     return sequence('{', '}', [&] {
-      if (*scanner_.at != '"') return scanner_.fail("expected the name of a member");
+      if (*scanner_.at != '"') return scanner_.fail("expected a field name in double quotes");
       ++scanner_.at;
       codec::JsonScanner::Text name;
       if (!scanner_.text(name)) return false;

@@ -79,7 +79,8 @@ ProgramFacts KnownNumbers::Known::facts(const tenancy::Program& program) const {
   using State = hosting::Status::State;
   const State reported = status ? status->state : State::stopped;
   hosting::Cause failure = Programs::failure_of(program, status);
-  if (!status && failure.empty()) failure.message = "the server could not take it up, and said why when it started";
+  if (!status && failure.empty())
+    failure.message = "the server could not start the pipeline. Hint: see the server's startup log for the cause";
   return {.name = program.name,
           .state = Programs::is_paused(program, status) ? State::paused : reported,
           .failure = std::move(failure),

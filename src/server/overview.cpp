@@ -34,7 +34,7 @@ std::optional<Judgement> judge_sinks(const ProgramFacts& facts) {
   for (const live::SinkStatistics& sink : facts.numbers->sinks) {
     if (sink.waits_ns < told_after) continue;
     return late("sink_slow", sink.connector,
-                fmt::format("Late: it has waited for the sink `{}` for {}{}", sink.connector, lasting(sink.waits_ns),
+                fmt::format("Lagging: blocked by sink `{}` for {}{}", sink.connector, lasting(sink.waits_ns),
                             because(sink.state)),
                 fmt::format("sink `{}` is slow", sink.connector));
   }
@@ -43,16 +43,16 @@ std::optional<Judgement> judge_sinks(const ProgramFacts& facts) {
     if (sink.is_failing && sink.waiting == 0) {
       return late(
           "sink_unreachable", sink.connector,
-          fmt::format("Results will be late: the sink `{}` cannot be reached{}", sink.connector, because(sink.state)),
-          fmt::format("sink `{}` does not answer", sink.connector));
+          fmt::format("Results will be delayed: sink `{}` is unreachable{}", sink.connector, because(sink.state)),
+          fmt::format("sink `{}` is not responding", sink.connector));
     }
     // Stalls are counted from the first look, so that a page that was just opened knows of none.
     const bool has_stalled = i < facts.stalls.size() && facts.stalls[i] >= (sink.state.empty() ? gathers_up_to : told_after);
     if (sink.waiting == 0 || !(sink.is_failing || has_stalled)) continue;
     return late("sink_unreachable", sink.connector,
-                fmt::format("Results are late: {} {} for the sink `{}`{}", counted(sink.waiting, "row"),
+                fmt::format("Results are delayed: {} {} for sink `{}`{}", counted(sink.waiting, "row"),
                             sink.waiting == 1 ? "waits" : "wait", sink.connector, because(sink.state)),
-                fmt::format("sink `{}` does not answer", sink.connector));
+                fmt::format("sink `{}` is not responding", sink.connector));
   }
   return std::nullopt;
 }
@@ -63,22 +63,24 @@ std::optional<Judgement> judge_sources(const ProgramFacts& facts, std::int64_t d
     if (source.is_connected.value_or(true) || date - source.since < told_after) continue;
     return late(
         "source_unreachable", source.name,
-        fmt::format("Late: the source `{}` has not been connected for {}", source.name, lasting(date - source.since)),
+        fmt::format("Lagging: source `{}` has been disconnected for {}", source.name, lasting(date - source.since)),
         fmt::format("source `{}` is not connected", source.name));
   }
   if (input.behind_ns < behind_max) return std::nullopt;
-  return late(
-      "backlog", {},
-      fmt::format("Late by {}: {} to be read", lasting(input.behind_ns), report::bytes_text(input.waiting_bytes)),
-      fmt::format("`{}` gets more than it can take", facts.name));
+  return late("backlog", {},
+              fmt::format("Lagging by {}: {} of unread input", lasting(input.behind_ns),
+                          report::bytes_text(input.waiting_bytes)),
+              fmt::format("`{}` cannot keep up with its input", facts.name));
 }
 
 Judgement judge_input(const live::Intake::Statistics& input, std::int64_t date) {
   std::int64_t last = 0;
   for (const auto& source : input.connectors) last = std::max(last, source.last_message);
-  if (last == 0) return {.health = Health::silent, .status = "Ready: no event has come since it was started", .cause = {}};
-  if (date - last < silent_after) return {.health = Health::fine, .status = "Keeps up", .cause = {}};
-  return {.health = Health::silent, .status = fmt::format("Silent: no event has come for {}", lasting(date - last)), .cause = {}};
+  if (last == 0) return {.health = Health::silent, .status = "Ready: no events received since startup", .cause = {}};
+  if (date - last < silent_after) return {.health = Health::fine, .status = "Healthy", .cause = {}};
+  return {.health = Health::silent,
+          .status = fmt::format("Idle: no events received for {}", lasting(date - last)),
+          .cause = {}};
 }
 
 /// "a, b, c and 2 more"
@@ -107,20 +109,21 @@ std::string_view name(Health health) {
 Judgement judge(const ProgramFacts& facts, std::int64_t date) {
   using State = hosting::Status::State;
   if (facts.state == State::paused)
-    return {Health::paused, fmt::format("Paused: `varpulis resume {}` lets it go on", facts.name)};
+    return {Health::paused, fmt::format("Paused: run `varpulis resume {}` to resume", facts.name)};
   if (facts.state == State::stopped && facts.failure.empty()) return {.health = Health::stopped, .status = "Stopped", .cause = {}};
   if (facts.state == State::stopped)
     return {Health::failed, "Stopped with an error: " + facts.failure.message, facts.failure};
   if (hosting::Cause brief = facts.waits_for; !brief.empty()) {
-    brief.message = fmt::format("`{}` waits for a machine or for JetStream", facts.name);
-    return {Health::late, "Late: " + facts.waits_for.message, std::move(brief)};
+    brief.message = fmt::format("`{}` is waiting for a worker or for JetStream", facts.name);
+    return {Health::late, "Lagging: " + facts.waits_for.message, std::move(brief)};
   }
-  if (facts.state == State::starting) return {.health = Health::starting, .status = "Starting: it takes up what it had accepted", .cause = {}};
+  if (facts.state == State::starting)
+    return {.health = Health::starting, .status = "Starting: replaying accepted events", .cause = {}};
   if (facts.unanswered >= told_after) {
-    return late("busy", {},
-                fmt::format("Late: it has been busy with one step for {}, and these numbers are older",
-                            lasting(facts.unanswered)),
-                fmt::format("`{}` is busy with one step", facts.name));
+    return late(
+        "busy", {},
+        fmt::format("Lagging: busy with one batch for {}, so these metrics are stale", lasting(facts.unanswered)),
+        fmt::format("`{}` is busy with one batch", facts.name));
   }
   if (facts.numbers == nullptr) return {.health = Health::fine, .status = "Runs", .cause = {}};
   if (std::optional<Judgement> sinks = judge_sinks(facts)) return *std::move(sinks);
@@ -149,11 +152,11 @@ std::string summary(std::span<const JudgedProgram> programs) {
     return parts.empty() ? counted(count, "pipeline") : grouped(count);
   };
   if (!failed.empty()) parts.push_back(fmt::format("{} stopped with an error: {}", programs_of(failed.size()), some(failed)));
-  if (late > 0) parts.push_back(fmt::format("{} late: {}", programs_of(late), some(causes)));
+  if (late > 0) parts.push_back(fmt::format("{} lagging: {}", programs_of(late), some(causes)));
   if (starting > 0) parts.push_back(fmt::format("{} starting", programs_of(starting)));
   if (fine == programs.size())
-    parts.push_back(fine == 1 ? "The pipeline keeps up" : fmt::format("All {} pipelines keep up", grouped(fine)));
-  else if (fine > 0) parts.push_back(fmt::format("{} keep{} up", programs_of(fine), fine == 1 ? "s" : ""));
+    parts.push_back(fine == 1 ? "The pipeline is healthy" : fmt::format("All {} pipelines are healthy", grouped(fine)));
+  else if (fine > 0) parts.push_back(fmt::format("{} healthy", programs_of(fine)));
   if (paused > 0) parts.push_back(fmt::format("{} paused", programs_of(paused)));
   if (stopped > 0) parts.push_back(fmt::format("{} stopped", programs_of(stopped)));
   return fmt::format("{}", fmt::join(parts, "; "));

@@ -32,7 +32,7 @@ hosting::Assignment Programs::assignment_of(const tenancy::Program& program) {
 }
 
 Error Programs::gone(const std::string& id) {
-  return {ErrorCode::not_found, fmt::format("there is no pipeline '{}'", id)};
+  return {ErrorCode::not_found, fmt::format("pipeline '{}' not found", id)};
 }
 
 void Programs::log(telemetry::Log* to, const tenancy::Program& program, std::string_view what,
@@ -44,7 +44,7 @@ void Programs::log(telemetry::Log* to, const tenancy::Program& program, std::str
 
 void Programs::log_recovery(telemetry::Log* to, const tenancy::Program& program, const hosting::Recovery& recovery) {
   for (const std::string& path : recovery.damaged) {
-    log(to, program, fmt::format("has passed over the damaged checkpoint {}", path), telemetry::LogLevel::warn);
+    log(to, program, fmt::format("skipped corrupt checkpoint {}", path), telemetry::LogLevel::warn);
   }
   log(to, program,
       fmt::format("has recovered: {} events from its checkpoint, {} from the journal", recovery.saved_events,
@@ -74,7 +74,7 @@ void Programs::tell(std::string trouble) {
 
 Result<void> Programs::check_quota(const std::string& tenant, const plan::Plan& plan) const {
   const std::shared_ptr<const tenancy::Tenant> who = directory_.tenant(tenant);
-  if (!who) return Error(ErrorCode::not_found, "the tenant is not there any more");
+  if (!who) return Error(ErrorCode::not_found, "the tenant has been removed. Hint: contact the server administrator");
   const std::uint64_t most = who->quota.streams_max;
   if (most == 0 || plan.stages.size() <= most) return {};
   return Error(ErrorCode::limit_exceeded, fmt::format("quota exceeded: pipeline has {} streams, max is {}", plan.stages.size(), most));
@@ -131,7 +131,7 @@ void Programs::start_stored(const std::string& id, const Turn& /*turn*/) {
   status = worker_.status(id);
   const std::string reason = !opened ? opened.error().message() : status ? status->failure.message : std::string();
   static_cast<void>(awaited<bool>([&](const auto& done) { note_reason(id, reason, [done] { done(true); }); }));
-  if (!reason.empty()) tell(fmt::format("the pipeline {} ({}) does not run: {}", program->name, id, reason));
+  if (!reason.empty()) tell(fmt::format("pipeline {} ({}) is not running: {}", program->name, id, reason));
 }
 
 void Programs::take_up(const std::string& tenant) {
@@ -165,7 +165,7 @@ void Programs::end_closed() {
     if (tenant && tenant->is_open(clock_.date())) continue;
     if (program) {
       static_cast<void>(awaited<bool>([&](const auto& done) { worker_.end(here.id, [done] { done(true); }); }));
-      log(log_, *program, "was stopped: its tenant is suspended, or its trial is over");
+      log(log_, *program, "was stopped: its tenant is suspended or its trial period has expired");
       continue;
     }
     // The state of one that has just moved stays.
@@ -226,7 +226,7 @@ Programs::Deployed Programs::deploy_copy(tenancy::Program program, Copying copyi
   program.created_at = program.changed_at = clock_.date();
   auto deployed = awaited<Deployed>(
       [&](Answer done) { add(std::move(program), compiled.plan, copying == Copying::trial, std::move(done)); });
-  if (deployed.program) log(log_, *deployed.program, "was deployed by the administration");
+  if (deployed.program) log(log_, *deployed.program, "was deployed as a global pipeline");
   return deployed;
 }
 
@@ -237,9 +237,12 @@ Programs::Deployed Programs::reload_copy(const tenancy::Program& program, const 
   reload(program, source, is_decided, [answer](Deployed result) { answer->set_value(std::move(result)); });
   if (deployed.wait_for(copy_patience) == std::future_status::ready) return deployed.get();
   if (copying == Copying::for_good)
-    return {.error = Error(ErrorCode::unavailable, "it is busy, and takes over when it has time")};
+    return {.error = Error(ErrorCode::unavailable,
+                           "the pipeline is busy and will switch to the new version after its current batch")};
   if (is_decided->exchange(true)) return deployed.get();
-  return {.error = Error(ErrorCode::unavailable, fmt::format("{} is busy with one step: try again", program.name))};
+  return {.error =
+              Error(ErrorCode::unavailable,
+                    fmt::format("pipeline {} is busy with a long-running batch. Hint: retry later", program.name))};
 }
 
 void Programs::reload(const tenancy::Program& program, const std::string& source,
@@ -292,7 +295,9 @@ void Programs::replace_stopped(const tenancy::Program& before, const hosting::As
   const auto started = [this, back, done](const Result<hosting::Recovery>& result) {
     if (result) return done({});
     directory_.apply(back, [this, done, error = result.error()](const Result<void>& undone) {
-      if (!undone) tell(fmt::format("a version that cannot run stays stored: {}", undone.error().message()));
+      if (!undone)
+        tell(fmt::format("cannot roll back a version that failed to start, so that version remains stored: {}",
+                         undone.error().message()));
       done(error);
     });
   };

@@ -41,16 +41,25 @@ Quotas::Answer Quotas::take(std::string_view tenant, std::uint64_t events) {
     case Admitted::taken: break;
     case Admitted::too_fast:
       return {.refusal = Refusal{.code = "rate_limited",
-                                 .sentence = fmt::format("rate limit exceeded: the tenant may send {} events in a second", quota.events_per_second_max),
+                                 .sentence = fmt::format(
+                                     "rate limit exceeded: the tenant's quota is {} events per second. Hint: send more "
+                                     "slowly, or ask an administrator for a higher quota",
+                                     quota.events_per_second_max),
                                  .retry_after_s = retry_after_s}};
     case Admitted::month_is_used_up:
-      return {.refusal = Refusal{.code = "usage_limit_exceeded",
-                                 .sentence = fmt::format("monthly limit exceeded: {} of {} events are used, and {} more were sent", events_of_month(tenant),
-                                                         quota.events_per_month_max, events),
-                                 .retry_after_s = retry_after_s}};
-    case Admitted::no_tenant: return {.refusal = Refusal{.code = "tenant_not_found", .sentence = "the tenant is not there any more"}};
+      return {.refusal =
+                  Refusal{.code = "usage_limit_exceeded",
+                          .sentence = fmt::format(
+                              "monthly limit exceeded: {} of {} events used, and the request has {} more. Hint: ask an "
+                              "administrator for a higher quota",
+                              events_of_month(tenant), quota.events_per_month_max, events),
+                          .retry_after_s = retry_after_s}};
+    case Admitted::no_tenant:
+      return {.refusal = Refusal{.code = "tenant_not_found",
+                                 .sentence = "the tenant has been removed. Hint: contact the server administrator"}};
   }
-  return {.refusal = {}, .warning = fmt::format("{} of the {} events of this month are used", events_of_month(tenant), quota.events_per_month_max)};
+  return {.refusal = {},
+          .warning = fmt::format("{} of {} monthly events used", events_of_month(tenant), quota.events_per_month_max)};
 }
 
 std::optional<std::string> Quotas::take(const Call& call, std::uint64_t events) {
@@ -70,10 +79,15 @@ hosting::Allowance Quotas::allow(const std::string& tenant, std::uint64_t events
   if (quota.events_per_second_max != 0) allowance.events_max = std::max<std::uint64_t>(quota.events_per_second_max / 10, 1);
   if (admission.answer == Admitted::too_fast) {
     allowance.wait_ns = admission.wait_ns;
-    allowance.why = fmt::format("events of connectors wait for their turn: the tenant may take {} in a second", quota.events_per_second_max);
+    allowance.why = fmt::format("connector input is throttled to the tenant's quota of {} events per second",
+                                quota.events_per_second_max);
   }
   if (admission.answer == Admitted::month_is_used_up) {
-    allowance.why = fmt::format("events of connectors wait for the next month, or a higher limit: all {} of this one are used", quota.events_per_month_max);
+    allowance.why = fmt::format(
+        "connector input is suspended: the monthly quota of {} events is used up. Hint: wait for the next month, or "
+        "ask "
+        "an administrator for a higher quota",
+        quota.events_per_month_max);
   }
   if (admission.answer == Admitted::no_tenant) allowance.wait_ns = ask_interval;
   return allowance;

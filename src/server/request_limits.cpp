@@ -47,7 +47,10 @@ std::optional<net::HttpAnswer> RequestLimits::take(net::RateLimit& limit, std::s
   const std::chrono::seconds wait = limit.take(key, now);
   if (wait.count() == 0) return std::nullopt;
   JsonObject text;
-  text.set("error", fmt::format("Too many requests: {:g} in a second are allowed from one {}, and {:g} at once", options_->per_second, who, options_->burst));
+  text.set("error", fmt::format("Too many requests: the limit is {:g} per second per {}, with a burst of {:g}. Hint: "
+                                "retry after the Retry-After "
+                                "interval",
+                                options_->per_second, who, options_->burst));
   text.set("code", "rate_limited").set("retry_after_seconds", wait.count());
   return net::HttpAnswer{.status = 429, .body = text.text(), .headers = fmt::format("Retry-After: {}\r\n", wait.count())};
 }

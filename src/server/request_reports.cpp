@@ -77,7 +77,7 @@ void RequestReports::end(Report& report, int status) {
                            report.span.context());
   }
   report.span.set("http.response.status_code", std::int64_t{status});
-  if (status >= server_fault && !is_probe) report.span.fail(fmt::format("answered {}", status));
+  if (status >= server_fault && !is_probe) report.span.fail(fmt::format("HTTP status {}", status));
   report.span.end();
 }
 

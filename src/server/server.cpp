@@ -199,7 +199,10 @@ std::optional<net::HttpAnswer> Server::refuse(const net::HttpRequest& request, c
                            .body = {},
                            .headers = fmt::format("Allow: {0}, OPTIONS\r\nAccess-Control-Allow-Methods: {0}\r\nAccess-Control-Allow-Headers: {1}\r\nAccess-Control-Max-Age: 600\r\n", found.allowed, page_headers)};
   }
-  if (found.route == nullptr && !found.allowed.empty()) return refusal(405, "method_not_allowed", fmt::format("this path has {}", found.allowed), fmt::format("Allow: {}\r\n", found.allowed));
+  if (found.route == nullptr && !found.allowed.empty())
+    return refusal(405, "method_not_allowed",
+                   fmt::format("method not allowed. Hint: this path supports {}", found.allowed),
+                   fmt::format("Allow: {}\r\n", found.allowed));
   if (found.route == nullptr) return refusal(404, "not_found", "there is no such path");
   Call call;
   call.peer = peer;
@@ -230,14 +233,19 @@ std::optional<net::HttpAnswer> Server::check_page(const net::HttpRequest& reques
   const std::string_view origin = request.headers["Origin"], host = request.headers["Host"];
   // Its own pages may, where people are told apart: a foreign host name that leads here has no cookie of ours.
   const bool is_own = services_.anonymous_tenant.empty() && is_own_page(origin, host, services_.public_url);
-  if (!is_own && !options_.settings.origins.allows(origin)) return refusal(403, "forbidden_origin", fmt::format("pages of {} may not call this server: see --cors-origins", one_line(origin)));
+  if (!is_own && !options_.settings.origins.allows(origin))
+    return refusal(403, "forbidden_origin",
+                   fmt::format("origin {} is not allowed. Hint: add it to --cors-origins", one_line(origin)));
   return check_host(request);
 }
 
 /// Where no key is asked for, a name that leads here must not open what is for this machine.
 std::optional<net::HttpAnswer> Server::check_host(const net::HttpRequest& request) const {
   if (options_.is_for_this_machine && !is_local_host(request.headers["Host"]))
-    return refusal(403, "forbidden_origin", "without a key the server answers to localhost alone");
+    return refusal(
+        403, "forbidden_origin",
+        "a server without an API key accepts only requests addressed to localhost. Hint: use localhost in the "
+        "URL, or start the server with --api-key");
   return std::nullopt;
 }
 
@@ -271,7 +279,12 @@ void Server::handle(std::uint64_t number, net::HttpRequest&& request) {
   if (found.route->path == console_path) call->takes_gzip = takes_gzip(request.headers["Accept-Encoding"]);
   call->is_upgrade = net::HttpServer::is_upgrade(request);
   if (call->is_upgrade && services_.sockets >= options_.settings.sockets_max) {
-    return call->refuse(503, "unavailable", fmt::format("too many WebSocket connections: {} are allowed", options_.settings.sockets_max), "Retry-After: 5\r\n");
+    return call->refuse(
+        503, "unavailable",
+        fmt::format("too many WebSocket connections: the limit is {}. Hint: close unused connections, or "
+                    "increase --max-websockets",
+                    options_.settings.sockets_max),
+        "Retry-After: 5\r\n");
   }
   const bool is_quick = found.route->pace != Route::Pace::slow;
   if (is_quick && call->body.size() <= Route::quick_body) {
@@ -283,7 +296,9 @@ void Server::handle(std::uint64_t number, net::HttpRequest&& request) {
     if (!checked) return call->refuse(checked.error());
     call->route->handle(services_, call);
   });
-  if (!is_taken) call->refuse(503, "unavailable", "so much of yours is being done that this has to wait: try again", "Retry-After: 1\r\n");
+  if (!is_taken)
+    call->refuse(503, "unavailable", "too many of your requests are queued. Hint: retry with backoff",
+                 "Retry-After: 1\r\n");
 }
 
 void Server::gone(std::uint64_t number) {
@@ -398,7 +413,7 @@ void Server::drained(std::uint64_t number) {
     stream->second.unsent = http_->unsent(number);
 }
 
-void Server::end(std::uint64_t number) { end(number, 1001, "the server stops"); }
+void Server::end(std::uint64_t number) { end(number, 1001, "the server is shutting down"); }
 
 void Server::end(std::uint64_t number, std::uint16_t code, std::string_view why) {
   loop_.post([this, number, code, why] {
@@ -423,7 +438,7 @@ void Server::end_outdated() {
   };
   const MutexLock lock(mutex_);
   for (const auto& [number, stream] : streams_) {
-    if (!is_valid(stream.caller)) end(number, 1008, "the key is not valid any more");
+    if (!is_valid(stream.caller)) end(number, 1008, "the API key or session is no longer valid");
   }
 }
 

@@ -83,7 +83,8 @@ std::vector<std::string> Services::look_after() {
   if (history != nullptr) history->look_after();
   if (now - saved_at_ >= save_interval) {
     saved_at_ = now;
-    if (const Result<void> saved = quotas.save(); !saved) news.push_back(fmt::format("what tenants have used is not saved yet: {}", saved.error().message()));
+    if (const Result<void> saved = quotas.save(); !saved)
+      news.push_back(fmt::format("cannot save tenant usage, will retry: {}", saved.error().message()));
   }
   if (std::string refused = now - connections_told_at_ < telling_interval ? std::string() : connections.take_news(); !refused.empty()) {
     connections_told_at_ = now;

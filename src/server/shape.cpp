@@ -151,39 +151,45 @@ const std::vector<NamedShape>& named_shapes() {
       {"Cause", cause, "Why a pipeline or node is not healthy, as a stable code. Later releases may add codes."},
       {"Pipeline",
        R"({id: text, name: text, status: text, source: text, uptime_secs: int, scope_level: "own" | "global", read_only: bool, global_template_id?: text, worker_id?: text, survives?: "its machine" | "its process", waits_for?: text, stalled?: text, cause?: Cause})",
-       "A program that the server runs under a name and an id. `status` is running, paused, stopped, or `error: ` and "
-       "why. One of the administration, which runs for all tenants, has the scope `global`. In a cluster `waits_for` "
-       "says why it takes no events at the moment. `stalled` is the reason why it is cut off from its input or journal "
-       "and holds its timers."},
+       "A running program with a name and an id. `status` is running, paused, stopped, or `error: ` followed by the "
+       "reason. A pipeline that runs "
+       "for all tenants has the scope `global`. In a cluster, `waits_for` explains why the pipeline is not accepting "
+       "events. `stalled` explains "
+       "why it is cut off from its input or journal and has suspended its timers."},
       {"Worker",
        R"({id: text, address: text, status: "ready" | "unhealthy" | "draining", pipelines_running: int, max_pipelines: int, cpu_cores: int, assigned_pipelines: [text], events_processed: int, seconds_since_heartbeat: int, version: text, labels: text, registered_at: time, takes_no_pipelines: text, cause?: Cause, trouble?: text})",
-       "A machine of a cluster. `unhealthy`: it is silent. `takes_no_pipelines` says why it gets no further one, or is "
-       "empty."},
+       "A cluster worker. `unhealthy` means that the worker is unresponsive. `takes_no_pipelines` is the reason why "
+       "the worker is unschedulable, "
+       "or empty."},
       {"Group",
        R"({id: text, name: text, status: "deploying" | "running" | "partially_running" | "failed", pipeline_count: int, placements: [{pipeline_name: text, worker_id: text, worker_address: text, pipeline_id: text, status: "Deploying" | "Running" | "Failed" | "Stopped", error?: text}], sources: any})",
-       "Pipelines of a cluster that were deployed together. Each is a pipeline like all others, by its `pipeline_id`."},
+       "Cluster pipelines that were deployed together. Each is also available as an ordinary pipeline under its "
+       "`pipeline_id`."},
       {"Migration",
        R"({id: text, pipeline_name: text, pipeline_id: text, group_id: text, source_worker: text, target_worker: text, status: text, reason: "failover" | "drain" | "rebalance" | "manual", elapsed_ms: int})",
-       "A pipeline that changes its machine. `status` is restoring, switching, completed, or `failed: ` and why."},
+       "The migration of a pipeline between workers. `status` is restoring, switching, completed, or `failed: ` "
+       "followed by the reason."},
       {"Connector", "{name: text, connector_type: text, params?: any, description?: text}",
-       "A declaration for the pipelines of groups. All of `params` are texts."},
+       "A connector declaration shared by pipeline groups. All values in `params` are strings."},
       {"Model",
        "{name: text, s3_key: text, format: text, inputs: [text], outputs: [text], size_bytes: int, uploaded_at: time, "
        "description: text, data_base64?: text}",
-       "A file for `.score` in a cluster; programs name it by `s3_key`."},
+       "A model file for `.score` in a cluster. Programs refer to it by `s3_key`."},
       {"GlobalPipeline", "{id: text, name: text, status: text, vpl_source: text, created_at: time, updated_at: time}",
-       "A pipeline that runs for all tenants. `status` is `running`, or `error: ` and why it does not for a tenant."},
+       "A pipeline that runs for all tenants. `status` is `running`, or `error: ` followed by the reason why it failed "
+       "for a tenant."},
       {"PlaygroundDiagnostic",
        "{severity: text, message: text, hint?: text, code: text, start_line: int, start_col: int, end_line: int, "
        "end_col: int}",
-       "What is wrong with a program, and where."},
+       "An error or warning in a program, with its source range."},
       {"TrialEvent", "{position: int, timestamp: time, event_type: text, fits: bool, step?: int, fields: any}",
-       "An event as a rule saw it. `fits`: the question is about it. `step` has taken it, counted from 0."},
+       "An event as seen by a rule. `fits` indicates that the event matches the query. `step` is the zero-based index "
+       "of the step that matched it."},
       {"Reason", "{condition: text, found?: text, left?: any, right?: any}",
-       "A condition or a bound that was not met, with the values that it found."},
-      {"RefusedEvent", "{event: TrialEvent, step: int, reasons: [Reason]}", "An event that a step did not take."},
+       "A condition or bound that was not met, with the actual values."},
+      {"RefusedEvent", "{event: TrialEvent, step: int, reasons: [Reason]}", "An event that a pattern step rejected."},
       {"StoppedEvents", "{stream: text, operator: text, events: int, example?: TrialEvent, reasons: [Reason]}",
-       "Events that an operator did not let through; `reasons` are those of the first one."},
+       "Events that an operator filtered out. `reasons` applies to the first event."},
       {"WhyNot",
        "{rule: text, hash?: text, where?: text, around?: time, span_ms?: int, pattern?: text, steps: [text], "
        "events: any, types_not_read: [text], unknown_names: [text], stops: [StoppedEvents], went_into: any, "
@@ -195,8 +201,9 @@ const std::vector<NamedShape>& named_shapes() {
        "changes_tried: int, "
        R"(changes: [{kind: "bound" | "condition" | "count" | "negation" | "policy" | "filter" | "operator", )"
        "change: text, timestamp: time, positions: [int]}], notes: [text]}",
-       "What `varpulis whynot --json` prints. `runs` are the attempts that came nearest; each of `changes` would alone "
-       "have given a match. `events`, `went_into` and `other_runs` are numbers by name."},
+       "The output of `varpulis whynot --json`. `runs` lists the closest partial matches. Each entry of `changes` "
+       "would produce a match on its "
+       "own. `events`, `went_into` and `other_runs` map names to counts."},
       {"DifferingAlert",
        "{event_type: text, timestamp: time, fields?: any, message?: text, severity?: text, sinks?: [SinkRow], "
        "partial?: bool, "
@@ -207,110 +214,118 @@ const std::vector<NamedShape>& named_shapes() {
        "conditions: [{condition: text, found: text}], text?: text}, "
        "timeline: [{position?: int, event_type: text, timestamp: time, step?: text, fields: any}], "
        "events_left_out?: int}",
-       "An output, a message of `.alert` or rows for sinks that differ between two versions of a program. `changes` "
-       "of the program make the difference; unless `proved`, some of them do. `conditions` did not hold in the version "
-       "that lacks it. `partial`: only the listed effects of the row are gained or lost."},
+       "An output, `.alert` message or set of sink rows that differs between two versions of a program. `changes` "
+       "lists the program changes that "
+       "cause the difference; if `proved` is false, only some of them may be responsible. `conditions` lists the "
+       "conditions that failed in the "
+       "version without the result. `partial` means that only the listed effects of the row were gained or lost."},
       {"SinkRow", "{connector: text, topic?: text, event_type: text, fields: any}",
        "A row that `.to` or `.alert` would send. The `connector` of a webhook is its host."},
       {"PlaygroundExample", "{id: text, name: text, description: text, category: text, vpl?: text, events?: text}",
-       "A program to begin with."},
+       "An example program."},
       {"Event", "{event_type: text, fields?: any, timestamp?: any, id?: any}",
-       "An event; its fields stand in `fields`, or beside its type. With `fields` and an `id` it counts once, however "
-       "often it is sent."},
+       "An input event. Its fields are in `fields` or at the top level. An event with both `fields` and `id` is "
+       "deduplicated by `id`."},
       {"Move",
        R"({id: text, pipeline_id: text, name: text, tenant_id: text, state: "leaving" | "called_off" | "moved" | "confirmed" | "released" | "arriving" | "arrived", under_way: bool, generation: int, created_at: time, to?: text, bytes?: int, pause_ms?: int, error?: text, notes: [text]})",
-       "A pipeline on its way to another server, or from one. From `moved` on it is the other one's, from `confirmed` "
-       "on "
-       "that runs it, and with `released` this one has dropped its copy. `pause_ms`: how long events waited."},
+       "An outgoing or incoming pipeline move. At `moved`, the target owns the pipeline; at `confirmed`, the target "
+       "runs it; at `released`, the "
+       "source has deleted its copy. `pause_ms` is how long events were delayed."},
       {"Restore",
        R"({id: text, state: "receiving" | "planned" | "restoring" | "restored" | "failed", created_at?: time, release?: text, tenants: [{id: text, name: text}], pipelines: [{id: text, name: text, tenant_id: text, replaces: bool, status?: text}], notes: [text], error?: text})",
-       "What a restore does; `created_at` and `release` are those of the backup."},
+       "The plan and progress of a restore. `created_at` and `release` describe the backup."},
       {"OutputEvent", "{event_type: text, timestamp: time, fields: any}",
-       "A result. Its fields stand in `fields`, and once more beside its type."},
-      {"Checkpoint", "{version?: int, state: text}", "What a pipeline knows, for another one or for later."},
+       "A result. Its fields appear both in `fields` and at the top level."},
+      {"Checkpoint", "{version?: int, state: text}",
+       "A snapshot of a pipeline's state, which can be restored later or into another pipeline."},
       {"Sums",
        "{events: int, results: int, open_matches: int, waiting_events: int, waiting_rows: int, refused_rows: int, "
        "bad_records: int, dead_letters: int}",
-       "Since the start, and at the moment: `waiting_events` were not read yet, `waiting_rows` are on their way to "
-       "connectors. `refused_rows` never arrive, and `bad_records` were no "
-       "events. `dead_letters` are those of both, also of earlier runs, that were not sent again or dropped since."},
+       "Totals since startup and current queue sizes. `waiting_events` counts unread events, `waiting_rows` rows "
+       "buffered for sinks, "
+       "`refused_rows` permanently rejected rows, and `bad_records` records that could not be parsed. `dead_letters` "
+       "counts the rejected rows and "
+       "bad records, including those of earlier runs, that have not been replayed or deleted."},
       {"Alert", "{stream: text, timestamp: time, message: text, severity?: text, fields?: any}",
-       "What `.alert` said, with the fields of the result that it tells of, where they are known."},
+       "An `.alert` message, with the fields of the related result if they are known."},
       {"StoredAlert",
        R"({id: text, pipeline_id: text, pipeline: text, version: int, rule: text, timestamp: time, stored_at: time, severity: "critical" | "high" | "medium" | "low" | "info", key?: text, message?: text, fields?: any, event_count: int})",
-       "What `.alert` said, or a match of which something came out. `version` is that of the pipeline, `key` the "
-       "partition, "
-       "`severity` the argument of `.alert`, else the field of this name in its row, else medium; `fields` are those "
-       "of its first result or its event."},
+       "An `.alert` message, or a match that produced output. `version` is the pipeline version and `key` the "
+       "partition key. `severity` comes "
+       "from the `.alert` argument, or else from the row's `severity` field (default: medium). `fields` comes from the "
+       "first result or the event."},
       {"PlainEvent", "{event_type: text, timestamp: time, fields: any}", "An event or a result."},
       {"ProgramOverview",
        R"({id: text, name: text, health: "failed" | "late" | "starting" | "silent" | "fine" | "paused" | "stopped", status: text, cause?: Cause, sums: Sums, numbers_of?: time, event_time?: time, )"
        "held_back?: {stream: text, by: text, time?: time}, worker_id?: text, survives?: text, alerts: [Alert], "
        "results: [any]}",
-       "How a pipeline is, in a sentence and in numbers. `numbers_of` is old where it is busy. `event_time` is how far "
-       "its time has come; `held_back` names the stream that is furthest "
-       "behind, and which name it waits for. The latest alerts and results come first."},
+       "The status and metrics of a pipeline. `numbers_of` is when the metrics were collected, which lags while the "
+       "pipeline is busy. "
+       "`event_time` is the event time reached. `held_back` identifies the stream that lags most and the input that "
+       "blocks it. Alerts and results "
+       "are listed newest first."},
       {"StreamNumbers",
        "{name: text, rows_in: int, rows_out: int, outputs: int, counters: any, taps?: any, state_keys: int, "
        "state_rows: int, state_bytes: int, state_most_rows?: int, stream_time?: time, held_back_by?: text, "
        "forecasts?: any, operators: [{operator: text, rows_in: int, rows_out: int, state_keys: int, state_rows: int, "
        "state_bytes: int, state_most_rows?: int}]}",
-       "What a stream has done and what it keeps. `counters` and `taps` are numbers by name."},
+       "The row counts and state size of a stream. `counters` and `taps` map names to numbers."},
       {"SourceState",
        R"({connector: text, state: "open" | "connected" | "waiting", since?: time, messages: int, waiting: int, last_message?: time})",
-       "A connector that a pipeline reads. `waiting`: the other side does not answer; `open`: it has no connection "
-       "that could be lost."},
+       "The status of a source. `waiting` means that the endpoint is not responding; `open` means that the connector "
+       "has no connection to monitor."},
       {"SinkState",
        R"({connector: text, state: "open" | "waiting", trouble?: text, rows_sent: int, rows_waiting: int, rows_refused: int, retries: int})",
-       "A connector that a pipeline writes to. `waiting`: the other side does not take rows at the moment."},
+       "The status of a sink. `waiting` means that the endpoint is not currently accepting rows."},
       {"TopologyNode",
        R"({id: int, name: text, node_type: "Source" | "Stream" | "Join" | "Merge" | "Timer" | "Sink", operation_count: int, operation_summary: text, metrics: {events_received: int, events_emitted: int, events_filtered: int, processing_time_ns: int}})",
-       "A type of events, a stream, or a connector that is written to. Only streams have numbers."},
+       "An event type, stream or sink. Only streams have metrics."},
       {"TopologyEdge", R"({from: int, to: int, edge_type: "EventType" | "StreamOutput" | "MergeInput", label: text})",
-       "What a stream reads, by the ids of the nodes."},
+       "An input of a stream, as a pair of node ids."},
       {"DeadLetter",
        R"({id: text, timestamp?: time, kind: "refused" | "unreadable", connector: text, from?: any, line?: int, offset?: int, error: text, event?: any, record?: text, record_base64?: text, truncated?: bool, record_bytes?: int})",
-       "What a pipeline could not read, or a connector never takes. `from` says where a message came from, such as its "
-       "topic, partition and offset. `event` is the record where that is a JSON object; of long ones the beginning is "
-       "shown, with `truncated`."},
+       "A record that could not be parsed, or a row that a sink rejected permanently. `from` is the origin of the "
+       "message, such as its topic, "
+       "partition and offset. `event` holds the record if it is a JSON object. Long records are shortened and marked "
+       "`truncated`."},
       {"User",
        "{id: text, username: text, display_name: text, email: text, role: text, org_id: text, disabled: bool, "
        "created_at: time}",
-       "Somebody who signs in. `role` is viewer, operator or admin; `org_id` the tenant."},
+       "A user account. `role` is viewer, operator or admin. `org_id` is the tenant id."},
       {"Quota",
        "{max_pipelines: int, max_events_per_second: int, max_streams_per_pipeline: int, max_events_per_month: int}",
-       "What a tenant may use; 0 is no limit."},
+       "The resource limits of a tenant. 0 means unlimited."},
       {"QuotaChange",
        "{max_pipelines?: count, max_events_per_second?: count, max_streams_per_pipeline?: count, "
        "max_events_per_month?: count}",
-       "Limits that change; the others stay."},
+       "The limits to update. Omitted limits are unchanged."},
       {"Tenant",
        "{id: text, name: text, api_key: text, quota: Quota, tier: text, status: text, usage?: any, pipeline_count?: "
        "int}",
-       "Whom the server serves. All of `api_key` is shown once."},
+       "A tenant. The full `api_key` is returned only on creation."},
       {"Organisation",
        "{id: text, name: text, tier: text, status: text, trial_expires_at?: time, pipeline_limit: int, "
        "events_per_second_limit: int, monthly_event_limit: int, created_at: time, api_key?: text}",
-       "The same, as its administrators see it. `api_key` is shown once."},
+       "The administrative view of a tenant. `api_key` is returned only on creation."},
       {"TenantUsage",
        "{tenant_id: text, name: text, tier: text, events_this_month: int, monthly_event_limit: int, active_pipelines: "
        "int}",
-       "What a tenant has used."},
+       "The resource usage of a tenant."},
       {"ApiKey",
        "{id: text, name: text, key_prefix: text, scopes: text, created_at: time, expires_at?: time, revoked_at?: time, "
        "api_key?: text}",
-       "A key. `api_key` is all of it, shown once."},
+       "An API key. The full key, `api_key`, is returned only on creation."},
       {"Member", "{id: text, user_id: text, username: text, email: text, role: text, disabled: bool, created_at: time}",
-       "Somebody who belongs to a tenant."},
+       "A user who belongs to a tenant."},
       {"AuditEntry",
        "{timestamp: time, actor: text, action: text, target: text, outcome: text, tenant?: text, detail?: text, ip?: "
        "text, key_id?: text, request_id?: text}",
-       "What somebody did. `outcome` is success, failure or denied."},
-      {"Pagination", "{total: int, limit: int, offset: int, has_more: bool}", "Which part of a list this is."},
+       "An audit log entry. `outcome` is success, failure or denied."},
+      {"Pagination", "{total: int, limit: int, offset: int, has_more: bool}", "The position of a page within a list."},
       {"Diagnostic", "{code: text, severity: text, message: text, line?: int, column?: int}",
-       "What is wrong with a program, and where; with further members."},
+       "An error or warning in a program, with its location. Additional fields may be present."},
       {"Error", "{error: text, code: text, request_id?: text}",
-       "Why a request was refused: a sentence for people, a word for programs."},
+       "An error response, with a human-readable `error` and a machine-readable `code`."},
   };
   return shapes;
 }

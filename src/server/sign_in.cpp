@@ -11,16 +11,23 @@ namespace {
 constexpr std::int64_t keep_interval = ns_per_minute;  // for the times when sessions were used
 constexpr std::size_t hash_digits = 64;
 
-Error wrong_password() { return {ErrorCode::permission_denied, "the name or the password is wrong, or the account is closed"}; }
+Error wrong_password() {
+  return {ErrorCode::permission_denied, "incorrect username or password, or the account is disabled"};
+}
 
 Result<void> check_name(std::string_view name) {
   constexpr std::size_t characters_max = 64;
   const auto is_plain = [](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || std::string_view("._-@+").find(c) != std::string_view::npos; };
   if (name.empty() || name.size() > characters_max || !std::ranges::all_of(name, is_plain)) {
-    return Error(ErrorCode::invalid_argument, fmt::format("a user name has 1 to {} letters, digits, and any of . _ - @ +", characters_max));
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("invalid username. Hint: use 1 to {} characters from letters, digits and . _ - @ +",
+                             characters_max));
   }
   // Else a user could take it before the server's administrator does, and would become that.
-  if (name == SignIn::administrator) return Error(ErrorCode::already_exists, fmt::format("`{}` is the user of --admin-password: take another name", name));
+  if (name == SignIn::administrator)
+    return Error(ErrorCode::already_exists, fmt::format("the username `{}` is reserved for --admin-password. "
+                                                        "Hint: choose another name",
+                                                        name));
   return {};
 }
 
@@ -85,13 +92,15 @@ Result<SignIn::SignedIn> SignIn::as(const identity::ExternalUser& external, std:
         .id = id, .name = name, .email = external.email, .password_hash = {}, .role = role, .is_disabled = {}}));
   }
   user = directory_.user(id);
-  if (!user || !is_open(*user)) return Error(ErrorCode::permission_denied, "your account here is closed: ask an administrator");
+  if (!user || !is_open(*user))
+    return Error(ErrorCode::permission_denied, "your account is disabled. Hint: contact an administrator");
   return begin(user, method);
 }
 
 Result<SignIn::SignedIn> SignIn::with_new_account(const std::string& name, std::string_view password, std::string email, std::string organisation) {
   VARPULIS_CHECK(check_name(name));
-  if (directory_.user_named(name)) return Error(ErrorCode::already_exists, fmt::format("there is a user '{}' already", name));
+  if (directory_.user_named(name))
+    return Error(ErrorCode::already_exists, fmt::format("user '{}' already exists. Hint: choose another name", name));
   constexpr std::string_view tier = "free";
   const tenancy::Made tenant = tenancy::make_tenant(organisation.empty() ? name : std::move(organisation), std::string(tier), settings_.quota_of(tier), clock_.date(), chance_);
   VARPULIS_CHECK(directory_.apply_and_wait(tenant.command));
@@ -141,7 +150,8 @@ Result<SignIn::Known> SignIn::use(std::string_view token) {
     ++changes_;
   }
   known.user = directory_.user(known.session.user_id);
-  if (!known.user || !is_open(*known.user)) return Error(ErrorCode::permission_denied, "your account is closed: ask an administrator");
+  if (!known.user || !is_open(*known.user))
+    return Error(ErrorCode::permission_denied, "your account is disabled. Hint: contact an administrator");
   return known;
 }
 
@@ -159,7 +169,7 @@ Result<SignIn::SignedIn> SignIn::renew(const std::string& session_id) {
     VARPULIS_TRY(session, sessions_.use(session_id, date()));
   }
   const UserPtr user = directory_.user(session.user_id);
-  if (!user) return Error(ErrorCode::permission_denied, "your account is closed: ask an administrator");
+  if (!user) return Error(ErrorCode::permission_denied, "your account is disabled. Hint: contact an administrator");
   return signed_in(user, session);
 }
 
@@ -194,7 +204,10 @@ Result<UserPtr> SignIn::insert(tenancy::User user, std::string_view password) {
 Result<void> SignIn::change(const tenancy::User& user, const Change& change, std::string_view kept_session) {
   tenancy::ChangeUser command{.id = user.id, .name = {}, .email = {}, .password_hash = {}, .role = change.role, .is_disabled = change.is_disabled};
   if (change.password) {
-    if (is_external(user)) return Error(ErrorCode::invalid_argument, "this user signs in with a provider, and has no password here");
+    if (is_external(user))
+      return Error(ErrorCode::invalid_argument,
+                   "this user logs in through an identity provider and has no local password. "
+                   "Hint: change the password at the provider");
     VARPULIS_TRY(command.password_hash, stored(change.password->reveal()));
   }
   VARPULIS_CHECK(directory_.apply_and_wait(command));
@@ -204,7 +217,7 @@ Result<void> SignIn::change(const tenancy::User& user, const Change& change, std
 
 Result<void> SignIn::change_password(const tenancy::User& user, std::string_view current, const std::string& next, std::string_view kept_session) {
   VARPULIS_TRY(const bool is_right, identity::is_password(current, user.password_hash));
-  if (!is_right) return Error(ErrorCode::permission_denied, "the current password is another one");
+  if (!is_right) return Error(ErrorCode::permission_denied, "the current password is incorrect");
   return change(user, {.role = {}, .is_disabled = {}, .password = Secret(next)}, kept_session);
 }
 
@@ -215,7 +228,10 @@ Result<void> SignIn::keep_administrator(std::string_view password) {
     Result<UserPtr> added = insert({.id = {}, .tenant = {}, .name = std::string(administrator), .email = {}, .password_hash = {}, .role = Role::admin}, password);
     return added ? Result<void>() : std::move(added).error();
   }
-  if (!user->tenant.empty()) return Error(ErrorCode::already_exists, fmt::format("a tenant has a user `{}`, which is the name for --admin-password: remove that user first", administrator));
+  if (!user->tenant.empty())
+    return Error(ErrorCode::already_exists, fmt::format("a tenant has a user named `{}`, which is reserved for "
+                                                        "--admin-password. Hint: remove that user first",
+                                                        administrator));
   VARPULIS_TRY(const bool is_same, identity::is_password(password, user->password_hash));
   return change(
       *user,
@@ -244,7 +260,8 @@ Result<void> SignIn::keep() {
     return {};
   }
   const MutexLock lock(mutex_);
-  trouble_ = fmt::format("who is signed in is not kept for the next start: {}", kept.error().message());
+  trouble_ = fmt::format("cannot save sessions, so users may have to log in again after a restart: {}",
+                         kept.error().message());
   return settings_.is_shared ? Error(ErrorCode::unavailable, trouble_) : Result<void>();
 }
 

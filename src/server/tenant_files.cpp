@@ -11,7 +11,7 @@ namespace {
 Result<void> make_folder(const std::filesystem::path& folder) {
   std::error_code error;
   std::filesystem::create_directories(folder, error);
-  if (error) return Error(ErrorCode::io, fmt::format("the folder for the file cannot be made: {}", error.message()));
+  if (error) return Error(ErrorCode::io, fmt::format("cannot create the file's parent directory: {}", error.message()));
   return {};
 }
 
@@ -28,7 +28,7 @@ std::string TenantFiles::files_of(std::string_view tenant) const {
 Result<std::string> TenantFiles::place_of(std::string_view tenant, std::string_view path) const {
   if (folder_.empty())
     return Error(ErrorCode::permission_denied,
-                 "this server keeps no files: who runs it can give it a folder by --state-dir");
+                 "file storage is not enabled on this server. Hint: start the server with --state-dir");
   const std::string folder = files_of(tenant);
   VARPULIS_CHECK(make_folder(folder));
   VARPULIS_TRY(std::string place, tenancy::confined_path(folder, path));

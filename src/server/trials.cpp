@@ -47,15 +47,16 @@ void Trials::close() {
 sema::Outside outside_of_trial(std::string files) {
   const auto no_credentials = [](std::string_view /*name*/) {
     return Error(ErrorCode::permission_denied,
-                 "a trial has no credentials and asks no connector: deploy the program to see this work");
+                 "credentials and connectors are not available in the sandbox. Hint: deploy the program to use them");
   };
   sema::Outside outside;
   outside.credential = no_credentials;
   outside.profile = no_credentials;
   outside.file = [files = std::move(files)](std::string_view path) -> Result<std::string> {
     if (!files.empty()) return tenancy::confined_path(files, path);
-    return Error(ErrorCode::permission_denied,
-                 "there are no files here: tenants have some where the server runs with --state-dir");
+    return Error(
+        ErrorCode::permission_denied,
+        "files are not available in this sandbox. Hint: file access requires a tenant on a server with --state-dir");
   };
   return outside;
 }

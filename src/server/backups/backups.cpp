@@ -13,7 +13,10 @@ Result<std::string> Backups::begin(const std::string& tenant) {
   session->heard_at = parts_.moves.clock.now();
   const MutexLock lock(mutex_);
   if (sessions_.size() >= at_once_max)
-    return Error(ErrorCode::unavailable, fmt::format("{} backups are under way: try again later", at_once_max));
+    return Error(
+        ErrorCode::unavailable,
+        fmt::format("{} backups are already in progress, which is the limit. Hint: retry when one has finished",
+                    at_once_max));
   sessions_[id] = session;
   return id;
 }
@@ -22,7 +25,7 @@ void Backups::write_ahead(const std::string& id, Session& session) {
   const auto bytes = std::make_shared<std::promise<Result<std::string>>>();
   session.coming = bytes->get_future();
   work_.add(id, [&server = parts_.moves, writer = session.writer, bytes] {
-    if (server.network.ends_soon) return bytes->set_value(Error(ErrorCode::unavailable, "the server stops"));
+    if (server.network.ends_soon) return bytes->set_value(Error(ErrorCode::unavailable, "the server is shutting down"));
     const std::int64_t deadline = server.clock.now() + ns_per_s;
     bytes->set_value(writer->next([&] { return server.clock.now() < deadline; }));
   });
@@ -34,12 +37,16 @@ Result<std::string> Backups::read(const std::string& id, std::uint64_t offset) {
     const MutexLock lock(mutex_);
     if (const auto found = sessions_.find(id); found != sessions_.end()) session = found->second;
   }
-  if (!session) return Error(ErrorCode::not_found, "no backup of this id is under way: begin another one");
+  if (!session)
+    return Error(ErrorCode::not_found,
+                 "no backup with this id is in progress. Hint: start a new backup; a backup expires after a "
+                 "minute without requests");
   session->heard_at = parts_.moves.clock.now();
   const MutexLock lock(session->mutex);
   if (offset != session->given) {
     if (offset == session->given - session->last.size()) return session->last;
-    return Error(ErrorCode::invalid_argument, fmt::format("the backup goes on at byte {}", session->given));
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("wrong `offset` in the backup: expected {}, got {}", session->given, offset));
   }
   if (!session->coming.valid()) write_ahead(id, *session);
   if (session->coming.wait_for(std::chrono::milliseconds(50)) != std::future_status::ready) return std::string();

@@ -20,7 +20,7 @@ class RestorePlanner {
         if (account.tenant) tenants.push_back(*account.tenant);
       }
       Result<tenancy::Tenant> chosen = choose_tenant(tenants, request_.tenant);
-      if (!chosen) return std::move(chosen).error().during("looking through the backup");
+      if (!chosen) return std::move(chosen).error().during("searching the backup");
       tenant_ = chosen->id;
     }
     std::set<std::string> with_programs;
@@ -34,7 +34,10 @@ class RestorePlanner {
       add_program(each);
     }
     if (!request_.pipeline.empty() && with_programs.empty())
-      return Error(ErrorCode::not_found, fmt::format("the backup has no pipeline {}", request_.pipeline));
+      return Error(
+          ErrorCode::not_found,
+          fmt::format("the backup contains no pipeline {}. Hint: list its contents with `varpulis restore --dry-run`",
+                      request_.pipeline));
     for (const tenancy::Account& account : contents_.accounts) {
       const std::string id = account.tenant ? account.tenant->id : std::string();
       if (is_chosen(id) && (request_.pipeline.empty() || with_programs.contains(id)))
@@ -60,8 +63,9 @@ class RestorePlanner {
   [[nodiscard]] Result<void> add_account(const std::string& id, const tenancy::Account& account) {
     const std::string family(tenancy::family_of(id));
     if (family != id && !plan.file_tenants.contains(family) && !directory_.tenant(plan.ids.here(family))) {
-      return Error(ErrorCode::not_found,
-                   fmt::format("{} belongs to the tenant {}, which this server lacks: restore that one", id, family));
+      return Error(ErrorCode::not_found, fmt::format("sub-tenant {} belongs to tenant {}, which does not exist on this "
+                                                     "server. Hint: restore the parent tenant",
+                                                     id, family));
     }
     plan.accounts.push_back(plan.ids.here(account));
     plan.file_tenants.insert(id);
@@ -106,14 +110,14 @@ class RestorePlanner {
     if (is_copy) {
       const std::string original(GlobalPrograms::original_of(record.id));
       if (!directory_.program(original) && (!tenant_.empty() || !request_.pipeline.empty()))
-        return plan.notes.push_back(record.name + " is left out: the administration of this server does not have it");
+        return plan.notes.push_back(record.name + " is omitted: this server does not have that global pipeline");
       record.id = GlobalPrograms::copy_id(original, record.tenant);
     }
     for (const MoveParts::MovePtr& move : directory_.moves({})) {
       if (move->program.id != record.id || !(move->has_left() || move->has_state())) continue;
       return plan.notes.push_back(
-          fmt::format("{} is left out, since it would run twice: it {}; see `varpulis moves`", record.name,
-                      move->is_arrival() ? "is on its way here" : "has moved to " + move->target));
+          fmt::format("{} is omitted to avoid running it twice: the pipeline {}; see `varpulis moves`", record.name,
+                      move->is_arrival() ? "is being moved to this server" : "has moved to " + move->target));
     }
     std::vector<Programs::ProgramPtr> replaced = directory_.programs_named(record.tenant, record.name);
     std::erase_if(replaced,
@@ -147,11 +151,11 @@ class RestorePlanner {
       conflicts_.resize(named_max);
       conflicts_.push_back(fmt::format("and {} more", count - named_max));
     }
-    return Error(
-        ErrorCode::already_exists,
-        fmt::format("this server has {} already: --replace sets {} back to the backup, and what {} learnt "
-                    "since is lost; --tenant and --pipeline choose less",
-                    fmt::join(conflicts_, ", "), count == 1 ? "it" : "them", count == 1 ? "it has" : "they have"));
+    return Error(ErrorCode::already_exists, fmt::format("this server already has {}. Hint: use --replace to overwrite "
+                                                        "{} from the backup, losing the state {} accumulated since, or "
+                                                        "narrow the restore with --tenant and --pipeline",
+                                                        fmt::join(conflicts_, ", "), count == 1 ? "it" : "them",
+                                                        count == 1 ? "it has" : "they have"));
   }
 
   const transfer::ArchiveContents& contents_;
@@ -169,9 +173,10 @@ Result<RestorePlan> RestorePlan::of(const transfer::ArchiveContents& contents, c
   RestorePlanner planner(contents, request, parts);
   VARPULIS_CHECK(planner.choose());
   if (const auto disk = parts.moves.worker.own_numbers().disk; disk && disk->free_bytes < planner.bytes) {
-    return Error(ErrorCode::unavailable,
-                 fmt::format("the restore may need {} MB on the disk of the server, which has {}", planner.bytes >> 20U,
-                             disk->free_bytes >> 20U));
+    return Error(ErrorCode::unavailable, fmt::format("the restore may need {} MB of disk space, but the server has {} "
+                                                     "MB free. Hint: free up space, or narrow the restore "
+                                                     "with --tenant or --pipeline",
+                                                     planner.bytes >> 20U, disk->free_bytes >> 20U));
   }
   return std::move(planner.plan);
 }

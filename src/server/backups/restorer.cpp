@@ -27,7 +27,7 @@ class Restorer {
     }
     if (done) return std::move(notes_);
     return Error(done.error().code(),
-                 fmt::format("{}; the restore is not complete: mend that, and restore again with --replace",
+                 fmt::format("{}; the restore is incomplete. Hint: fix the cause, then restore again with --replace",
                              done.error().message()));
   }
 
@@ -57,7 +57,7 @@ class Restorer {
 
   [[nodiscard]] Result<void> take(const journal::Frame& frame) {
     using transfer::ArchiveKind;
-    if (parts_.moves.network.ends_soon) return Error(ErrorCode::unavailable, "the server stops");
+    if (parts_.moves.network.ends_soon) return Error(ErrorCode::unavailable, "the server is shutting down");
     const auto kind = static_cast<ArchiveKind>(frame.kind);
     if (kind < ArchiveKind::head)
       return takes_pieces_ ? arrivals_.back()->state().add(static_cast<hosting::PieceKind>(frame.kind), frame.bytes)
@@ -111,12 +111,12 @@ class Restorer {
     if (tenant.empty()) {
       // The log of this server goes on by itself.
       const std::string folder = parts_.state + "/audit-restored";
-      if (!std::exchange(has_audit_, true)) notes_.push_back("the audit log of the backup is in " + folder);
+      if (!std::exchange(has_audit_, true)) notes_.push_back("the backup's audit log was restored to " + folder);
       file_path_ = fmt::format("{}/{}", folder, path);
     } else {
       VARPULIS_TRY(file_path_, parts_.files.place_of(plan_.ids.here(tenant), path));
       if (std::error_code error; !plan_.replaces_files && std::filesystem::exists(file_path_, error)) {
-        notes_.push_back(fmt::format("the file {} is here already, and stays as it is", path));
+        notes_.push_back(fmt::format("the file {} already exists, and is unchanged", path));
         return {};
       }
     }
@@ -147,7 +147,7 @@ class Restorer {
       VARPULIS_TRY(const hosting::StateImport::Progress progress, arrival->state().wait(0));
       if (progress != hosting::StateImport::Progress::complete)
         return Error(ErrorCode::invalid_data,
-                     fmt::format("the backup lacks the end of the state of {}", move.program.name));
+                     fmt::format("the state of pipeline {} is truncated in the backup", move.program.name));
       VARPULIS_CHECK(arrival->accept());
       arrival.reset();
       turns_.erase(move.program.id);

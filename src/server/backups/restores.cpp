@@ -16,8 +16,9 @@ void Restores::clean_up() {
   for (const MoveParts::MovePtr& move : server.directory.moves({})) {
     if (move->generation != 0 || !move->has_state()) continue;
     const Result<void> removed = Arrival(server, nullptr, move).discard();
-    server.programs.tell(fmt::format("the server ended while it restored {}, which is missing: restore it again{}",
-                                     move->program.name, removed ? "" : "; " + removed.error().message()));
+    server.programs.tell(fmt::format(
+        "pipeline {} is missing because the server stopped while restoring it{}. Hint: run the restore again",
+        move->program.name, removed ? "" : "; " + removed.error().message()));
   }
 }
 
@@ -25,7 +26,7 @@ Result<std::string> Restores::begin() {
   constexpr std::size_t id_digits = 32;
   const MutexLock lock(mutex_);
   if (session_ && session_->report.state == Report::State::restoring)
-    return Error(ErrorCode::unavailable, "another restore is being carried out: try again later");
+    return Error(ErrorCode::unavailable, "another restore is in progress. Hint: retry when it has finished");
   const std::unique_ptr<journal::Disk> disk = journal::system_disk();
   VARPULIS_CHECK(disk->make_folder(parts_.scratch_folder()));
   // A backup has the texts of programs, and the hashes of keys.
@@ -39,17 +40,19 @@ Result<std::string> Restores::begin() {
 
 Result<void> Restores::check(const std::string& id) const {
   if (session_ && session_->id == id) return {};
-  return Error(ErrorCode::not_found, "no restore of this id is under way: begin another one");
+  return Error(ErrorCode::not_found, "no restore with this id is in progress. Hint: start a new restore");
 }
 
 Result<void> Restores::receive(const std::string& id, std::uint64_t offset, std::string_view bytes) {
   const MutexLock lock(mutex_);
   VARPULIS_CHECK(check(id));
-  if (!session_->file) return Error(ErrorCode::invalid_argument, "this restore takes no more");
+  if (!session_->file)
+    return Error(ErrorCode::invalid_argument, "this restore no longer accepts data. Hint: start a new restore");
   session_->heard_at = parts_.moves.clock.now();
   if (offset != session_->received) {
     if (offset + bytes.size() == session_->received) return {};  // the last request once more
-    return Error(ErrorCode::invalid_argument, fmt::format("the backup goes on at byte {}", session_->received));
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("wrong `offset` in the backup: expected {}, got {}", session_->received, offset));
   }
   Result<void> taken = take(bytes);
   if (taken) return taken;
@@ -67,9 +70,11 @@ Result<void> Restores::take(std::string_view bytes) {
     VARPULIS_CHECK(session.contents.add(frame));
     const std::string& release = session.contents.head.release;
     if (!cluster::is_later_release(release, parts_.moves.release)) return {};
-    return Error(ErrorCode::invalid_data,
-                 fmt::format("the backup is of a newer release ({}; this is {}): update this server first", release,
-                             parts_.moves.release));
+    return Error(
+        ErrorCode::invalid_data,
+        fmt::format(
+            "the backup was created by a newer release ({}) than this server runs ({}). Hint: upgrade the server first",
+            release, parts_.moves.release));
   });
 }
 

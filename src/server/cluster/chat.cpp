@@ -111,15 +111,20 @@ void Chat::change(ChatSettings settings) {
 Result<Json> Chat::answer(Json messages, std::span<const ChatTool> tools) {
   const ChatSettings own = settings();
   if (own.endpoint.empty())
-    return Error(ErrorCode::unavailable, "no language model is configured: start the coordinator with --llm-endpoint");
+    return Error(ErrorCode::unavailable,
+                 "no language model is configured. Hint: start the coordinator with --llm-endpoint");
   const Dialect dialect{.is_anthropic = own.provider == "anthropic"};
   Json used = Json::array();
   for (std::size_t round = 0; round <= tool_rounds_max; ++round) {
     VARPULIS_TRY(const auto reply, pool_.send_and_wait(scheduler_, dialect.request(own, messages, tools)));
     ModelTurn turn = dialect.turn_in(json_in(reply.body));
     if (reply.status / 100 != 2 || turn.message.is_null())
-      return Error(ErrorCode::io, fmt::format("the language model gives no answer ({}): {}", reply.status,
-                                              text_member(member(json_in(reply.body), "error"), "message")));
+      return Error(
+          ErrorCode::io,
+          fmt::format(
+              "the request to the language model failed (status {}): {}. Hint: check --llm-endpoint, --llm-model "
+              "and --llm-api-key",
+              reply.status, text_member(member(json_in(reply.body), "error"), "message")));
     if (turn.calls.empty())
       return Json{{"message", {{"role", "assistant"}, {"content", turn.text}}}, {"tool_calls_executed", used}};
     messages.push_back(std::move(turn.message));
@@ -131,8 +136,11 @@ Result<Json> Chat::answer(Json messages, std::span<const ChatTool> tools) {
       messages.push_back(dialect.result(call, output));
     }
   }
-  return Error(ErrorCode::io,
-               fmt::format("the language model has not come to an answer in {} rounds with tools", tool_rounds_max));
+  return Error(
+      ErrorCode::io,
+      fmt::format(
+          "the language model did not finish within {} rounds of tool calls. Hint: ask a more specific question",
+          tool_rounds_max));
 }
 
 }  // namespace varpulis::server

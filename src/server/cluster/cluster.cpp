@@ -37,7 +37,8 @@ void Cluster::look_after() {
 Result<void> Cluster::replace_directory(const std::string& origin,
                                         const cluster::ReplaceableStore::Replacement& replacement) {
   if (parts_.store == nullptr)
-    return Error(ErrorCode::invalid_argument, "this coordinator keeps nothing: a restore needs one with a --state-dir");
+    return Error(ErrorCode::invalid_argument,
+                 "cannot restore to a coordinator without persistent state. Hint: start it with --state-dir");
   return parts_.store->replace(parts_.directory,
                                [&](const tenancy::Contents& now) -> Result<std::vector<tenancy::Change>> {
                                  VARPULIS_TRY(std::vector<tenancy::Change> changes, replacement(now));

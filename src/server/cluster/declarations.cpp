@@ -6,6 +6,7 @@
 
 #include "base/split.h"
 #include "catalog/secret.h"
+#include "codec/bad_record.h"
 #include "server/cluster/json_members.h"
 #include "vpl/literals.h"
 
@@ -74,32 +75,39 @@ std::string declaration_of(const tenancy::Connector& connector, std::string_view
 Result<void> check_declaration(const tenancy::Connector& connector, const catalog::Catalog& catalog) {
   const auto wrong = [](std::string why) { return Error(ErrorCode::invalid_argument, std::move(why)); };
   if (!is_plain_name(connector.name))
-    return wrong("the name of a connector has letters, digits and `_`, and no digit in front");
+    return wrong(
+        fmt::format("invalid connector name `{}`. Hint: use letters, digits and `_`, and do not start with a digit",
+                    codec::excerpt(connector.name)));
   const catalog::ConnectorDescriptor* const type = catalog.connector(connector.type);
   if (type == nullptr)
     return wrong(
-        fmt::format("there is no type of connector `{}`: `varpulis connector list` shows them", connector.type));
+        fmt::format("unknown connector type `{}`. Hint: `varpulis connector list` shows the types", connector.type));
   const Json parameters = json_in(connector.parameters);
-  if (!parameters.is_object()) return wrong("`params` is an object of texts");
+  if (!parameters.is_object())
+    return wrong(fmt::format("`params` must be an object with string values, got {}", parameters.type_name()));
   for (const auto& [name, given] : parameters.items()) {
     if (!is_plain_name(name) || !given.is_string())
-      return wrong(fmt::format("`params` is an object of texts with plain names, unlike `{}`", name));
+      return wrong(
+          fmt::format("invalid entry `{}` in `params`. Hint: names must be identifiers (letters, digits and `_`), and "
+                      "values must be strings",
+                      name));
     if (!catalog::secret_parts(type, name, text_member(parameters, name)).empty())
       return wrong(
-          fmt::format("`{}` has a secret, and the directory keeps none: put it into the file of --credentials on each "
-                      "machine, and name its `profile` here",
+          fmt::format("parameter `{}` contains a secret, which the metadata store does not accept. Hint: put the "
+                      "secret in the --credentials file "
+                      "on each node, and refer to it with `profile`",
                       name));
   }
   if (const std::string mode = text_member(parameters, id_mode);
       !mode.empty() && mode != "append_pipeline" && mode != "static")
-    return wrong("`client_id_mode` is `append_pipeline` or `static`");
+    return wrong(fmt::format("`client_id_mode` must be `append_pipeline` or `static`, got `{}`", codec::excerpt(mode)));
   // A program may leave these out, for the broker on its own machine; in a cluster that would be another one at each.
   constexpr std::array<std::pair<std::string_view, std::string_view>, 4> addresses{
       {{"mqtt", "host"}, {"kafka", "brokers"}, {"nats", "servers"}, {"http", "url"}}};
   for (const auto& [kind, address] : addresses) {
     if (type->name == kind && !parameters.contains(address) && !parameters.contains("url") &&
         !parameters.contains("profile"))
-      return wrong(fmt::format("a connector of the type {} needs `{}`", kind, address));
+      return wrong(fmt::format("the {} connector is missing the required parameter `{}`", kind, address));
   }
   return {};
 }

@@ -36,8 +36,8 @@ std::optional<net::HttpAnswer> check_probe(const net::HttpRequest& request, cons
       (authorization.starts_with(bearer) && key.matches(authorization.substr(bearer.size()))))
     return std::nullopt;
   return refusal(401, "invalid_api_key",
-                 "the metrics of this machine need the key of the cluster; those of pipelines are at the coordinator "
-                 "that leads");
+                 "missing or invalid API key. Hint: use the cluster's key for this node's metrics; pipeline metrics "
+                 "are served by the leader");
 }
 
 net::HttpAnswer metrics_answer(const telemetry::ProcessNumbers& process) {

@@ -34,17 +34,19 @@ Result<GroupLayout> GroupLayout::asked_for(std::string_view json) {
   const auto wrong = [](std::string why) { return Error(ErrorCode::invalid_argument, std::move(why)); };
   GroupLayout layout = stored(json);
   if (layout.members.empty() || layout.members.size() > members_max)
-    return wrong(fmt::format("a group has 1 to {} pipelines", members_max));
+    return wrong(fmt::format("a group must have 1 to {} pipelines, got {}", members_max, layout.members.size()));
   for (Member& each : layout.members) {
     if (layout.member_named(each.name) != &each)
-      return wrong(fmt::format("two pipelines of the group are called `{}`", each.name));
-    if (each.replicas == 0) return wrong(fmt::format("`replicas` of `{}` is 1 at least", each.name));
+      return wrong(
+          fmt::format("duplicate pipeline name `{}` in the group. Hint: give each pipeline a unique name", each.name));
+    if (each.replicas == 0) return wrong(fmt::format("`replicas` of `{}` must be at least 1, got 0", each.name));
     each.program.clear();
     each.failure.clear();
   }
   for (const Route& route : layout.routes) {
     if (layout.member_named(route.to) == nullptr)
-      return wrong(fmt::format("a route leads to `{}`, which is no pipeline of the group", route.to));
+      return wrong(fmt::format(
+          "route target `{}` is not in the group. Hint: set `to_pipeline` to a name from `pipelines`", route.to));
   }
   return layout;
 }
@@ -89,15 +91,17 @@ std::string GroupLayout::unsupported() const {
   for (const Member& each : members) {
     if (each.replicas > 1)
       return fmt::format(
-          "`{}` asks for {} replicas, and a pipeline cannot be divided among machines yet: the group is stored and "
-          "does not run; deploy it with one",
+          "`{}` requests {} replicas, but splitting a pipeline across nodes is not supported; the group is stored but "
+          "not running. Hint: deploy "
+          "it with `replicas` set to 1",
           each.name, each.replicas);
   }
   for (const Route& route : routes) {
     if (member_named(route.from) != nullptr)
       return fmt::format(
-          "a route leads from `{}` to `{}`, and results cannot be carried between pipelines yet: the group is stored "
-          "and does not run; join the two by a connector",
+          "routes between pipelines (`{}` to `{}`) are not supported; the group is stored but not running. Hint: link "
+          "the two pipelines through a "
+          "connector",
           route.from, route.to);
   }
   return {};

@@ -10,7 +10,7 @@ namespace varpulis::server {
 /// Has a thread of Cluster::waiting() do it, or refuses the call.
 inline void answer_later(Services& services, const CallPtr& call, std::function<void()> work) {
   if (!services.cluster->waiting().try_add(call->caller.tenant, std::move(work)))
-    call->refuse(503, "unavailable", "so much of yours is being done that this has to wait: try again",
+    call->refuse(503, "unavailable", "too many of your requests are queued. Hint: retry with backoff",
                  "Retry-After: 1\r\n");
 }
 

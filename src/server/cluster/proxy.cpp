@@ -113,7 +113,7 @@ class Proxy::Socket final : public net::WebSocket::Events {
     proxy_.discard(std::move(own.mapped()));
     // The client is to read why it was refused, which a WebSocket does not tell.
     if (!is_open_) return proxy_.send(number_, std::move(plain_));
-    proxy_.http_.close(number_, socket_going_away, "the coordinator has ended the connection");
+    proxy_.http_.close(number_, socket_going_away, "the coordinator closed the connection");
   }
 
   Proxy& proxy_;
@@ -135,7 +135,7 @@ void Proxy::discard(std::shared_ptr<void> connection) {
 }
 
 void Proxy::refuse(std::uint64_t number, std::string_view cause) {
-  http_.answer(number, refusal(503, "unavailable", fmt::format("this {} does not reach {}: {}", role_, target_, cause),
+  http_.answer(number, refusal(503, "unavailable", fmt::format("this {} cannot reach {}: {}", role_, target_, cause),
                                "Retry-After: 1\r\n"));
 }
 
@@ -145,7 +145,7 @@ void Proxy::lead_to(std::optional<net::Address> coordinator, Secret key) {
   idle_.clear();
   end_streams();
   for (const auto& [number, line] : std::exchange(lines_, {}))
-    refuse(number, "it has not answered, and may have carried out the request");
+    refuse(number, "no response, but the request may have been executed. Hint: check the result before you retry");
   switch_timer_.reset();
   if (!coordinator_ || !coordinator_->members || coordinator_->members->connects()) return;
   switch_timer_.emplace(loop_);
@@ -173,9 +173,12 @@ std::optional<net::HttpAnswer> Proxy::take_seat(const net::HttpRequest& request,
   // One large body finds room beside small ones, and never keeps those out.
   const std::uint64_t counted = std::min(bytes, passed_bytes_max / 2 + 1);
   if (load_->requests >= passed_requests_max || load_->body_bytes + counted > passed_bytes_max)
-    return refusal(503, "unavailable",
-                   fmt::format("this {} passes on as many requests as it can: try again, or ask {}", role_, target_),
-                   "Retry-After: 1\r\n");
+    return refusal(
+        503, "unavailable",
+        fmt::format(
+            "this {} has reached its limit of forwarded requests. Hint: retry, or send the request directly to {}",
+            role_, target_),
+        "Retry-After: 1\r\n");
   ++load_->requests;
   load_->body_bytes += counted;
   *request.seat = std::shared_ptr<void>(load_.get(), [load = load_, counted](void* /*own*/) {
@@ -186,7 +189,7 @@ std::optional<net::HttpAnswer> Proxy::take_seat(const net::HttpRequest& request,
 }
 
 void Proxy::pass_on(std::uint64_t number, const net::HttpRequest& request, std::string_view client) {
-  if (!coordinator_) return refuse(number, "it starts, or stops");
+  if (!coordinator_) return refuse(number, "this node is starting or shutting down. Hint: retry, or use another node");
   // In front, since the first header of a name counts.
   std::string headers = fmt::format("{}: {}\r\n{}: {}\r\n", proxy_key_header, key_.empty() ? "none" : key_.reveal(),
                                     client_address_header, client) +
@@ -206,7 +209,7 @@ void Proxy::pass_on(std::uint64_t number, const net::HttpRequest& request, std::
 }
 
 void Proxy::send(std::uint64_t number, std::string request) {
-  if (!coordinator_) return refuse(number, "it starts, or stops");
+  if (!coordinator_) return refuse(number, "this node is starting or shutting down. Hint: retry, or use another node");
   if (idle_.empty()) idle_.push_back(std::make_shared<Line>(*this, *coordinator_));
   const std::shared_ptr<Line> line = lines_[number] = std::move(idle_.back());
   idle_.pop_back();
@@ -227,13 +230,14 @@ void Proxy::message(std::uint64_t number, std::string_view text) {
   const auto socket = sockets_.find(number);
   if (socket == sockets_.end() || socket->second->send(text)) return;
   gone(number);
-  http_.close(number, socket_try_later, "the coordinator does not take messages that fast");
+  http_.close(number, socket_try_later, "the coordinator cannot keep up; reconnect and send more slowly");
 }
 
 void Proxy::end_streams() {
   for (const auto& [number, socket] : std::exchange(sockets_, {})) {
-    if (socket->is_open()) http_.close(number, socket_going_away, "this machine stops, or another one leads");
-    else refuse(number, "it has not answered");
+    if (socket->is_open())
+      http_.close(number, socket_going_away, "this node is shutting down or the leader has changed; reconnect");
+    else refuse(number, "no response. Hint: reconnect");
   }
   std::vector<std::uint64_t> streams;
   for (const auto& [number, line] : lines_) {

@@ -28,15 +28,15 @@ Recommendation Scaling::of(const cluster::View& view) const {
     given.reason = "No scaling policy configured";
   } else if (workers < policy_.workers_min) {
     given.target = policy_.workers_min;
-    given.reason = fmt::format("{} workers are ready, and the least is {}", workers, policy_.workers_min);
+    given.reason = fmt::format("{} workers are ready, below the minimum of {}", workers, policy_.workers_min);
   } else if (each > policy_.up_threshold && workers < policy_.workers_max) {
     given.target = std::min(policy_.workers_max, needed);
-    given.reason = fmt::format("a worker has {:.1f} pipelines, more than {}", each, policy_.up_threshold);
+    given.reason = fmt::format("{:.1f} pipelines per worker, above the threshold of {}", each, policy_.up_threshold);
   } else if (each < policy_.down_threshold && workers > policy_.workers_min) {
     given.target = std::max(policy_.workers_min, needed);
-    given.reason = fmt::format("a worker has {:.1f} pipelines, fewer than {}", each, policy_.down_threshold);
+    given.reason = fmt::format("{:.1f} pipelines per worker, below the threshold of {}", each, policy_.down_threshold);
   } else {
-    given.reason = "the load is within the thresholds, or the number of workers at its limit";
+    given.reason = "the load is within the thresholds, or the worker count is at its limit";
   }
   if (given.target != workers) given.action = given.target > workers ? "scale_up" : "scale_down";
   return given;
@@ -58,8 +58,8 @@ void Scaling::look_after(const cluster::Coordinator& coordinator, std::int64_t d
              [tell = tell_](const Result<cluster::HttpPool::Answer>& answer) {
                if (answer && answer->status / 100 == 2) return;
                tell(true,
-                    fmt::format("--scaling-webhook-url has not taken the recommendation: {}",
-                                answer ? fmt::format("it answers {}", answer->status) : answer.error().message()));
+                    fmt::format("cannot deliver the scaling recommendation to --scaling-webhook-url: {}",
+                                answer ? fmt::format("HTTP status {}", answer->status) : answer.error().message()));
              });
 }
 

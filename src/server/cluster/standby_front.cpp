@@ -56,9 +56,12 @@ std::string StandbyFront::follow_leader() {
   }
   if (is_elsewhere && standing.has_leader()) return {};
   if (standing.holder)
-    return fmt::format("the coordinator {} is about to lead, or does not answer: try again", standing.holder->name);
-  return "no coordinator leads, as far as this one knows: try again, or ask another one. One leads when most of them "
-         "run and reach each other";
+    return fmt::format(
+        "coordinator {} is still taking over as leader or is not responding. Hint: retry in a few seconds",
+        standing.holder->name);
+  return "this coordinator knows of no leader. Hint: retry, or use another coordinator; leader election requires a "
+         "majority of the coordinators "
+         "to be running and connected";
 }
 
 std::optional<net::HttpAnswer> StandbyFront::check(const net::HttpRequest& request) {
@@ -81,7 +84,7 @@ void StandbyFront::handle(std::uint64_t number, net::HttpRequest&& request) {
   const std::string_view shown = request.headers[proxy_key_header];
   // Two that each take the other for the leader would pass it to and fro.
   if (!shown.empty() && net::is_same_secret(shown, peers_.secret()))
-    return http_->answer(number, not_leader("another coordinator leads now: try again"));
+    return http_->answer(number, not_leader("the leader has changed. Hint: retry"));
   const bool is_from_worker = !options_.key.empty() && options_.key.matches(shown);
   proxy_->pass_on(number, request,
                   is_from_worker
@@ -103,7 +106,8 @@ net::HttpAnswer StandbyFront::probe(const net::HttpRequest& request) {
   JsonObject text;
   if (request.path == "/health/live") return {.status = 200, .body = text.set("status", "ok").text()};
   if (request.path == "/health/started") return {.status = 200, .body = text.set("status", "started").text()};
-  auto why = ends_soon_ ? hosting::Cause{"not_serving", "it stops"} : hosting::Cause{"no_leader", follow_leader()};
+  auto why = ends_soon_ ? hosting::Cause{"not_serving", "the coordinator is shutting down"}
+                        : hosting::Cause{"no_leader", follow_leader()};
   if (why.empty()) why = peers_.standing().health.reason_at(request.path);
   if (request.path == "/health") {
     const bool is_well = why.empty() && peers_.standing().own.trouble.empty();

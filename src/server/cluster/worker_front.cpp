@@ -44,7 +44,10 @@ std::optional<net::HttpAnswer> WorkerFront::check(const net::HttpRequest& reques
   if (options_.has_probes_alone) return refusal(404, "not_found", "there is no such path");
   if (!is_call(request)) return proxy_->take_seat(request, Route::large_body);
   if (!own_.token.matches(request.headers[cluster::token_header]))
-    return refusal(401, "invalid_token", "it is another process than the one that was meant");
+    return refusal(
+        401, "invalid_token",
+        "invalid worker token: the request was meant for another worker process. Hint: if this persists, check "
+        "that each worker has its own --advertise-address");
   *request.seat = answering_;
   return std::nullopt;
 }
@@ -57,7 +60,9 @@ void WorkerFront::handle(std::uint64_t number, net::HttpRequest&& request) {
   if (is_own_probe(request)) return http_->answer(number, probe(request));
   const cluster::CallService* const calls = calls_;
   if (*answering_ == nullptr || (is_call(request) && calls == nullptr))
-    return http_->answer(number, refusal(503, "unavailable", "the worker starts, or stops", "Retry-After: 1\r\n"));
+    return http_->answer(
+        number, refusal(503, "unavailable", "the worker is starting or shutting down. Hint: retry in a few seconds",
+                        "Retry-After: 1\r\n"));
   if (!is_call(request))
     return proxy_->pass_on(number, request,
                            client_address(request.peer, request.headers.all("X-Forwarded-For"), options_.proxies));
@@ -68,7 +73,10 @@ void WorkerFront::handle(std::uint64_t number, net::HttpRequest&& request) {
     });
   };
   if (!calls->serve(request.path.substr(cluster::calls_path.size()), request.body, reply))
-    http_->answer(number, refusal(404, "not_found", fmt::format("the release {} has no such call", options_.version)));
+    http_->answer(
+        number, refusal(404, "not_found",
+                        fmt::format("this worker's release ({}) does not support the request. Hint: upgrade the worker",
+                                    options_.version)));
 }
 
 net::HttpAnswer WorkerFront::probe(const net::HttpRequest& request) const {
@@ -91,8 +99,8 @@ net::HttpAnswer WorkerFront::probe(const net::HttpRequest& request) const {
                            .set("pipelines", worker_.report().size()));
   }
   hosting::Cause reason;
-  if (calls == nullptr) reason = {"not_serving", "it has not registered yet"};
-  else if (ends_soon_) reason = {"not_serving", "it stops"};
+  if (calls == nullptr) reason = {"not_serving", "the worker has not registered with a coordinator yet"};
+  else if (ends_soon_) reason = {"not_serving", "the worker is shutting down"};
   else if (is_full) reason = {"disk_full", "the disk of --state-dir is full"};
   text.set("status", reason.empty() ? "ready" : "not_ready");
   return answer(reason.empty() ? 200 : 503, add_cause(text, reason, "reason"));

@@ -51,7 +51,8 @@ Result<void> ConsoleFiles::read_archive(std::string_view archive) {
     std::size_t bytes = 0;
     if (std::from_chars(number.data(), number.data() + number.size(), bytes).ec != std::errc() ||
         bytes > archive.size())
-      return Error(ErrorCode::invalid_data, "the console in this program is damaged: build or install it anew");
+      return Error(ErrorCode::invalid_data,
+                   "the console embedded in this executable is corrupt. Hint: reinstall or rebuild Varpulis");
     files_[std::string(path)].gzip = archive.substr(0, bytes);
     archive.remove_prefix(bytes);
   }
@@ -62,9 +63,10 @@ Result<void> ConsoleFiles::read_folder(const std::string& folder) {
   namespace fs = std::filesystem;
   std::error_code failure;
   if (!fs::is_regular_file(fs::path(folder) / console_entry, failure)) {
-    return Error(ErrorCode::not_found,
-                 fmt::format("{} has no {}: `./dev console --build` writes the console to build/console", folder,
-                             console_entry));
+    return Error(
+        ErrorCode::not_found,
+        fmt::format("directory {} contains no {}. Hint: `./dev console --build` writes the console to build/console",
+                    folder, console_entry));
   }
   std::uint64_t bytes = 0;
   for (fs::recursive_directory_iterator entry(folder, failure); !failure && entry != fs::end(entry);
@@ -76,7 +78,9 @@ Result<void> ConsoleFiles::read_folder(const std::string& folder) {
     if (bytes > folder_bytes_max) {
       return Error(
           ErrorCode::limit_exceeded,
-          fmt::format("{} has more than {} MB: name the folder of the console alone", folder, folder_bytes_max >> 20U));
+          fmt::format(
+              "directory {} exceeds {} MB. Hint: point --console-dir at a directory that contains only the console",
+              folder, folder_bytes_max >> 20U));
     }
     VARPULIS_TRY(const std::string text, os::read_file(entry->path().string()));
     File& file = files_[entry->path().lexically_relative(folder).generic_string()];
@@ -92,7 +96,8 @@ Result<net::HttpAnswer> ConsoleFiles::answer(std::string_view path, bool takes_g
   auto found = files_.find(path);
   if (found == files_.end() && !is_hashed) found = files_.find(console_entry);
   if (found == files_.end())
-    return Error(ErrorCode::not_found, "the console has no such file, or not any more: load the page anew");
+    return Error(ErrorCode::not_found,
+                 "console file not found; the console may have been upgraded. Hint: reload the page");
   net::HttpAnswer answer{.status = 200,
                          .headers = fmt::format("{}Cache-Control: {}\r\n{}", console_headers,
                                                 is_hashed ? "public, max-age=31536000, immutable" : "no-cache",

@@ -11,20 +11,25 @@ constexpr std::int64_t source_patience = ns_per_minute;
 
 Error unknown_arrival() {
   return {ErrorCode::unavailable,
-          "it has dropped what had come of the state, or was started anew meanwhile: try again"};
+          "the target server discarded the partially received state or was restarted. Hint: retry the move"};
 }
 
 }  // namespace
 
 Result<std::shared_ptr<const plan::Plan>> Arrivals::check(const tenancy::Program& program) const {
-  if (tenancy::is_copy(program.id)) return Error(ErrorCode::invalid_argument, "pipelines of the administration stay");
+  if (tenancy::is_copy(program.id))
+    return Error(ErrorCode::invalid_argument,
+                 "global pipelines cannot be moved. Hint: deploy the program on the "
+                 "target server");
   if (parts_.directory.program(program.id) || !parts_.directory.programs_named(program.tenant, program.name).empty())
-    return Error(ErrorCode::already_exists,
-                 fmt::format("it has a pipeline {} already: remove that first", program.name));
+    return Error(
+        ErrorCode::already_exists,
+        fmt::format("pipeline {} already exists on the target server. Hint: remove it there first", program.name));
   const Compiler::Compiled compiled = parts_.compiler.compile(program.tenant, program.name, program.source);
   if (!compiled.plan) return Error(ErrorCode::invalid_data, compiled.mistakes.message);
   if (!compiled.files.empty())
-    return Error(ErrorCode::invalid_argument, "pipelines with local files stay where those are");
+    return Error(ErrorCode::invalid_argument,
+                 "pipelines that use local files cannot be moved. Hint: use `varpulis backup` and `varpulis restore`");
   VARPULIS_CHECK(parts_.programs.check_connectors(program.tenant, program.name, program.source));
   return compiled.plan;
 }
@@ -37,14 +42,18 @@ Result<void> Arrivals::read_at_source(const tenancy::Move& move, tenancy::Move::
     tenancy::Move redirected = move;
     redirected.target = fallback;
     if (fallback != move.target && Peer::address_of(fallback) && read_at_source(redirected, expected)) return {};
-    return Error(ErrorCode::unavailable,
-                 fmt::format("it cannot read the decision at {}, for which --from names another address: {}",
-                             move.target, answer.error().message()));
+    return Error(ErrorCode::unavailable, fmt::format("the target cannot verify the move with the source server at {}: "
+                                                     "{}. Hint: use --from to specify a source URL that "
+                                                     "the target can reach",
+                                                     move.target, answer.error().message()));
   }
   VARPULIS_TRY(const Body body, Body::parse(*answer));
   VARPULIS_TRY(const std::string state, body.text("state"));
   if (state == name(expected) && body.json("generation") == std::to_string(move.generation)) return {};
-  return Error(ErrorCode::unavailable, fmt::format("{} has decided otherwise", move.target));
+  return Error(
+      ErrorCode::unavailable,
+      fmt::format("source server {} reports a different outcome for this move. Hint: check `varpulis moves` there",
+                  move.target));
 }
 
 Result<std::vector<std::string>> Arrivals::take_offer(Offer offer, const std::string& tenant, bool is_trusted) {
@@ -53,7 +62,7 @@ Result<std::vector<std::string>> Arrivals::take_offer(Offer offer, const std::st
   VARPULIS_TRY(std::string source, Peer::address_of(offer.source));
   if (offer.ticket.size() != parts_.random_secret().size() ||
       offer.ticket.find_first_not_of("0123456789abcdef") != std::string::npos)
-    return Error(ErrorCode::invalid_data, "the ticket of the move is none");
+    return Error(ErrorCode::invalid_data, "malformed move ticket. Hint: start moves with `varpulis move`");
   const tenancy::Move move{.id = tenancy::hash_of(offer.ticket),
                            .tenant = offer.program.tenant,
                            .created_at = parts_.clock.date(),
@@ -99,7 +108,9 @@ Result<void> Arrivals::make_room(const Offer& offer, const Turns::Turn& /*turn*/
     if (each->program.id != offer.program.id || !each->has_left()) continue;
     if (each->tenant != offer.program.tenant)
       return Error(ErrorCode::already_exists,
-                   "a pipeline of this id has left another tenant here, which forwards to it");
+                   "another tenant on the target server still forwards events for this pipeline id. Hint: end the "
+                   "forwarding there with `varpulis "
+                   "moves --remove`");
     if (each->has_state() && each->generation < offer.generation) VARPULIS_CHECK(departures_.release(each));
   }
   return {};
@@ -122,7 +133,8 @@ Result<hosting::StateImport::Progress> Arrivals::receive(const std::string& id, 
     session->received += bytes.size();
     session->frames.add(bytes);
   } else if (offset + bytes.size() != session->received) {  // else it is the last request once more
-    return Error(ErrorCode::invalid_argument, fmt::format("the state goes on at byte {}", session->received));
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("wrong `offset` in the state transfer: expected {}, got {}", session->received, offset));
   }
   for (;;) {
     VARPULIS_TRY(const std::optional<journal::Frame> frame, session->frames.next());
@@ -144,7 +156,10 @@ Result<std::unique_ptr<Arrival>> Arrivals::take_arrival(const MoveParts::MovePtr
     if (session->arrival) return std::move(session->arrival);
   }
   VARPULIS_TRY(Turns::Turn turn, parts_.turn_of(move->program));
-  if (parts_.directory.move(move->id) != move) return Error(ErrorCode::unavailable, "the move was decided meanwhile");
+  if (parts_.directory.move(move->id) != move)
+    return Error(ErrorCode::unavailable,
+                 "the state of the move changed during the request. Hint: "
+                 "check `varpulis moves` before you retry");
   return std::make_unique<Arrival>(parts_, std::move(turn), move);
 }
 
@@ -153,7 +168,8 @@ Result<bool> Arrivals::decide(const std::string& id, bool has_moved, std::uint64
   const MoveParts::MovePtr move = parts_.directory.move(id);
   if (!move) return has_moved ? Result<bool>(unknown_arrival()) : true;
   if (generation != move->generation)
-    return Error(ErrorCode::invalid_argument, fmt::format("this move is of generation {}", move->generation));
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("wrong `generation` for this move: expected {}, got {}", move->generation, generation));
   if (move->state == tenancy::Move::State::arrived) {
     if (has_moved) return has_own_checkpoint(*move);
     pause_taken_back(*move);
@@ -184,7 +200,7 @@ void Arrivals::pause_taken_back(const tenancy::Move& move) {
   if (!program || program->number != move.program.number) return;
   const auto paused = awaited<Result<void>>([&](const auto& done) { parts_.programs.pause(program->id, done); });
   parts_.programs.tell(
-      fmt::format("the server from which {} came has taken it back, and runs it; here it {}", program->name,
+      fmt::format("pipeline {} was reclaimed by its source server and runs there; the local copy {}", program->name,
                   paused ? "is paused" : fmt::format("cannot be paused: {}", paused.error().message())));
 }
 

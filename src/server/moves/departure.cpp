@@ -14,7 +14,7 @@ Result<bool> truth_in(const std::string& answer, std::string_view name) {
   const Result<Body> body = Body::parse(answer);
   const Result<std::optional<bool>> truth = body ? body->truth_if_given(name) : body.error();
   if (truth && *truth) return **truth;
-  return Error(ErrorCode::io, "what answers there is no server of Varpulis: check the address");
+  return Error(ErrorCode::io, "the target did not respond like a Varpulis server. Hint: check the URL in --to");
 }
 
 /// The import of another server. Its other end is Arrivals::receive().
@@ -68,7 +68,8 @@ Result<void> Departure::carry_out(const Request& request) {
 
 Result<void> Departure::offer(const Request& request) {
   const Programs::ProgramPtr program = parts_.directory.program(move_->program.id);
-  if (!program) return Error(ErrorCode::not_found, fmt::format("{} was removed meanwhile", move_->program.name));
+  if (!program)
+    return Error(ErrorCode::not_found, fmt::format("pipeline {} was removed during the move", move_->program.name));
   program_ = Programs::assignment_of(*program);
   Offer message{.release = parts_.release,
                 .source = request.source,
@@ -87,7 +88,7 @@ Result<void> Departure::offer(const Request& request) {
   VARPULIS_TRY(const std::string answer, with_key->ask(arrivals_path, message.bytes()));
   VARPULIS_CHECK(truth_in(answer, "accepted"));
   if (const Result<std::string> notes = Body::parse(answer)->text("notes"); notes && !notes->empty())
-    notes_.push_back(fmt::format("{} says: {}", move_->target, *notes));
+    notes_.push_back(fmt::format("{} reports: {}", move_->target, *notes));
   VARPULIS_TRY(peer_, Peer::open(parts_.network, *move_));
   VARPULIS_TRY(state_, parts_.worker.export_state(program_, hosting::StateExport::Purpose::move));
   return {};
@@ -98,8 +99,8 @@ Result<void> Departure::migrate() {
   migration.target_name = move_->target;
   migration.now = [this] { return parts_.clock.now(); };
   migration.check = [this]() -> Result<void> {
-    if (progress_.is_cancelled) return Error(ErrorCode::cancelled, "it was cancelled");
-    return parts_.network.ends_soon ? Error(ErrorCode::unavailable, "the server stops") : Result<void>();
+    if (progress_.is_cancelled) return Error(ErrorCode::cancelled, "the move was canceled");
+    return parts_.network.ends_soon ? Error(ErrorCode::unavailable, "the server is shutting down") : Result<void>();
   };
   migration.hold_input = [this] { return hold_input(); };
   migration.commit = [this]() -> Result<void> {
@@ -108,8 +109,9 @@ Result<void> Departure::migrate() {
   };
   migration.abort = [this] { return call_off(); };
   migration.resume_failed = [this](const Error& cause) {
-    parts_.programs.tell(fmt::format("{} stays here and does not go on: {}; `varpulis resume` tries again",
-                                     program_.name, cause.message()));
+    parts_.programs.tell(
+        fmt::format("pipeline {} remains on this server but failed to resume: {}. Hint: retry with `varpulis resume`",
+                    program_.name, cause.message()));
   };
   HttpImport target(*peer_, progress_.bytes);
   return transfer::migrate(*state_, target, migration);
@@ -118,7 +120,7 @@ Result<void> Departure::migrate() {
 Result<void> Departure::hold_input() {
   // Requests that this server forwarded while the pipeline was elsewhere may be on their way back.
   while (parts_.detours.has(program_.id)) {
-    if (!parts_.pause(ns_per_ms)) return Error(ErrorCode::unavailable, "the server stops");
+    if (!parts_.pause(ns_per_ms)) return Error(ErrorCode::unavailable, "the server is shutting down");
   }
   held_since_ = parts_.clock.now();
   parts_.detours.hold(program_.id);

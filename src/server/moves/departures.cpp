@@ -20,8 +20,8 @@ Departures::Departures(const MoveParts& parts) : parts_(parts) {
     }
     parts.detours.hold(move->program.id);
     parts.programs.tell(
-        fmt::format("the pipeline {} has moved to {}, and runs nowhere until that server has heard of it: "
-                    "see `varpulis moves`",
+        fmt::format("pipeline {} has moved to {}, but will not run until that server has been notified. Hint: check "
+                    "`varpulis moves`",
                     move->program.name, move->target));
   }
 }
@@ -31,21 +31,23 @@ Result<std::string> Departures::begin(const tenancy::Program& program, Request r
   VARPULIS_TRY(request.source, Peer::address_of(request.source));
   VARPULIS_TRY(const Turns::Turn turn, parts_.turn_of(program, ns_per_s));
   const Programs::ProgramPtr now = parts_.directory.program(program.id);
-  if (!now) return Error(ErrorCode::not_found, fmt::format("{} is not here any more", program.name));
+  if (!now)
+    return Error(ErrorCode::not_found,
+                 fmt::format("pipeline {} is no longer on this server. Hint: check `varpulis moves`", program.name));
   const Compiler::Compiled compiled = parts_.compiler.compile(now->tenant, now->name, now->source);
   if (!compiled.files.empty())
-    return Error(
-        ErrorCode::invalid_argument,
-        fmt::format("{} cannot move: it uses local files, which stay on this machine ({}); `varpulis backup` and "
-                    "`varpulis restore` bring a pipeline to another server with its files",
-                    now->name, fmt::join(compiled.files, ", ")));
+    return Error(ErrorCode::invalid_argument, fmt::format("cannot move {}: the pipeline uses local files ({}). Hint: "
+                                                          "use `varpulis backup` and `varpulis restore` to transfer a "
+                                                          "pipeline with its files",
+                                                          now->name, fmt::join(compiled.files, ", ")));
   if (!compiled.plan) return Error(ErrorCode::invalid_data, compiled.mistakes.message);
 
   const auto run = std::make_shared<Run>();
   for (const std::string& connector : parts_.compiler.sources_without_backlog(*compiled.plan)) {
-    run->notes.push_back(fmt::format(
-        "the other side of {} keeps nothing for a pipeline that is away: what it sent during the pause is missed",
-        connector));
+    run->notes.push_back(
+        fmt::format("source {} does not retain messages for disconnected consumers, so messages sent during the "
+                    "handover are missed",
+                    connector));
   }
   const std::string ticket = parts_.random_secret(), id = tenancy::hash_of(ticket);
   run->is_under_way = true;
@@ -65,7 +67,8 @@ Result<std::string> Departures::begin(const tenancy::Program& program, Request r
   const MutexLock lock(mutex_);
   if (!move) {
     runs_.erase(id);
-    return written ? Error(ErrorCode::not_found, "the tenant was removed meanwhile") : written.error();
+    return written ? Error(ErrorCode::not_found, "the tenant was removed while the request was in progress")
+                   : written.error();
   }
   run->move = move;
   moving_.add(move->tenant, [this, run, move, turn, request = std::move(request)] { carry_out(run, move, request); });
@@ -81,7 +84,7 @@ void Departures::carry_out(const std::shared_ptr<Run>& run, const MovePtr& move,
                                                     move->target, move->generation, run->progress.pause / ns_per_ms));
   } else {
     const std::string_view what =
-        now && now->has_left() ? "has moved to {}, which has not confirmed it yet: {}" : "has not moved to {}: {}";
+        now && now->has_left() ? "has moved to {}, which has not confirmed it yet: {}" : "failed to move to {}: {}";
     parts_.programs.note(move->program, fmt::format(fmt::runtime(what), move->target, done.error().message()),
                          telemetry::LogLevel::warn);
   }
@@ -143,7 +146,8 @@ Result<void> Departures::settle(MovePtr move) {
   if (parts_.network.ends_soon || parts_.directory.move(move->id) != move) return {};
   if (move->state == MoveState::leaving) {
     VARPULIS_TRY(move, parts_.change(*move, MoveState::called_off));
-    parts_.programs.note(move->program, fmt::format("has not moved to {}: the server ended first", move->target));
+    parts_.programs.note(move->program,
+                         fmt::format("failed to move to {}: the server stopped during the move", move->target));
   }
   VARPULIS_TRY(const std::unique_ptr<Peer> peer, Peer::open(parts_.network, *move));
   // Only the address of a cluster changes, with its leader. A single server keeps the one given by --from.
@@ -180,19 +184,20 @@ Result<void> Departures::release(MovePtr move) {
 Result<void> Departures::take_back(const tenancy::Move& move) {
   const tenancy::Program& program = move.program;
   if (!move.has_left() || !move.has_state()) {
-    return Error(
-        ErrorCode::invalid_argument,
-        fmt::format("this server has no copy of {} to go on from: `varpulis move` at the server that has it, or "
-                    "`varpulis restore`, brings it here",
-                    program.name));
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("cannot reclaim {}: this server has no copy of its state. Hint: run `varpulis move` "
+                             "against the server that has the pipeline, "
+                             "or use `varpulis restore`",
+                             program.name));
   }
   VARPULIS_TRY(const Turns::Turn turn, parts_.turn_of(program, ns_per_s));
   if (const MovePtr now = parts_.directory.move(move.id); !now || now->state != move.state)
-    return Error(ErrorCode::unavailable, "the move was decided otherwise meanwhile");
+    return Error(ErrorCode::unavailable,
+                 "the state of the move changed during the request. Hint: check `varpulis moves` before you retry");
   // The target may have sent rows under the numbers that come next.
   VARPULIS_CHECK(parts_.worker.renew_row_numbers(program.id));
   VARPULIS_CHECK(parts_.change(move, MoveState::called_off));
-  parts_.programs.note(program, fmt::format("was taken back from {}", move.target), telemetry::LogLevel::warn);
+  parts_.programs.note(program, fmt::format("was reclaimed from {}", move.target), telemetry::LogLevel::warn);
   parts_.programs.start_stored(program.id, turn);
   parts_.detours.end(program.id);
   return {};
@@ -206,14 +211,18 @@ Result<void> Departures::forget(const tenancy::Move& move) {
   }
   if (move.state == MoveState::moved) {
     return Error(ErrorCode::invalid_argument,
-                 fmt::format("{} has not heard yet that it has {}, which would run nowhere: wait for it, or take the "
-                             "pipeline back",
+                 fmt::format("{} has not confirmed the move of {}, so removing the move would leave the pipeline "
+                             "running nowhere. Hint: wait for "
+                             "the target, or use `varpulis moves --reclaim` if it is permanently down",
                              move.target, move.program.name));
   }
   if (!move.has_left()) return parts_.directory.apply_and_wait(tenancy::RemoveMove{.id = move.id, .from = move.state});
   VARPULIS_TRY(const Turns::Turn turn, parts_.turn_of(move.program, ns_per_s));
   const MovePtr now = parts_.directory.move(move.id);
-  if (!now || !now->has_left()) return Error(ErrorCode::unavailable, "the move was decided otherwise meanwhile");
+  if (!now || !now->has_left())
+    return Error(ErrorCode::unavailable,
+                 "the state of the move changed during the request. Hint: check `varpulis "
+                 "moves` before you retry");
   if (now->has_state()) VARPULIS_CHECK(parts_.remove_state(*now));
   VARPULIS_CHECK(parts_.directory.apply_and_wait(tenancy::RemoveMove{.id = now->id, .from = now->state}));
   parts_.detours.end(move.program.id);

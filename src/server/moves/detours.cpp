@@ -24,9 +24,9 @@ class Passage {
 /// For a request that has gone to the other server and has no answer from its pipeline.
 Error not_forwarded(const tenancy::Move& move, const Error& cause) {
   const std::string_view fate = cause.code() == ErrorCode::io
-                                    ? "the events are not acknowledged; sent again without their Idempotency-Key, they "
-                                      "may count twice"
-                                    : "the events were not taken";
+                                    ? "the events were not acknowledged (resending them without their original "
+                                      "Idempotency-Key may duplicate them)"
+                                    : "the events were not accepted";
   return {cause.code() == ErrorCode::limit_exceeded ? ErrorCode::limit_exceeded : ErrorCode::unavailable,
           fmt::format("{} has moved to {}, and {}: {}", move.program.name, move.target, fate, cause.message())};
 }
@@ -63,7 +63,8 @@ bool Detours::enqueue(const std::string& id, const std::function<ForwardedReques
   Detour& detour = found->second;
   if (detour.bytes >= waiting_bytes_max) {
     lock.unlock();
-    done(Error(ErrorCode::limit_exceeded, "so many events wait for the other server that no more can: try again"));
+    done(Error(ErrorCode::limit_exceeded,
+               "the queue of events to forward to the target server is full. Hint: retry with backoff"));
     return true;
   }
   detour.waiting.push_back({.request = request(), .done = std::move(done), .since = network_.clock.now()});
@@ -155,7 +156,8 @@ Result<void> Detours::send(const std::string& id, Detour& detour, const std::sha
   }
   const auto answer = [this, id, sent, move = detour.move](const Result<std::string>& body) {
     auto answers = body ? answers_of(*body) : body.error();
-    if (body && (!answers || answers->size() != sent->size())) answers = Error(ErrorCode::io, "its answer is none");
+    if (body && (!answers || answers->size() != sent->size()))
+      answers = Error(ErrorCode::io, "invalid response from the target server");
     for (std::size_t i = 0; i < sent->size(); ++i)
       (*sent)[i].done(answers ? std::move((*answers)[i]) : not_forwarded(*move, answers.error()));
     finish(id);
@@ -189,8 +191,8 @@ void Detours::look_after() {
   }
   for (const Done& done : refused) {
     done(Error(ErrorCode::unavailable,
-               "the pipeline is on its way to another server, which does not take events yet: "
-               "they were not taken; try again, or see `varpulis moves`"));
+               "the events were not accepted: the pipeline is moving to a server that is not ready yet. Hint: retry, "
+               "or check `varpulis moves`"));
   }
 }
 

@@ -12,7 +12,8 @@ std::string Offer::bytes() const {
 }
 
 Result<Offer> Offer::of(std::string_view bytes, std::string_view release) {
-  const Error none(ErrorCode::invalid_data, "this is no offer of a pipeline: `varpulis move` has servers send them");
+  const Error none(ErrorCode::invalid_data,
+                   "the request body is not a valid pipeline offer. Hint: this route is internal; use `varpulis move`");
   Offer offer;
   std::uint64_t form = 0;
   state::SnapshotReader from(bytes);
@@ -20,8 +21,9 @@ Result<Offer> Offer::of(std::string_view bytes, std::string_view release) {
   if (form > transfer::transfer_form || cluster::is_later_release(offer.release, release)) {
     return Error(
         ErrorCode::invalid_argument,
-        fmt::format("it is of an older release ({}) than the server that has the pipeline ({}): update it first",
-                    release, offer.release));
+        fmt::format(
+            "the target server runs an older release ({}) than the source server ({}). Hint: upgrade the target first",
+            release, offer.release));
   }
   if (!transfer::read_records(from, offer.source, offer.ticket, offer.generation, offer.program, offer.versions,
                               offer.accounts, offer.own_tenant))
@@ -45,7 +47,10 @@ Result<std::vector<ForwardedRequest>> requests_of(std::string_view message) {
     // As the routes for events give them to a pipeline.
     const auto is_event = [](const std::string& text) { return text.starts_with('{') && codec::is_utf8(text); };
     if (request.events.empty() || !std::ranges::all_of(request.events, is_event))
-      return Error(ErrorCode::invalid_data, "what was forwarded are no events");
+      return Error(
+          ErrorCode::invalid_data,
+          "the forwarded request contains invalid events or none. Hint: this route is internal; send events to "
+          "the pipeline's /events route");
   }
   return all;
 }

@@ -9,7 +9,8 @@ Result<Turns::Turn> MoveParts::turn_of(const tenancy::Program& program, std::int
   do {
     if (Turns::Turn turn = programs.try_turn(program.id)) return turn;
   } while (clock.now() < end && pause(2 * ns_per_ms));
-  return Error(ErrorCode::unavailable, fmt::format("{} is being changed or moved: try again", program.name));
+  return Error(ErrorCode::unavailable,
+               fmt::format("pipeline {} is being updated or moved. Hint: retry when that has finished", program.name));
 }
 
 Result<MoveParts::MovePtr> MoveParts::change(const tenancy::Move& move, tenancy::Move::State to) const {

@@ -29,7 +29,11 @@ struct Peer::Work final : net::HttpClient::Events {
   virtual ~Work() = default;
 
   void progressed(const net::HttpResponse& /*response*/, std::string& body) override {
-    if (body.size() > peer_answer_bytes_max) client->give_up(fmt::format("the answer of {} is too long", address));
+    if (body.size() > peer_answer_bytes_max)
+      client->give_up(
+          fmt::format("the response from {} is too large. Hint: check that the URL belongs to "
+                      "a Varpulis server",
+                      address));
   }
   void answered(const net::HttpResponse& response) override {
     if (response.status / 100 == 2) return finish(std::string(response.body));
@@ -37,20 +41,21 @@ struct Peer::Work final : net::HttpClient::Events {
     const Result<std::string> why = body ? body->text("error") : body.error();
     const Result<std::string> word = body ? body->text("code") : body.error();
     if (!why || !word) {
-      return finish(
-          Error(ErrorCode::io, fmt::format("what answers at {} is no server of Varpulis ({}): check the address",
-                                           address, response.status)));
+      return finish(Error(ErrorCode::io, fmt::format("{} is not a Varpulis server (status {}). Hint: check the URL",
+                                                     address, response.status)));
     }
     if (*word == "not_found" && *why == "there is no such path") {
       return finish(
           Error(ErrorCode::unsupported,
-                fmt::format("{} is of an older release, which takes no pipelines: update it first", address)));
+                fmt::format("{} runs an older release that does not support moves. Hint: upgrade that server first",
+                            address)));
     }
     const ErrorCode code = *word == "unknown_move"   ? ErrorCode::not_found
                            : *word == "rate_limited" ? ErrorCode::limit_exceeded
                                                      : ErrorCode::unavailable;
-    const std::string_view remedy = *word == "invalid_api_key" ? "; --to-key names a key of that server" : "";
-    finish(Error(code, fmt::format("{} refuses: {}{}", address, one_line(*why), remedy)));
+    const std::string_view remedy =
+        *word == "invalid_api_key" ? ". Hint: pass an API key of the target server with --to-key" : "";
+    finish(Error(code, fmt::format("{} rejected the request: {}{}", address, one_line(*why), remedy)));
   }
   void failed(const std::string& cause) override { finish(Error(ErrorCode::io, cause)); }
   void finish(Result<std::string> result) { std::exchange(done, nullptr)(std::move(result)); }
@@ -68,7 +73,9 @@ Result<std::string> Peer::address_of(std::string_view url) {
   while (url.ends_with('/')) url.remove_suffix(1);
   // Before anything quotes it.
   if (url.find_first_of("@?#") != std::string_view::npos)
-    return Error(ErrorCode::invalid_argument, "the address of a server has no user, no password and no query");
+    return Error(
+        ErrorCode::invalid_argument,
+        "the server URL contains credentials, a query or a fragment. Hint: use a URL such as https://HOST:PORT");
   VARPULIS_CHECK(net::HttpUrl::parse(url));
   return std::string(url);
 }
@@ -79,7 +86,9 @@ Result<std::unique_ptr<Peer>> Peer::open(PeerNetwork& network, const tenancy::Mo
   if (url.target == "/") url.target.clear();
   if (!move.is_trusted) url.server.egress = network.egress;
   if (key && !std::ranges::all_of(key->reveal(), [](char c) { return c > 0x20 && c < 0x7f; }))
-    return Error(ErrorCode::invalid_argument, "the key for the other server has a character that keys do not have");
+    return Error(ErrorCode::invalid_argument,
+                 "the API key for the target server contains whitespace, a control character or non-ASCII text. "
+                 "Hint: check --to-key");
   std::string credential = !key           ? fmt::format("{}: {}\r\n", ticket_header, move.ticket)
                            : key->empty() ? std::string()
                                           : fmt::format("x-api-key: {}\r\n", key->reveal());
@@ -115,7 +124,7 @@ Result<std::string> Peer::ask(std::string_view path, std::string_view body) {
     std::future<Result<std::string>> came = answer->get_future();
     send(path, body, [answer](Result<std::string> given) { answer->set_value(std::move(given)); });
     while (came.wait_for(std::chrono::milliseconds(100)) != std::future_status::ready) {
-      if (network.ends_soon) return Error(ErrorCode::io, "the server stops");
+      if (network.ends_soon) return Error(ErrorCode::io, "the server is shutting down");
     }
     Result<std::string> result = came.get();
     if (result || result.error().code() != ErrorCode::limit_exceeded) return result;

@@ -10,16 +10,19 @@ constexpr Route console_table[] = {
      .path = console_path,
      .access = Access::open,
      .pace = Pace::quick,
-     .summary = "The console: its files, and its page for every other path. They do not count for --rate-limit. 404 "
-                "`no_console` where the program was built without it.",
+     .summary = "Get a console file, or the console's entry page for any other path. Exempt from --rate-limit. Returns "
+                "404 `no_console` in a "
+                "build without the console.",
      .gives_type = "text/html",
      .handle = &show_console},
     {.method = "GET",
      .path = "/api/v1/live",
      .pace = Pace::quick,
-     .summary = "Server-Sent Events: `event: overview` has the answer of `/api/v1/overview` at once, then at most once "
-                "a second while it changes, and once more when it has come to rest. With the id of a `pipeline` "
-                "likewise `event: pipeline`, with that of `/api/v1/overview/{id}`.",
+     .summary = "Stream status updates as Server-Sent Events. `event: overview` carries the response of "
+                "`/api/v1/overview`: immediately, at most "
+                "once per second while it changes, and one last time when it settles. With a `pipeline` id, `event: "
+                "pipeline` does the same for "
+                "`/api/v1/overview/{id}`.",
      .query = "{pipeline?: text}",
      .gives_type = "text/event-stream",
      .handle = &follow_overview},

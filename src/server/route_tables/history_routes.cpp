@@ -8,13 +8,13 @@ namespace {
 constexpr Route history_table[] = {
     {.method = "GET",
      .path = "/api/v1/alerts",
-     .summary = "The stored alerts of the tenant, the last stored first: what `.alert` said, and matches of which "
-                "something came out. "
-                "`pipeline` is an id; `value` a part of any value or message, or `field=value`; `from` and `until` are "
-                "event times. "
-                "`next` is the `before` of the next page, and a short or empty page may have one. `removed` alerts "
-                "went for their "
-                "age or for room; `missed` ones were never stored.",
+     .summary = "Search the tenant's stored alerts, most recently stored first. Alerts are `.alert` messages and "
+                "matches that produced output. "
+                "`pipeline` is an id; `value` is a substring of any value or message, or `field=value`; `from` and "
+                "`until` are event times. Pass "
+                "`next` as `before` to get the next page; even a short or empty page may have a `next`. `removed` "
+                "counts alerts evicted by age or "
+                "size, and `missed` counts alerts that were never stored.",
      .query = "{pipeline?: text, rule?: text, key?: text, value?: text, from?: time, until?: time, before?: text, "
               "after?: text, "
               "limit?: count(1000)}",
@@ -24,9 +24,9 @@ constexpr Route history_table[] = {
      .handle = &search_alerts},
     {.method = "GET",
      .path = "/api/v1/alerts/{id}",
-     .summary =
-         "One of them with its events, whose `step` counts in `steps`. `told` are the connectors that were given it. "
-         "`left_out` counts events, results and messages that were too many or too long.",
+     .summary = "Get a stored alert with its events. An event's `step` is an index into `steps`. `told` lists the "
+                "notified connectors. `left_out` counts "
+                "the events, results and messages omitted because of count or size limits.",
      .gives =
          "{alert: StoredAlert, messages: [text], results: [PlainEvent], told: [text], match?: {id: text, pattern: "
          "text, "
@@ -36,25 +36,24 @@ constexpr Route history_table[] = {
      .handle = &show_alert},
     {.method = "GET",
      .path = "/api/v1/pipelines/{id}/recording",
-     .summary =
-         "The last events that the pipeline has taken between these event times, with all their fields, as JSON Lines: "
-         "10,000 unless `limit` says otherwise, and 8 MB at most. They are kept in memory (--max-recording).",
+     .summary = "Get a pipeline's most recent input events in an event-time range, with all fields, as JSON Lines. "
+                "Returns up to `limit` events "
+                "(default: 10,000) and at most 8 MB. The recording is held in memory (--max-recording).",
      .query = "{from?: time, until?: time, limit?: count(100000)}",
      .gives = "{events: text, count: int, first?: time, last?: time, truncated: bool}",
      .handle = &with<program_of, show_recording>},
     {.method = "GET",
      .path = "/api/v1/pipelines/{id}/sample",
-     .summary =
-         "The last 20 of the rows that have left a stream, or of the events of a type, since the first such request. "
-         "The pipeline looks on for a minute after each.",
+     .summary = "Sample the last 20 output rows of a stream, or events of a type. Sampling starts with the first "
+                "request and continues for a minute "
+                "after each request.",
      .query = "{stream: text}",
      .gives = "{stream: text, rows: [PlainEvent], seen: int}",
      .handle = &with<program_of, show_sample>},
     {.method = "GET",
      .path = "/api/v1/pipelines/{id}/checkpoints",
-     .summary =
-         "The checkpoints on the disk of its machine, the newest first. `unsaved_ms`: for how long the journal alone "
-         "has had something.",
+     .summary = "List the checkpoints on the pipeline's node, newest first. `unsaved_ms` is how long the journal has "
+                "held data that no checkpoint covers.",
      .gives = "{checkpoints: [{name: text, bytes: int, saved_at: time}], kept: bool, unsaved_ms?: int}",
      .handle = &with<program_of, list_checkpoints>},
 };

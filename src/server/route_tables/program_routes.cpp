@@ -10,9 +10,10 @@ constexpr Route program_table[] = {
      .path = "/health",
      .access = Access::open,
      .pace = Pace::quick,
-     .summary = "Whether the server lives, and how its pipelines and their connectors are: the worst one counts. At "
-                "the port of --metrics with their names. A coordinator says `up` for `healthy`, and `down` without "
-                "workers or JetStream.",
+     .summary = "Get the health of the server, its pipelines and their connectors. The overall status is the worst of "
+                "them. Names are included on "
+                "the --metrics port. A coordinator reports `up` instead of `healthy`, and `down` without workers or "
+                "JetStream.",
      .gives =
          R"({status: "healthy" | "up" | "degraded" | "down", uptime_seconds: int, version: text, components: any, troubles?: [any], role?: text, workers?: [any], workers_summary?: any})",
      .handle = &show_health},
@@ -20,16 +21,17 @@ constexpr Route program_table[] = {
      .path = "/ready",
      .access = Access::open,
      .pace = Pace::quick,
-     .summary = "Whether it takes work: its pipelines are open, its disk has room, and it does not stop yet. No "
-                "backlog or failure of a pipeline counts.",
+     .summary = "Check readiness: the pipelines are open, the disk is not full, and the server is not shutting down. "
+                "Pipeline backlogs and "
+                "failures do not affect readiness.",
      .gives =
          R"({status: "ready" | "not_ready", engine_loaded: bool, reason?: text, cause?: Cause, streams_count: int, events_processed: int, output_events_emitted: int})",
      .handle = &show_readiness},
     {.method = "GET",
      .path = "/metrics",
      .access = Access::either,
-     .summary = "Numbers for Prometheus: of the pipelines of the tenant, and with the key of the server of all tenants "
-                "and the server itself.",
+     .summary = "Get Prometheus metrics for the tenant's pipelines or, with the server's key, for all tenants and the "
+                "server itself.",
      .gives_type = "text/plain; version=0.0.4; charset=utf-8",
      .handle = &show_metrics},
 
@@ -37,14 +39,14 @@ constexpr Route program_table[] = {
      .path = "/health/live",
      .access = Access::open,
      .pace = Pace::quick,
-     .summary = "Whether the server answers.",
+     .summary = "Check liveness: the server is responding.",
      .gives = R"({status: "ok"})",
      .handle = &show_life},
     {.method = "GET",
      .path = "/health/ready",
      .access = Access::open,
      .pace = Pace::quick,
-     .summary = "The same as `/ready`; a coordinator also needs a worker that is ready.",
+     .summary = "Check readiness, as `/ready` does. A coordinator also requires a ready worker.",
      .gives =
          R"({status: "ready" | "not_ready", engine_loaded: bool, reason?: text, cause?: Cause, streams_count: int, events_processed: int, output_events_emitted: int})",
      .handle = &show_readiness},
@@ -52,14 +54,14 @@ constexpr Route program_table[] = {
      .path = "/health/started",
      .access = Access::open,
      .pace = Pace::quick,
-     .summary = "Whether what ran before the start has been taken up.",
+     .summary = "Check startup: the previously running pipelines have been resumed.",
      .gives = R"({status: "started" | "starting"})",
      .handle = &show_start},
 
     {.method = "POST",
      .path = "/api/v1/pipelines",
      .right = Right::deploy,
-     .summary = "Deploy a program: it runs as a pipeline with this name.",
+     .summary = "Deploy a program as a pipeline with the given name.",
      .takes = "{name: text, source: text}",
      .status = 201,
      .gives = R"({id: text, name: text, status: "running"})",
@@ -67,41 +69,42 @@ constexpr Route program_table[] = {
      .action = "pipeline_deploy"},
     {.method = "GET",
      .path = "/api/v1/pipelines",
-     .summary = "The pipelines of the tenant, the oldest first.",
+     .summary = "List the tenant's pipelines, oldest first.",
      .query = paged,
      .gives = "{pipelines: [Pipeline], total: int, pagination: Pagination}",
      .handle = &list_programs},
     {.method = "GET",
      .path = "/api/v1/pipelines/{id}",
-     .summary = "One pipeline.",
+     .summary = "Get a pipeline.",
      .gives = "Pipeline",
      .handle = &with<program_of, show_program>},
     {.method = "DELETE",
      .path = "/api/v1/pipelines/{id}",
      .right = Right::deploy,
-     .summary = "End a pipeline and remove all that it has kept.",
+     .summary = "Stop a pipeline and delete all its stored data.",
      .gives = "{deleted: bool}",
      .handle = &with<own_program_of, remove_program>,
      .action = "pipeline_delete"},
     {.method = "POST",
      .path = "/api/v1/pipelines/{id}/reload",
      .right = Right::deploy,
-     .summary = "Another version takes over, with all of the state that still has a meaning.",
+     .summary = "Hot-reload a pipeline with a new version of its program, preserving all compatible state.",
      .takes = "{source: text}",
      .gives = "{reloaded: bool}",
      .handle = &with<own_program_of, reload_program>,
      .action = "pipeline_update"},
     {.method = "GET",
      .path = "/api/v1/pipelines/{id}/versions",
-     .summary = "Its last ten versions, the oldest first.",
+     .summary = "List the last ten versions of a pipeline, oldest first.",
      .gives = "{pipeline_id: text, versions: [{version: int, created_at: time, current: bool, source: text}]}",
      .handle = &with<program_of, list_versions>},
     {.method = "POST",
      .path = "/api/v1/pipelines/{id}/rollback",
      .right = Right::deploy,
-     .summary = "The text of an earlier version, by default the one before, takes over as a new one. `changes` says "
-                "what becomes of the state, with `dry_run` beforehand. With `from_version` it is refused if another "
-                "one runs.",
+     .summary =
+         "Roll back by deploying an earlier version (default: the previous one) as a new version. `changes` reports "
+         "the effect on state, "
+         "and `dry_run` previews it. With `from_version`, the request is rejected if a different version is running.",
      .takes = "{version?: count, from_version?: count, dry_run?: bool}",
      .gives = "{rolled_back: bool, version: int, from_version: int, changes: [{stream: text, state: text, reasons: "
               "[text]}]}",
@@ -110,9 +113,9 @@ constexpr Route program_table[] = {
     {.method = "POST",
      .path = "/api/v1/pipelines/{id}/pause",
      .right = Right::deploy,
-     .summary =
-         "It saves a checkpoint and closes its connectors, and stays paused over restarts of the server. What needs "
-         "it to run is refused meanwhile, with 409 `pipeline_paused`. Only with --state-dir.",
+     .summary = "Pause a pipeline: save a checkpoint and close its connectors. The pipeline stays paused across server "
+                "restarts, and requests that need "
+                "it running return 409 `pipeline_paused`. Requires --state-dir.",
      .gives = R"({id: text, name: text, status: "paused"})",
      .handle = &with<own_program_of, pause_program>,
      .action = "pipeline_pause",
@@ -120,7 +123,7 @@ constexpr Route program_table[] = {
     {.method = "POST",
      .path = "/api/v1/pipelines/{id}/resume",
      .right = Right::deploy,
-     .summary = "A pipeline that is paused, or has stopped with an error, goes on from its state.",
+     .summary = "Resume a paused or failed pipeline from its saved state.",
      .gives = R"({id: text, name: text, status: "running"})",
      .handle = &with<own_program_of, resume_program>,
      .action = "pipeline_resume"},
@@ -128,9 +131,9 @@ constexpr Route program_table[] = {
      .path = "/api/v1/pipelines/{id}/events",
      .right = Right::inject,
      .pace = Pace::pipelined,
-     .summary =
-         "Hand an event over. It is safe when the answer comes, which has what came of it at once. A request that "
-         "comes again with the same header `Idempotency-Key` counts once, and is `repeated`.",
+     .summary = "Send an event. The response acknowledges the event and contains its immediate outputs. A retry with "
+                "the same `Idempotency-Key` header "
+                "is deduplicated and marked `repeated`.",
      .takes = "Event",
      .gives = "{accepted: bool, repeated?: bool, output_events: [OutputEvent]}",
      .handle = &take_event},
@@ -139,8 +142,8 @@ constexpr Route program_table[] = {
      .right = Right::inject,
      .pace = Pace::pipelined,
      .body_bytes_max = Route::large_body,
-     .summary = "Hand many events over. `repeated` of the accepted ones were known, by the `Idempotency-Key` or by "
-                "their `id`.",
+     .summary = "Send a batch of events. `repeated` counts the accepted events that were deduplicated by "
+                "`Idempotency-Key` or by their `id`.",
      .takes = "{events: [Event]}",
      .gives = "{accepted: int, rejected: int, errors: [text], output_events: [OutputEvent], repeated?: int, "
               "processing_time_us: int}",
@@ -148,41 +151,43 @@ constexpr Route program_table[] = {
     {.method = "GET",
      .path = "/api/v1/pipelines/{id}/logs",
      .pace = Pace::quick,
-     .summary = "What the pipeline gives out from now on, as Server-Sent Events: `{event_type, timestamp, data}`, and "
-                "alerts as `event: alert`.",
+     .summary = "Stream a pipeline's new outputs as Server-Sent Events: `{event_type, timestamp, data}`, and alerts as "
+                "`event: alert`.",
      .gives_type = "text/event-stream",
      .handle = &follow_results},
 
     {.method = "POST",
      .path = "/api/v1/pipelines/{id}/checkpoint",
-     .summary = "The state of the pipeline, as a document for `restore`.",
+     .summary = "Export a pipeline's state as a checkpoint for `restore`.",
      .gives = "{pipeline_id: text, checkpoint: Checkpoint, events_processed: int}",
      .handle = &with<running_program, save_program>},
     {.method = "POST",
      .path = "/api/v1/pipelines/{id}/restore",
      .right = Right::deploy,
      .body_bytes_max = Route::state_body,
-     .summary = "The state becomes that of the document. Streams that it does not know begin anew.",
+     .summary =
+         "Replace a pipeline's state with a checkpoint. Streams that are not in the checkpoint start with empty state.",
      .takes = "{checkpoint: Checkpoint}",
      .gives = "{pipeline_id: text, restored: bool, events_restored: int}",
      .handle = &with<running_program, restore_program>,
      .action = "pipeline_update"},
     {.method = "GET",
      .path = "/api/v1/pipelines/{id}/metrics",
-     .summary = "How many events the pipeline has taken, and how many results it has given.",
+     .summary = "Get the number of events that a pipeline has processed and results that it has emitted.",
      .gives = "{pipeline_id: text, events_processed: int, output_events_emitted: int}",
      .handle = &show_numbers},
     {.method = "GET",
      .path = "/api/v1/pipelines/{id}/topology",
-     .summary = "Its streams, what they read and where they write, as a graph.",
+     .summary = "Get the graph of a pipeline's streams, sources and sinks.",
      .gives = "{nodes: [TopologyNode], edges: [TopologyEdge], sources: [int], sinks: [int]}",
      .handle = &with<running_program, show_topology>},
     {.method = "GET",
      .path = "/api/v1/pipelines/{id}/dlq",
-     .summary = "Its dead letters, the oldest first: records that were no events, and rows that a connector refused. "
-                "`id` names some, with commas between them, and of a single one "
-                "the whole record is shown; `connector` is also a source, `cause` a part of the error, `from` and "
-                "`until` are when they were kept.",
+     .summary = "List a pipeline's dead letters, oldest first: records that could not be parsed and rows that a sink "
+                "rejected. `id` is a "
+                "comma-separated list; a single id returns the complete record. `connector` matches a source or sink, "
+                "`cause` is a substring of "
+                "the error, and `from` and `until` filter by the time of storage.",
      .query =
          "{limit?: count(1000), offset?: count, id?: text, connector?: text, cause?: text, from?: time, until?: time}",
      .gives = "{entries: [DeadLetter], total: int, kept: bool, pagination: Pagination}",
@@ -190,10 +195,11 @@ constexpr Route program_table[] = {
     {.method = "POST",
      .path = "/api/v1/pipelines/{id}/dlq/replay",
      .right = Right::deploy,
-     .summary = "Give them away once more: rows to the connector that had refused them, or with `to=input` to the "
-                "pipeline as events; records to the pipeline. What is accepted is no "
-                "dead letter any more. `errors` says why others failed, of the first 100. It ends after 20 seconds: "
-                "`left` were not tried.",
+     .summary = "Replay dead letters. Records go to the pipeline. Rows go to the sink that rejected them or, with "
+                "`to=input`, to the pipeline as "
+                "events. Accepted entries leave the queue, and `errors` explains the first 100 failures. The replay "
+                "stops after 20 seconds; "
+                "`left` counts the entries not attempted.",
      .query = R"({to?: "input", id?: text, connector?: text, cause?: text, from?: time, until?: time})",
      .gives = "{replayed: int, failed: int, left: int, errors: [{id: text, error: text}]}",
      .handle = &with<running_program, replay_letters>,
@@ -201,8 +207,9 @@ constexpr Route program_table[] = {
     {.method = "POST",
      .path = "/api/v1/pipelines/{id}/dlq/mend",
      .right = Right::deploy,
-     .summary = "The same for one dead letter, with `record` in place of its own. It goes once that is accepted; else "
-                "it stays as it was, and 422 `not_accepted` says why.",
+     .summary = "Resubmit one dead letter with an edited `record`. If the record is accepted, the entry is removed. "
+                "Otherwise the entry is "
+                "unchanged, and 422 `not_accepted` gives the reason.",
      .takes = R"({id: text, record: text, to?: "input"})",
      .gives = "{replayed: int}",
      .handle = &mend_letter,
@@ -210,14 +217,14 @@ constexpr Route program_table[] = {
     {.method = "DELETE",
      .path = "/api/v1/pipelines/{id}/dlq",
      .right = Right::deploy,
-     .summary = "Remove them: all, or those that the query names.",
+     .summary = "Delete the dead letters that match the query, or all if there is no query.",
      .query = "{id?: text, connector?: text, cause?: text, from?: time, until?: time}",
      .gives = "{cleared: bool, removed: int}",
      .handle = &with<program_of, clear_letters>,
      .action = "dlq_clear"},
     {.method = "GET",
      .path = "/api/v1/usage",
-     .summary = "What the tenant uses, and what it may.",
+     .summary = "Get the tenant's usage and quota.",
      .gives = "{tenant_id: text, events_processed: int, output_events_emitted: int, active_pipelines: int, "
               "paused_pipelines?: int, events_this_month: int, quota: Quota}",
      .handle = &show_usage},

@@ -9,11 +9,13 @@ constexpr Route trial_table[] = {
     {.method = "POST",
      .path = "/api/v1/trials/run",
      .body_bytes_max = Route::large_body,
-     .summary = "Run a program over events as `varpulis simulate` does: from an empty state, in the order of their "
-                "times, without opening a connector. It has 10 seconds and 1 GB of memory. `event_type` is that of "
-                "records that name none. Of results and alerts the first `limit` are listed, by default 1,000, and "
-                "100 bad records; `truncated` says that there are more results or alerts. `error` says why a program "
-                "without mistakes could not be run, such as one with `.enrich`.",
+     .summary = "Run a program in a sandbox, as `varpulis simulate` does: from empty state, in event-time order, "
+                "without opening connectors. The "
+                "limits are 10 seconds and 1 GB of memory. `event_type` applies to records without a type. The "
+                "response lists the first `limit` "
+                "results and alerts (default: 1,000) and 100 bad records; `truncated` indicates more results or "
+                "alerts. `error` explains why a "
+                "valid program could not run, for example because it uses `.enrich`.",
      .takes = R"({source: text, events?: text, format?: "jsonl" | "csv" | "evt", event_type?: text, )"
               "limit?: count(10000)}",
      .gives = "{ok: bool, diagnostics: [Diagnostic], error?: text, events: int, results: [OutputEvent], "
@@ -24,8 +26,9 @@ constexpr Route trial_table[] = {
     {.method = "POST",
      .path = "/api/v1/trials/whynot",
      .body_bytes_max = Route::large_body,
-     .summary = "Why the stream `rule` did not match these events, and which changes would have given a match. "
-                "`where`, `around` and `span` are the options of `varpulis whynot`, and `text` is what that prints.",
+     .summary = "Explain why the stream `rule` did not match the events, and which changes would produce a match. "
+                "`where`, `around` and `span` "
+                "correspond to the options of `varpulis whynot`, and `text` is that command's output.",
      .takes = R"({source: text, events: text, format?: "jsonl" | "csv" | "evt", event_type?: text, rule: text, )"
               "where?: text, around?: text, span?: text}",
      .gives = "{matched: bool, answer: WhyNot, text: text}",
@@ -33,8 +36,9 @@ constexpr Route trial_table[] = {
     {.method = "POST",
      .path = "/api/v1/trials/compare",
      .body_bytes_max = Route::large_body,
-     .summary = "Which results and alerts `source` gains, loses and changes against `old_source` over these events, as "
-                "`varpulis compare --order time` tells. Of each kind the first `limit` are listed, by default 100.",
+     .summary = "Compare `source` with `old_source` on the given events, as `varpulis compare --order time` does. The "
+                "response lists gained, lost "
+                "and changed results and alerts, up to `limit` of each (default: 100).",
      .takes = R"({old_source: text, source: text, events: text, format?: "jsonl" | "csv" | "evt", )"
               "event_type?: text, limit?: count(1000)}",
      .gives = "{gained: [DifferingAlert], lost: [DifferingAlert], changed: [DifferingAlert], events: int, "
@@ -43,15 +47,16 @@ constexpr Route trial_table[] = {
     {.method = "POST",
      .path = "/api/v1/trials/test",
      .body_bytes_max = Route::large_body,
-     .summary = "Run a scenario as `varpulis test` does, with `source` in place of its section `program`, which it "
-                "need not have. `rewritten` is the scenario that expects what came out, where that differs.",
+     .summary = "Run a scenario as `varpulis test` does. `source` replaces the `program` section, which can be "
+                "omitted. If the output differs, "
+                "`rewritten` is the scenario updated to expect the actual output.",
      .takes = "{source: text, scenario: text}",
      .gives = "{passed: bool, title: text, explanation: text, rewritten?: text}",
      .handle = &run_tenant_trial},
     {.method = "POST",
      .path = "/api/v1/pipelines/{id}/plan",
-     .summary = "What would become of the state of each stream if this program took over from the version that runs. "
-                "Nothing is changed.",
+     .summary = "Preview how reloading the pipeline with this program would affect the state of each stream. Nothing "
+                "is changed.",
      .takes = "{source: text}",
      .gives = "{from_version: int, changes: [{stream: text, "
               R"(state: "unchanged" | "goes_on" | "begins_anew" | "new" | "gone", reasons: [text]}]})",
@@ -59,8 +64,9 @@ constexpr Route trial_table[] = {
     {.method = "GET",
      .path = "/api/v1/lsp",
      .pace = Pace::quick,
-     .summary = "A WebSocket for editors: each message is one of the Language Server Protocol, without a header. The "
-                "key is shown as for `/ws`. It runs no commands. A tenant may have 16, each with 8 documents.",
+     .summary = "Open a WebSocket to the language server. Each message is a Language Server Protocol message without "
+                "headers. Authenticate as for "
+                "`/ws`. Commands are not executed. A tenant can have 16 connections with 8 documents each.",
      .status = 101,
      .handle = &open_editor},
 };

@@ -9,15 +9,16 @@ constexpr Route visitor_table[] = {
     {.method = "POST",
      .path = "/api/v1/playground/session",
      .access = Access::open,
-     .summary = "With --playground: a name for a client's own use. Nothing is kept between two runs.",
+     .summary = "Create a session id for the client's own use. No state persists between runs. Requires --playground.",
      .status = 201,
      .gives = "{session_id: text}",
      .handle = &begin_playground},
     {.method = "POST",
      .path = "/api/v1/playground/run",
      .access = Access::open,
-     .summary = "Run a program of up to 50,000 bytes over up to 10,000 lines of events, in a process without files and "
-                "connections that has 1 GB of memory and 10 seconds.",
+     .summary = "Run a program of up to 50,000 bytes on up to 10,000 lines of events. The sandbox has no file or "
+                "network access and is limited to "
+                "1 GB of memory and 10 seconds.",
      .takes = "{vpl: text, events?: text}",
      .gives = "{ok: bool, events_processed: int, output_events: [OutputEvent], latency_ms: int, diagnostics: "
               "[PlaygroundDiagnostic], truncated?: bool, error?: text}",
@@ -25,41 +26,43 @@ constexpr Route visitor_table[] = {
     {.method = "POST",
      .path = "/api/v1/playground/validate",
      .access = Access::open,
-     .summary = "What is wrong with a program.",
+     .summary = "Validate a program and return its diagnostics.",
      .takes = "{vpl: text}",
      .gives = "{ok: bool, diagnostics: [PlaygroundDiagnostic]}",
      .handle = &validate_in_playground},
     {.method = "GET",
      .path = "/api/v1/playground/examples",
      .access = Access::open,
-     .summary = "Programs to begin with.",
+     .summary = "List the example programs.",
      .gives = "[PlaygroundExample]",
      .handle = &list_examples},
     {.method = "GET",
      .path = "/api/v1/playground/examples/{id}",
      .access = Access::open,
-     .summary = "One of them, with events for it.",
+     .summary = "Get an example program with sample events.",
      .gives = "PlaygroundExample",
      .handle = &show_example},
 
     {.method = "GET",
      .path = "/ws",
      .pace = Pace::quick,
-     .summary = "A WebSocket for questions, events and results of all pipelines of the tenant. A key may also be named "
-                "in its protocol or address, since pages can't set headers.",
+     .summary = "Open a WebSocket for queries, events and results of all the tenant's pipelines. Because browsers "
+                "cannot set headers, the API key "
+                "can also be passed in the subprotocol or the URL.",
      .status = 101,
      .handle = &open_socket},
     {.method = "GET",
      .path = "/api/v1/overview",
-     .summary = "How the pipelines of the tenant are, in words and numbers; those in trouble first.",
+     .summary = "Get the status and metrics of the tenant's pipelines, unhealthy pipelines first.",
      .query = paged,
      .gives = "{summary: text, time: time, sums: Sums, newest_alert?: text, programs: [ProgramOverview], total: int, "
               "pagination: Pagination}",
      .handle = &show_overview},
     {.method = "GET",
      .path = "/api/v1/overview/{id}",
-     .summary = "The same of one pipeline, with its streams as `--stats=json` has them (the page is one of these), its "
-                "connectors, and what it has told.",
+     .summary = "Get the status and metrics of one pipeline, with its connectors, notes and a paginated list of "
+                "streams in the format of "
+                "`--stats=json`.",
      .query = paged,
      .gives = "{program: ProgramOverview, source: text, streams: [StreamNumbers], pagination: Pagination, "
               "sources: [SourceState], sinks: [SinkState], notes: [text]}",
@@ -68,14 +71,14 @@ constexpr Route visitor_table[] = {
      .path = "/",
      .access = Access::open,
      .pace = Pace::quick,
-     .summary = "Leads to the console (303). A build without the console serves a static notice.",
+     .summary = "Redirect to the console (303). A build without the console serves a static notice.",
      .gives_type = "text/html",
      .handle = &show_page},
 
     {.method = "GET",
      .path = "/api/v1/openapi.json",
      .access = Access::open,
-     .summary = "This reference, for machines (OpenAPI 3.1).",
+     .summary = "Get this reference as an OpenAPI 3.1 document.",
      .gives = "any",
      .handle = &show_openapi},
 };

@@ -38,8 +38,11 @@ Result<alerts::AlertQuery> alert_query_of(const Call& call) {
     if (call.query_value(name).empty()) continue;
     const std::optional<std::int64_t> read = alerts::alert_number(call.caller.tenant, call.query_value(name));
     if (!read)
-      return Error(ErrorCode::not_found,
-                   fmt::format("`{}` is the id of an alert of this tenant, or the `next` of a page", name));
+      return Error(
+          ErrorCode::not_found,
+          fmt::format(
+              "invalid cursor in `{}`. Hint: pass the id of one of this tenant's alerts, or the `next` value of a page",
+              name));
     *number = *read;
   }
   return query;
@@ -84,9 +87,9 @@ void show_alert(Services& services, const CallPtr& call) {
   if (!found) return call->refuse(found.error());
   const auto program = *found ? services.directory.program((*found)->program) : nullptr;
   if (!program) {
-    return call->refuse(
-        404, "alert_not_found",
-        "this tenant has no such alert: alerts go with their pipeline, when they are old, and to make room");
+    return call->refuse(404, "alert_not_found",
+                        "alert not found in this tenant. Hint: check the id; alerts are deleted with their pipeline, "
+                        "when they expire, and when the store is full");
   }
   call->answer(200, joined_objects(JsonObject().set_json("alert", listed_alert(**found, *program)).text(),
                                    (*found)->alert.details));

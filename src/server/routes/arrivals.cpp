@@ -15,7 +15,7 @@ void work_for_arrival(Services& services, const CallPtr& call, const std::string
     if (const Result<JsonObject> answer = work()) call->answer(200, *answer);
     else call->refuse(answer.error());
   });
-  if (!is_taken) call->refuse(Error(ErrorCode::unavailable, "so much waits that this has to: try again"));
+  if (!is_taken) call->refuse(Error(ErrorCode::unavailable, "too many move requests are queued. Hint: retry later"));
 }
 
 /// A server on another machine that calls itself localhost is where its request came from.
@@ -58,7 +58,8 @@ void take_decision(Services& services, const CallPtr& call) {
     VARPULIS_TRY(const Body body, Body::parse(call->body));
     VARPULIS_TRY(const std::optional<bool> has_moved, body.truth_if_given("moved"));
     VARPULIS_TRY(const std::optional<std::int64_t> generation, body.number_if_given("generation"));
-    if (!has_moved || !generation) return Error(ErrorCode::invalid_argument, "a decision has `moved` and `generation`");
+    if (!has_moved || !generation)
+      return Error(ErrorCode::invalid_argument, "Invalid request body: missing field `moved` or `generation`");
     VARPULIS_TRY(const std::optional<std::string> source, body.text_if_given("source"));
     VARPULIS_TRY(const bool is_settled,
                  services.arrivals.decide(call->move->id, *has_moved, static_cast<std::uint64_t>(*generation),
@@ -71,13 +72,15 @@ void take_forwarded(Services& services, const CallPtr& call) {
   const tenancy::Move& move = *call->move;
   const std::shared_ptr<const tenancy::Tenant> tenant = services.directory.tenant(move.tenant);
   if (!tenant || !tenant->is_open(services.clock.date()))
-    return call->refuse(403, "forbidden", "the tenant is suspended there");
+    return call->refuse(
+        403, "forbidden",
+        "the tenant is suspended on the target server. Hint: ask that server's administrator to reactivate the tenant");
   const auto program = services.directory.program(move.program.id);
   if (program ? program->tenant != move.tenant : !services.directory.departure(move.tenant, move.program.id)) {
     // It may have come back between the two looks.
     const auto again = services.directory.program(move.program.id);
     if (!again || again->tenant != move.tenant)
-      return call->refuse(404, "pipeline_not_found", "the pipeline is not there");
+      return call->refuse(404, "pipeline_not_found", "the pipeline no longer exists on the target server");
   }
   Result<std::vector<ForwardedRequest>> requests = requests_of(call->body);
   if (!requests) return call->refuse(requests.error());
@@ -92,7 +95,10 @@ void take_forwarded(Services& services, const CallPtr& call) {
     ForwardedRequest& request = (*requests)[i];
     const Quotas::Answer quota = services.quotas.take(move.tenant, request.events.size());
     if (quota.refusal) answer(Error(ErrorCode::limit_exceeded, quota.refusal->sentence));
-    else if (program && program->is_stopped) answer(Error(ErrorCode::cancelled, "it is paused"));
+    else if (program && program->is_stopped)
+      answer(Error(ErrorCode::cancelled,
+                   "the pipeline is paused on the target server. Hint: run `varpulis "
+                   "resume` there"));
     else services.detours.take_forwarded(move.program.id, std::move(request), answer);
   }
 }

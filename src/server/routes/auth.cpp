@@ -21,14 +21,15 @@ void answer_signed_in(const Services& services, const Call& call, int status, co
 bool may_try(const Services& services, const Call& call, std::string_view name) {
   const std::chrono::seconds wait = services.sign_in->wait(call.peer, name);
   if (wait.count() == 0) return true;
-  call.refuse(429, "rate_limited", fmt::format("too many attempts to sign in: try again in {} s", wait.count()), fmt::format("Retry-After: {}\r\n", wait.count()));
+  call.refuse(429, "rate_limited", fmt::format("too many login attempts. Hint: retry in {} s", wait.count()),
+              fmt::format("Retry-After: {}\r\n", wait.count()));
   return false;
 }
 
 /// Null: the account was removed meanwhile, and the call was refused.
 UserPtr user_of(const Services& services, const Call& call) {
   UserPtr user = services.directory.user(call.caller.user_id);
-  if (!user) call.refuse(401, "invalid_session", "the account is not there any more");
+  if (!user) call.refuse(401, "invalid_session", "the account has been removed. Hint: contact an administrator");
   return user;
 }
 
@@ -65,7 +66,10 @@ void register_user(Services& services, const CallPtr& call) {
   const Result<std::optional<std::string>> email = body->text_if_given("email"), organisation = body->text_if_given("org_name");
   if (!email) return call->refuse(email.error());
   if (!organisation) return call->refuse(organisation.error());
-  if (!services.sign_in->allows_registration()) return call->refuse(403, "registration_disabled", "nobody can register here: ask an administrator for an account, or for --allow-registration");
+  if (!services.sign_in->allows_registration())
+    return call->refuse(403, "registration_disabled",
+                        "registration is disabled. Hint: ask an "
+                        "administrator to create an account, or to start the server with --allow-registration");
   call->entry->actor = *name;
   if (may_try(services, *call, *name)) answer_signed_in(services, *call, 201, services.sign_in->with_new_account(*name, *password, email->value_or(""), organisation->value_or("")));
 }

@@ -1,4 +1,5 @@
 // What the console is made of, and what keeps its pages up to date.
+#include "codec/bad_record.h"
 #include "server/routes/handlers.h"
 #include "server/services.h"
 
@@ -7,8 +8,9 @@ namespace varpulis::server {
 void show_console(Services& services, const CallPtr& call) {
   if (services.console.is_empty()) {
     return call->refuse(404, "no_console",
-                        "this program was built without the console: packages have it, and `./dev console --build` "
-                        "makes it for build/release/varpulis and for --console-dir");
+                        "this build does not include the console. Hint: install a package, or run `./dev console "
+                        "--build` to build the console "
+                        "for build/release/varpulis and --console-dir");
   }
   Result<net::HttpAnswer> answer = services.console.answer(call->parameters.front(), call->takes_gzip);
   if (!answer) return call->refuse(answer.error());
@@ -21,7 +23,9 @@ void follow_overview(Services& services, const CallPtr& call) {
   if (named == call->query.end()) return services.live.join(call, {});
   const std::shared_ptr<const tenancy::Program> program = services.directory.program(named->second);
   if (!program || program->tenant != call->caller.tenant)
-    return call->refuse(404, "pipeline_not_found", "`pipeline` is the id of one of those at /api/v1/pipelines");
+    return call->refuse(404, "pipeline_not_found",
+                        fmt::format("pipeline not found: {}. Hint: set `pipeline` to an id from /api/v1/pipelines",
+                                    codec::excerpt(named->second)));
   services.live.join(call, program->id);
 }
 

@@ -10,9 +10,10 @@ namespace varpulis::server {
 namespace {
 
 void refuse_absent(const Call& call, const tenancy::Program& program) {
-  call.refuse(503, "unavailable",
-              fmt::format("{} does not run{}{}", program.name, program.reason.empty() ? "" : ": ", program.reason),
-              "Retry-After: 1\r\n");
+  call.refuse(
+      503, "unavailable",
+      fmt::format("pipeline {} is not running{}{}", program.name, program.reason.empty() ? "" : ": ", program.reason),
+      "Retry-After: 1\r\n");
 }
 
 /// The answer with the member `output_events` behind those of `before`, and open for more. Results are written into it
@@ -44,7 +45,10 @@ std::shared_ptr<const tenancy::Program> program_for_events(Services& services, c
 /// False: the call was refused.
 bool check_taken(const Call& call, const tenancy::Program& program, const Result<hosting::Taken>& answer) {
   if (!answer) refuse_for(call, program, answer.error());
-  else if (answer->is_conflict) call.refuse(422, "idempotency_conflict", "another request had this Idempotency-Key");
+  else if (answer->is_conflict)
+    call.refuse(422, "idempotency_conflict",
+                "this Idempotency-Key was already used for a different request. Hint: "
+                "use a unique key for each distinct request");
   return answer && !answer->is_conflict;
 }
 
@@ -55,11 +59,13 @@ Result<live::RequestKeys> keys_of(const Call& call, EventList& list) {
   std::string_view key = call.idempotency_key;
   if (key.size() >= 2 && key.starts_with('"') && key.ends_with('"')) key = key.substr(1, key.size() - 2);
   if (key.size() > key_bytes_max)
-    return Error(ErrorCode::invalid_argument, fmt::format("an Idempotency-Key may have {} bytes", key_bytes_max));
-  if (list.ids.size() > live::RequestKeys::remembered) {
     return Error(ErrorCode::invalid_argument,
-                 fmt::format("a pipeline remembers the ids of {} events, and this request has {}: send smaller ones",
-                             live::RequestKeys::remembered, list.ids.size()));
+                 fmt::format("the Idempotency-Key must be at most {} bytes, got {}", key_bytes_max, key.size()));
+  if (list.ids.size() > live::RequestKeys::remembered) {
+    return Error(
+        ErrorCode::invalid_argument,
+        fmt::format("a pipeline deduplicates at most {} event ids, but this request has {}. Hint: send smaller batches",
+                    live::RequestKeys::remembered, list.ids.size()));
   }
   return live::RequestKeys{.request = key, .events = std::move(list.ids)};
 }
@@ -88,7 +94,7 @@ void take_event(Services& services, const CallPtr& call) {
     if (!check_taken(*call, *running, answer)) return;
     if (answer->bad_records > 0)
       return call->refuse(400, "invalid_request",
-                          "the event could not be read: it is among the dead letters of the pipeline");
+                          "cannot parse the event. Hint: see the pipeline's dead-letter queue for the cause");
     const std::string_view head =
         answer->repeated > 0 ? R"({"accepted": true, "repeated": true)" : R"({"accepted": true)";
     call->answer(200, open_answer(head, answer->results) + '}', headers);

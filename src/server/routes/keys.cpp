@@ -31,7 +31,9 @@ Result<std::int64_t> life_of(std::string_view text) {
   for (const auto& [letter, unit] : units) {
     if (failure == std::errc() && behind + 1 == end && *behind == letter && number > 0 && number <= days_max * (ns_per_day / unit)) return number * unit;
   }
-  return Error(ErrorCode::invalid_argument, fmt::format("`expires_in` is a time such as 12h or 30d, up to {}d, or `{}`; found '{}'", days_max, life_without_end, text));
+  return Error(ErrorCode::invalid_argument,
+               fmt::format("`expires_in` must be a duration such as 12h or 30d, up to {}d, or `{}`, got '{}'", days_max,
+                           life_without_end, text));
 }
 
 Result<tenancy::Key> key_in(const std::string& json, const std::string& tenant, std::int64_t now) {

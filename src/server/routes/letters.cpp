@@ -1,4 +1,5 @@
 // `/api/v1/pipelines/{id}/dlq`: dead letters of a program.
+#include "codec/bad_record.h"
 #include "server/body.h"
 #include "server/list_answer.h"
 #include "server/routes/handlers.h"
@@ -14,7 +15,10 @@ constexpr std::size_t record_bytes_shown = 4096, record_bytes_whole = std::size_
 std::optional<letters::Filter> filter_in(const Call& call) {
   for (const std::string_view name : {"from", "until"}) {
     if (!call.query.contains(name) || !call.query_value(name).empty()) continue;
-    call.refuse(400, "invalid_request", fmt::format("`{}` is a time such as 2026-03-02T09:00:00Z", name));
+    call.refuse(
+        400, "invalid_request",
+        fmt::format("query parameter `{}` is empty. Hint: omit it, or pass a timestamp such as 2026-03-02T09:00:00Z",
+                    name));
     return std::nullopt;
   }
   Result<letters::Filter> filter = letters::filter_of({.ids = call.query_value("id"),
@@ -39,16 +43,22 @@ void refuse_replay(const Call& call, const tenancy::Program& program, const Erro
 }
 
 void refuse_unkept_letters(const Call& call) {
-  call.refuse(409, "not_kept", "this server keeps no dead letters: who runs it can give it a folder by --state-dir");
+  call.refuse(409, "not_kept", "the dead-letter queue is not enabled. Hint: start the server with --state-dir");
 }
 
 void answer_mended(const Call& call, const std::string& letter, const letters::Replayed& done) {
   if (!done.failures.empty())
-    return call.refuse(422, "not_accepted", fmt::format("the dead letter stays: {}", done.failures.front().cause));
+    return call.refuse(422, "not_accepted",
+                       fmt::format("the record was not accepted, and the dead letter remains in the queue: {}",
+                                   done.failures.front().cause));
   if (done.accepted == 0 && done.left > 0)
-    return call.refuse(503, "unavailable", "there was no time for it: try again", "Retry-After: 5\r\n");
+    return call.refuse(503, "unavailable", "timed out before the dead letter could be resubmitted. Hint: retry",
+                       "Retry-After: 5\r\n");
   if (done.accepted == 0)
-    return call.refuse(404, "letter_not_found", "the pipeline has no dead letter with this id, or not any more");
+    return call.refuse(404, "letter_not_found",
+                       fmt::format("dead letter not found: {}. Hint: list the queue again; the entry may have been "
+                                   "replayed or deleted",
+                                   codec::excerpt(letter)));
   call.entry->detail = fmt::format("the dead letter {}", letter);
   call.answer(200, JsonObject().set("replayed", done.accepted).text());
 }
@@ -92,7 +102,11 @@ void list_letters(Services& services, const CallPtr& call, const ProgramPtr& pro
 
 void replay_letters(Services& services, const CallPtr& call, const ProgramPtr& running) {
   const std::string to = call->query_value("to");
-  if (!to.empty() && to != "input") return call->refuse(400, "invalid_request", "`to` is input; without it rows go to the connector that had refused them");
+  if (!to.empty() && to != "input")
+    return call->refuse(400, "invalid_request",
+                        fmt::format("`to` must be `input`, got `{}`. Hint: omit `to` to "
+                                    "send rows to the sink that rejected them",
+                                    codec::excerpt(to)));
   const std::optional<letters::Filter> filter = filter_in(*call);
   if (!filter) return;
   if (!services.worker.keeps_state()) return refuse_unkept_letters(*call);
@@ -110,7 +124,10 @@ void mend_letter(Services& services, const CallPtr& call) {
   const Result<std::string> letter = body->text("id"), record = body->text("record");
   if (!letter) return call->refuse(letter.error());
   if (!record) return call->refuse(record.error());
-  if (record->empty()) return call->refuse(400, "invalid_request", "`record` is empty: DELETE removes a dead letter");
+  if (record->empty())
+    return call->refuse(400, "invalid_request",
+                        "`record` is empty. Hint: pass the edited record, or use DELETE to discard the "
+                        "dead letter");
   if (!services.worker.keeps_state()) return refuse_unkept_letters(*call);
   hosting::ReplayLettersCall request{
       running->id, {.filter = {}, .all_to_input = body->json("to") == R"("input")", .mended = *record}};

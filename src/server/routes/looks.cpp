@@ -14,7 +14,8 @@ Result<live::Stretch> stretch_of(const Call& call) {
   VARPULIS_TRY(stretch.until, call.query_time("until", stretch.until));
   VARPULIS_TRY(stretch.events_max, call.query_number("limit", events_default));
   if (stretch.events_max > events_max)
-    return Error(ErrorCode::invalid_argument, fmt::format("`limit` may be {} at most", events_max));
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("`limit` must not exceed {}, got {}", events_max, stretch.events_max));
   return stretch;
 }
 
@@ -39,7 +40,9 @@ void show_recording(Services& services, const CallPtr& call, const ProgramPtr& p
 void show_sample(Services& services, const CallPtr& call, const ProgramPtr& program) {
   const auto name = call->query.find("stream");
   if (name == call->query.end())
-    return call->refuse(Error(ErrorCode::invalid_argument, "name a stream or a type of events: ?stream=NAME"));
+    return call->refuse(
+        Error(ErrorCode::invalid_argument,
+              "missing query parameter `stream`. Hint: specify a stream or event type with ?stream=NAME"));
   const hosting::SampleCall request{program->id, name->second};
   services.worker.call(request, [call, stream = name->second](const Result<hosting::Sample>& sample) {
     if (!sample) return call->refuse(sample.error());

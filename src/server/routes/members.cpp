@@ -1,5 +1,6 @@
 // `/api/v1/orgs/{id}/members`: the users of a tenant.
 #include "base/time.h"
+#include "codec/bad_record.h"
 #include "server/body.h"
 #include "server/list_answer.h"
 #include "server/routes/handlers.h"
@@ -17,7 +18,8 @@ Result<Role> role_in(const Body& body) {
   if (!given || *given == "member") return Role::operator_;
   if (*given == "owner") return Role::admin;
   if (const std::optional<Role> role = tenancy::role_named(*given)) return *role;
-  return Error(ErrorCode::invalid_argument, fmt::format("there is no role `{}`: use viewer, member or admin", *given));
+  return Error(ErrorCode::invalid_argument,
+               fmt::format("unknown role `{}`. Hint: use viewer, member or admin", *given));
 }
 
 JsonObject description(const tenancy::User& user) {
@@ -46,7 +48,10 @@ void add_member(Services& services, const CallPtr& call) {
   if (!email) return call->refuse(email.error());
   const Result<Role> role = role_in(*body);
   if (!role) return call->refuse(role.error());
-  if (email->find('@') == std::string::npos) return call->refuse(400, "invalid_request", "`email` is an address such as ada@example.org");
+  if (email->find('@') == std::string::npos)
+    return call->refuse(
+        400, "invalid_request",
+        fmt::format("`email` must be an address such as ada@example.org, got \"{}\"", codec::excerpt(*email)));
   const tenancy::Made made = tenancy::make_user({.tenant = tenant->id, .name = *email, .email = *email, .role = *role}, services.clock.date(), services.chance);
   services.change(call, made.command, [&services, call, made, role, email] {
     call->entry->detail = fmt::format("{}: {}", *email, word_for(*role));

@@ -30,7 +30,7 @@ JsonObject move_description(const Departures::Report& report) {
 std::optional<Departures::Report> move_of(Services& services, const Call& call) {
   std::optional<Departures::Report> report = services.departures.report(call.parameters.front());
   if (report && (report->move->tenant == call.caller.tenant || administers_server(services, call))) return report;
-  call.refuse(404, "not_found", "there is no move of this id");
+  call.refuse(404, "not_found", "move not found. Hint: GET /api/v1/moves lists the moves and their ids");
   return std::nullopt;
 }
 
@@ -47,7 +47,7 @@ std::shared_ptr<const tenancy::Program> program_of_tenant(Services& services, co
 
 bool check_state_is_kept(const Services& services, const Call& call) {
   if (services.worker.keeps_state()) return true;
-  call.refuse(409, "not_kept", "this server has no folder for its state: start it with --state-dir");
+  call.refuse(409, "not_kept", "this operation requires persistent state. Hint: start the server with --state-dir");
   return false;
 }
 
@@ -69,7 +69,8 @@ void move_program(Services& services, const CallPtr& call) {
                                            .with_account = !tenant.empty()});
   if (!id) return call->refuse(id.error());
   const std::optional<Departures::Report> report = services.departures.report(*id);
-  if (!report) return call->refuse(Error(ErrorCode::not_found, "the pipeline was removed meanwhile"));
+  if (!report)
+    return call->refuse(Error(ErrorCode::not_found, "the pipeline was removed while the request was in progress"));
   call->answer(202, move_description(*report));
 }
 

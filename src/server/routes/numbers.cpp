@@ -42,7 +42,8 @@ TenantUse use_of(const Services& services, std::string_view tenant) {
 
 void show_usage(Services& services, const CallPtr& call) {
   const std::shared_ptr<const tenancy::Tenant> tenant = services.directory.tenant(call->caller.tenant);
-  if (!tenant) return call->refuse(404, "tenant_not_found", "the tenant is not there any more");
+  if (!tenant)
+    return call->refuse(404, "tenant_not_found", "the tenant has been removed. Hint: contact the server administrator");
   const TenantUse use = use_of(services, tenant->id);
   JsonObject text;
   text.set("tenant_id", tenant->id).set("events_processed", use.events).set("output_events_emitted", use.outputs).set("active_pipelines", use.active);

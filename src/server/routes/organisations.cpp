@@ -1,5 +1,6 @@
 // `/api/v1/admin/tenants` and `/api/v1/orgs`: tenants as organisations with a tier, a state and limits.
 #include "base/time.h"
+#include "codec/bad_record.h"
 #include "server/body.h"
 #include "server/list_answer.h"
 #include "server/routes/handlers.h"
@@ -21,7 +22,7 @@ void change(Services& services, const CallPtr& call, const tenancy::ChangeTenant
   }
   call->client->end_outdated();
   const std::shared_ptr<const tenancy::Tenant> tenant = services.directory.tenant(command.id);
-  if (!tenant) return call->refuse(404, "tenant_not_found", "the tenant was removed meanwhile");
+  if (!tenant) return call->refuse(404, "tenant_not_found", "the tenant was removed while the request was in progress");
   call->answer(200, organisation_object(*tenant).text());
 }
 
@@ -56,7 +57,9 @@ std::shared_ptr<const tenancy::Tenant> tenant_of(Services& services, const Call&
 bool may_be_closed(const Services& services, const Call& call, const tenancy::Tenant& tenant) {
   if (tenant.id != services.own_tenant) return true;
   call.refuse(409, "protected_tenant",
-              "this is the tenant of --api-key, which every start opens: revoke single keys, or remove its pipelines");
+              "the tenant of --api-key is protected, because the server activates it on every start. Hint: revoke "
+              "individual keys or remove its "
+              "pipelines instead");
   return false;
 }
 
@@ -96,7 +99,9 @@ void change_status(Services& services, const CallPtr& call) {
   if (!status) return call->refuse(status.error());
   // The shape of the body knows the same words.
   if (const std::optional<tenancy::Tenant::State> state = tenancy::state_named(*status)) change_state(services, call, *state);
-  else call->refuse(400, "invalid_request", fmt::format("there is no status `{}`", *status));
+  else
+    call->refuse(400, "invalid_request",
+                 fmt::format("unknown status `{}`. Hint: use active, trial, suspended or revoked", *status));
 }
 
 void revoke_tenant(Services& services, const CallPtr& call) { change_state(services, call, tenancy::Tenant::State::revoked); }
@@ -108,7 +113,11 @@ void change_trial(Services& services, const CallPtr& call) {
   const Result<std::string> text = body ? body->text("expires_at") : Result<std::string>(body.error());
   if (!text) return call->refuse(text.error());
   const std::optional<EventTime> end = parse_time(*text);
-  if (!end || end->ns <= 0) return call->refuse(400, "invalid_request", "`expires_at` is a time such as 2026-03-02T09:00:00Z");
+  if (!end || end->ns <= 0)
+    return call->refuse(400, "invalid_request",
+                        fmt::format("`expires_at` must be a timestamp after 1970, such as "
+                                    "2026-03-02T09:00:00Z, got \"{}\"",
+                                    codec::excerpt(*text)));
   change(services, call, {.id = tenant->id, .state = tenancy::Tenant::State::trial, .trial_ends_at = end->ns}, *text);
 }
 
@@ -123,7 +132,7 @@ void change_limits(Services& services, const CallPtr& call) {
   if (read) read = read_limit(*body, "monthly_event_limit", quota.events_per_month_max);
   if (!read) return call->refuse(read.error());
   change(services, call, {.id = tenant->id, .quota = quota},
-         fmt::format("{} pipelines, {} events in a second, {} in a month", quota.programs_max,
+         fmt::format("{} pipelines, {} events per second, {} per month", quota.programs_max,
                      quota.events_per_second_max, quota.events_per_month_max));
 }
 

@@ -16,7 +16,7 @@ Programs::Done answer_with_status(CallPtr call, const tenancy::Program& program,
 }  // namespace
 
 std::string paused_text(const tenancy::Program& program) {
-  return fmt::format("{0} is paused: `varpulis resume {0}` or POST /api/v1/pipelines/{1}/resume lets it go on",
+  return fmt::format("{0} is paused. Hint: run `varpulis resume {0}` or POST /api/v1/pipelines/{1}/resume",
                      program.name, program.id);
 }
 
@@ -31,10 +31,12 @@ void refuse_for(const Call& call, const tenancy::Program& program, const Error& 
 
 void pause_program(Services& services, const CallPtr& call, const ProgramPtr& program) {
   if (!services.worker.keeps_state()) {
-    return call->refuse(409, "not_kept",
-                        fmt::format("{} cannot be paused: this server has no folder for its state and for how far its "
-                                    "sources were read; start the server with --state-dir",
-                                    program->name));
+    return call->refuse(
+        409, "not_kept",
+        fmt::format(
+            "cannot pause {}: this server does not persist state or source offsets. Hint: start the server with "
+            "--state-dir",
+            program->name));
   }
   services.programs.pause(program->id, answer_with_status(call, *program, "paused"));
 }

@@ -13,7 +13,7 @@ namespace {
 /// False: there is none, and the call was refused.
 bool has_playground(const Services& services, const Call& call) {
   if (!services.has_playground)
-    call.refuse(404, "playground_disabled", "this server has no playground: who runs it can open one by --playground");
+    call.refuse(404, "playground_disabled", "the playground is disabled. Hint: start the server with --playground");
   return services.has_playground;
 }
 
@@ -26,7 +26,8 @@ std::optional<std::string> request_in(const Call& call, bool has_events) {
   if (!vpl) return call.refuse(vpl.error()), std::nullopt;
   if (vpl->size() > playground_program_bytes_max)
     return call.refuse(400, "vpl_too_large",
-                       fmt::format("a program may have {} bytes here", playground_program_bytes_max)),
+                       fmt::format("a playground program must be at most {} bytes, got {}",
+                                   playground_program_bytes_max, vpl->size())),
            std::nullopt;
   JsonObject request;
   request.set("source", *vpl);
@@ -35,7 +36,9 @@ std::optional<std::string> request_in(const Call& call, bool has_events) {
   if (!events) return call.refuse(events.error()), std::nullopt;
   const std::string given = events->value_or("");
   if (lines_in(given) > playground_events_max)
-    return call.refuse(400, "too_many_events", fmt::format("the events may have {} lines here", playground_events_max)),
+    return call.refuse(400, "too_many_events",
+                       fmt::format("the playground accepts at most {} lines of events, got {}", playground_events_max,
+                                   lines_in(given))),
            std::nullopt;
   return request.set("events", given).text();
 }

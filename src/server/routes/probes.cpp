@@ -49,7 +49,7 @@ void answer_health(const Services& services, const Call& call, const HealthRepor
 }
 
 hosting::Cause why_not_ready(const Services& services, bool is_open, std::string_view path) {
-  if (!is_open) return {"not_serving", "pipelines are still being opened, or the server stops"};
+  if (!is_open) return {"not_serving", "pipelines are still starting, or the server is shutting down"};
   if (services.cluster == nullptr)
     return services.is_disk_full() ? hosting::Cause{"disk_full", "the disk of --state-dir is full"} : hosting::Cause();
   // Workers register through what `/ready` lets pass, so that one must not wait for them.
@@ -96,7 +96,8 @@ void show_start(Services& services, const CallPtr& call) {
 /// Not on the threads that work for tenants: those may all be busy.
 void show_readiness(Services& services, const CallPtr& call) {
   if (services.probing.try_add(call->peer, [&services, call] { answer_readiness(services, *call); })) return;
-  call->refuse(429, "too_many_connections", "too many probes from this address wait for their answers", "Retry-After: 1\r\n");
+  call->refuse(429, "too_many_connections",
+               "too many readiness probes from this address are pending. Hint: probe less often", "Retry-After: 1\r\n");
 }
 
 /// A caller sees the programs of its tenant; the operator sees the whole server.

@@ -38,9 +38,12 @@ std::shared_ptr<const tenancy::Program> program_in(Services& services, const Cal
   const auto named = services.directory.programs_named(tenant, name);
   if (named.size() == 1) return named.front();
   if (named.size() > 1) {
-    call.refuse(409, "ambiguous", fmt::format("{} pipelines are called {}: say which by its id", named.size(), name));
+    call.refuse(409, "ambiguous",
+                fmt::format("{} pipelines are named {}. Hint: specify the pipeline by id", named.size(), name));
   } else if (const auto move = services.directory.departure(tenant, name)) {
-    call.refuse(404, "pipeline_moved", fmt::format("{} has moved to {}", move->program.name, move->target));
+    call.refuse(
+        404, "pipeline_moved",
+        fmt::format("{} has moved to {}. Hint: send the request to that server", move->program.name, move->target));
   } else {
     call.refuse(404, "pipeline_not_found", fmt::format("pipeline not found: {}", call.parameters.front()));
   }
@@ -78,7 +81,7 @@ std::shared_ptr<const tenancy::Program> own_program_in(Services& services, const
   std::shared_ptr<const tenancy::Program> program = program_in(services, call, tenant);
   if (!program || !tenancy::is_copy(program->id)) return program;
   call.refuse(403, "global_pipeline_protected",
-              fmt::format("{} is a pipeline of the administration, which runs it for all tenants: it alone changes it",
+              fmt::format("{} is a global pipeline, which tenants cannot modify. Hint: ask a server administrator",
                           program->name));
   return nullptr;
 }

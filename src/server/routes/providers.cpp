@@ -19,8 +19,12 @@ std::string set_attempt_cookie(std::string_view method, std::string_view value, 
 identity::SignInProvider* provider_of(const Services& services, const Call& call, std::string_view method) {
   identity::SignInProvider* const provider = services.providers->find(method);
   if (provider == nullptr) {
-    call.refuse(503, "unavailable", method == "oidc" ? "nobody can sign in with OpenID Connect here: the server needs --oidc-issuer and --oidc-client-id"
-                                                     : "nobody can sign in with GitHub here: the server needs --github-client-id and --github-client-secret");
+    call.refuse(503, "unavailable",
+                method == "oidc"
+                    ? "OpenID Connect login is not configured. Hint: start the server with --oidc-issuer and "
+                      "--oidc-client-id"
+                    : "GitHub login is not configured. Hint: start the server with --github-client-id and "
+                      "--github-client-secret");
   }
   return provider;
 }
@@ -55,7 +59,8 @@ void come_back(Services& services, const CallPtr& call, std::string_view method)
             fmt::format("Location: /\r\n{}{}", set_session_cookie(token.reveal()), set_attempt_cookie(method, {}, {})));
       });
     });
-    if (!is_taken) call->refuse(503, "unavailable", "the server is busy: sign in again", "Retry-After: 1\r\n");
+    if (!is_taken)
+      call->refuse(503, "unavailable", "the server is busy. Hint: log in again in a few seconds", "Retry-After: 1\r\n");
   });
 }
 

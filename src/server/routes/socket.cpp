@@ -48,7 +48,10 @@ class Conversation final : public std::enable_shared_from_this<Conversation> {
     if (*type == "get_streams") return say_streams();
     if (*type == "get_metrics") return say_metrics();
     if (*type == "subscribe" || *type == "unsubscribe") return say(message(*type + "d").set_json("topics", body->json("topics").empty() ? "[]" : body->json("topics")));
-    fail(fmt::format("there is no message `{}`: expected load_file, inject_event, get_streams, get_metrics, subscribe or unsubscribe", *type));
+    fail(
+        fmt::format("unknown message type `{}`: expected load_file, inject_event, get_streams, get_metrics, subscribe "
+                    "or unsubscribe",
+                    *type));
   }
 
  private:
@@ -126,7 +129,7 @@ class Conversation final : public std::enable_shared_from_this<Conversation> {
             [own](const std::string& sentence) { own->fail(sentence); });
       });
     });
-    if (!is_taken) fail("the server is busy: try again");
+    if (!is_taken) fail("the server is busy. Hint: retry in a few seconds");
   }
 
   /// An event that goes to all programs of the tenant.
@@ -228,7 +231,10 @@ class Conversation final : public std::enable_shared_from_this<Conversation> {
 }  // namespace
 
 void open_socket(Services& services, const CallPtr& call) {
-  if (!call->is_upgrade) return call->refuse(426, "upgrade_required", "this is for WebSockets", "Upgrade: websocket\r\n");
+  if (!call->is_upgrade)
+    return call->refuse(426, "upgrade_required",
+                        "this route requires a WebSocket upgrade. Hint: connect with a WebSocket client",
+                        "Upgrade: websocket\r\n");
   const auto conversation = std::make_shared<Conversation>(services, call);
   const std::string headers = call->protocol.empty() ? std::string() : fmt::format("Sec-WebSocket-Protocol: {}\r\n", call->protocol);
   call->client->open_socket(*call, headers, [conversation](std::string_view text) { conversation->hear(text); }, [conversation] { conversation->end(); });

@@ -31,11 +31,17 @@ void restore_program(Services& services, const CallPtr& call, const ProgramPtr& 
   const Result<Body> checkpoint = body ? Body::parse(body->json("checkpoint")) : body;
   if (!checkpoint) return call->refuse(checkpoint.error());
   const Result<std::optional<std::int64_t>> version = checkpoint->number_if_given("version");
-  if (version && version->value_or(snapshot_version) > snapshot_version) return call->refuse(400, "invalid_request", "the checkpoint is of a newer release");
+  if (version && version->value_or(snapshot_version) > snapshot_version)
+    return call->refuse(400, "invalid_request",
+                        "the checkpoint was created by "
+                        "a newer release. Hint: upgrade this server");
   const Result<std::string> text = checkpoint->text("state");
   if (!text) return call->refuse(text.error());
   const std::optional<std::string> snapshot = from_base64(*text, {.strictness = Base64Form::Strictness::whole_groups});
-  if (!snapshot) return call->refuse(Error(ErrorCode::invalid_data, "this is no base64"));
+  if (!snapshot)
+    return call->refuse(Error(ErrorCode::invalid_data,
+                              "`checkpoint.state` is not valid base64. Hint: pass the exported checkpoint "
+                              "unchanged"));
   hosting::RestoreCall request{running->id, *snapshot};
   services.worker.call(std::move(request), [call, running](const Result<std::uint64_t>& events) {
     if (!events && events.error().code() == ErrorCode::cancelled) return refuse_paused(*call, *running);

@@ -45,7 +45,10 @@ void list_sub_tenants(Services& services, const CallPtr& call) {
 void add_sub_tenant(Services& services, const CallPtr& call) {
   const std::shared_ptr<const tenancy::Tenant> tenant = tenant_of(services, *call);
   if (!tenant) return;
-  if (tenancy::family_of(tenant->id) != tenant->id) return call->refuse(400, "invalid_request", "a sub-tenant has none of its own");
+  if (tenancy::family_of(tenant->id) != tenant->id)
+    return call->refuse(400, "invalid_request",
+                        "sub-tenants cannot be nested. Hint: create the "
+                        "sub-tenant under the top-level tenant");
   const Result<Body> body = Body::parse(call->body);
   const Result<std::string> name = body ? body->text("name") : Result<std::string>(body.error());
   if (!name) return call->refuse(name.error());

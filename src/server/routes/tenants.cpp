@@ -52,7 +52,9 @@ JsonObject quota_object(const tenancy::Quota& quota) {
 Result<void> read_limit(const Body& body, std::string_view name, std::uint64_t& limit) {
   VARPULIS_TRY(const std::optional<std::int64_t> given, body.number_if_given(name));
   if (!given) return {};
-  if (*given < 0) return Error(ErrorCode::invalid_argument, fmt::format("`{}` is a number from 0 on; 0 is no limit", name));
+  if (*given < 0)
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("`{}` must be a non-negative integer, got {}. Hint: use 0 for no limit", name, *given));
   limit = static_cast<std::uint64_t>(*given);
   return {};
 }

@@ -34,14 +34,17 @@ void ask_trial(Services& services, const CallPtr& call, std::string_view owner, 
                std::function<void(const Body& head, std::string_view rest)> done) {
   const auto answered = [call, done = std::move(done)](const Result<std::string>& answer) {
     if (!answer && answer.error().code() == ErrorCode::cancelled) {
-      return call->refuse(
-          408, "timeout",
-          fmt::format("the program was ended after {} s: here it may take no longer", Trials::time_max / ns_per_s));
+      return call->refuse(408, "timeout",
+                          fmt::format("the program exceeded the sandbox timeout of {} s. Hint: use fewer events, or "
+                                      "run it locally with `varpulis simulate`",
+                                      Trials::time_max / ns_per_s));
     }
     if (!answer) {
-      return call->refuse(
-          400, "too_much",
-          fmt::format("the program needs more than it may have here, such as memory: {}", answer.error().message()));
+      return call->refuse(400, "too_much",
+                          fmt::format("the program exceeded a sandbox resource limit: {}. Hint: the memory limit is 1 "
+                                      "GB; use fewer events, or run it locally "
+                                      "with `varpulis simulate`",
+                                      answer.error().message()));
     }
     const std::string_view all = *answer;
     const Result<Body> head = Body::parse(all.substr(0, all.find('\n')));
@@ -49,7 +52,8 @@ void ask_trial(Services& services, const CallPtr& call, std::string_view owner, 
     done(*head, all.substr(std::min(all.size(), all.find('\n') + 1)));
   };
   if (!services.trials->ask(std::string(owner), std::move(request), answered))
-    call->refuse(429, "rate_limited", "too many programs wait for their turn: try again", "Retry-After: 5\r\n");
+    call->refuse(429, "rate_limited", "too many sandbox runs are queued. Hint: retry in a few seconds",
+                 "Retry-After: 5\r\n");
 }
 
 /// The last part of the path is the kind of trial.
@@ -67,7 +71,9 @@ void plan_version(Services& services, const CallPtr& call, const ProgramPtr& pro
 
 void open_editor(Services& services, const CallPtr& call) {
   if (!call->is_upgrade)
-    return call->refuse(426, "upgrade_required", "this is for WebSockets", "Upgrade: websocket\r\n");
+    return call->refuse(426, "upgrade_required",
+                        "this route requires a WebSocket upgrade. Hint: connect with a WebSocket client",
+                        "Upgrade: websocket\r\n");
   services.editors->open(call, folder_of_caller(services, *call));
 }
 

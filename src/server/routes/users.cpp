@@ -12,7 +12,8 @@ Result<std::optional<tenancy::User::Role>> role_in(const Body& body) {
   VARPULIS_TRY(const std::optional<std::string> given, body.text_if_given("role"));
   if (!given) return std::optional<tenancy::User::Role>();
   if (const std::optional<tenancy::User::Role> role = tenancy::role_named(*given)) return role;
-  return Error(ErrorCode::invalid_argument, fmt::format("there is no role `{}`: use viewer, operator or admin", *given));
+  return Error(ErrorCode::invalid_argument,
+               fmt::format("unknown role `{}`. Hint: use viewer, operator or admin", *given));
 }
 
 /// Whose users the caller looks after: all, or those of one tenant.
@@ -39,7 +40,10 @@ Result<NewUser> new_user_in(const Call& call) {
   VARPULIS_TRY(const std::optional<std::string> email, body.text_if_given("email"));
   VARPULIS_TRY(const std::optional<tenancy::User::Role> role, role_in(body));
   VARPULIS_TRY(const std::optional<std::string> tenant, body.text_if_given("org_id"));
-  if (!call.is_administrator && tenant && *tenant != call.caller.tenant) return Error(ErrorCode::permission_denied, "users of other tenants are for administrators of the server");
+  if (!call.is_administrator && tenant && *tenant != call.caller.tenant)
+    return Error(ErrorCode::permission_denied,
+                 "only server administrators "
+                 "can create users in another tenant. Hint: omit `org_id` to use your own tenant");
   made.user.tenant = call.is_administrator ? tenant.value_or("") : call.caller.tenant;
   made.user.email = email.value_or("");
   made.user.role = role.value_or(tenancy::User::Role::viewer);

@@ -22,19 +22,23 @@ Result<Rollback> rollback_of(const Call& call, const tenancy::Program& program,
   VARPULIS_TRY(const std::optional<std::int64_t> expected, body.number_if_given("from_version"));
   VARPULIS_TRY(const std::optional<bool> only_plans, body.truth_if_given("dry_run"));
   if (versions.size() < 2)
-    return Error(ErrorCode::invalid_argument, fmt::format("{} has no earlier version", program.name));
+    return Error(ErrorCode::invalid_argument, fmt::format("{} has no earlier version to roll back to", program.name));
   const std::uint64_t now = versions.back().number;
   if (expected && static_cast<std::uint64_t>(*expected) != now) {
-    return Error(ErrorCode::already_exists,
-                 fmt::format("{} was changed meanwhile, and has version {}: look again", program.name, now));
+    return Error(
+        ErrorCode::already_exists,
+        fmt::format("{} was modified concurrently and is now at version {}. Hint: review its versions, then retry",
+                    program.name, now));
   }
   versions.pop_back();
   const auto found =
       std::ranges::find(versions, wanted ? static_cast<std::uint64_t>(*wanted) : now - 1, &tenancy::Version::number);
   if (found == versions.end()) {
-    return Error(ErrorCode::invalid_argument,
-                 fmt::format("{} has version {}, and can go back to {} to {}", program.name, now,
-                             versions.front().number, versions.back().number));
+    return Error(
+        ErrorCode::invalid_argument,
+        fmt::format(
+            "cannot roll back to the requested version: {} is at version {}. Hint: choose a version from {} to {}",
+            program.name, now, versions.front().number, versions.back().number));
   }
   return Rollback{.to = std::move(*found), .from = now, .only_plans = only_plans.value_or(false)};
 }

@@ -40,7 +40,8 @@ Result<void> restore_models(Services& services, const cluster::ClusterCopy& copy
 void give_cluster_copy(Services& services, const CallPtr& call) {
   Cluster& cluster = *services.cluster;
   if (cluster.is_replaced())
-    return call->refuse(503, "unavailable", "a backup has been restored, and the coordinator begins anew");
+    return call->refuse(503, "unavailable",
+                        "the coordinator is restarting after a restore. Hint: retry in a few seconds");
   const cluster::Welcome welcome =
       cluster.coordinator().workloads().welcome().value_or(cluster.coordinator().options().welcome);
   cluster::OfferedCopy offer{.copy = {.cluster = welcome.cluster, .taken_at = services.clock.date()},
@@ -65,7 +66,7 @@ void give_cluster_copy(Services& services, const CallPtr& call) {
 void save_for_backup(Services& services, const CallPtr& call) {
   const std::string& id = call->parameters.front();
   const auto located = services.cluster->coordinator().locate(id);
-  if (!located) return call->refuse(404, "pipeline_not_found", fmt::format("there is no pipeline {}", id));
+  if (!located) return call->refuse(404, "pipeline_not_found", fmt::format("pipeline not found: {}", id));
   if (!located->machine || located->machine->is_silent || !located->placement.runs())
     return call->answer(200, R"({"saved": false})");
   services.cluster->coordinator().link().call(located->machine->endpoint,
@@ -78,7 +79,8 @@ void save_for_backup(Services& services, const CallPtr& call) {
 void take_restoration(Services& services, const CallPtr& call) {
   const auto restoration = cluster::wire_value<cluster::Restoration>(call->body);
   if (!restoration || restoration->copy.rows.empty() || restoration->generation == 0)
-    return call->refuse(400, "invalid_request", "the body is not what `varpulis cluster restore` sends");
+    return call->refuse(400, "invalid_request",
+                        "the request body is not a valid cluster restore. Hint: use `varpulis cluster restore`");
   const cluster::ClusterCopy& copy = restoration->copy;
   call->entry->target = copy.tenant.empty() ? "cluster" : copy.tenant;
   if (const Result<void> checked = check_replicable(services.cluster->parts().compiler, copy); !checked)

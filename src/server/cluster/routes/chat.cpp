@@ -33,17 +33,19 @@ std::vector<ChatTool> tools_for(Services& services, const std::string& tenant) {
     return list.text();
   };
   return {
-      {.name = "list_pipelines", .description = "The pipelines with their status and text.", .use = pipelines},
-      {.name = "list_workers", .description = "The workers and what runs on them.", .use = workers},
+      {.name = "list_pipelines", .description = "List the pipelines with their status and source.", .use = pipelines},
+      {.name = "list_workers", .description = "List the workers and their pipelines.", .use = workers},
       {.name = "query_metrics",
-       .description = "Events in and out of each pipeline, and how its connectors are.",
+       .description = "Get the input and output event counts and the connector health of each pipeline.",
        .use = [&services](const std::string& /*none*/) { return pipeline_metrics_json(services); }},
       {.name = "list_connectors",
-       .description = "The connectors that pipelines of groups may use.",
+       .description = "List the connectors available to pipeline groups.",
        .use = listing_of(cluster, tenant, connector_json)},
-      {.name = "list_models", .description = "The models for .score.", .use = listing_of(cluster, tenant, model_json)},
+      {.name = "list_models",
+       .description = "List the models available to .score.",
+       .use = listing_of(cluster, tenant, model_json)},
       {.name = "validate_vpl",
-       .description = "What is wrong with a program.",
+       .description = "Validate a VPL program and return its diagnostics.",
        .parameter = "source",
        .use = [&cluster, tenant](const std::string& source) { return validation_json(cluster, tenant, source); }}};
 }
@@ -77,7 +79,7 @@ void change_chat_settings(Services& services, const CallPtr& call) {
                         .provider = text_member(body, "provider")};
   if (const Result<net::HttpUrl> url = net::HttpUrl::parse(settings.endpoint); !url) return call->refuse(url.error());
   if (settings.key.reveal().find_first_of("\r\n") != std::string::npos)
-    return call->refuse(400, "invalid_request", "`api_key` has one line");
+    return call->refuse(400, "invalid_request", "`api_key` contains a line break. Hint: remove it");
   services.cluster->chat().change(std::move(settings));
   call->answer(200, R"({"status": "ok"})");
 }

@@ -179,7 +179,8 @@ void show_raft_metrics(Services& services, const CallPtr& call) {
 
 void show_raft_member(Services& services, const CallPtr& call) {
   if (const node::PeerWatch* const peers = services.cluster->parts().peers) return call->answer(200, peers->card());
-  call->refuse(409, "no_peers", "this coordinator was started as the only one: --raft-peers makes it one of several");
+  call->refuse(409, "no_peers",
+               "high availability is not enabled on this coordinator. Hint: start it with --raft-peers");
 }
 
 }  // namespace varpulis::server

@@ -96,7 +96,7 @@ std::string outputs_json(std::string_view results) {
 }
 
 std::string not_delivered(const std::string& name, const Error& cause) {
-  return fmt::format("{} has not taken it: {}", name, cause.message());
+  return fmt::format("pipeline {} did not accept the input: {}", name, cause.message());
 }
 
 }  // namespace
@@ -112,10 +112,12 @@ void inject_event(Services& services, const CallPtr& call, const GroupPtr& group
           [&services, call, name = receiver.name, id = receiver.program, headers](const Result<hosting::Taken>& taken) {
             if (!taken) return call->refuse(502, "routing_failed", not_delivered(name, taken.error()));
             if (taken->is_conflict)
-              return call->refuse(422, "idempotency_conflict", "another request had this Idempotency-Key");
+              return call->refuse(422, "idempotency_conflict",
+                                  "this Idempotency-Key was already used for a different request. Hint: use a unique "
+                                  "key for each distinct request");
             if (taken->bad_records > 0)
               return call->refuse(400, "invalid_request",
-                                  "the event could not be read: it is among the dead letters of the pipeline");
+                                  "cannot parse the event. Hint: see the pipeline's dead-letter queue for the cause");
             const std::optional<cluster::Coordinator::Located> located = services.cluster->coordinator().locate(id);
             JsonObject text;
             text.set("routed_to", name).set("worker_id", located ? located->placement.record->machine : std::string());
@@ -131,8 +133,9 @@ void inject_events(Services& services, const CallPtr& call, const GroupPtr& grou
   if (!all) return call->refuse(all.error());
   if (all->has_offsets && !call->idempotency_key.empty())
     return call->refuse(400, "invalid_request",
-                        "offsets count from now, so these would be other events when they come again: give them "
-                        "timestamps, or send no Idempotency-Key");
+                        "events with relative time offsets cannot use an Idempotency-Key, because a retry would change "
+                        "their timestamps. Hint: "
+                        "use absolute timestamps, or omit the header");
   const std::optional<std::string> headers = services.quotas.take(*call, all->events.size());
   if (!headers) return;
   const GroupLayout layout = GroupLayout::stored(group->layout);
@@ -149,7 +152,10 @@ void inject_events(Services& services, const CallPtr& call, const GroupPtr& grou
     if (!taken || taken->is_conflict) {
       all->errors.push_back(not_delivered(
           part.first->name,
-          taken ? Error(ErrorCode::already_exists, "another request had this Idempotency-Key") : taken.error()));
+          taken ? Error(ErrorCode::already_exists,
+                        "this Idempotency-Key was already used for a different request. Hint: use a unique key for "
+                        "each distinct request")
+                : taken.error()));
       continue;
     }
     all->errors.insert(all->errors.end(), list->errors.begin(), list->errors.end());

@@ -54,7 +54,7 @@ Result<void> deploy_members(Services& services, tenancy::Group& group, GroupLayo
   };
   const std::string unsupported = layout.unsupported();
   for (GroupLayout::Member& member : layout.members)
-    member.failure = unsupported.empty() ? "it has not been deployed yet" : unsupported;
+    member.failure = unsupported.empty() ? "the pipeline has not been deployed yet" : unsupported;
   VARPULIS_CHECK(store(true));
   if (!unsupported.empty()) return {};
   for (GroupLayout::Member& member : layout.members) {
@@ -168,7 +168,7 @@ std::string validation_json(const Cluster& cluster, const std::string& tenant, c
     text.set("severity", text_member(each, "severity") == "error" ? "error" : "warning")
         .set("line", is_own ? line - whole.added_lines : 1)
         .set("column", is_own ? count_member(each, "column", 1) : 1);
-    text.set("message", (is_own ? "" : "in a connector of the cluster: ") + text_member(each, "message"))
+    text.set("message", (is_own ? "" : "in a cluster connector: ") + text_member(each, "message"))
         .set("code", text_member(each, "code"));
     if (const std::string hint = text_member(each, "help"); !hint.empty()) text.set("hint", hint);
     diagnostics.add(text);

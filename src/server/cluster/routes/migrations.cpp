@@ -43,7 +43,10 @@ std::string program_to_migrate(Services& services, const Call& call) {
     call.refuse(404, "group_not_found", fmt::format("Pipeline group not found: {}", group_id));
     return {};
   }
-  call.refuse(404, "pipeline_not_found", fmt::format("pipeline not found, or not only one: {}", name));
+  call.refuse(
+      404, "pipeline_not_found",
+      fmt::format("pipeline not found, or the name is ambiguous: {}. Hint: use the pipeline id with the group `-`",
+                  name));
   return {};
 }
 
@@ -52,10 +55,11 @@ std::string why_not_to(const cluster::PlacementView& placement, const cluster::M
                        const cluster::View& view) {
   const tenancy::Placement& record = *placement.record;
   const cluster::MachineView* const owner = view.machine(record.machine);
-  if (record.has_files) return "it uses local files, and stays where those are";
-  if (record.machine == target.id()) return "it is there already";
-  if (!record.target.empty()) return fmt::format("it is on its way to {}", record.target);
-  if (owner == nullptr || owner->is_silent) return "it has no worker that answers";
+  if (record.has_files) return "the pipeline uses local files, so it is pinned to its node";
+  if (record.machine == target.id()) return "the pipeline is already on that worker";
+  if (!record.target.empty()) return fmt::format("a migration to {} is already in progress", record.target);
+  if (owner == nullptr || owner->is_silent)
+    return "the pipeline's worker is not responding. Hint: check `varpulis cluster status`";
   const std::string refusal = target.refusal(record.is_replicated, owner).message;
   return refusal.empty() ? std::string() : fmt::format("{} {}", target.id(), refusal);
 }
@@ -87,7 +91,7 @@ void migrate_pipeline(Services& services, const CallPtr& call) {
   if (!located) return call->refuse(404, "pipeline_not_found", "the pipeline has been removed");
   if (const std::string why = why_not_to(located->placement, *target, view); !why.empty())
     return call->refuse(409, target->record->is_draining ? "worker_draining" : "migration_refused",
-                        fmt::format("{} cannot move: {}", located->placement.program->name, why));
+                        fmt::format("cannot move {}: {}", located->placement.program->name, why));
   const Result<std::string> migration = services.cluster->coordinator().carry_out(
       cluster::relocation(located->placement, target_id, cluster::Reason::manual));
   if (!migration) return call->refuse(migration.error());

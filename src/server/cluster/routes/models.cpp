@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/base64.h"
+#include "codec/bad_record.h"
 #include "data/fingerprint.h"
 #include "os/text_file.h"
 #include "server/cluster/handlers.h"
@@ -26,9 +27,13 @@ Result<void> store_model(Services& services, const Json& body, tenancy::Model& m
     return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '-' || c == '_';
   };
   if (model.name.empty() || !std::ranges::all_of(model.name, is_plain))
-    return Error(ErrorCode::invalid_argument, "the name of a model has letters, digits, `-` and `_`");
+    return Error(
+        ErrorCode::invalid_argument,
+        fmt::format("invalid model name `{}`. Hint: use letters, digits, `-` and `_`", codec::excerpt(model.name)));
   const std::optional<std::string> bytes = from_base64(text_member(body, "data_base64"));
-  if (!bytes) return Error(ErrorCode::invalid_argument, "`data_base64` is no base64");
+  if (!bytes)
+    return Error(ErrorCode::invalid_argument,
+                 "`data_base64` is not valid base64. Hint: encode the model file with `base64 -w0`");
   if (const auto before = services.cluster->record<tenancy::Model>(model.id))
     std::tie(model.size, model.hash) = std::tie(before->size, before->hash);
   if (!bytes->empty()) {
@@ -61,7 +66,8 @@ Result<void> keep_model(Services& services, const tenancy::Model& model, const s
 
 Result<std::string> bytes_of(const Cluster& cluster, const tenancy::Model& model) {
   if (model.hash.empty())
-    return Error(ErrorCode::not_found, fmt::format("the model {} was stored without `data_base64`", model.name));
+    return Error(ErrorCode::not_found,
+                 fmt::format("model {} has no file. Hint: upload the model again with `data_base64`", model.name));
   VARPULIS_TRY(const std::string path, cluster.parts().files.place_of(model.tenant, model.file()));
   return os::read_file(path);
 }
@@ -69,8 +75,9 @@ Result<std::string> bytes_of(const Cluster& cluster, const tenancy::Model& model
 Result<std::string> verified_bytes_of(const Cluster& cluster, const tenancy::Model& model) {
   Result<std::string> bytes = bytes_of(cluster, model);
   if (bytes && data::fingerprint(*bytes) == model.hash) return bytes;
-  return Error(ErrorCode::unavailable, fmt::format("the model {} cannot be copied: {}", model.name,
-                                                   bytes ? "it is being changed" : bytes.error().message()));
+  return Error(ErrorCode::unavailable,
+               fmt::format("cannot copy model {}: {}", model.name,
+                           bytes ? "the model is being replaced. Hint: retry" : bytes.error().message()));
 }
 
 void list_models(Services& services, const CallPtr& call) {
@@ -99,13 +106,15 @@ void remove_model(Services& services, const CallPtr& call) {
   // Such a pipeline could not start on another machine any more.
   for (const auto& program : services.directory.programs(model->tenant)) {
     if (program->source.find(model->file()) != std::string::npos)
-      return call->refuse(409, "model_in_use",
-                          fmt::format("the pipeline {} uses this model: remove or change that first", program->name));
+      return call->refuse(
+          409, "model_in_use",
+          fmt::format("the model is in use by pipeline {}. Hint: remove or update that pipeline first", program->name));
   }
   const Result<std::string> path = services.cluster->parts().files.place_of(model->tenant, model->file());
   std::error_code error;
   if (path) std::filesystem::remove(*path, error);
-  if (error) return call->refuse(Error(ErrorCode::io, fmt::format("its file cannot be removed: {}", error.message())));
+  if (error)
+    return call->refuse(Error(ErrorCode::io, fmt::format("cannot remove the model file: {}", error.message())));
   services.change(call, tenancy::Remove<tenancy::Model>{.id = model->id},
                   [call, name = model->name] { call->answer(200, JsonObject().set("deleted", name)); });
 }

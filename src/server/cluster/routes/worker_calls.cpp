@@ -66,7 +66,7 @@ void register_worker(Services& services, const CallPtr& call) {
   if (const Result<net::HttpUrl> url = net::HttpUrl::parse(registration.endpoint.url); !url)
     return call->refuse(url.error());
   if (registration.endpoint.token.reveal().find_first_of("\r\n") != std::string::npos)
-    return call->refuse(400, "invalid_request", "`api_key` has one line");
+    return call->refuse(400, "invalid_request", "`api_key` contains a line break. Hint: remove it");
   call->entry->target = registration.machine;
   services.cluster->coordinator().enrol(
       registration, [&services, call, id = registration.machine](const Result<cluster::Welcome>& welcome) {
@@ -83,7 +83,7 @@ void register_worker(Services& services, const CallPtr& call) {
 void hear_worker(Services& services, const CallPtr& call) {
   const std::string& machine = call->parameters.front();
   const Json body = json_in(call->body);
-  if (!body.is_object()) return call->refuse(400, "invalid_request", "the body is no JSON object");
+  if (!body.is_object()) return call->refuse(400, "invalid_request", "Invalid request body: expected a JSON object");
   std::shared_ptr<const cluster::Report> report;
   if (body.contains("report")) {
     Result<cluster::Report> given =
@@ -134,15 +134,16 @@ void give_model(Services& services, const CallPtr& call) {
     Result<std::string> bytes = bytes_of(*services.cluster, *model);
     return bytes ? call->answer_bytes(std::move(*bytes)) : call->refuse(503, "unavailable", bytes.error().message());
   }
-  call->refuse(409, "model_not_found", fmt::format("the model {} has been removed", asked->second));
+  call->refuse(409, "model_not_found", fmt::format("model {} has been removed. Hint: upload it again", asked->second));
 }
 
 /// A new node exchanges its join token for the credentials of the cluster.
 void admit_node(Services& services, const CallPtr& call) {
   const auto& redeem = services.cluster->parts().redeem_token;
   if (!redeem)
-    return call->refuse(401, "invalid_token",
-                        "this cluster has no join tokens. Hint: they need a cluster of `varpulis cluster init`");
+    return call->refuse(
+        401, "invalid_token",
+        "this cluster does not support join tokens. Hint: they require a cluster created with `varpulis cluster init`");
   const Result<Secret> credentials = redeem(Secret(text_member(json_in(call->body), "token")));
   if (credentials) return call->answer(200, std::string(credentials->reveal()));
   if (credentials.error().code() == ErrorCode::permission_denied)

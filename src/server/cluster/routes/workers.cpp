@@ -30,14 +30,15 @@ hosting::Cause why_it_stays(const cluster::PlacementView& placement, const clust
 }
 
 hosting::Cause worker_trouble(const cluster::MachineView& machine, bool has_stream) {
-  if (!machine.is_silent && machine.lacks_disk()) return {"disk_full", "its disk is full"};
+  if (!machine.is_silent && machine.lacks_disk()) return {"disk_full", "the worker's disk is full"};
   if (!machine.is_silent && has_stream && machine.is_cut_off)
-    return {"jetstream_unavailable", "it does not reach JetStream"};
-  if (machine.path.is_forwarded) return {"worker_relayed", "the leader reaches it only through another worker"};
+    return {"jetstream_unavailable", "the worker cannot reach JetStream"};
+  if (machine.path.is_forwarded)
+    return {"worker_relayed", "the leader can reach this worker only through another worker"};
   if (!machine.path.is_interrupted) return {};
-  return {"worker_unreachable",
-          fmt::format("the leader cannot reach {}. Hint: check that the worker runs, and its --advertise-address",
-                      machine.record->address)};
+  return {"worker_unreachable", fmt::format("the leader cannot reach {}. Hint: check that the worker is running and "
+                                            "that its --advertise-address is correct",
+                                            machine.record->address)};
 }
 
 void await_drained(Services& services, const Call& call, std::size_t before, std::int64_t end) {
@@ -56,7 +57,7 @@ void await_drained(Services& services, const Call& call, std::size_t before, std
     for (const cluster::PlacementView& each : left) {
       const hosting::Cause why = why_it_stays(each, view);
       JsonObject entry = JsonObject().set("pipeline_name", each.program->name);
-      if (why.empty()) entry.set("reason", each.trouble.empty() ? "it has not moved yet" : each.trouble);
+      if (why.empty()) entry.set("reason", each.trouble.empty() ? "the pipeline has not migrated yet" : each.trouble);
       staying.add(add_cause(entry, why, "reason").set("moves", why.empty()));
     }
     JsonObject text;
@@ -158,7 +159,7 @@ void drain_worker(Services& services, const CallPtr& call) {
 
 void rescale(Services& services, const CallPtr& call) {
   const std::size_t wanted = count_member(json_in(call->body), "target_workers", 0);
-  if (wanted == 0) return call->refuse(400, "invalid_request", "`target_workers` is 1 at least");
+  if (wanted == 0) return call->refuse(400, "invalid_request", "`target_workers` must be at least 1, got 0");
   std::vector<cluster::MachineView> ready = services.cluster->coordinator().machines().machines;
   std::erase_if(ready, [](const cluster::MachineView& each) { return status_word(each) != "ready"; });
   std::ranges::stable_sort(ready, std::greater(), &cluster::MachineView::programs);
@@ -173,10 +174,10 @@ void rescale(Services& services, const CallPtr& call) {
   }
   const std::string message =
       wanted > ready.size()
-          ? fmt::format("start {} more by `varpulis server --coordinator URL`, then `varpulis cluster rebalance`",
+          ? fmt::format("start {} more with `varpulis server --coordinator URL`, then run `varpulis cluster rebalance`",
                         wanted - ready.size())
-      : wanted < ready.size() ? fmt::format("being drained: {}", fmt::join(drained, ", "))
-                              : "so many are ready";
+      : wanted < ready.size() ? fmt::format("draining: {}", fmt::join(drained, ", "))
+                              : "the requested number of workers is already ready";
   JsonObject text;
   text.set("action", wanted > ready.size()   ? "scale_up"
                      : wanted < ready.size() ? "scale_down"
@@ -192,7 +193,11 @@ void restart_worker(Services& services, const CallPtr& call) {
   const cluster::MachineView* const machine = view.machine(id);
   if (machine == nullptr) return refuse_unknown_worker(*call, id);
   if (machine->is_silent || !machine->report)
-    return call->refuse(503, "unavailable", fmt::format("the worker {} does not report: start it on its machine", id));
+    return call->refuse(
+        503, "unavailable",
+        fmt::format("worker {} is not sending heartbeats and cannot be restarted remotely. Hint: start it on "
+                    "its node",
+                    id));
   const cluster::RestartCall asked{.is_dry_run = member(json_in(call->body), "dry_run") == true};
   services.cluster->coordinator().link().call(
       machine->endpoint, asked, [call, id, asked](const Result<cluster::Nothing>& answer) {
