@@ -149,7 +149,8 @@ template <typename Value>
   Value value{};
   WireReader from(bytes);
   from.get(value);
-  if (from.is_damaged()) return Error(ErrorCode::invalid_data, "a message of the cluster is damaged");
+  if (from.is_damaged())
+    return Error(ErrorCode::invalid_data, "cannot decode a cluster message: the data is corrupt or truncated");
   return value;
 }
 

@@ -21,7 +21,9 @@ Result<journal::ObjectStore::Source> archive_of(const ClusterCopy& copy, const s
   };
   source.read_model = [&copy](const tenancy::Model& model) -> Result<std::string> {
     if (const auto found = copy.models.find(model.id); found != copy.models.end()) return found->second;
-    return Error(ErrorCode::invalid_data, fmt::format("the file of the model {} is missing", model.name));
+    return Error(ErrorCode::invalid_data,
+                 fmt::format("the file of model {} is missing. Hint: upload the model again, then repeat the backup",
+                             model.name));
   };
   source.open_files = [](const std::string& /*tenant*/) { return std::string(); };
   const auto writer = std::make_shared<transfer::ArchiveWriter>(std::move(source), records, copy.tenant);

@@ -12,13 +12,18 @@ Result<std::string> id_of_tenant(const tenancy::Contents& contents, std::string_
   for (const auto& each : contents.tenants.all()) {
     if ((is_id ? each->id : each->name) == wanted) found.push_back(each->id);
   }
-  if (found.empty()) return Error(ErrorCode::not_found, fmt::format("--tenant: there is no tenant {}", wanted));
+  if (found.empty())
+    return Error(ErrorCode::not_found,
+                 fmt::format("--tenant: tenant {} not found. Hint: pass the name or id of an existing tenant", wanted));
   if (found.size() > 1)
     return Error(ErrorCode::invalid_argument,
-                 fmt::format("--tenant: several are called {}: name one of {}", wanted, fmt::join(found, ", ")));
+                 fmt::format("--tenant: several tenants are named {}. Hint: pass one of these ids: {}", wanted,
+                             fmt::join(found, ", ")));
   if (const std::string_view family = tenancy::family_of(found.front()); family != found.front())
-    return Error(ErrorCode::invalid_argument,
-                 fmt::format("--tenant: {} is a sub-tenant, which goes with its tenant: name {}", wanted, family));
+    return Error(
+        ErrorCode::invalid_argument,
+        fmt::format("--tenant: {} is a sub-tenant and cannot be selected separately. Hint: pass its parent tenant, {}",
+                    wanted, family));
   return found.front();
 }
 
@@ -34,15 +39,16 @@ std::map<std::string, std::string> rows_of(const std::vector<tenancy::Change>& c
 
 Result<tenancy::Contents> contents_in(const ClusterCopy& copy) {
   if (copy.form > ClusterCopy().form)
-    return Error(ErrorCode::version_mismatch, "the backup was made by a later release: install that one");
+    return Error(ErrorCode::version_mismatch,
+                 "the backup was created by a newer release. Hint: upgrade Varpulis before restoring");
   RowWriter reader;
   std::vector<tenancy::Change> changes;
   for (const auto& [key, value] : copy.rows) {
     Result<tenancy::Change> change = reader.change_of({.key = key, .value = value});
     if (!change)
-      return Error(
-          ErrorCode::invalid_data,
-          fmt::format("the record {} of the backup cannot be read: it is damaged, or of a later release", key));
+      return Error(ErrorCode::invalid_data, fmt::format("backup record {} is corrupt or was written by a newer "
+                                                        "release. Hint: use another backup, or upgrade Varpulis",
+                                                        key));
     changes.push_back(std::move(*change));
   }
   return contents_of(std::move(changes));

@@ -31,13 +31,13 @@ Result<Value> read_legacy_file(journal::ObjectStore& store, const std::string& n
       bytes += frame->bytes;
     }
   });
-  if (read && !has_ended) read = Error(ErrorCode::invalid_data, "it lacks its end");
+  if (read && !has_ended) read = Error(ErrorCode::invalid_data, "the data is truncated. Hint: use another backup");
   Result<Value> value = read ? wire_value<Value>(bytes) : read.error();
   if (value && value->form > Value().form)
-    value = Error(ErrorCode::version_mismatch, "a later release has written it: install that one");
+    value = Error(ErrorCode::version_mismatch, "the data was written by a newer release. Hint: upgrade Varpulis");
   if (value) return value;
   return Error(value.error().code(),
-               fmt::format("{} of the backup cannot be read: {}", store.place_of(name), value.error().message()));
+               fmt::format("cannot read {} from the backup: {}", store.place_of(name), value.error().message()));
 }
 
 Result<std::deque<hosting::Piece>> read_legacy_state(journal::ObjectStore& store, const tenancy::Placement& placement) {

@@ -3,7 +3,9 @@
 namespace varpulis::cluster {
 namespace {
 
-Error is_being_restored() { return {ErrorCode::unavailable, "a backup is being restored: try again"}; }
+Error is_being_restored() {
+  return {ErrorCode::unavailable, "a backup is being restored. Hint: retry when the restore has finished"};
+}
 
 }  // namespace
 

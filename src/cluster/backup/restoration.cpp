@@ -54,10 +54,12 @@ class Restorer {
     const auto is_ahead = [this](const auto& each) { return each->generation >= restoration_.generation; };
     if (now_.next_program > restoration_.first_number || backup_.next_program < restoration_.first_number ||
         std::ranges::any_of(now_.placements.all(), is_ahead))
-      return Error(ErrorCode::unavailable, "another restore has come between: try again");
+      return Error(ErrorCode::unavailable, "another restore ran at the same time as this one. Hint: retry");
     const auto taken = [](std::string_view what, const std::string& name) {
-      return Error(ErrorCode::already_exists,
-                   fmt::format("another tenant has the {} {} now: remove that first", what, name));
+      return Error(
+          ErrorCode::already_exists,
+          fmt::format("{} {} now belongs to another tenant. Hint: remove it from that tenant, then restore again", what,
+                      name));
     };
     for (const auto& each : backup_.users.all()) {
       const auto named = now_.user_ids.find(each->name);
@@ -157,7 +159,9 @@ Result<RestorePlan> plan_restore(ClusterCopy backup, const Contents& now, std::i
       std::max(contents.next_program, now.next_program) + unknown_starts_max + chance;
   const auto programs = contents.programs.all();
   if (number + programs.size() > std::numeric_limits<std::uint32_t>::max() - unknown_starts_max)
-    return Error(ErrorCode::limit_exceeded, "there have been as many restores as the journal has numbers for");
+    return Error(ErrorCode::limit_exceeded,
+                 "cannot restore: the cluster has run out of journal ids. Hint: restore into a new cluster with "
+                 "`varpulis restore`");
   std::vector<Change> placements;
   for (const auto& saved : programs) {
     const auto before = contents.placements.find(tenancy::placement_id(saved->id, saved->number));

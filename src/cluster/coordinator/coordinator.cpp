@@ -48,9 +48,9 @@ Result<void> Coordinator::change(const tenancy::Command& command) {
 Result<void> Coordinator::check(const Registration& registration, const View& view) const {
   if (!registration.cluster.empty() && registration.cluster != options_.welcome.cluster &&
       std::ranges::count(options_.former_clusters, registration.cluster) == 0) {
-    return Error(
-        ErrorCode::already_exists,
-        "its --state-dir belongs to another cluster: name the coordinator of that one, or take an empty folder");
+    return Error(ErrorCode::already_exists,
+                 "the worker's --state-dir belongs to another cluster. Hint: point --coordinator at that cluster, or "
+                 "use an empty directory");
   }
   const MachineView* const known = view.machine(registration.machine);
   if (known == nullptr || known->record->disk == registration.disk || known->record->disk.empty()) return {};
@@ -58,15 +58,18 @@ Result<void> Coordinator::check(const Registration& registration, const View& vi
   const bool is_replacement = known->is_lost() || known->record->address == registration.endpoint.url;
   if (!known->is_silent)
     return Error(is_replacement ? ErrorCode::unavailable : ErrorCode::already_exists,
-                 fmt::format("a worker with another --state-dir is called {}: give this one another --worker-id, or "
-                             "try again when that one has been silent for a while",
+                 fmt::format("worker id {} is in use by a worker with a different --state-dir. Hint: choose another "
+                             "--worker-id, or stop the "
+                             "other worker and retry after its heartbeat times out",
                              known->id()));
   const auto is_only_there = [](const PlacementView& each) { return !each.record->is_replicated; };
   if (std::ranges::none_of(placements_at(known->id()), is_only_there)) return {};
-  return Error(ErrorCode::already_exists,
-               fmt::format("the states of pipelines lie in the --state-dir that {0} had before: start it with that "
-                           "one, or give them up by `varpulis cluster forget {0}`",
-                           known->id()));
+  return Error(
+      ErrorCode::already_exists,
+      fmt::format("worker {0} has a new --state-dir, but the previous one holds the only copy of some pipeline state. "
+                  "Hint: start the "
+                  "worker with the previous directory, or discard the state with `varpulis cluster remove-worker {0}`",
+                  known->id()));
 }
 
 void Coordinator::enrol(const Registration& registration, Done<Welcome> done) {
@@ -86,14 +89,13 @@ void Coordinator::enrol(const Registration& registration, Done<Welcome> done) {
                                  .cores = registration.cores,
                                  .programs_max = registration.programs_max,
                                  .is_draining = is_draining};
-  change(tenancy::Put<tenancy::Machine>{.record = machine},
-         [this, registration, done = std::move(done)](const Result<void>& written) {
-           if (!written) return done(written.error());
-           roster_.enrol(registration, scheduler_.now());
-           options_.tell(false, fmt::format("the worker {} has registered, at {}", registration.machine,
-                                            registration.endpoint.url));
-           done(options_.welcome);
-         });
+  change(tenancy::Put<tenancy::Machine>{.record = machine}, [this, registration,
+                                                             done = std::move(done)](const Result<void>& written) {
+    if (!written) return done(written.error());
+    roster_.enrol(registration, scheduler_.now());
+    options_.tell(false, fmt::format("worker {} registered at {}", registration.machine, registration.endpoint.url));
+    done(options_.welcome);
+  });
 }
 
 Result<std::map<std::string, std::uint64_t>> Coordinator::hear(const std::string& machine,
@@ -106,7 +108,9 @@ Result<std::map<std::string, std::uint64_t>> Coordinator::hear(const std::string
 void Coordinator::await_workload(const std::string& machine, const std::string& known,
                                  Done<std::optional<Workload>> done) {
   if (!roster_.knows(machine))
-    return done(Error(ErrorCode::not_found, fmt::format("the worker {} has not registered", machine)));
+    return done(
+        Error(ErrorCode::not_found,
+              fmt::format("worker {} is not registered with this coordinator and must register again", machine)));
   workloads_.await(machine, known, scheduler_.now() + options_.welcome.report_interval, std::move(done));
   wake();
 }
@@ -162,10 +166,10 @@ std::size_t Coordinator::look() {
   for (const Migration& each : migrations_.look_at([this](std::string_view id) { return locate_placement(id); }, now)) {
     const bool has_failed = each.state == Migration::State::failed;
     options_.tell(has_failed, has_failed
-                                  ? fmt::format("{} has not gone from {} to {} ({}): {}", each.name, each.source,
-                                                each.target, name(each.reason), each.trouble)
-                                  : fmt::format("{} has gone from {} to {} ({}) in {} ms", each.name,
-                                                each.source.empty() ? "a forgotten machine or a backup" : each.source,
+                                  ? fmt::format("pipeline {} failed to migrate from {} to {} ({}): {}", each.name,
+                                                each.source, each.target, name(each.reason), each.trouble)
+                                  : fmt::format("pipeline {} migrated from {} to {} ({}) in {} ms", each.name,
+                                                each.source.empty() ? "a removed worker or a backup" : each.source,
                                                 each.target, name(each.reason), (each.ended - each.begun) / ns_per_ms));
   }
   return before.machines.size();
@@ -174,15 +178,15 @@ std::size_t Coordinator::look() {
 void Coordinator::tell_silence(const View& view) {
   for (const MachineView& each : view.machines) {
     if (!each.is_lost()) {
-      if (silent_.erase(each.id()) > 0) options_.tell(false, fmt::format("the worker {} is back", each.id()));
+      if (silent_.erase(each.id()) > 0) options_.tell(false, fmt::format("worker {} is available again", each.id()));
     } else if (silent_.insert(each.id()).second) {
       const bool has_left = each.report && each.report->is_leaving;
-      options_.tell(!has_left,
-                    fmt::format("the worker {} {}; it has {} pipelines", each.id(),
-                                has_left          ? "has stopped"
-                                : !each.is_silent ? "is unreachable at " + each.record->address
-                                                  : fmt::format("has been silent for {} s", each.silence / ns_per_s),
-                                each.programs));
+      options_.tell(!has_left, fmt::format("worker {} {}; assigned pipelines: {}", each.id(),
+                                           has_left ? "has stopped"
+                                           : !each.is_silent
+                                               ? "is unreachable at " + each.record->address
+                                               : fmt::format("has sent no heartbeat for {} s", each.silence / ns_per_s),
+                                           each.programs));
     }
   }
 }
@@ -224,8 +228,8 @@ void Coordinator::begin(const Action& action, Done<std::string> done) {
     if (!action.trouble.empty())
       note_failure(record.id, action.trouble, std::holds_alternative<tenancy::Place>(action.command));
     if (action.reason == Reason::restart && !action.trouble.empty())
-      options_.tell(true, fmt::format("{} is started again on {}: {}", action.placement->program->name, record.machine,
-                                      action.trouble));
+      options_.tell(true, fmt::format("restarting pipeline {} on {}: {}", action.placement->program->name,
+                                      record.machine, action.trouble));
     std::shared_ptr<const tenancy::Placement> after;
     registry_.read([&](const tenancy::Contents& contents) { after = contents.placements.find(record.id); });
     done(after ? migrations_.note(action, *after, scheduler_.now()) : std::string());
@@ -250,8 +254,8 @@ void Coordinator::remove(const tenancy::Placement& placement) {
     if (removed) removed = change(tenancy::RemovePlacement{.id = id});
     if (!removed && removed.error().code() != ErrorCode::not_found && !ends_) {
       note_failure(id, removed.error().message(), false);
-      options_.tell(true, fmt::format("the state {} of a pipeline that was removed is still there: {}", id,
-                                      removed.error().message()));
+      options_.tell(true,
+                    fmt::format("cannot delete state {} of a removed pipeline: {}", id, removed.error().message()));
     }
     const MutexLock lock(mutex_);
     removing_.erase(id);
@@ -261,19 +265,22 @@ void Coordinator::remove(const tenancy::Placement& placement) {
 Result<void> Coordinator::forget(const std::string& machine) {
   const View now = machines();
   const MachineView* const known = now.machine(machine);
-  if (known == nullptr) return Error(ErrorCode::not_found, fmt::format("there is no worker {}", machine));
+  if (known == nullptr)
+    return Error(ErrorCode::not_found,
+                 fmt::format("worker {} not found. Hint: `varpulis cluster status` lists the workers", machine));
   if (!known->is_silent && known->programs > 0) {
-    return Error(ErrorCode::already_exists,
-                 fmt::format("{0} answers, and has {1} pipelines: `varpulis cluster drain {0}` takes them away",
-                             machine, known->programs));
+    return Error(ErrorCode::already_exists, fmt::format("cannot remove worker {0}, which is still running and has {1} "
+                                                        "pipelines. Hint: run `varpulis cluster drain {0}` first",
+                                                        machine, known->programs));
   }
   const std::vector<PlacementView> placements = placements_at(machine);
   VARPULIS_CHECK(change(tenancy::Remove<tenancy::Machine>{.id = machine}));
   roster_.forget(machine);
   for (const PlacementView& each : placements) {
     if (each.record->machine == machine && !each.record->is_replicated)
-      options_.tell(true, fmt::format("{} begins anew, without its state: that was on {}, which has been forgotten",
-                                      each.program->name, machine));
+      options_.tell(true,
+                    fmt::format("pipeline {} restarts with empty state: the only copy was on the removed worker {}",
+                                each.program->name, machine));
   }
   return {};
 }

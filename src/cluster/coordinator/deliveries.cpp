@@ -8,8 +8,10 @@ void Deliveries::take(const std::string& program, hosting::ForwardedRequest requ
   Queue& queue = queues_[program];
   if (is_closed_ || queue.bytes >= waiting_bytes_max) {
     const Error refusal =
-        is_closed_ ? Error(ErrorCode::unavailable, "the coordinator stops: the events were not taken")
-                   : Error(ErrorCode::limit_exceeded, "so many events wait for its worker that no more can: try again");
+        is_closed_ ? Error(ErrorCode::unavailable,
+                           "the coordinator is shutting down; the events were not accepted. Hint: send them again")
+                   : Error(ErrorCode::limit_exceeded,
+                           "the event queue for the pipeline's worker is full. Hint: retry with backoff");
     lock.unlock();
     return done(refusal);
   }
@@ -60,7 +62,8 @@ void Deliveries::take_answer(const std::string& program, std::uint64_t call, Res
   const auto found = queues_.find(program);
   if (found == queues_.end() || found->second.call != call) return;
   Queue& queue = found->second;
-  if (answer && answer->size() != queue.sent) answer = Error(ErrorCode::io, "the answer of its worker is none");
+  if (answer && answer->size() != queue.sent)
+    answer = Error(ErrorCode::io, "invalid response from the pipeline's worker");
   auto next = queue.waiting.begin();
   for (std::size_t i = 0, count = std::exchange(queue.sent, 0); i < count; ++i) {
     Result<hosting::Taken> own = answer ? std::move((*answer)[i]).result() : answer.error();
@@ -86,9 +89,10 @@ void Deliveries::refuse(Queue& queue, std::int64_t moment, const Error& cause, A
   const auto first = queue.waiting.begin() + static_cast<std::ptrdiff_t>(queue.sent);
   auto each = first;
   for (; each != queue.waiting.end() && each->since < moment; ++each) {
-    const std::string_view fate = each->may_be_taken ? "the events are not acknowledged; sent again without an "
-                                                       "Idempotency-Key that they had, they may count twice"
-                                                     : "the events were not taken";
+    const std::string_view fate =
+        each->may_be_taken ? "the events were not acknowledged but may have been processed. Hint: resend them with "
+                             "their original Idempotency-Key; without one, they may be duplicated"
+                           : "the events were not accepted and can be sent again";
     queue.bytes -= each->request.size();
     answers.emplace_back(std::move(each->done), Error(cause.code(), fmt::format("{}; {}", cause.message(), fate)));
   }
@@ -106,9 +110,9 @@ void Deliveries::look_after() {
   const std::int64_t oldest = coordinator_.scheduler().now() - coordinator_.options().policy.timeout - takeover_time;
   for (const std::string& program : programs) {
     const std::optional<Located> located = coordinator_.locate(program);
-    const hosting::Status status =
-        located ? status_of(located->placement, located->owner())
-                : hosting::Status{.state = hosting::Status::State::stopped, .failure = {"error", "it is gone"}};
+    const hosting::Status status = located ? status_of(located->placement, located->owner())
+                                           : hosting::Status{.state = hosting::Status::State::stopped,
+                                                             .failure = {"error", "the pipeline was removed"}};
     Answers answers;
     {
       const MutexLock lock(mutex_);
@@ -123,11 +127,12 @@ void Deliveries::look_after() {
         queue.call = 0;
       }
       std::string trouble = located ? trouble_of(located->placement, located->owner()).message : status.failure.message;
-      if (trouble.empty()) trouble = queue.refusal ? queue.refusal->message() : "its worker does not take events yet";
+      if (trouble.empty())
+        trouble = queue.refusal ? queue.refusal->message() : "the worker is not accepting events yet";
       queue.refusal.reset();
       const ErrorCode code =
           status.state == hosting::Status::State::paused ? ErrorCode::cancelled : ErrorCode::unavailable;
-      refuse(queue, status.is_active() ? oldest : INT64_MAX, Error(code, "the pipeline does not run: " + trouble),
+      refuse(queue, status.is_active() ? oldest : INT64_MAX, Error(code, "the pipeline is not running: " + trouble),
              answers);
       if (queue.waiting.empty()) queues_.erase(found);
     }
@@ -143,7 +148,7 @@ void Deliveries::close() {
     is_closed_ = true;
     for (auto& [program, queue] : std::exchange(queues_, {})) {
       for (; queue.sent > 0; --queue.sent) queue.waiting[queue.sent - 1].may_be_taken = true;
-      refuse(queue, INT64_MAX, Error(ErrorCode::unavailable, "the coordinator stops"), answers);
+      refuse(queue, INT64_MAX, Error(ErrorCode::unavailable, "the coordinator is shutting down"), answers);
     }
   }
   for (auto& [done, result] : answers) done(std::move(result));

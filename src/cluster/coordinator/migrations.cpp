@@ -35,8 +35,8 @@ std::vector<Migration> Migrations::look_at(const std::function<std::optional<Loc
     if (placement != nullptr && placement->record->target_number == each.number) continue;
     if (placement == nullptr || placement->record->number != each.number) {
       each.state = State::failed;
-      each.trouble = placement == nullptr         ? "it was removed"
-                     : placement->trouble.empty() ? "it was placed anew"
+      each.trouble = placement == nullptr         ? "the pipeline was removed"
+                     : placement->trouble.empty() ? "the pipeline was reassigned during the migration"
                                                   : placement->trouble;
     } else if (placement->runs() || placement->wish != Task::Wish::run) {
       each.state = State::completed;

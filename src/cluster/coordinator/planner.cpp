@@ -71,12 +71,13 @@ class Planner {
     const MachineView* const target = view_.machine(record.target);
     const TaskReport* const report = placement.at_target.get();
     std::string trouble;
-    if (target == nullptr || target->is_lost()) trouble = fmt::format("its target {} is silent", record.target);
+    if (target == nullptr || target->is_lost())
+      trouble = fmt::format("target worker {} is unresponsive", record.target);
     else if (report != nullptr && report->phase == Phase::not_arrived)
-      trouble = report->failure.value_or(Failure{.message = "it has not arrived"}).message;
+      trouble = report->failure.value_or(Failure{.message = "the target worker did not receive the state"}).message;
     else if (report == nullptr || report->phase != Phase::arrived) {
       if (!owner.is_lost()) return std::nullopt;
-      trouble = fmt::format("its source {} is silent", record.machine);
+      trouble = fmt::format("source worker {} is unresponsive", record.machine);
     }
     return Action{
         .placement = &placement,
@@ -182,8 +183,9 @@ std::optional<Error> lack_of_machines(const View& view, bool is_replicated, cons
     if (refusal.empty()) return std::nullopt;
     if (causes.size() < named_max) causes.push_back(fmt::format("{} {}", each.id(), refusal));
   }
-  if (causes.empty()) causes.emplace_back("none has registered; `varpulis server --coordinator URL` starts one");
-  return Error(ErrorCode::unavailable, fmt::format("no worker can take a pipeline: {}", fmt::join(causes, "; ")));
+  if (causes.empty())
+    causes.emplace_back("no worker is registered. Hint: start one with `varpulis server --coordinator URL`");
+  return Error(ErrorCode::unavailable, fmt::format("no worker can accept a pipeline: {}", fmt::join(causes, "; ")));
 }
 
 }  // namespace varpulis::cluster

@@ -77,8 +77,9 @@ std::vector<hosting::Reported> RemoteWorkers::report() const {
 hosting::Shortage RemoteWorkers::shortage() const {
   if (!coordinator_.workloads().is_stream_full()) return {};
   return {.disk = Error(ErrorCode::unavailable,
-                        "JetStream has no room for more of the journals (--journal-size): events are refused until "
-                        "checkpoints have made some"),
+                        "the journal storage in JetStream is full, so events are rejected until checkpoints free up "
+                        "space. Hint: retry later, or "
+                        "increase --journal-size"),
           .memory = {}};
 }
 
@@ -87,8 +88,11 @@ Result<Located> RemoteWorkers::reachable(std::string_view id) const {
   if (located && located->machine && !located->machine->is_lost() && located->machine->report)
     return std::move(*located);
   const std::string trouble = located ? trouble_of(located->placement, located->owner()).message : std::string();
-  return Error(ErrorCode::unavailable, fmt::format("the pipeline {} cannot be asked: {}", id,
-                                                   trouble.empty() ? "it has no worker that answers" : trouble));
+  return Error(
+      ErrorCode::unavailable,
+      fmt::format("cannot query pipeline {}: {}", id,
+                  trouble.empty() ? "the pipeline's worker is not responding. Hint: check `varpulis cluster status`"
+                                  : trouble));
 }
 
 template <typename Call>
@@ -105,7 +109,9 @@ void RemoteWorkers::ask(std::string_view id, const Call& call, Done<typename Cal
 void RemoteWorkers::take(std::string_view id, const std::vector<std::string_view>& events,
                          const live::RequestKeys& keys, Done<hosting::Taken> done, const hosting::Lend& /*lend*/) {
   const std::optional<Located> located = coordinator_.locate(id);
-  if (!located) return done(Error(ErrorCode::unavailable, fmt::format("the pipeline {} does not run", id)));
+  if (!located)
+    return done(Error(ErrorCode::unavailable,
+                      fmt::format("pipeline {} is not running. Hint: check `varpulis cluster status`", id)));
   const std::string& owner = located->placement.record->owner;
   deliveries_.take(std::string(id), hosting::ForwardedRequest::of(events, keys),
                    feed_of(owner).has_listeners() ? owner : std::string(), std::move(done));
@@ -123,20 +129,22 @@ void RemoteWorkers::ask(std::string_view id, const hosting::RecentCall& request,
   };
   ask<hosting::RecentCall>(id, request, answer);
   wait_until(counting_patience, [is_answered, answer](bool is_late) {
-    if (is_late) answer(Error(ErrorCode::unavailable, "its worker does not answer"));
+    if (is_late)
+      answer(Error(ErrorCode::unavailable,
+                   "the pipeline's worker is not responding. Hint: check `varpulis cluster status`"));
     return is_answered->load();
   });
 }
 
 void RemoteWorkers::ask(std::string_view id, const hosting::NumbersCall& request, Done<hosting::Numbers> done) {
   const std::optional<Located> located = coordinator_.locate(id);
-  ask<hosting::NumbersCall>(id, request,
-                            [this, program = located ? located->placement.program : nullptr,
-                             done = std::move(done)](Result<hosting::Numbers> numbers) {
-                              if (numbers && program) add_plan(program, std::move(*numbers), done);
-                              else
-                                done(numbers ? Error(ErrorCode::unavailable, "the pipeline is gone") : numbers.error());
-                            });
+  ask<hosting::NumbersCall>(
+      id, request,
+      [this, program = located ? located->placement.program : nullptr,
+       done = std::move(done)](Result<hosting::Numbers> numbers) {
+        if (numbers && program) add_plan(program, std::move(*numbers), done);
+        else done(numbers ? Error(ErrorCode::unavailable, "the pipeline was removed") : numbers.error());
+      });
 }
 
 /// A plan cannot travel, so it is compiled here, once for each version.

@@ -8,12 +8,12 @@ using Phase = TaskReport::Phase;
 
 constexpr std::int64_t worker_patience = ns_per_minute;
 
-Error is_gone() { return {ErrorCode::not_found, "the pipeline was removed meanwhile"}; }
+Error is_gone() { return {ErrorCode::not_found, "the pipeline was removed while the request was in progress"}; }
 
 Error too_slow(const Located& located, std::string_view what) {
   const std::string trouble = trouble_of(located.placement, located.owner()).message;
   return {ErrorCode::unavailable,
-          fmt::format("its worker has not {} in time{}{}", what, trouble.empty() ? "" : ": ", trouble)};
+          fmt::format("timed out waiting for the worker to {}{}{}", what, trouble.empty() ? "" : ": ", trouble)};
 }
 
 }  // namespace
@@ -22,10 +22,10 @@ Result<RemoteWorkers::Compiled> RemoteWorkers::compile(const hosting::Assignment
   VARPULIS_TRY(Compiled compiled, options_.compile(program));
   const std::optional<Located> located = coordinator_.locate(program.id);
   if (!located || located->placement.record->has_files || compiled.local_files.empty()) return compiled;
-  return Error(ErrorCode::invalid_argument,
-               fmt::format("this version uses local files ({}), and the pipeline may change its machine: deploy it as "
-                           "a new one, which stays where it is",
-                           fmt::join(compiled.local_files, ", ")));
+  return Error(ErrorCode::invalid_argument, fmt::format("the new version uses local files ({}), but the pipeline is "
+                                                        "not pinned to a node. Hint: deploy the program as a new "
+                                                        "pipeline, which will be pinned to its node",
+                                                        fmt::join(compiled.local_files, ", ")));
 }
 
 void RemoteWorkers::check(hosting::Assignment program, Done<void> done) {
@@ -51,7 +51,7 @@ Result<void> RemoteWorkers::add_placement(const hosting::Assignment& program, bo
   const bool is_replicated = !has_files && coordinator_.options().storage != nullptr;
   const auto& lack_of_storage = coordinator_.options().lack_of_storage;
   if (const std::string lack = is_replicated && lack_of_storage ? lack_of_storage() : std::string(); !lack.empty())
-    return Error(ErrorCode::unavailable, "JetStream takes no pipeline yet: " + lack);
+    return Error(ErrorCode::unavailable, "JetStream is not ready for new pipelines: " + lack);
   if (const std::optional<Error> lack = lack_of_machines(coordinator_.machines(), is_replicated)) return *lack;
   const tenancy::AddPlacement command{
       .program = program.id, .is_replicated = is_replicated, .has_files = has_files, .affinity = program.affinity};
@@ -95,7 +95,8 @@ void RemoteWorkers::await_start(const std::string& id, std::uint64_t generation,
                  result = Error(ErrorCode::unavailable, report->status->failure.message);
                else if (is_open && report->recovery) result = *report->recovery;
                // It has a backlog, or waits for a sink.
-               else if (is_late) result = is_open ? Result(hosting::Recovery()) : too_slow(*located, "started it");
+               else if (is_late)
+                 result = is_open ? Result(hosting::Recovery()) : too_slow(*located, "start the pipeline");
                if (!result) return false;
                coordinator_.workloads().set_new_attempt(id, false);
                if (generation == 0) {
@@ -156,7 +157,7 @@ void RemoteWorkers::await_reload(const hosting::Assignment& version, Keep keep, 
     else if (report != nullptr && report->concluded == proposal)
       failure = report->reload_failure.value_or(Failure()).error();
     else if (is_late || !status_of(located->placement, located->owner()).is_active())
-      failure = too_slow(*located, "prepared this version");
+      failure = too_slow(*located, "prepare the new version");
     if (!failure) return false;
     take_back();
     done(*failure);
@@ -171,7 +172,7 @@ void RemoteWorkers::await_end(const std::string& placement, std::function<void(s
     const bool is_closed =
         !is_asked || !(located->placement.is_in(Phase::open) || located->placement.is_in(Phase::opening));
     if (is_closed) done(is_asked ? located->placement.at_owner->notes : std::vector<std::string>());
-    else if (is_late) done({"its worker has not closed it yet"});
+    else if (is_late) done({"the worker has not closed the pipeline yet"});
     return is_closed;
   });
 }

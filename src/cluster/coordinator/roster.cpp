@@ -25,7 +25,8 @@ Result<std::map<std::string, std::uint64_t>> Roster::hear(const std::string& mac
   const MutexLock lock(mutex_);
   const auto found = heard_.find(machine);
   if (found == heard_.end() || (report && report->token != found->second.endpoint.token))
-    return Error(ErrorCode::not_found, fmt::format("the worker {} has not registered", machine));
+    return Error(ErrorCode::not_found,
+                 fmt::format("worker {} is not registered with this coordinator and must register again", machine));
   Heard& heard = found->second;
   heard.at = now;
   std::map<std::string, std::uint64_t> events;

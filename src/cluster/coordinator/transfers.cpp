@@ -273,7 +273,9 @@ Result<typename Call::Answer> Transfers::ask(const Located& owner, const Call& c
 Result<StoredState> Transfers::stored(const std::string& placement) {
   const Storage* const storage = coordinator_.options().storage;
   if (storage == nullptr)
-    return Error(ErrorCode::unavailable, "the pipeline is replicated, but this coordinator runs without JetStream");
+    return Error(ErrorCode::unavailable,
+                 "the pipeline is replicated, but this coordinator runs without JetStream. Hint: start the coordinator "
+                 "with --checkpoint-store");
   return StoredState{
       .storage = *storage, .name = placement, .is_wanted = [this] { return !coordinator_.workloads().is_closed(); }};
 }

@@ -11,22 +11,22 @@ hosting::Cause stall_seen_by_leader(const PlacementView& placement, const Machin
     return {"worker_unreachable",
             fmt::format("the leader cannot reach worker {} at {}", owner.id(), owner.record->address), owner.id()};
   if (placement.at_owner && placement.at_owner->journal_wait > ns_per_s)
-    return {"jetstream_unavailable", "JetStream does not acknowledge the journal's writes"};
+    return {"jetstream_unavailable", "JetStream is not acknowledging journal writes"};
   return {};
 }
 
 }  // namespace
 
 hosting::Cause MachineView::refusal(bool is_replicated, const MachineView* source) const {
-  if (is_silent) return {"worker_silent", "is silent"};
+  if (is_silent) return {"worker_silent", "is not sending heartbeats"};
   if (path.is_interrupted) return {"worker_unreachable", "is unreachable from the leader at its --advertise-address"};
   if (record->is_draining) return {"worker_draining", "is drained"};
-  if (!report) return {"worker_not_reported", "has not reported yet"};
-  if (report->is_short) return {"worker_low_resources", "is short of disk or memory"};
-  if (programs >= record->programs_max) return {"worker_full", "has as many pipelines as it takes (--max-pipelines)"};
-  if (is_replicated && !report->reaches_stream) return {"jetstream_unavailable", "does not reach JetStream"};
+  if (!report) return {"worker_not_reported", "has not sent its first heartbeat yet"};
+  if (report->is_short) return {"worker_low_resources", "is low on disk space or memory"};
+  if (programs >= record->programs_max) return {"worker_full", "has reached its pipeline limit (--max-pipelines)"};
+  if (is_replicated && !report->reaches_stream) return {"jetstream_unavailable", "cannot reach JetStream"};
   if (source != nullptr && is_later_release(source->record->release, record->release))
-    return {"worker_outdated", "has an older release, which may not read the state"};
+    return {"worker_outdated", "runs an older release, which may be unable to read the state"};
   return {};
 }
 
@@ -51,30 +51,28 @@ Task::Wish wish_for(const tenancy::Program* program, const tenancy::Contents& co
 
 hosting::Cause trouble_of(const PlacementView& placement, const MachineView* owner) {
   if (placement.wish != Task::Wish::run) return {};
-  if (owner == nullptr) return {"no_worker", "it waits for a worker that can take it"};
+  if (owner == nullptr) return {"no_worker", "waiting for an available worker"};
   if (owner->is_silent && placement.record->is_replicated)
     return {"worker_silent",
-            fmt::format("its machine {} is silent, and it waits for another one that can take it", owner->id()),
+            fmt::format("worker {} is unresponsive; waiting for an available worker to fail over to", owner->id()),
             owner->id()};
   if (owner->is_silent) {
-    return {
-        "worker_silent",
-        fmt::format(
-            "its machine {0} is silent, and its state is only there: it goes on when that is back; `varpulis cluster "
-            "forget {0}` lets it begin anew elsewhere",
-            owner->id()),
-        owner->id()};
+    return {"worker_silent",
+            fmt::format("worker {0} is unresponsive and has the only copy of the state. Hint: bring the worker back to "
+                        "resume the pipeline, or run `varpulis "
+                        "cluster remove-worker {0}` to restart the pipeline elsewhere with empty state",
+                        owner->id()),
+            owner->id()};
   }
   if (owner->path.is_interrupted) return stall_seen_by_leader(placement, *owner);
   const TaskReport* const report = placement.at_owner.get();
   hosting::Cause failure = report != nullptr && report->status ? report->status->failure : hosting::Cause();
   if (report != nullptr && report->failure) failure.message = report->failure->message;
   if (!failure.empty()) return failure;
-  if (owner->lacks_disk())
-    return {"disk_full", fmt::format("the disk of its machine {} is full", owner->id()), owner->id()};
+  if (owner->lacks_disk()) return {"disk_full", fmt::format("the disk of worker {} is full", owner->id()), owner->id()};
   if (report != nullptr && report->journal_wait > ns_per_s)
     return {"jetstream_unavailable",
-            fmt::format("JetStream has taken nothing of its journal for {} s", report->journal_wait / ns_per_s)};
+            fmt::format("JetStream has not acknowledged a journal write for {} s", report->journal_wait / ns_per_s)};
   return placement.runs() ? hosting::Cause() : hosting::Cause{"error", placement.trouble};
 }
 

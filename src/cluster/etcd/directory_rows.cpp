@@ -44,7 +44,7 @@ Result<Value> row_value(const KeyValues::Row& row) {
   Value value{};
   if (tenancy::get_field(value, from) && from.at_end()) return value;
   return Error(ErrorCode::invalid_data,
-               fmt::format("the key {} of the directory in etcd is damaged: restore a backup", row.key));
+               fmt::format("metadata key {} in etcd is corrupt. Hint: restore a backup", row.key));
 }
 
 template <typename Record, typename... Others>
@@ -55,7 +55,11 @@ Result<Change> record_in(const KeyValues::Row& row, Kinds<Record, Others...> /*k
     else return Change(std::make_shared<const Record>(std::move(record)));
   }
   if constexpr (sizeof...(Others) > 0) return record_in(row, Kinds<Others...>());
-  else return Error(ErrorCode::invalid_data, fmt::format("etcd has the key {}, which no directory has", row.key));
+  else
+    return Error(ErrorCode::invalid_data,
+                 fmt::format("unexpected key {} in the metadata store in etcd. Hint: check that no other application "
+                             "or newer release writes under --etcd-prefix",
+                             row.key));
 }
 
 /// As the tables of the contents are ordered.

@@ -40,13 +40,14 @@ class EtcdObjects final : public journal::ObjectStore {
 
   Result<void> read(const std::string& name, const Sink& sink) override {
     VARPULIS_TRY(const KeyValues::Page page, fetch({.begin = names_ + name}));
-    if (page.rows.empty()) return Error(ErrorCode::not_found, fmt::format("there is no {}", place_of(name)));
+    if (page.rows.empty()) return Error(ErrorCode::not_found, fmt::format("{} does not exist", place_of(name)));
     VARPULIS_TRY(const ObjectEntry entry, etcd_value<ObjectEntry>(page.rows.front().value));
     VARPULIS_CHECK(sink(entry.first));
     for (std::uint64_t number = 0; number < entry.pieces; ++number) {
       VARPULIS_TRY(const KeyValues::Page piece, fetch({.begin = piece_key(entry, number)}));
       if (piece.rows.empty())
-        return Error(ErrorCode::unavailable, fmt::format("{} was replaced while it was read", place_of(name)));
+        return Error(ErrorCode::unavailable,
+                     fmt::format("{} was replaced while being read. Hint: retry", place_of(name)));
       VARPULIS_CHECK(sink(piece.rows.front().value));
     }
     return {};

@@ -12,8 +12,9 @@ constexpr std::size_t page_rows_first = 16, page_rows_max = 20'000, page_bytes =
 
 Error superseded() {
   return {ErrorCode::unavailable,
-          "this coordinator does not lead any more, and the change may or may not have been written: look, and try "
-          "again"};
+          "this coordinator is no longer the leader, and the change may or may not have been committed. Hint: check "
+          "whether the change took "
+          "effect before you retry"};
 }
 
 std::string staged_key(std::uint64_t number) { return fmt::format("{}{}", staged_prefix, number); }

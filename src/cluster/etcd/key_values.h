@@ -69,7 +69,7 @@ template <typename Record>
 [[nodiscard]] Result<Record> etcd_value(std::string_view bytes) {
   VARPULIS_TRY(Record record, wire_value<Record>(bytes));
   if (record.form <= Record().form) return record;
-  return Error(ErrorCode::version_mismatch, "what is in etcd was written by a later release: update this machine");
+  return Error(ErrorCode::version_mismatch, "the data in etcd was written by a newer release. Hint: upgrade this node");
 }
 
 /// All keys that begin with `prefix`, which ends in a slash.

@@ -73,7 +73,8 @@ template <typename Record>
 [[nodiscard]] Result<Record> stored_value(std::string_view bytes) {
   VARPULIS_TRY(Record record, wire_value<Record>(bytes));
   if (record.form <= stream_form) return record;
-  return Error(ErrorCode::version_mismatch, "its journal was written by a later release: update this machine");
+  return Error(ErrorCode::version_mismatch,
+               "the pipeline's journal was written by a newer release. Hint: upgrade this node");
 }
 
 }  // namespace varpulis::cluster

@@ -105,7 +105,7 @@ void StreamJournal::add(std::uint64_t number, std::uint8_t kind, std::string_vie
   MutexLock lock(mutex_);
   if (claim_.sequence == 0 || number != appended_ + 1) {
     lock.unlock();
-    return fail(Error(ErrorCode::unavailable, "the journal on this machine differs from that in the stream"));
+    return fail(Error(ErrorCode::unavailable, "the local journal has diverged from the journal in JetStream"));
   }
   appended_ = number;
   const std::size_t most = storage_.stream.payload_bytes_max();
@@ -163,8 +163,8 @@ void StreamJournal::take_answer(const Result<std::uint64_t>& sequence) {
   if (!is_fenced && storage_.scheduler.now() - flight_->since < repetition_time) return publish();
   lock.unlock();
   fail(Error(ErrorCode::unavailable,
-             is_fenced ? "another machine has taken its journal over, so it stops here"
-                       : "its journal has taken nothing for a minute: " + sequence.error().message()));
+             is_fenced ? "another worker has taken over the journal, so the pipeline stops on this worker"
+                       : "journal writes have been failing for a minute: " + sequence.error().message()));
 }
 
 void StreamJournal::note_stored(std::uint64_t sequence) {
@@ -237,7 +237,7 @@ Result<std::unique_ptr<journal::ObjectStore>> StreamJournal::write_object(const 
     // Old checkpoints go when a new one counts, which a full store would keep from ever happening.
     if (store && written.error().code() == ErrorCode::limit_exceeded) give_up_fallback(**store);
     if (storage_.scheduler.now() >= end)
-      return std::move(written).error().during("saving a checkpoint for other machines");
+      return std::move(written).error().during("saving a checkpoint to the checkpoint store");
   }
 }
 
@@ -264,7 +264,7 @@ Result<void> StreamJournal::keep_or_fail(const hosting::KeptCheckpoint& checkpoi
     while (marks_.size() > 1 && marks_[1].first <= name.first_entry) marks_.pop_front();
     if (marks_.empty() || marks_.front().first > name.first_entry ||
         name.first_entry > std::max<std::uint64_t>(durable_, 1))
-      return Error(ErrorCode::unavailable, "the checkpoint on this machine does not fit the journal in the stream");
+      return Error(ErrorCode::unavailable, "the local checkpoint does not match the journal in JetStream");
     name.sequence = marks_.front().second;
     before = is_full_ ? name : names_.newest;
     names_ = {.newest = name, .before = before, .version = names_.version + 1};

@@ -25,7 +25,7 @@ Result<T> Takeover::patiently(const Ask& ask) {
     Result<T> answer = scheduler.awaited<T>(ask);
     if (answer || answer.error().code() != ErrorCode::unavailable || scheduler.now() >= end) return answer;
   }
-  return Error(ErrorCode::unavailable, "it is not wanted here any more");
+  return Error(ErrorCode::unavailable, "the pipeline is no longer assigned to this worker");
 }
 
 std::string Takeover::identity(const std::string& program) const {
@@ -51,8 +51,9 @@ Result<std::uint64_t> Takeover::write_owner() {
     if (before.generation == OwnerRecord::retired && owner_.generation == OwnerRecord::retired) return record.expected;
     if (before.generation >= owner_.generation) {
       higher_generation_ = before.generation;
-      return Error(ErrorCode::unavailable,
-                   fmt::format("its journal has been taken over with generation {}", before.generation));
+      return Error(
+          ErrorCode::unavailable,
+          fmt::format("the journal was already taken over by generation {} of the pipeline", before.generation));
     }
     record.bytes = wire_bytes(owner_);
     Result<std::uint64_t> written =
@@ -71,7 +72,9 @@ Result<void> Takeover::read_messages(std::uint64_t from, std::uint64_t claim, co
                    storage_.stream.read(subjects_of(state_), from, done);
                  }));
     if (messages.empty() && storage_.scheduler.now() - begun > takeover_patience)
-      return Error(ErrorCode::unavailable, "the stream lacks the record of this takeover");
+      return Error(
+          ErrorCode::unavailable,
+          "timed out reading the takeover record from JetStream. Hint: check JetStream in `varpulis cluster status`");
     if (messages.empty()) storage_.scheduler.pause(20 * ns_per_ms);
     for (const Stream::Message& each : messages) {
       from = each.sequence + 1;
@@ -92,7 +95,7 @@ Result<Claim> Takeover::claim() {
   VARPULIS_TRY(const auto last, patiently<std::optional<Stream::Message>>(
                                     [&](const auto& done) { storage_.stream.last(entries_subject(state_), done); }));
   if (last && last->sequence > claim.sequence)
-    return Error(ErrorCode::unavailable, "its journal has been taken over once more");
+    return Error(ErrorCode::unavailable, "another worker took over the journal during recovery");
   VARPULIS_CHECK(read_messages(last ? last->sequence : 1, claim.sequence, [&claim](const JournalMessage& message) {
     claim.next_entry = message.next_entry;
     claim.newest = message.newest;
@@ -141,7 +144,7 @@ Result<Claim> Takeover::import_state(Claim claim, const OpenImport& open_import)
     const bool is_damaged = code == ErrorCode::not_found || code == ErrorCode::invalid_data;
     if (!is_damaged || claim.newest == claim.before) {
       return Error(is_damaged ? ErrorCode::invalid_data : ErrorCode::unavailable,
-                   fmt::format("its checkpoint {} cannot be read: {}", place, read.error().message()));
+                   fmt::format("cannot read checkpoint {}: {}", place, read.error().message()));
     }
     damaged_.push_back(place);
   }
@@ -151,8 +154,11 @@ Result<void> Takeover::import_entries(const Claim& claim, hosting::StateImport& 
   std::uint64_t next = claim.newest.first_entry;
   std::string entry;  // its kind and its bytes, as far as they have come
   const auto lacking = [&next] {
-    return Error(ErrorCode::invalid_data,
-                 fmt::format("the stream lacks entry {} of its journal: it has lost messages", next));
+    return Error(
+        ErrorCode::invalid_data,
+        fmt::format(
+            "journal entry {} is missing: JetStream has lost messages. Hint: restore the pipeline from a backup",
+            next));
   };
   const Take take = [&](const JournalMessage& message) -> Result<void> {
     for (const Fragment& fragment : message.fragments) {

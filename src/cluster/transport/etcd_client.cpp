@@ -34,7 +34,8 @@ Error etcd_refusal(const std::string& url, const HttpPool::Answer& answer) {
   const EtcdJson& given = member_of(body, "code");
   const std::string words = text_in(body, "message");
   const std::string sentence =
-      fmt::format("etcd at {} answers {}: {}", url, answer.status, words.empty() ? "it is no JSON of etcd" : words);
+      fmt::format("etcd at {} returned status {}: {}", url, answer.status,
+                  words.empty() ? "not an etcd response. Hint: check the address in --etcd" : words);
   if (words.ends_with("user name is empty") || words.ends_with("invalid user ID or password"))
     return {ErrorCode::permission_denied,
             sentence + ". Hint: pass valid credentials, as in --etcd https://USER:PASSWORD@HOST:PORT"};
@@ -81,7 +82,7 @@ Result<EtcdJson> etcd_answer(const Result<std::string>& text) {
   if (!text) return text.error();
   EtcdJson answer = EtcdJson::parse(*text, nullptr, false);
   if (etcd_number(member_of(answer, "header"), "revision") > 0) return answer;
-  return Error(ErrorCode::unavailable, "an answer of etcd has no revision: check its address");
+  return Error(ErrorCode::unavailable, "invalid response from etcd: no revision. Hint: check the address in --etcd");
 }
 
 JsonObject etcd_range(const std::string& prefix, const std::string& begin, const std::string& end = {}) {
@@ -213,7 +214,10 @@ void EtcdClient::call(std::string path, std::string body, Done<std::string> done
   }
   const std::string url = urls_.empty() ? std::string() : urls_[current_];
   lock.unlock();
-  if (url.empty()) return done(Error(ErrorCode::unavailable, "this coordinator has not found a member of etcd yet"));
+  if (url.empty())
+    return done(Error(ErrorCode::unavailable,
+                      "this coordinator has not found an etcd member yet. Hint: check that the other "
+                      "coordinators are running and reachable"));
   const auto answered = [this, url, done = std::move(done)](Result<std::string> answer) {
     if (!answer && answer.error().code() == ErrorCode::unavailable) leave_member(url);
     done(std::move(answer));

@@ -21,17 +21,17 @@ std::string path_of(const std::string& machine, std::string_view what) {
 }  // namespace
 
 void HttpLink::send(const Endpoint& worker, std::string_view name, std::string bytes, Done<std::string> done) {
-  pool_.send(
-      {.url = worker.url,
-       .path = fmt::format("{}{}", calls_path, name),
-       .headers = fmt::format("{}: {}\r\n", token_header, worker.token.reveal()),
-       .body = std::move(bytes)},
-      [url = worker.url, done = std::move(done)](Result<HttpPool::Answer> answer) {
-        if (!answer) return done(answer.error());
-        if (answer->status == 200) return done(std::move(answer->body));
-        done(Error(ErrorCode::unavailable, fmt::format("the worker at {} refuses ({}): {}", url, answer->status,
-                                                       text_in(Json::parse(answer->body, nullptr, false), "error"))));
-      });
+  pool_.send({.url = worker.url,
+              .path = fmt::format("{}{}", calls_path, name),
+              .headers = fmt::format("{}: {}\r\n", token_header, worker.token.reveal()),
+              .body = std::move(bytes)},
+             [url = worker.url, done = std::move(done)](Result<HttpPool::Answer> answer) {
+               if (!answer) return done(answer.error());
+               if (answer->status == 200) return done(std::move(answer->body));
+               done(Error(ErrorCode::unavailable,
+                          fmt::format("the worker at {} rejected the request ({}): {}", url, answer->status,
+                                      text_in(Json::parse(answer->body, nullptr, false), "error"))));
+             });
 }
 
 HttpUplink::HttpUplink(HttpPool& pool, std::vector<std::string> urls, const Secret& key)
@@ -96,16 +96,17 @@ void HttpUplink::ask(std::string path, std::string body, milliseconds timeout, D
         const int status = answer->status;
         if (word == "worker_not_found") return done(Error(ErrorCode::not_found, why));
         if (status == 401 || status == 403)
-          return done(Error(ErrorCode::permission_denied,
-                            fmt::format("{} refuses: {}; --api-key has to be that of the coordinator", url, why)));
-        if (status == 404 || word.empty())
           return done(
-              Error(status >= 500 ? ErrorCode::unavailable : ErrorCode::invalid_argument,
-                    fmt::format("what answers at {} is no coordinator ({}): check --coordinator", url, status)));
+              Error(ErrorCode::permission_denied,
+                    fmt::format("{} denied access: {}. Hint: --api-key must match the coordinator's key", url, why)));
+        if (status == 404 || word.empty())
+          return done(Error(status >= 500 ? ErrorCode::unavailable : ErrorCode::invalid_argument,
+                            fmt::format("the server at {} is not a coordinator (status {}). Hint: check --coordinator",
+                                        url, status)));
         done(Error(status == 409   ? ErrorCode::already_exists
                    : status == 400 ? ErrorCode::invalid_argument
                                    : ErrorCode::unavailable,
-                   fmt::format("{} refuses: {}", url, why)));
+                   fmt::format("{} rejected the request: {}", url, why)));
       });
 }
 

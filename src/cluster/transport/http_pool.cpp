@@ -23,13 +23,13 @@ class HttpPool::Work final : public std::enable_shared_from_this<Work> {
   void send(const Request& request, Done<Answer> done) {
     Result<net::HttpUrl> url = net::HttpUrl::parse(request.url);
     if (is_closed_ || !url)
-      return done(Error(ErrorCode::io, is_closed_ ? "this machine stops" : url.error().message()));
+      return done(Error(ErrorCode::io, is_closed_ ? "this node is shutting down" : url.error().message()));
     url->server.use(tls_);
     Lines& lines = lines_[request.url];
     auto line = std::ranges::find_if(lines, [](const Line& each) { return !each.done; });
     if (line == lines.end()) line = lines.emplace(lines.end(), *this, request.url, url->server);
     line->done = std::move(done);
-    line->timer.start(request.timeout, [own = &*line, cause = fmt::format("{} does not answer", request.url)] {
+    line->timer.start(request.timeout, [own = &*line, cause = fmt::format("{} is not responding", request.url)] {
       own->client.give_up(cause);
     });
     line->client.send(fmt::format("{} {}{} HTTP/1.1\r\nHost: {}\r\n{}Content-Length: {}\r\n\r\n", request.method,
@@ -43,7 +43,7 @@ class HttpPool::Work final : public std::enable_shared_from_this<Work> {
     is_closed_ = true;
     for (const auto& [url, lines] : std::exchange(lines_, {})) {
       for (const Line& line : lines) {
-        if (line.done) line.done(Error(ErrorCode::io, "this machine stops"));
+        if (line.done) line.done(Error(ErrorCode::io, "this node is shutting down"));
       }
     }
   }
@@ -58,7 +58,8 @@ class HttpPool::Work final : public std::enable_shared_from_this<Work> {
     virtual ~Line() = default;
 
     void progressed(const net::HttpResponse& /*response*/, std::string& body) override {
-      if (body.size() > pool_answer_bytes_max) client.give_up(fmt::format("the answer of {} is too long", url));
+      if (body.size() > pool_answer_bytes_max)
+        client.give_up(fmt::format("the response from {} exceeds {} bytes", url, pool_answer_bytes_max));
     }
     void answered(const net::HttpResponse& response) override {
       finish(Answer{.status = response.status, .body = std::string(response.body)});

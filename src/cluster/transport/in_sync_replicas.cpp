@@ -9,12 +9,12 @@ std::string InSyncReplicas::trouble(const std::vector<JetStream::Replica>& follo
     const bool is_heard = each.silence > 0 && each.silence <= silence_max;
     const bool keeps_up = before.contains(each.name) && each.lag > 0 && each.lag <= lag_max;
     if (is_heard && !each.is_pending && (each.is_current || keeps_up)) in_sync_.insert(each.name);
-    else if (lack.empty()) lack = fmt::format("its server {} is away or behind", each.name);
+    else if (lack.empty()) lack = fmt::format("replica {} is offline or lagging", each.name);
   }
   // A server that has been taken out is not listed, nor at first is its successor.
   if (lack.empty() && followers.size() + 1 < replicas)
-    lack = fmt::format("it has {} of {} replicas", followers.size() + 1, replicas);
-  return lack.empty() ? lack : lack + ", so it does not survive the loss of another one";
+    lack = fmt::format("only {} of {} replicas exist", followers.size() + 1, replicas);
+  return lack.empty() ? lack : lack + ", so JetStream cannot tolerate the loss of another replica";
 }
 
 }  // namespace varpulis::cluster

@@ -37,7 +37,7 @@ struct Said {
 
   [[nodiscard]] Error error() const {
     return {ErrorCode::unavailable,
-            fmt::format("JetStream says: {} ({})", text_in(member_of(json, "error"), "description"), code)};
+            fmt::format("JetStream error: {} ({})", text_in(member_of(json, "error"), "description"), code)};
   }
   [[nodiscard]] Result<void> outcome() const { return code == 0 ? Result<void>() : error(); }
 };
@@ -65,7 +65,7 @@ struct JetStream::Work : std::enable_shared_from_this<Work> {
     loop.post([own = shared_from_this(), subject = std::move(subject), headers = std::move(headers),
                body = std::move(body), hear = std::move(hear)] {
       if (own->client) own->client->request(subject, headers, body, hear);
-      else hear(Error(ErrorCode::cancelled, "this machine stops"));
+      else hear(Error(ErrorCode::cancelled, "this node is shutting down"));
     });
   }
 
@@ -82,7 +82,7 @@ struct JetStream::Work : std::enable_shared_from_this<Work> {
     });
   }
   void start_read() {
-    if (!client) return fail_queued_reads(Error(ErrorCode::cancelled, "this machine stops"));
+    if (!client) return fail_queued_reads(Error(ErrorCode::cancelled, "this node is shutting down"));
     if (queued_reads.empty() || reads_in_flight == reads_in_flight_max) return;
     Read read = std::move(queued_reads.front());
     queued_reads.pop_front();
@@ -116,7 +116,7 @@ struct JetStream::Work : std::enable_shared_from_this<Work> {
   }
 
   [[nodiscard]] static Error no_responder() {
-    return {ErrorCode::unavailable, "NATS has no server for the stream at the moment"};
+    return {ErrorCode::unavailable, "no NATS server is currently serving the stream"};
   }
 
   /// See Stream for why an unknown outcome waits.
@@ -260,7 +260,8 @@ void JetStream::measure(Done<Measures> done) {
       return said.code == no_stream ? Error(ErrorCode::not_found, said.error().message()) : said.error();
     const JsonValue& group = member_of(said.json, "cluster");
     if (!member_of(group, "replicas").empty() && text_in(group, "leader").empty())
-      return Error(ErrorCode::unavailable, "its servers have no leader: that takes a majority of them");
+      return Error(ErrorCode::unavailable,
+                   "the JetStream servers have no leader. Hint: a majority of them must be running and connected");
     return Measures{.bytes = count_in(member_of(said.json, "state"), "bytes"), .followers = followers_in(group)};
   };
   work_->ask<Measures>(api("STREAM.INFO"), {}, {}, read, std::move(done));

@@ -18,8 +18,9 @@ class JetStreamStore final : public journal::ObjectStore {
     Result<void> written = write_parts(name, source);
     if (written || written.error().code() != ErrorCode::limit_exceeded) return written;
     VARPULIS_CHECK(remove(name));
-    return Error(ErrorCode::limit_exceeded,
-                 "JetStream has no room for it: give the coordinators a larger --checkpoint-store-size");
+    return Error(
+        ErrorCode::limit_exceeded,
+        "the checkpoint store in JetStream is full. Hint: increase --checkpoint-store-size on the coordinators");
   }
 
   Result<void> read(const std::string& name, const Sink& sink) override {
@@ -31,14 +32,15 @@ class JetStreamStore final : public journal::ObjectStore {
         // It has been removed meanwhile, or the server that answers has fallen behind.
         VARPULIS_CHECK(whole_head(name));
         if (scheduler_.now() - heard_at > object_request_patience)
-          return Error(ErrorCode::unavailable, fmt::format("JetStream does not give its part {}", next));
+          return Error(ErrorCode::unavailable, fmt::format("timed out reading chunk {} from JetStream", next));
         scheduler_.pause(20 * ns_per_ms);
       }
       for (const Stream::Message& each : messages) {
         from = each.sequence + 1;
         heard_at = scheduler_.now();
         VARPULIS_TRY(const ObjectPart part, wire_value<ObjectPart>(each.bytes));
-        if (part.number > next) return Error(ErrorCode::invalid_data, fmt::format("it lacks its part {}", next));
+        if (part.number > next)
+          return Error(ErrorCode::invalid_data, fmt::format("chunk {} is missing from JetStream", next));
         if (part.number < next || next > head.parts) continue;
         VARPULIS_CHECK(sink(part.bytes));
         ++next;
@@ -87,7 +89,7 @@ class JetStreamStore final : public journal::ObjectStore {
   [[nodiscard]] Result<ObjectHead> whole_head(const std::string& name) {
     VARPULIS_TRY(const std::optional<Stream::Message> last, last_head(name));
     VARPULIS_TRY(const ObjectHead head, last ? stored_value<ObjectHead>(last->bytes) : ObjectHead());
-    if (head.begun == 0) return Error(ErrorCode::not_found, fmt::format("there is no {}", place_of(name)));
+    if (head.begun == 0) return Error(ErrorCode::not_found, fmt::format("{} does not exist", place_of(name)));
     return head;
   }
 

@@ -41,8 +41,8 @@ std::size_t take_last_number(std::string_view& line) {
 Result<NatsServer> NatsServer::of(std::string_view url) {
   const bool is_secure = url.starts_with("tls://");
   const Error wrong(ErrorCode::invalid_argument,
-                    "the address of a server of NATS is nats://HOST:PORT or tls://HOST:PORT. Hint: percent-encode "
-                    "special characters in a password");
+                    "invalid NATS URL: expected nats://HOST:PORT or tls://HOST:PORT. Hint: percent-encode special "
+                    "characters in a password");
   if (!is_secure && !url.starts_with("nats://")) return wrong;
   const std::string_view rest = url.substr(url.find("//") + 2);
   const bool has_host = !rest.starts_with(':');
@@ -73,7 +73,7 @@ NatsClient::NatsClient(net::Loop& loop, std::vector<NatsServer> servers, std::st
 
 NatsClient::~NatsClient() {
   health_->is_connected = false;
-  cause_ = "this machine stops";
+  cause_ = "this node is shutting down";
   fail_requests(true);
 }
 
@@ -112,9 +112,9 @@ void NatsClient::tick() {
   timer_.start(nats_tick, [this] { tick(); });
   ++ticks_;
   if (connection_ && ticks_ - heard_at_ > silence_ticks_max())
-    lose(fmt::format("{} does not answer", server_.address.text()));
+    lose(fmt::format("{} is not responding", server_.address.text()));
   if (connection_ && doubted_since_ != 0 && doubted_at_ - doubted_since_ >= patience_ticks && servers_.size() > 1)
-    lose(fmt::format("{} does not reach JetStream", server_.address.text()));
+    lose(fmt::format("{} cannot reach JetStream", server_.address.text()));
   if (!connection_) connect();
   else if (health_->is_connected && ticks_ - heard_at_ == nats_ping_ticks) say("PING\r\n");
   fail_requests(false);
@@ -143,7 +143,7 @@ void NatsClient::fail_requests(bool all) {
     if (is_over) failed.push_back(each.second.hear);
     return is_over;
   });
-  const Error error(ErrorCode::unavailable, health_->is_connected ? "JetStream does not answer" : "NATS: " + cause_);
+  const Error error(ErrorCode::unavailable, health_->is_connected ? "JetStream is not responding" : "NATS: " + cause_);
   for (const Hear& hear : failed) hear(error);
 }
 
@@ -190,8 +190,8 @@ bool NatsClient::take_info(std::string_view json) {
   std::string_view rest = version;
   const auto major = take_number<unsigned>(rest);
   if (std::pair(major, take_number<unsigned>(rest)) < oldest_server) {
-    lose(fmt::format("{} has version {}, which cannot fence a journal: it needs 2.11 or later", server_.address.text(),
-                     version));
+    lose(fmt::format("{} runs NATS {}, which does not support journal fencing. Hint: upgrade to NATS 2.11 or later",
+                     server_.address.text(), version));
     return false;
   }
   if (info.contains("max_payload") && info["max_payload"].is_number_unsigned())
@@ -207,7 +207,7 @@ bool NatsClient::take_info(std::string_view json) {
 bool NatsClient::take_line(std::string_view line) {
   if (line.starts_with("INFO ")) return take_info(line.substr(5));
   if (line == "PING") say("PONG\r\n");
-  if (line.starts_with("-ERR")) lose(fmt::format("{} says{}", server_.address.text(), line.substr(4)));
+  if (line.starts_with("-ERR")) lose(fmt::format("{} returned the error{}", server_.address.text(), line.substr(4)));
   if (line == "PONG" && !health_->is_connected.exchange(true)) {
     for (auto& [number, request] : requests_) out_ += std::exchange(request.unsent, {});
     say({});
@@ -236,7 +236,9 @@ std::size_t NatsClient::received(std::string_view bytes) {
     const bool has_head = line.starts_with("HMSG "), is_message = has_head || line.starts_with("MSG ");
     const std::size_t size = is_message ? take_last_number(line) : 0, head = has_head ? take_last_number(line) : 0;
     if (end == std::string_view::npos || size > nats_message_bytes_max || head > size) {
-      lose(fmt::format("{} does not answer as a server of NATS", server_.address.text()));
+      lose(
+          fmt::format("{} sent an invalid NATS response. Hint: check that the address and port belong to a NATS server",
+                      server_.address.text()));
       return bytes.size();
     }
     if (!is_message) {

@@ -95,7 +95,7 @@ class NatsClient final : net::Connection::Events {
   bool has_info_ = false;
   bool is_mid_message_ = false;
   std::string out_;
-  std::string cause_ = "no connection stands yet";
+  std::string cause_ = "not connected yet";
   std::uint64_t ticks_ = 0, heard_at_ = 0, requests_made_ = 0;
   std::uint64_t connected_at_ = 0, doubted_since_ = 0, doubted_at_ = 0;  // ticks; 0: there is no doubt
   std::map<std::uint64_t, Request> requests_;

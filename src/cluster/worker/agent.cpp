@@ -53,7 +53,7 @@ std::shared_ptr<Holding> Agent::holding_of(const std::string& program) const {
 
 void Agent::pull(PullCall call, const Done<PullCall::Answer>& done) const {
   if (const auto holding = holding_of(call.program)) return holding->pull(std::move(call), done);
-  done(Error(ErrorCode::not_found, "its source does not have it"));
+  done(Error(ErrorCode::not_found, "the source worker does not have the pipeline"));
 }
 
 /// A worker whose heartbeats fail may hold an outdated generation, to which the leader sends no events.
@@ -76,8 +76,8 @@ void Agent::note_trouble(const std::string& trouble) {
     const MutexLock lock(mutex_);
     if (std::exchange(trouble_, trouble) == trouble || is_frozen_) return;
   }
-  parts_.tell(trouble.empty() ? "the coordinator answers again"
-                              : "the pipelines here go on without the coordinator: " + trouble);
+  parts_.tell(trouble.empty() ? "reconnected to the coordinator"
+                              : "lost contact with the coordinator; local pipelines keep running: " + trouble);
 }
 
 Report Agent::report() {
@@ -111,7 +111,7 @@ Result<void> Agent::enrol_again() {
     std::tie(welcome.storage->servers, welcome.storage->certificate, welcome.storage->key) =
         std::tie(first->servers, first->certificate, first->key);
   if (welcome != options_.welcome && !is_restored(welcome))
-    parts_.tell("the coordinator has other settings now, which count here after a restart");
+    parts_.tell("the coordinator's settings have changed. Hint: restart this worker to apply them");
   enrolled_->raise();
   return {};
 }
@@ -169,7 +169,7 @@ bool Agent::is_current(std::uint64_t term) {
   term_ = term;
   // With a full disk the workload counts all the same: it is what empties the machine.
   const Result<void> kept = parts_.ledger.change([term](Ledger::Contents& contents) { contents.term = term; });
-  if (!kept) parts_.tell("the term of the coordinator is not kept for the next start: " + kept.error().message());
+  if (!kept) parts_.tell("cannot persist the coordinator's term for the next start: " + kept.error().message());
   return true;
 }
 

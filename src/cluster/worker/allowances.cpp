@@ -28,7 +28,7 @@ hosting::Allowance Allowances::allow(const std::string& tenant, std::uint64_t ev
   // The share may grow meanwhile.
   allowance.wait_ns = std::min(static_cast<std::int64_t>(-limit.room / rate * 1e9), ns_per_s);
   allowance.why =
-      "events of connectors wait for their turn: the tenant has a limit for each second, which the machines of the "
+      "connector input is throttled: the tenant has reached its events-per-second quota, which all nodes of the "
       "cluster share";
   return allowance;
 }

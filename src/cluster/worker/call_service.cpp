@@ -18,7 +18,7 @@ void answer_call(const CallService& service, Call call, const Done<typename Call
 
 void answer_call(const CallService& service, const TakeCall& call, const Done<TakeCall::Answer>& done) {
   if (!service.agent.takes_events(call.program))
-    return done(Error(ErrorCode::unavailable, "it is on its way to another worker"));
+    return done(Error(ErrorCode::unavailable, "the pipeline is migrating to another worker"));
   if (call.requests.empty()) return done(TakeCall::Answer());
   if (!call.followed.empty()) service.relay.follow_soon(call.followed);
   const auto answers = std::make_shared<TakeCall::Answer>(call.requests.size());

@@ -5,7 +5,7 @@ namespace {
 
 constexpr std::int64_t step_retry_interval = ns_per_s;
 
-Error not_wanted() { return {ErrorCode::unavailable, "it has been placed anew, so it stops here"}; }
+Error not_wanted() { return {ErrorCode::unavailable, "the pipeline was reassigned and stops on this worker"}; }
 
 }  // namespace
 
@@ -32,7 +32,7 @@ void Holding::enqueue(Call call, Done<typename Call::Answer> done) {
   MutexLock lock(mutex_);
   if (is_frozen_) {
     lock.unlock();
-    return done(Error(ErrorCode::unavailable, "the worker stops"));
+    return done(Error(ErrorCode::unavailable, "the worker is shutting down"));
   }
   calls_.emplace_back([this, call = std::move(call), done = std::move(done)](const std::optional<Task>& task) {
     done(serve(call, task));
@@ -48,7 +48,7 @@ void Holding::freeze() {
 
 void Holding::release() {
   if (const std::shared_ptr<StreamJournal> own = journal())
-    own->fail(Error(ErrorCode::unavailable, "the worker stops"));
+    own->fail(Error(ErrorCode::unavailable, "the worker is shutting down"));
   const MutexLock lock(mutex_);
   is_released_ = true;
   wake();
@@ -84,8 +84,8 @@ void Holding::work() {
     const Result<void> dropped = task ? Result<void>() : drop_state();
     const Result<bool> has_stepped = !dropped ? dropped.error() : task ? step(*task) : false;
     if (!has_stepped) {
-      parts_.tell(fmt::format("the state of the pipeline {} cannot be removed yet: {}", program_,
-                              has_stepped.error().message()));
+      parts_.tell(
+          fmt::format("cannot remove the state of pipeline {} yet: {}", program_, has_stepped.error().message()));
       woken_->wait(step_retry_interval);
     }
     lock.lock();
@@ -251,9 +251,10 @@ void Holding::start(const Task& task) {
 
 Result<void> Holding::fetch_state(const Task& task) {
   if (parts_.storage == nullptr)
-    return Error(ErrorCode::unavailable, "this worker was started before the cluster had JetStream: start it again");
+    return Error(ErrorCode::unavailable,
+                 "this worker was started before JetStream was enabled in the cluster. Hint: restart the worker");
   // An earlier process had this number, and its entries may be more than the stream has.
-  if (kept_ && kept_->number == task.number) return Error(ErrorCode::unavailable, "its worker was started anew");
+  if (kept_ && kept_->number == task.number) return Error(ErrorCode::unavailable, "the worker was restarted");
   hosting::Assignment program = assignment_of(task);
   program.former_number = kept_ ? kept_->number : 0;
   Takeover takeover = takeover_of(task);
@@ -266,7 +267,7 @@ Result<void> Holding::fetch_state(const Task& task) {
   note([&](TaskReport& report) { report.owner_generation = takeover.higher_generation(); });
   if (!claim) return claim.error();
   for (const std::string& place : takeover.damaged())
-    parts_.tell(fmt::format("{} has passed over the damaged checkpoint {}", task.name, place));
+    parts_.tell(fmt::format("pipeline {} skipped corrupt checkpoint {}", task.name, place));
   make_journal(task);
   journal()->begin(*claim);
   return {};
@@ -371,7 +372,9 @@ void Holding::reload(const Task& task) {
     is_handed_over_ = !is_here;
     lock.unlock();
     if (!is_here) return end_run();
-    kept(is_stored ? Result<void>() : Error(ErrorCode::unavailable, "the version was not stored"));
+    kept(is_stored
+             ? Result<void>()
+             : Error(ErrorCode::unavailable, "the coordinator did not commit the new version. Hint: deploy it again"));
   }
   const Result<void>& result = *transaction->result;
   if (result) held_->source = version.source;

@@ -20,7 +20,8 @@ void Holding::open_letters(const Task& task) {
 bool Holding::hold_paused(const Task& task) {
   if (std::exchange(is_held_paused_, true)) return false;
   Result<void> owned = std::exchange(is_used_, true) ? Result<void>() : fetch_state(task);
-  if (owned) owned = journal() ? journal()->check() : Error(ErrorCode::unavailable, "its journal is not open");
+  if (owned)
+    owned = journal() ? journal()->check() : Error(ErrorCode::unavailable, "the pipeline's journal is not open");
   if (owned) open_letters(task);
   // Another generation cannot repair a damaged state. Resuming the pipeline reports the error.
   if (owned || owned.error().code() == ErrorCode::invalid_data || owned.error().code() == ErrorCode::version_mismatch)

@@ -12,15 +12,15 @@ void Holding::arrive(const Task& task) {
 /// The leader writes the commit or the abort when this worker reports `arrived` or `not_arrived`.
 Result<void> Holding::receive(const Task& task) {
   // The earlier process may have reported that all is here, so its files stay until the directory has decided.
-  if (kept_) return Error(ErrorCode::unavailable, "its target was started anew");
+  if (kept_) return Error(ErrorCode::unavailable, "the target worker was restarted during the migration");
   if (task.is_replicated && parts_.storage == nullptr)
-    return Error(ErrorCode::unavailable, "its target has no JetStream");
+    return Error(ErrorCode::unavailable, "the target worker was started without JetStream. Hint: restart that worker");
   if (parts_.prepare) VARPULIS_CHECK(parts_.prepare(task));
   VARPULIS_CHECK(note_in_ledger(task));
   if (task.is_replicated) make_journal(task);
   VARPULIS_TRY(auto target, parts_.runner.import_state(assignment_of(task), hosting::StateImport::Purpose::move));
   const auto check = [&] {
-    return is_wanted(task) ? Result<void>() : Error(ErrorCode::cancelled, "the move was called off");
+    return is_wanted(task) ? Result<void>() : Error(ErrorCode::cancelled, "the migration was aborted");
   };
   const auto send = [&](const PullCall& call) -> Result<PullCall::Answer> {
     VARPULIS_CHECK(check());
@@ -35,7 +35,7 @@ Result<void> Holding::receive(const Task& task) {
   Pull source(parts_.scheduler,
               {.program = task.program, .move = task.number, .version = data::fingerprint(task.source)}, send);
   return transfer::migrate(source, *target,
-                           {.target_name = "its standby",
+                           {.target_name = "the standby on the target worker",
                             .now = [this] { return parts_.scheduler.now(); },
                             .check = check,
                             .commit = commit});
@@ -60,20 +60,23 @@ Result<PullCall::Answer> Holding::serve(const PullCall& call, const std::optiona
   const bool is_current = task && held_ && !task->comes_from && held_->generation == task->generation && !arrival_;
   if (call.step == Step::save) {
     if (!is_current || !is_running_ || departure_)
-      return Error(ErrorCode::unavailable, "it does not run here at the moment");
+      return Error(
+          ErrorCode::unavailable,
+          "the pipeline is not currently running on this worker. Hint: check `varpulis cluster status`, then retry");
     VARPULIS_CHECK(parts_.runner.export_state(assignment_of(*task), hosting::StateExport::Purpose::backup));
     return PullCall::Answer();
   }
   if (!is_current || task->leaves_as != call.move || (departure_ && departure_->move != call.move))
-    return Error(ErrorCode::not_found, "its source does not know of the move");
+    return Error(ErrorCode::not_found, "the source worker has no record of the migration");
   if (call.count != (departure_ ? departure_->calls : 0) || (call.step == Step::begin) == departure_.has_value())
-    return Error(ErrorCode::unavailable, "its source was started anew");
+    return Error(ErrorCode::unavailable, "the source worker was restarted during the migration");
   if (!departure_) {
     const std::optional<hosting::Status> status = parts_.runner.status(program_);
     const bool runs = is_running_ && status && status->is_active();
-    if (task->is_replicated && !runs) return Error(ErrorCode::unavailable, "it does not run at its source");
+    if (task->is_replicated && !runs)
+      return Error(ErrorCode::unavailable, "the pipeline is not running on the source worker");
     if (call.version != data::fingerprint(runs ? held_->source : task->source))
-      return Error(ErrorCode::unavailable, "it is being changed");
+      return Error(ErrorCode::unavailable, "the pipeline is being updated. Hint: retry when the update has finished");
     VARPULIS_CHECK(note_in_ledger(*task));
     VARPULIS_TRY(auto state, parts_.runner.export_state(assignment_of(*task), hosting::StateExport::Purpose::move));
     departure_ = Departure{.move = call.move, .state = std::move(state)};

@@ -21,9 +21,11 @@ Result<std::unique_ptr<Ledger>> Ledger::open(std::unique_ptr<journal::ObjectStor
   if (!read && read.error().code() != ErrorCode::not_found) return read.error();
   Result<Contents> contents = read ? wire_value<Contents>(*read) : std::move(fresh);
   if (!contents || contents->form > Contents().form) {
-    return Error(ErrorCode::invalid_data,
-                 fmt::format("{} is damaged, or of a later release: start that one, or take another --state-dir",
-                             folder->place_of(ledger_name)));
+    return Error(
+        ErrorCode::invalid_data,
+        fmt::format(
+            "{} is corrupt or was written by a newer release. Hint: run the newer release, or use another --state-dir",
+            folder->place_of(ledger_name)));
   }
   std::unique_ptr<Ledger> ledger(new Ledger(std::move(folder), std::move(*contents)));
   if (!read) VARPULIS_CHECK(ledger->change([](const Contents& /*contents*/) {}));
