@@ -29,7 +29,11 @@ Result<void> prepare(const std::string& folder, const std::string& release, cons
   if (!folder.empty()) {
     const std::optional<live::StopNote> before = live::read_stop_note(folder);
     const bool is_known = before && before->first == 0 && before->program == release;
-    if (is_known && before->is_alone) return Error(ErrorCode::invalid_data, "the server crashed twice while it ran or prepared it, and not at an event: deploy a changed version of it");
+    if (is_known && before->is_alone)
+      return Error(ErrorCode::invalid_data,
+                   "the server crashed twice while preparing or running this pipeline, "
+                   "and no specific event was the cause. Hint: deploy a modified "
+                   "program, and report the crash as a bug");
     note.emplace(folder, release, nothing, is_known ? Idle::once_more : Idle::first_time);
   }
   const RunningHere watched(note);

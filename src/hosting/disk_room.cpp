@@ -26,7 +26,7 @@ bool DiskRoom::look(std::vector<std::string>& news) {
   const Result<bool> has_room = get_journal_room();
   if (!has_room && has_room.error().message() != told_failure_) {
     told_failure_ = has_room.error().message();
-    news.push_back(fmt::format("the journal cannot make room: {}", told_failure_));
+    news.push_back(fmt::format("cannot reclaim journal space: {}", told_failure_));
   }
   if (has_room && *has_room) lacks_since_.reset();
   else if (!lacks_since_) lacks_since_ = clock_.now();
@@ -37,20 +37,20 @@ bool DiskRoom::look(std::vector<std::string>& news) {
   is_full_ = is_journal_full_ || free_bytes_ < needed;
   if (is_full_ && !was_full) {
     news.push_back(
-        fmt::format("the disk of {} is full, with {} MB free: events and deployments are refused until {} MB are free; "
-                    "nothing that was acknowledged is lost",
+        fmt::format("the disk of {} is full ({} MB free): events and deployments are rejected until {} MB are free. No "
+                    "acknowledged data is lost",
                     journal_.folder(), free_bytes_ >> 20U, free_bytes_min / 2 * 3 >> 20U));
   } else if (was_full && !is_full_) {
-    news.push_back(fmt::format("the disk of {} has room again, with {} MB free: work goes on", journal_.folder(),
-                               free_bytes_ >> 20U));
+    news.push_back(fmt::format("the disk of {} is no longer full ({} MB free): accepting events and deployments again",
+                               journal_.folder(), free_bytes_ >> 20U));
   }
   return had_lacked || was_full != is_full_;
 }
 
 Error DiskRoom::refusal() {
   return {ErrorCode::unavailable,
-          "the disk of the server is full, and nothing of this request was taken: try again when its operator has made "
-          "room"};
+          "the server's disk is full, so the entire request was rejected. Hint: retry after an administrator has freed "
+          "up space"};
 }
 
 }  // namespace varpulis::hosting

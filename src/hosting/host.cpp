@@ -60,7 +60,7 @@ Result<std::string> Host::identity_of(const std::string& id, std::uint32_t numbe
   if (folder.empty()) return own;
   std::error_code error;
   const bool is_new = std::filesystem::create_directories(folder, error);
-  if (error) return Error(ErrorCode::io, fmt::format("cannot make the folder {}: {}", folder, error.message()));
+  if (error) return Error(ErrorCode::io, fmt::format("cannot create directory {}: {}", folder, error.message()));
   if (is_new) return live::identity_in(folder, [&own] { return own; });
   // Release 0.2 named a state after its number in the journal. Brokers know it by that, also while the disk is too full
   // to note it.
@@ -161,8 +161,10 @@ std::vector<std::string> Host::look_after() {
   if (!disk_room_ || !disk_room_->is_full()) process_watch_.confirm(clock_.now());
   memory_->look();
   if (const bool is_short = memory_->is_short(); is_short != std::exchange(was_short_of_memory_, is_short)) {
-    news.push_back(fmt::format("the server has {} of {} MB of memory (--max-memory): {}", memory_->used() >> 20U, options_.memory.server >> 20U,
-                               is_short ? "events and deployments are refused until it has less" : "work goes on"));
+    news.push_back(fmt::format(
+        "the server is using {} of {} MB of memory (--max-memory): {}", memory_->used() >> 20U,
+        options_.memory.server >> 20U,
+        is_short ? "events and deployments are rejected until usage drops" : "accepting events and deployments again"));
   }
   return news;
 }

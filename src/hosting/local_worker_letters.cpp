@@ -16,7 +16,9 @@ constexpr std::int64_t replay_time = 20 * ns_per_s, sender_interval = 20 * ns_pe
 class Fates {
  public:
   explicit Fates(std::size_t count)
-      : fates_(count, {.cause = "the pipeline has not answered in time: it may have taken it all the same"}) {}
+      : fates_(count, {.cause = "timed out waiting for the pipeline, which may still have accepted the record. Hint: "
+                                "check the dead-letter queue "
+                                "before you retry"}) {}
 
   void set(std::size_t i, letters::Fate fate) {
     const MutexLock lock(mutex_);
@@ -122,7 +124,7 @@ void LocalWorker::answer(const ReplayLettersCall& request, Done<letters::Replaye
           done(replay_now(request.program, request.replay, plan));
         };
         if (replays_.try_add(owner, work)) return;
-        done(Error(ErrorCode::limit_exceeded, "too many replays wait already: try again"));
+        done(Error(ErrorCode::limit_exceeded, "too many dead-letter replays are queued. Hint: retry later"));
       });
 }
 
@@ -147,7 +149,10 @@ Result<letters::Replayed> LocalWorker::replay_now(const std::string& id, const R
       }
       const auto note = [i, fates, is_mended = !replay.mended.empty()](const Result<Taken>& taken) {
         if (is_mended && taken && taken->bad_records > 0)
-          return fates->set(i, {.cause = "it is still no event: a further dead letter says why"});
+          return fates->set(
+              i,
+              {.cause =
+                   "the edited record is still not a valid event. Hint: see the new dead letter for the parse error"});
         // A bad record counts as accepted: it is among the dead letters once more, with what is wrong with it today.
         fates->set(i, {.is_accepted = taken.ok(), .cause = taken ? std::string() : taken.error().message()});
       };

@@ -12,13 +12,16 @@ void LocalWorker::answer(const RecentEventsCall& request, Done<live::RecentEvent
   const Run run = run_of(request.program);
   if (!run.program) return done(not_here(request.program));
   if (run.program->recent_input() == nullptr)
-    return done(Error(ErrorCode::unsupported, "the last events of pipelines are not kept here: --max-recording is 0"));
+    return done(
+        Error(ErrorCode::unsupported,
+              "recording of recent events is disabled. Hint: start the server with --max-recording greater than 0"));
   run.program->between_steps([this, own = run.program.get(), owner = owner_of(request.program),
                               stretch = request.stretch, done = std::move(done)] {
     const auto read = [this, input = own->recent_input(), plan = own->plan(), stretch, done] {
       done(live::recent_events(*input, *plan, host_.catalog(), clock_, stretch));
     };
-    if (!replays_.try_add(owner, read)) done(Error(ErrorCode::limit_exceeded, "too many questions wait: try again"));
+    if (!replays_.try_add(owner, read))
+      done(Error(ErrorCode::limit_exceeded, "too many requests for recorded events are queued. Hint: retry later"));
   });
 }
 

@@ -46,7 +46,7 @@ void MemoryBudget::Account::note(std::uint64_t bytes, std::string largest) {
   if (has_verdict_ || bytes == 0) return;
   if (bytes > limits.program)
     return budget_.stop(*this, "pipeline_memory_limit", limits.program,
-                        fmt::format("{} MB are allowed (--max-program-memory)", megabytes(limits.program)));
+                        fmt::format("but the limit is {} MB (--max-program-memory)", megabytes(limits.program)));
   budget_.check_tenant(tenant_);
   if (bytes >= limits.server / always_free) budget_.check_process();
 }
@@ -83,11 +83,10 @@ bool MemoryBudget::Account::claim(std::uint64_t bytes) {
 Result<void> MemoryBudget::Account::claim_if_free(std::uint64_t bytes) {
   const MutexLock lock(budget_.mutex_);
   if (budget_.take(*this, bytes)) return {};
-  return Error(
-      ErrorCode::unavailable,
-      fmt::format(
-          "this needs about {} MB of memory, which the server has not got free now (--max-memory): nothing has changed",
-          megabytes(bytes)));
+  return Error(ErrorCode::unavailable,
+               fmt::format("the operation needs about {} MB of memory, more than the server has free; nothing was "
+                           "changed. Hint: retry later, or increase --max-memory",
+                           megabytes(bytes)));
 }
 
 void MemoryBudget::Account::release(std::uint64_t bytes) {
@@ -151,7 +150,7 @@ void MemoryBudget::check_tenant(const std::string& tenant) {
   if (waits) return;
   asked_.erase(tenant);
   stop(largest_of(tenant), "tenant_memory_limit", limits_.tenant,
-       fmt::format("more than any other pipeline of its tenant: together they need {} MB, and {} MB are allowed "
+       fmt::format("the most among the tenant's pipelines, which together need {} MB, but the limit is {} MB "
                    "(--max-tenant-memory)",
                    megabytes(all->second), megabytes(limits_.tenant)));
 }
@@ -173,18 +172,20 @@ void MemoryBudget::stop_largest(std::uint64_t needed) {
   const auto tenant = std::ranges::max_element(tenants_, {}, [](const auto& each) { return each.second; });
   if (tenant == tenants_.end() || tenant->second < limits_.server / worth_stopping) return;
   stop(largest_of(tenant->first), "server_memory_limit", limits_.server,
-       fmt::format("and the server runs short of it, needing {} of {} MB (--max-memory): "
-                   "this is the largest pipeline of the tenant that has most",
+       fmt::format("and the server is low on memory, needing {} of {} MB (--max-memory); this is the largest pipeline "
+                   "of the tenant that uses the "
+                   "most",
                    megabytes(needed), megabytes(limits_.server)));
 }
 
 void MemoryBudget::stop(Account& account, CauseCode code, std::uint64_t limit, std::string_view why) {
   const std::uint64_t bytes = account.bytes_;
   const std::string where =
-      account.largest_.empty() ? std::string() : fmt::format("; most of it is that of {}", account.largest_);
-  const std::string message =
-      fmt::format("its state needs {} MB of memory, {}{}: `.within`, smaller windows or fewer keys bound it",
-                  megabytes(bytes), why, where);
+      account.largest_.empty() ? std::string() : fmt::format("; the largest consumer is {}", account.largest_);
+  const std::string message = fmt::format(
+      "the pipeline's state needs {} MB of memory, {}{}. Hint: bound the state with `.within`, smaller windows or "
+      "fewer keys",
+      megabytes(bytes), why, where);
   give_verdict(account, {.code = code, .message = message, .limit_bytes = limit});
 }
 
@@ -199,8 +200,9 @@ void MemoryBudget::give_verdict(Account& account, Cause verdict) {
 }
 
 Error MemoryBudget::refusal() {
-  return {ErrorCode::unavailable,
-          "the server is short of memory (--max-memory), and nothing of this request was taken: try again"};
+  return {
+      ErrorCode::unavailable,
+      "the server is low on memory, so the entire request was rejected. Hint: retry later, or increase --max-memory"};
 }
 
 }  // namespace varpulis::hosting

@@ -55,7 +55,8 @@ Program::~Program() { end(); }
 void Program::end() {
   surroundings_.executor.remove(*this);
   saver_.reset();
-  if (state_ != State::stopped) stop(Error(ErrorCode::unavailable, fmt::format("{} has ended", who_.name)));
+  if (state_ != State::stopped)
+    stop(Error(ErrorCode::unavailable, fmt::format("pipeline {} has shut down", who_.name)));
   // Callers of between_steps() still wait for their answers.
   const std::scoped_lock ended(after_end_);
   {
@@ -165,17 +166,22 @@ Result<void> Program::judge(const live::Past& past) {
   if (!past.note) return {};
   const std::string signal = os::termination_name(past.note->signal);
   if (!past.ends_again) {
-    tell(fmt::format("the server had crashed ({}) while it ran this pipeline", signal));
+    tell(fmt::format("the server previously crashed ({}) while running this pipeline", signal));
     return {};
   }
   if (past.note->first == 0) {
-    return Error(ErrorCode::invalid_data, fmt::format("the server crashed ({}) twice while it ran {}, and not at an event: deploy a changed version of it", signal, who_.name));
+    return Error(
+        ErrorCode::invalid_data,
+        fmt::format("the server crashed ({}) twice while running {}, and no specific event was the cause. Hint: "
+                    "deploy a modified program, and report the crash as a bug",
+                    signal, who_.name));
   }
   return Error(ErrorCode::invalid_data,
-               fmt::format("the server crashed ({}) whenever {} took {}: deploy a changed version of it; or stop the "
-                           "server, and `varpulis state skip {}` makes that a bad record",
+               fmt::format("the server crashed ({}) each time {} processed {}. Hint: deploy a modified program, or "
+                           "stop the server and run "
+                           "`varpulis state skip {}` to treat that input as a bad record",
                            signal, who_.name,
-                           past.record.empty() ? fmt::format("entry {} of its journal", past.note->first)
+                           past.record.empty() ? fmt::format("journal entry {}", past.note->first)
                                                : fmt::format("the event `{}`", past.record),
                            who_.folder));
 }
@@ -258,7 +264,7 @@ Result<void> Program::resume() {
   account_->release();
   estimate_state();
   for (const std::string& checkpoint : instance_->deployment().resumed().damaged)
-    tell(fmt::format("the checkpoint {} is damaged and was passed over", checkpoint));
+    tell(fmt::format("skipped corrupt checkpoint {}", checkpoint));
   is_held_up_ = !is_resumed_;
   return is_resumed_ && surroundings_.opening == Opening::sources_first ? instance_->intake()->start() : Result<void>();
 }
@@ -404,7 +410,10 @@ Numbers Program::numbers() {
 Result<Sample> Program::sample(const std::string& name) {
   const auto is_stream = [&name](const plan::Stage& stage) { return stage.name == name; };
   if (std::ranges::none_of(plan_->stages, is_stream) && plan_->projection.find(name) == nullptr)
-    return Error(ErrorCode::not_found, fmt::format("{} has no stream `{}`, and reads no such events", who_.name, name));
+    return Error(
+        ErrorCode::not_found,
+        fmt::format("pipeline {} has no stream or input event type named `{}`. Hint: use a name from its program",
+                    who_.name, name));
   return samples_.ask(name, surroundings_.clock.now());
 }
 

@@ -115,18 +115,24 @@ void Program::answer_unread() {
 }
 
 Result<void> Program::check_changeable() {
-  if (is_moving_) return Error(ErrorCode::unavailable, fmt::format("{} moves to another server", who_.name));
+  if (is_moving_)
+    return Error(
+        ErrorCode::unavailable,
+        fmt::format("pipeline {} is moving to another server. Hint: retry when the move has finished", who_.name));
   if (state_ != State::stopped && !is_resumed_) {
     if (const Result<void> resumed = resume(); !resumed) fail(resumed.error());
   }
   if (state_ == State::stopped) return check_running();
   if (!is_resumed_)
-    return Error(ErrorCode::unavailable, fmt::format("{} has not taken up its work yet: try again", who_.name));
+    return Error(ErrorCode::unavailable,
+                 fmt::format("pipeline {} is still starting. Hint: retry in a few seconds", who_.name));
   return {};
 }
 
 Result<std::string> Program::snapshot() {
-  if (!is_resumed_) return Error(ErrorCode::unavailable, fmt::format("{} has not taken up its work yet", who_.name));
+  if (!is_resumed_)
+    return Error(ErrorCode::unavailable,
+                 fmt::format("pipeline {} is still starting. Hint: retry in a few seconds", who_.name));
   VARPULIS_CHECK(claim_for_request(3 * account_->bytes()));
   std::string bytes = instance_->engine().save();
   // The caller makes base64, JSON and an answer of it.

@@ -17,12 +17,13 @@ Result<void> Program::save_last() {
   ends_soon_ = true;
   if (!wait_to_save_last()) {
     return Error(ErrorCode::limit_exceeded,
-                 "there is too little memory for its last checkpoint: it goes on from an older one, and nothing that was "
-                 "accepted is lost");
+                 "not enough memory for the final checkpoint; the pipeline will resume from an older one, and no "
+                 "accepted event is lost");
   }
   VARPULIS_TRY(live::Instance::Closed closed, instance_->stop());
   if (!closed.is_saved)
-    return Error(ErrorCode::unavailable, "its last checkpoint was not saved: it goes on from an older one");
+    return Error(ErrorCode::unavailable,
+                 "the final checkpoint was not saved; the pipeline will resume from an older one");
   const MutexLock lock(mutex_);
   undelivered_ = std::move(closed.kept);
   undelivered_.insert(undelivered_.end(), closed.kept_alerts.begin(), closed.kept_alerts.end());

@@ -11,8 +11,9 @@ constexpr std::int64_t rows_patience = ns_per_s;  // of a handover; what has not
 Result<void> Program::check_running() const {
   if (state_ == State::running) return {};
   if (state_ == State::stopped)
-    return Error(ErrorCode::unavailable, fmt::format("{} does not run: {}", who_.name, failure()));
-  return Error(ErrorCode::unavailable, fmt::format("{} has not taken up its work yet: try again", who_.name));
+    return Error(ErrorCode::unavailable, fmt::format("pipeline {} is not running: {}", who_.name, failure()));
+  return Error(ErrorCode::unavailable,
+               fmt::format("pipeline {} is still starting. Hint: retry in a few seconds", who_.name));
 }
 
 Result<std::uint64_t> Program::position() {

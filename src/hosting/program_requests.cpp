@@ -14,10 +14,14 @@ constexpr std::int64_t checkpoint_margin = 100 * ns_per_ms;
 std::optional<Error> Program::refusal() const {
   if (failure_) return failure_;
   if (std::optional<Error> lack = lack_of_room()) return lack;
-  if (is_replaced_) return Error(ErrorCode::unavailable, fmt::format("{} is being changed: try again", who_.name));
+  if (is_replaced_)
+    return Error(ErrorCode::unavailable,
+                 fmt::format("pipeline {} is being updated. Hint: retry in a few seconds", who_.name));
   if (requests_.size() < requests_max && instance_->intake()->has_room()) return std::nullopt;
-  return Error(ErrorCode::limit_exceeded,
-               fmt::format("{} has not kept up with what it got: try again later", who_.name));
+  return Error(
+      ErrorCode::limit_exceeded,
+      fmt::format("the input queue of pipeline {} is full. Hint: retry with backoff, or send events more slowly",
+                  who_.name));
 }
 
 void Program::take(const std::vector<std::string_view>& events, std::function<void(Result<Taken>)> done,

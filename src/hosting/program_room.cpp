@@ -93,8 +93,9 @@ bool Program::may_load() {
   if (const std::optional<std::uint64_t> then = MemoryWatch::noted_limit(who_.folder)) {
     if (limit <= *then) {
       const std::string message = fmt::format(
-          "the server ran out of its {} MB of memory in one step of this pipeline: deploy a changed version "
-          "of it, or give the server more",
+          "the server exhausted its {} MB of memory while this pipeline was processing one batch. Hint: deploy a "
+          "program that needs less memory, "
+          "or give the server more",
           *then >> 20U);
       account_->leave_out({.code = "out_of_memory", .message = message, .limit_bytes = *then});
       return false;
@@ -145,10 +146,10 @@ void Program::estimate_state(bool is_at_rest) {
     if (most < bytes) largest.clear();
     bytes = most = scale_.bytes();
   }
-  add("the keys of requests", instance_->intake()->key_bytes());
+  add("the cache of idempotency keys", instance_->intake()->key_bytes());
   {
     const MutexLock lock(mutex_);
-    if (!requests_.empty()) add("the answer to one request", answer_factor * requests_.front().answer.results.size());
+    if (!requests_.empty()) add("the response to one request", answer_factor * requests_.front().answer.results.size());
   }
   account_->note(bytes, std::move(largest));
 }
@@ -187,9 +188,11 @@ void Program::drop_state() {
 /// They came just before the disk was found full. Parts of them may be in the journal, so they are not taken back.
 void Program::refuse_stuck_requests() {
   if (surroundings_.disk == nullptr || !surroundings_.disk->is_journal_full()) return;
-  const Error in_doubt(ErrorCode::unavailable,
-                       "the disk of the server ran full during this request: its events are not acknowledged, and may "
-                       "be taken when there is room; sent again, they may count twice");
+  const Error in_doubt(
+      ErrorCode::unavailable,
+      "the server's disk filled up during this request. The events were not acknowledged but may still be processed "
+      "when space "
+      "is available. Hint: resend them with their original Idempotency-Key; without one, they may be duplicated");
   for (Request& request : take_requests()) request.done(in_doubt);
 }
 

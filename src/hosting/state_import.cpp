@@ -11,15 +11,16 @@ namespace varpulis::hosting {
 namespace {
 
 Error wrong_piece(std::string_view what) {
-  return {ErrorCode::invalid_data, fmt::format("the state that came is damaged: {}", what)};
+  return {
+      ErrorCode::invalid_data,
+      fmt::format("the received pipeline state is corrupt: {}. Hint: retry the move, or restore another backup", what)};
 }
 
 Result<std::uint64_t> number_of_piece(std::string_view text) {
   constexpr std::uint64_t most = std::uint64_t{1} << 62U;
   std::uint64_t number = 0;
   const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (failure != std::errc() || end != text.data() + text.size() || number > most)
-    return wrong_piece("a number is none");
+  if (failure != std::errc() || end != text.data() + text.size() || number > most) return wrong_piece("invalid number");
   return number;
 }
 
@@ -122,7 +123,8 @@ class LocalImport final : public StateImport {
     if (const std::uint64_t most = place_.host.memory().limits().server; checkpoint_.size > most) {
       return Error(
           ErrorCode::limit_exceeded,
-          fmt::format("its checkpoint is larger than the {} MB of memory of this server (--max-memory)", most >> 20U));
+          fmt::format("the checkpoint is larger than this server's memory limit of {} MB. Hint: increase --max-memory",
+                      most >> 20U));
     }
     return checkpoint_.append(*disk_, checkpoints_.path(1), bytes);
   }
@@ -140,7 +142,7 @@ class LocalImport final : public StateImport {
 
   [[nodiscard]] Result<void> renew_checkpoint() {
     VARPULIS_TRY(const Renewal renewal, renew_row_numbers(checkpoints_));
-    if (renewal == Renewal::no_checkpoint) return wrong_piece("its checkpoint cannot be read");
+    if (renewal == Renewal::no_checkpoint) return wrong_piece("the checkpoint is unreadable");
     return renewal == Renewal::saved ? disk_->remove(checkpoints_.path(1)) : Result<void>();
   }
 
@@ -150,7 +152,10 @@ class LocalImport final : public StateImport {
     VARPULIS_TRY(const auto appended, journal_.append(program_.number, kind, std::span(&bytes, 1)));
     if (!appended) return DiskRoom::refusal();
     // The standby has asked a lookup itself, whose answer the program had no room to keep.
-    if (appended->number != next_entry_++) return Error(ErrorCode::unavailable, "the journal lacks answers: try again");
+    if (appended->number != next_entry_++)
+      return Error(ErrorCode::unavailable,
+                   "lookup results are missing from the transferred journal. Hint: "
+                   "retry the move");
     return {};
   }
 
@@ -175,7 +180,7 @@ class LocalImport final : public StateImport {
   }
 
   [[nodiscard]] Result<void> follow(std::uint64_t position) {
-    if (purpose_ != Purpose::move) return wrong_piece("it is of a move");
+    if (purpose_ != Purpose::move) return wrong_piece("found data that is valid only in a move");
     if (!standby_) {
       VARPULIS_TRY(standby_,
                    place_.host.start(program_.owner, program_.id, program_.name, program_.number, program_.plan,
@@ -212,19 +217,20 @@ Result<void> PieceCheck::accept(PieceKind kind, std::string_view bytes) {
   constexpr std::size_t identity_digits_max = 16;
   const bool is_early = kind <= PieceKind::journal;
   const bool is_in_order = last_ && *last_ != PieceKind::end && is_early == (*last_ < PieceKind::journal);
-  if (kind == PieceKind::identity ? last_.has_value() : !is_in_order) return wrong_piece("its pieces are out of order");
+  if (kind == PieceKind::identity ? last_.has_value() : !is_in_order) return wrong_piece("chunks are out of order");
   last_ = kind;
-  if (kind < PieceKind::identity || kind > PieceKind::end) return wrong_piece("a piece is of no known kind");
+  if (kind < PieceKind::identity || kind > PieceKind::end) return wrong_piece("unknown chunk type");
   if (kind == PieceKind::identity && (bytes.empty() || bytes.size() > identity_digits_max ||
                                       bytes.find_first_not_of("0123456789abcdef") != std::string_view::npos))
-    return wrong_piece("its identity is none");
+    return wrong_piece("invalid state id");
   if (kind == PieceKind::journal || kind == PieceKind::position) { VARPULIS_TRY(number_, number_of_piece(bytes)); }
-  if (kind == PieceKind::entry && bytes.empty()) return wrong_piece("an entry of its journal is empty");
+  if (kind == PieceKind::entry && bytes.empty()) return wrong_piece("empty journal entry");
   if (kind == PieceKind::entry && !live::is_well_formed(static_cast<std::uint8_t>(bytes.front()), bytes.substr(1)))
-    return wrong_piece("an entry of its journal cannot be read");
+    return wrong_piece("malformed journal entry");
   if (kind == PieceKind::letters_anew) letters_bytes_ = 0;
   if (kind != PieceKind::letters) return {};
-  if (letters_bytes_ > 2 * codec::DeadLetterFile::state_bytes_max) return wrong_piece("it has too many dead letters");
+  if (letters_bytes_ > 2 * codec::DeadLetterFile::state_bytes_max)
+    return wrong_piece("the dead-letter queue exceeds its size limit");
   letters_bytes_ += bytes.size();
   return {};
 }

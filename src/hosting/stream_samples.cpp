@@ -26,8 +26,11 @@ std::string sampled_row(ShownEvent event) {
 
 Result<Sample> StreamSamples::ask(const std::string& name, std::int64_t now) {
   if (is_wanted(now) && wanted_.size() >= names_max && !wanted_.contains(name)) {
-    return Error(ErrorCode::limit_exceeded,
-                 fmt::format("{} streams of this pipeline are being looked at: try again in a minute", names_max));
+    return Error(
+        ErrorCode::limit_exceeded,
+        fmt::format(
+            "{} streams of this pipeline are already being sampled, which is the limit. Hint: retry in a minute",
+            names_max));
   }
   Wanted& wanted = wanted_[name];
   wanted.until = now + interest;
