@@ -2,6 +2,7 @@
 
 #include <charconv>
 
+#include "base/display_width.h"
 #include "base/mutex.h"
 #include "tenancy/lines_backwards.h"
 
@@ -115,9 +116,13 @@ struct AuditLog::State {
     if (!newest || files.rbegin()->second + line.size() >= limits.file_bytes_max) {
       VARPULIS_CHECK(begin_file());
       if (const std::size_t removed = trim(); removed > 0) {
-        VARPULIS_CHECK(write(to_json({.at = entry.at, .actor = "varpulis", .action = "audit_trim", .target = folder,
-                                      .detail = fmt::format("the {} oldest files were removed: all together have at most {} bytes", removed,
-                                                            limits.bytes_max)})));
+        VARPULIS_CHECK(
+            write(to_json({.at = entry.at,
+                           .actor = "varpulis",
+                           .action = "audit_trim",
+                           .target = folder,
+                           .detail = fmt::format("removed the {} oldest files to keep the audit log within {} bytes",
+                                                 removed, limits.bytes_max)})));
       }
     }
     return write(std::move(line));
@@ -190,7 +195,11 @@ Result<AuditPage> AuditLog::read(const AuditFilter& filter, std::size_t entries_
     const std::size_t dot = from.find('.');
     const std::optional<std::uint64_t> number = number_of(from.substr(0, dot));
     const std::optional<std::uint64_t> end = dot == std::string_view::npos ? std::nullopt : number_of(from.substr(dot + 1));
-    if (!number || !end) return Error(ErrorCode::invalid_argument, "this is no place in the audit log: take the one that the page before names");
+    if (!number || !end)
+      return Error(ErrorCode::invalid_argument,
+                   fmt::format("invalid audit log cursor \"{}\". Hint: pass the `next` value "
+                               "returned with the previous page",
+                               one_line(from.substr(0, 64))));
     files.erase(files.upper_bound(*number), files.end());
     if (const auto last = files.find(*number); last != files.end()) last->second = std::min(last->second, *end);
   }

@@ -2,6 +2,7 @@
 #include <set>
 
 #include "base/code_point.h"
+#include "base/display_width.h"
 #include "tenancy/contents.h"
 #include "tenancy/limits.h"
 #include "tenancy/move_changes.h"
@@ -12,25 +13,32 @@ namespace {
 
 using Changes = std::vector<Change>;
 
-Error no_such(std::string_view what, std::string_view id) { return {ErrorCode::not_found, fmt::format("there is no {} '{}'", what, id)}; }
+Error no_such(std::string_view what, std::string_view id) {
+  return {ErrorCode::not_found, fmt::format("{} '{}' not found", what, id)};
+}
 
 /// Ids also name folders.
 Result<void> check_id(std::string_view id) {
   const auto is_plain = [](char c) { return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '-' || c == '_'; };
   if (!id.empty() && id.size() <= id_bytes_max && std::ranges::all_of(id, is_plain)) return {};
-  return Error(ErrorCode::invalid_argument, fmt::format("an id has 1 to {} letters, digits, '-' and '_'", id_bytes_max));
+  return Error(ErrorCode::invalid_argument,
+               fmt::format("an id must consist of 1 to {} letters, digits, '-' and '_', got '{}'", id_bytes_max,
+                           one_line(id.substr(0, 2 * id_bytes_max))));
 }
 
 /// One line of characters.
 Result<void> check_line(std::string_view what, std::string_view text) {
   if (text.size() > name_bytes_max) {
-    return Error(ErrorCode::limit_exceeded, fmt::format("{} has {} bytes; the most is {}", what, text.size(), name_bytes_max));
+    return Error(ErrorCode::limit_exceeded,
+                 fmt::format("{} is too long: {} bytes, but the limit is {}", what, text.size(), name_bytes_max));
   }
   for (std::string_view rest = text; !rest.empty();) {
     const CodePoint point = first_code_point(rest);
     const bool is_control = point.value < 0x20 || (point.value >= 0x7f && point.value < 0xa0);
     if (is_control || (point.value == 0xfffd && point.bytes == 1)) {
-      return Error(ErrorCode::invalid_argument, fmt::format("{} has a byte in it that is no character", what));
+      return Error(
+          ErrorCode::invalid_argument,
+          fmt::format("{} contains a control character or invalid UTF-8. Hint: use only printable characters", what));
     }
     rest.remove_prefix(point.bytes);
   }
@@ -38,20 +46,21 @@ Result<void> check_line(std::string_view what, std::string_view text) {
 }
 
 Result<void> check_name(std::string_view what, std::string_view text) {
-  if (text.empty()) return Error(ErrorCode::invalid_argument, fmt::format("{} is empty", what));
+  if (text.empty()) return Error(ErrorCode::invalid_argument, fmt::format("{} must not be empty", what));
   return check_line(what, text);
 }
 
 Result<void> check_text(std::string_view what, std::string_view text) {
   if (text.size() <= text_bytes_max) return {};
-  return Error(ErrorCode::limit_exceeded, fmt::format("{} has {} bytes; the most is {}", what, text.size(), text_bytes_max));
+  return Error(ErrorCode::limit_exceeded,
+               fmt::format("{} is too long: {} bytes, but the limit is {}", what, text.size(), text_bytes_max));
 }
 
 template <typename Record>
 Result<void> check_new(std::string_view what, const std::string& id, const Table<Record>& table) {
   VARPULIS_CHECK(check_id(id));
   if (!table.find(id)) return {};
-  return Error(ErrorCode::already_exists, fmt::format("there is a {} '{}' already", what, id));
+  return Error(ErrorCode::already_exists, fmt::format("{} '{}' already exists", what, id));
 }
 
 /// Replaces a value by what a command names.
@@ -73,7 +82,10 @@ struct Decision {
   Result<Changes> operator()(const AddTenant& command) const {
     const Tenant& tenant = command.tenant;
     VARPULIS_CHECK(check_new_tenant(tenant));
-    if (command.key.tenant != tenant.id) return Error(ErrorCode::invalid_argument, "the first key of a tenant belongs to another one");
+    if (command.key.tenant != tenant.id)
+      return Error(ErrorCode::invalid_argument,
+                   "the initial API key of the new tenant belongs to another "
+                   "tenant. Hint: report this as a bug");
     VARPULIS_CHECK(check_key(command.key, command.key_hash));
     return Changes{std::make_shared<const Tenant>(tenant), std::make_shared<const StoredKey>(command.key, command.key_hash)};
   }
@@ -122,7 +134,8 @@ struct Decision {
         if (ended != 0 && (first == nullptr || ended < ended_at(*first, key.created_at))) first = other.get();
       }
       if (first == nullptr) {
-        return Error(ErrorCode::limit_exceeded, fmt::format("the tenant has {} valid keys, the most there can be: revoke one", keys_max));
+        return Error(ErrorCode::limit_exceeded,
+                     fmt::format("the tenant has reached its limit of {} active API keys. Hint: revoke one", keys_max));
       }
       changes.emplace_back(Removed<StoredKey>{first->id});
     }
@@ -171,15 +184,18 @@ struct Decision {
 
   Result<Changes> operator()(const AddDeparture& command) const {
     VARPULIS_CHECK(check_new("move", command.move.id, now.moves));
-    VARPULIS_CHECK(check_line("the address of the other server", command.move.target));
+    VARPULIS_CHECK(check_line("the URL of the peer server", command.move.target));
     return departure_changes(command.move, now);
   }
 
   Result<Changes> operator()(const AddArrival& command) const {
     VARPULIS_CHECK(check_new("move", command.move.id, now.moves));
-    VARPULIS_CHECK(check_line("the address of the other server", command.move.target));
-    if (command.versions.size() > versions_kept) return Error(ErrorCode::invalid_argument, "it has too many versions");
-    for (const Version& version : command.versions) VARPULIS_CHECK(check_text("a version", version.source));
+    VARPULIS_CHECK(check_line("the URL of the peer server", command.move.target));
+    if (command.versions.size() > versions_kept)
+      return Error(ErrorCode::invalid_argument,
+                   fmt::format("the incoming pipeline has {} versions, but the limit is {}", command.versions.size(),
+                               versions_kept));
+    for (const Version& version : command.versions) VARPULIS_CHECK(check_text("a program version", version.source));
     Move move = command.move;
     VARPULIS_TRY(move.program, admitted(move.program));
     return arrival_changes(std::move(move), command.versions, now);
@@ -217,7 +233,8 @@ struct Decision {
     VARPULIS_CHECK(check_new("user", user.id, now.users));
     VARPULIS_CHECK(check_user(user));
     if (now.users.of(user.tenant).size() >= users_max) {
-      return Error(ErrorCode::limit_exceeded, fmt::format("the tenant has {} users, the most there can be: remove one", users_max));
+      return Error(ErrorCode::limit_exceeded,
+                   fmt::format("the tenant has reached its limit of {} users. Hint: remove one", users_max));
     }
     return Changes{std::make_shared<const User>(user)};
   }
@@ -277,7 +294,8 @@ struct Decision {
       if (!now.tenants.find(record.tenant)) return no_such("tenant", record.tenant);
       if (!before && table.of(record.tenant).size() >= cluster_records_max)
         return Error(ErrorCode::limit_exceeded,
-                     fmt::format("the tenant has {} of them, the most there can be: remove one", cluster_records_max));
+                     fmt::format("the tenant has reached its limit of {} objects of this kind. Hint: remove one",
+                                 cluster_records_max));
     }
     return Changes{std::make_shared<const Record>(std::move(record))};
   }
@@ -291,7 +309,7 @@ struct Decision {
   Result<Changes> operator()(const Remove<Machine>& command) const { return placement_changes(command, now); }
   Result<Changes> operator()(const DrainMachine& command) const { return placement_changes(command, now); }
   Result<Changes> operator()(const AddPlacement& command) const {
-    VARPULIS_CHECK(check_line("the affinity of the pipeline", command.affinity));
+    VARPULIS_CHECK(check_line("the worker affinity", command.affinity));
     return placement_changes(command, now);
   }
   Result<Changes> operator()(const Place& command) const { return placement_changes(command, now); }
@@ -305,21 +323,21 @@ struct Decision {
     std::string id = machine.id;
     std::ranges::replace(id, '.', '-');  // of the names of hosts
     VARPULIS_CHECK(check_id(id));
-    VARPULIS_CHECK(check_name("the address of the worker", machine.address));
-    VARPULIS_CHECK(check_line("the list of its labels", machine.labels));
-    return check_line("its release, with its disk,", machine.release + machine.disk);
+    VARPULIS_CHECK(check_name("the worker address", machine.address));
+    VARPULIS_CHECK(check_line("the worker's label list", machine.labels));
+    return check_line("the worker's version and disk id", machine.release + machine.disk);
   }
   static Result<void> check(const Group& group) {
-    VARPULIS_CHECK(check_name("the name of the group", group.name));
-    return check_text("the group", group.layout);
+    VARPULIS_CHECK(check_name("the group name", group.name));
+    return check_text("the group definition", group.layout);
   }
   static Result<void> check(const Connector& connector) {
     VARPULIS_CHECK(check_id(connector.name));
-    return check_text("the connector", connector.parameters + connector.description);
+    return check_text("the connector definition", connector.parameters + connector.description);
   }
   static Result<void> check(const Model& model) {
     VARPULIS_CHECK(check_id(model.name));
-    return check_text("the description of the model", model.format + model.inputs + model.outputs + model.description);
+    return check_text("the model description", model.format + model.inputs + model.outputs + model.description);
   }
 
   [[nodiscard]] Result<void> check_new_tenant(const Tenant& tenant) const {
@@ -339,14 +357,14 @@ struct Decision {
     VARPULIS_CHECK(check_program(program));
     const std::size_t programs = tenant->quota.programs_max == 0 ? 0 : programs_of_family(program.tenant);
     if (tenant->quota.programs_max != 0 && !is_copy(program.id) && programs >= tenant->quota.programs_max) {
-      return Error(
-          ErrorCode::limit_exceeded,
-          fmt::format("the tenant has {} pipelines, and its quota allows {}: remove one, or ask for a higher quota",
-                      programs, tenant->quota.programs_max));
+      return Error(ErrorCode::limit_exceeded, fmt::format("the tenant has {} pipelines, and its quota allows {}. Hint: "
+                                                          "remove one, or ask an administrator for a higher quota",
+                                                          programs, tenant->quota.programs_max));
     }
     if (now.next_program > std::numeric_limits<std::uint32_t>::max()) {
       return Error(ErrorCode::limit_exceeded,
-                   "there have been as many pipelines as the journal has numbers: begin a new state folder");
+                   "the server has run out of journal ids for new pipelines. Hint: back up the server and restore into "
+                   "a new --state-dir");
     }
     program.number = static_cast<std::uint32_t>(now.next_program);
     return program;
@@ -401,40 +419,48 @@ struct Decision {
     const std::string_view family = family_of(sub_tenant);
     if (!now.tenants.find(family)) return no_such("tenant", family);
     if (sub_tenants_of(family).size() < sub_tenants_max) return {};
-    return Error(ErrorCode::limit_exceeded, fmt::format("the tenant has {} sub-tenants, the most there can be: remove one", sub_tenants_max));
+    return Error(ErrorCode::limit_exceeded,
+                 fmt::format("the tenant has reached its limit of {} sub-tenants. Hint: remove one", sub_tenants_max));
   }
 
-  static Error own_name_is_taken() { return {ErrorCode::already_exists, fmt::format("the name '{}' is that of the server's own tenant, and stays with it", own_tenant_name)}; }
+  static Error own_name_is_taken() {
+    return {ErrorCode::already_exists, fmt::format("the name '{}' is reserved for the server's own tenant, which "
+                                                   "cannot be renamed. Hint: give other tenants a different name",
+                                                   own_tenant_name)};
+  }
 
   static Result<void> check_tenant(const Tenant& tenant) {
-    VARPULIS_CHECK(check_name("the name of the tenant", tenant.name));
-    return check_line("the tier of the tenant", tenant.tier);
+    VARPULIS_CHECK(check_name("the tenant name", tenant.name));
+    return check_line("the tenant tier", tenant.tier);
   }
 
   Result<void> check_key(const Key& key, const std::string& hash) const {
     constexpr std::size_t hash_digits = 64;
     VARPULIS_CHECK(check_new("key", key.id, now.keys));
-    VARPULIS_CHECK(check_line("the name of the key", key.name));
-    VARPULIS_CHECK(check_line("the beginning of the key", key.prefix));
-    if (hash.size() != hash_digits) return Error(ErrorCode::invalid_argument, "the hash of a key has 64 digits");
+    VARPULIS_CHECK(check_line("the key name", key.name));
+    VARPULIS_CHECK(check_line("the key prefix", key.prefix));
+    if (hash.size() != hash_digits)
+      return Error(ErrorCode::invalid_argument,
+                   fmt::format("an API key hash must have 64 digits, got {}", hash.size()));
     // Also of one that is revoked: a client still using it must not get in as its new owner.
     if (!now.keys_by_hash.contains(hash)) return {};
-    return Error(ErrorCode::already_exists, "this key is in use, or was: take another one");
+    return Error(ErrorCode::already_exists, "this API key is already in use or was revoked. Hint: choose another key");
   }
 
   static Result<void> check_program(const Program& program) {
-    VARPULIS_CHECK(check_name("the name of the pipeline", program.name));
+    VARPULIS_CHECK(check_name("the pipeline name", program.name));
     VARPULIS_CHECK(check_text("the program", program.source));
     return check_text("the reason why the pipeline stopped", program.reason);
   }
 
   Result<void> check_user(const User& user) const {
-    VARPULIS_CHECK(check_name("the name of the user", user.name));
-    VARPULIS_CHECK(check_line("the mail address of the user", user.email));
-    VARPULIS_CHECK(check_text("the hash of the password", user.password_hash));
+    VARPULIS_CHECK(check_name("the username", user.name));
+    VARPULIS_CHECK(check_line("the email address", user.email));
+    VARPULIS_CHECK(check_text("the password hash", user.password_hash));
     const auto same_name = now.user_ids.find(user.name);
     if (same_name == now.user_ids.end() || same_name->second == user.id) return {};
-    return Error(ErrorCode::already_exists, fmt::format("there is a user '{}' already", user.name));
+    return Error(ErrorCode::already_exists,
+                 fmt::format("user '{}' already exists. Hint: choose another name", user.name));
   }
 };
 

@@ -19,7 +19,9 @@ bool is_inside(std::string_view path, std::string_view folder) {
 
 Result<std::string> confined_path(const std::string& folder, std::string_view path) {
   const Error refused(ErrorCode::permission_denied,
-                      "a program of a server uses files of its own folder only: name one by a path without '..', links out of it, or '/' in front");
+                      "the path is not inside the tenant's file directory. Hint: use a relative path without '..' or "
+                      "symbolic links that leave "
+                      "the directory");
   if (path.empty() || path.starts_with('/') || path.find('\0') != std::string_view::npos) return refused;
   const std::string root = resolved(folder);
   std::string place = root.empty() ? folder : root;

@@ -9,20 +9,28 @@ namespace {
 
 Error database_error(sqlite3* database, int code) {
   const char* const file = database != nullptr ? ::sqlite3_db_filename(database, "main") : nullptr;
-  const std::string name = file != nullptr && *file != '\0' ? file : "the database in memory";
+  const std::string name = file != nullptr && *file != '\0' ? file : "the in-memory database";
   const std::string text = database != nullptr ? ::sqlite3_errmsg(database) : ::sqlite3_errstr(code);
   switch (code & 0xff) {
     case SQLITE_BUSY:
-    case SQLITE_LOCKED: return {ErrorCode::unavailable, fmt::format("{} is in use by another process: end it first", name)};
-    case SQLITE_FULL: return {ErrorCode::unavailable, fmt::format("there is no room for changes of {}: make some on its disk", name)};
+    case SQLITE_LOCKED:
+      return {ErrorCode::unavailable,
+              fmt::format("{} is in use by another process. Hint: stop that process first", name)};
+    case SQLITE_FULL:
+      return {ErrorCode::unavailable,
+              fmt::format("cannot write to {}: the disk is full. Hint: free up disk space", name)};
     case SQLITE_READONLY:
-    case SQLITE_PERM: return {ErrorCode::permission_denied, fmt::format("{} may not be written: {}", name, text)};
+    case SQLITE_PERM:
+      return {ErrorCode::permission_denied,
+              fmt::format("cannot write to {}: {}. Hint: check the permissions of the file and its "
+                          "directory",
+                          name, text)};
     case SQLITE_CORRUPT:
     case SQLITE_NOTADB:
-      return {ErrorCode::invalid_data, fmt::format("{} is damaged, or no database of a server: {}", name, text)};
+      return {ErrorCode::invalid_data, fmt::format("{} is corrupt or is not a Varpulis database: {}", name, text)};
     case SQLITE_CONSTRAINT:
     case SQLITE_ERROR: return {ErrorCode::internal, fmt::format("{}: {}", name, text)};
-    default: return {ErrorCode::io, fmt::format("{} cannot be read or written: {}", name, text)};
+    default: return {ErrorCode::io, fmt::format("cannot read or write {}: {}", name, text)};
   }
 }
 

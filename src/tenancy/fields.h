@@ -110,7 +110,10 @@ Result<void> get_field(Field& field, From& from) {
   } else {
     std::uint64_t number = 0;
     VARPULIS_CHECK(from.get(number));
-    if (number > greatest<Field>()) return Error(ErrorCode::invalid_data, fmt::format("{} is more than this field can be", number));
+    if (number > greatest<Field>())
+      return Error(ErrorCode::invalid_data, fmt::format("corrupt metadata record: value {} is out of range. Hint: "
+                                                        "restore a backup",
+                                                        number));
     field = static_cast<Field>(number);
     return {};
   }

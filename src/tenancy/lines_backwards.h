@@ -42,7 +42,8 @@ class LinesBackwards {
     const auto more = static_cast<std::size_t>(std::min<std::uint64_t>(begin_, std::max(block_bytes, size)));
     std::string text(more, '\0');
     VARPULIS_TRY(const std::size_t got, file_.read(begin_ - more, text));
-    if (got != more) return Error(ErrorCode::invalid_data, "a file became shorter while it was read");
+    if (got != more)
+      return Error(ErrorCode::invalid_data, "an audit log file was truncated while being read. Hint: retry");
     text.append(text_, 0, size);
     text_ = std::move(text);
     begin_ -= more;

@@ -69,11 +69,14 @@ Result<void> migrate(Database& database, std::size_t schema) {
   VARPULIS_TRY(const std::int64_t objects, database.number("SELECT count(*) FROM sqlite_schema"));
   VARPULIS_TRY(const std::int64_t found, database.number("PRAGMA user_version"));
   if (owner != application && (owner != 0 || objects != 0 || found != 0)) {
-    return Error(ErrorCode::invalid_data, "the file is a database of something else than tenants: name another one");
+    return Error(ErrorCode::invalid_data,
+                 "the database file is not a Varpulis metadata store. Hint: use another --state-dir");
   }
   if (found < 0 || static_cast<std::size_t>(found) > steps.size()) {
     return Error(ErrorCode::version_mismatch,
-                 fmt::format("the database of tenants has schema {}, of a newer release; this one knows {}: update it", found, steps.size()));
+                 fmt::format("the metadata store has schema version {} from a newer release, but this release supports "
+                             "up to {}. Hint: upgrade Varpulis",
+                             found, steps.size()));
   }
   // Only now: another program's file stays as it is.
   VARPULIS_CHECK(database.execute("PRAGMA journal_mode = WAL"));
@@ -82,7 +85,7 @@ Result<void> migrate(Database& database, std::size_t schema) {
                                                            steps[next], application, next + 1));
     if (done) continue;
     (void)database.execute("ROLLBACK");
-    return Error(done.error()).during(fmt::format("bringing the database of tenants to schema {}", next + 1));
+    return Error(done.error()).during(fmt::format("migrating the metadata store to schema version {}", next + 1));
   }
   return {};
 }

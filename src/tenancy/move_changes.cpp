@@ -10,8 +10,12 @@ using MoveState = Move::State;
 
 Result<Move> move_in_state(const std::string& id, MoveState state, const Contents& now) {
   const std::shared_ptr<const Move> move = now.moves.find(id);
-  if (!move) return Error(ErrorCode::not_found, fmt::format("there is no move '{}'", id));
-  if (move->state != state) return Error(ErrorCode::unavailable, "the move was decided otherwise meanwhile");
+  if (!move)
+    return Error(ErrorCode::not_found, fmt::format("move '{}' not found. Hint: `varpulis moves` lists the moves", id));
+  if (move->state != state)
+    return Error(ErrorCode::unavailable,
+                 "the state of the move changed during the request. Hint: check `varpulis moves` "
+                 "before you retry");
   return *move;
 }
 
@@ -30,7 +34,7 @@ void forget_earlier_moves(const Move& arrival, const Contents& now, std::vector<
 
 Result<std::vector<Change>> departure_changes(Move move, const Contents& now) {
   const std::shared_ptr<const Program> program = now.programs.find(move.program.id);
-  if (!program) return Error(ErrorCode::not_found, fmt::format("there is no pipeline '{}'", move.program.id));
+  if (!program) return Error(ErrorCode::not_found, fmt::format("pipeline '{}' not found", move.program.id));
   move.tenant = program->tenant;
   move.program = *program;
   move.program.source.clear();
@@ -40,7 +44,10 @@ Result<std::vector<Change>> departure_changes(Move move, const Contents& now) {
   for (const std::shared_ptr<const Move>& each : now.moves.of(move.tenant)) {
     if (each->program.id != program->id) continue;
     if (each->state == MoveState::leaving)
-      return Error(ErrorCode::already_exists, fmt::format("{} is on its way to {}", program->name, each->target));
+      return Error(ErrorCode::already_exists,
+                   fmt::format("pipeline {} is already moving to {}. Hint: wait, or cancel that move with `varpulis "
+                               "moves --remove`",
+                               program->name, each->target));
     move.generation = std::max(move.generation, each->generation + 1);
     if (each->state == MoveState::called_off) changes.emplace_back(Removed<Move>{each->id});
   }
@@ -54,8 +61,10 @@ Result<std::vector<Change>> arrival_changes(Move move, const std::vector<Version
   const std::string id = move.program.id;
   for (const std::shared_ptr<const Move>& each : now.moves.beginning_with({})) {
     if (each->program.id != id || !each->has_state()) continue;
-    return Error(ErrorCode::already_exists,
-                 fmt::format("this server has a state of the pipeline '{}' from another move", id));
+    return Error(ErrorCode::already_exists, fmt::format("this server still holds state of pipeline '{}' from another "
+                                                        "move. Hint: check `varpulis moves`, and retry when that "
+                                                        "move is finished or removed",
+                                                        id));
   }
   move.tenant = move.program.tenant;
   move.state = MoveState::arriving;
@@ -63,7 +72,8 @@ Result<std::vector<Change>> arrival_changes(Move move, const std::vector<Version
   std::uint64_t number = 0;
   for (Version version : versions) {
     if (version.number <= std::exchange(number, version.number) || number >= INT64_MAX / 2)
-      return Error(ErrorCode::invalid_argument, "the versions of the pipeline are out of order");
+      return Error(ErrorCode::invalid_argument,
+                   "the version history of the incoming pipeline is corrupt: versions are out of order");
     version.program = id;
     changes.emplace_back(std::make_shared<const Version>(std::move(version)));
   }
@@ -76,7 +86,8 @@ Result<std::vector<Change>> move_changes(const ChangeMove& command, const Conten
   std::vector<Change> changes;
   if (is(MoveState::leaving, MoveState::moved)) {
     const std::shared_ptr<const Program> program = now.programs.find(move.program.id);
-    if (!program) return Error(ErrorCode::not_found, fmt::format("{} was removed meanwhile", move.program.name));
+    if (!program)
+      return Error(ErrorCode::not_found, fmt::format("pipeline {} was removed during the move", move.program.name));
     move.program = *program;
     // In a cluster, a new generation makes the worker drop the suspended pipeline instead of resuming it.
     if (const auto placed = now.placements.find(placement_id(program->id, program->number));
@@ -93,7 +104,8 @@ Result<std::vector<Change>> move_changes(const ChangeMove& command, const Conten
   } else if (is(MoveState::moved, MoveState::called_off) || is(MoveState::confirmed, MoveState::called_off)) {
     changes.emplace_back(std::make_shared<const Program>(move.program));
   } else if (!is(MoveState::leaving, MoveState::called_off) && !is(MoveState::moved, MoveState::confirmed)) {
-    return Error(ErrorCode::invalid_argument, "no move goes from the one state to the other");
+    return Error(ErrorCode::invalid_argument,
+                 "invalid state transition for a move. Hint: check the current state with `varpulis moves`");
   }
   move.state = command.to;
   if (!move.has_state()) move.program.source.clear();

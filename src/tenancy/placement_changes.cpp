@@ -3,18 +3,26 @@
 namespace varpulis::tenancy {
 namespace {
 
-Error no_machine(const std::string& id) { return {ErrorCode::not_found, fmt::format("there is no worker '{}'", id)}; }
-Error outdated() { return {ErrorCode::unavailable, "the pipeline was placed otherwise meanwhile: try again"}; }
+Error no_machine(const std::string& id) {
+  return {ErrorCode::not_found, fmt::format("worker '{}' not found. Hint: `varpulis cluster status` lists "
+                                            "the workers",
+                                            id)};
+}
+Error outdated() {
+  return {ErrorCode::unavailable, "the pipeline's placement changed during the request. Hint: retry"};
+}
 
 Result<Placement> placement_named(const std::string& id, const Contents& now) {
   if (const std::shared_ptr<const Placement> placement = now.placements.find(id)) return *placement;
-  return Error(ErrorCode::not_found, fmt::format("there is no placement '{}'", id));
+  return Error(ErrorCode::not_found, fmt::format("placement '{}' not found; the pipeline may have been removed", id));
 }
 
 /// States share the numbers of programs.
 Result<std::uint32_t> take_state_number(const Contents& now, std::vector<Change>& changes) {
   if (now.next_program > std::numeric_limits<std::uint32_t>::max())
-    return Error(ErrorCode::limit_exceeded, "there have been as many placements as the journal has numbers");
+    return Error(ErrorCode::limit_exceeded,
+                 "the cluster has run out of journal ids for placements. Hint: use `varpulis backup` and `varpulis "
+                 "restore` to migrate to a new cluster");
   changes.emplace_back(NextProgram{now.next_program + 1});
   return static_cast<std::uint32_t>(now.next_program);
 }
@@ -49,7 +57,7 @@ Result<std::vector<Change>> placement_changes(const DrainMachine& command, const
 
 Result<std::vector<Change>> placement_changes(const AddPlacement& command, const Contents& now) {
   const std::shared_ptr<const Program> program = now.program_with_state(command.program);
-  if (!program) return Error(ErrorCode::not_found, fmt::format("there is no pipeline '{}'", command.program));
+  if (!program) return Error(ErrorCode::not_found, fmt::format("pipeline '{}' not found", command.program));
   const std::string id = placement_id(program->id, program->number);
   if (now.placements.find(id)) return std::vector<Change>();
   return std::vector<Change>{std::make_shared<const Placement>(Placement{.id = id,
@@ -82,7 +90,8 @@ Result<std::vector<Change>> placement_changes(const BeginMove& command, const Co
   if (!now.machines.find(command.target)) return no_machine(command.target);
   const bool is_at_rest = placement.target.empty() && !placement.machine.empty() && placement.machine != command.target;
   if (placement.generation != command.generation || !is_at_rest) return outdated();
-  if (placement.has_files) return Error(ErrorCode::invalid_argument, "it uses local files, which stay on its machine");
+  if (placement.has_files)
+    return Error(ErrorCode::invalid_argument, "the pipeline uses local files, so it is pinned to its node");
   std::vector<Change> changes;
   VARPULIS_TRY(placement.target_number, take_state_number(now, changes));
   placement.target = command.target;

@@ -32,7 +32,9 @@ Result<Rights> Rights::parse(std::string_view text) {
     const std::string_view word = without_blanks(text.substr(begin, end - begin));
     const auto* const found = std::ranges::find(right_words, word, &std::pair<std::string_view, Right>::first);
     if (found == right_words.end()) {
-      return Error(ErrorCode::invalid_argument, fmt::format("'{}' is no right of a key: use read, inject, deploy, admin, or * for all", word));
+      return Error(
+          ErrorCode::invalid_argument,
+          fmt::format("unknown API key scope '{}'. Hint: use read, inject, deploy, admin, or * for all", word));
     }
     rights.bits |= static_cast<std::uint8_t>(found->second);
     begin = end + 1;

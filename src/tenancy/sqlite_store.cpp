@@ -52,10 +52,9 @@ Result<void> read_table(Database& database, Contents& into) {
     VARPULIS_CHECK(get_field(*record, rows));
     if constexpr (requires { record->tenant; }) {
       if (!record->tenant.empty() && !into.tenants.find(record->tenant)) {
-        return Error(
-            ErrorCode::invalid_data,
-            fmt::format("the database of tenants has {} of the tenant '{}', which it does not have: restore a copy",
-                        table_of<Record>(), record->tenant));
+        return Error(ErrorCode::invalid_data, fmt::format("the metadata store is inconsistent: table {} refers to the "
+                                                          "missing tenant '{}'. Hint: restore a backup",
+                                                          table_of<Record>(), record->tenant));
       }
     }
     if constexpr (std::same_as<Record, Usage>) into.take(std::move(*record));
@@ -156,8 +155,9 @@ Result<void> SqliteStore::write(const std::vector<Change>& changes) {
   // SQLite has perhaps done so already.
   (void)database_.execute("ROLLBACK");
   if (done.error().code() == ErrorCode::io) {
-    broken_ =
-        Error(ErrorCode::io, done.error().message() + "; nothing is changed any more until the server starts again");
+    broken_ = Error(ErrorCode::io,
+                    done.error().message() +
+                        "; the metadata store is now read-only. Hint: check the disk, then restart the server");
   }
   return done;
 }

@@ -20,7 +20,9 @@ void Writer::add(Command command, Done done) {
   MutexLock lock(mutex_);
   if (waiting_.size() >= waiting_max) {
     lock.unlock();
-    return done(Error(ErrorCode::unavailable, fmt::format("{} changes wait for the disk: try again", waiting_max)));
+    return done(
+        Error(ErrorCode::unavailable,
+              fmt::format("{} metadata changes are already waiting to be written. Hint: retry later", waiting_max)));
   }
   waiting_.push_back({.command = std::move(command), .done = std::move(done)});
   ++added_;
