@@ -30,21 +30,35 @@ bool is_plain_token(std::string_view type) {
 }  // namespace
 
 Result<CompactToken> CompactToken::parse(std::string_view text) {
-  if (text.size() > token_bytes_max) return refused(fmt::format("the token has more than {} bytes", token_bytes_max));
+  if (text.size() > token_bytes_max)
+    return refused(
+        fmt::format("the token exceeds {} bytes. Hint: log in again; if an identity provider issued "
+                    "the token, reduce its claims",
+                    token_bytes_max));
   const std::size_t first = text.find('.'), last = text.rfind('.');
-  if (first == last || text.find('.', first + 1) != last) return refused("the token does not have three parts");
+  if (first == last || text.find('.', first + 1) != last)
+    return refused(
+        "malformed token: expected three parts separated by dots. Hint: send the "
+        "complete token, or log in again");
   std::optional<std::string> header = from_base64(text.substr(0, first), base64_url);
   std::optional<std::string> payload = from_base64(text.substr(first + 1, last - first - 1), base64_url);
   std::optional<std::string> signature = from_base64(text.substr(last + 1), base64_url);
-  if (!header || !payload || !signature) return refused("the token is not written in base64url");
+  if (!header || !payload || !signature)
+    return refused("malformed token: invalid base64url. Hint: send the token unchanged, or log in again");
   const Result<UntrustedJson> fields = UntrustedJson::parse(*header);
-  if (!fields) return refused(fmt::format("the token's header cannot be read: {}", fields.error().message()));
+  if (!fields) return refused(fmt::format("invalid token header: {}. Hint: log in again", fields.error().message()));
   CompactToken token{.algorithm = fields->text_if_any("alg"), .key_id = fields->text_if_any("kid"), .signed_part = text.substr(0, last), .payload = std::move(*payload),
                      .signature = std::move(*signature)};
-  if (token.algorithm.empty()) return refused("the token's header names no algorithm");
-  if (token.signature.empty() || token.algorithm == "none") return refused("the token is not signed");
-  if (fields->has("crit")) return refused("the token's header demands what Varpulis does not know (`crit`)");
-  if (fields->has("typ") && !is_plain_token(fields->text_if_any("typ"))) return refused("the token is for another purpose: its `typ` is not JWT");
+  if (token.algorithm.empty()) return refused("the token header has no `alg`. Hint: log in again");
+  if (token.signature.empty() || token.algorithm == "none")
+    return refused("the token is not signed. Hint: log in to get a signed token");
+  if (fields->has("crit"))
+    return refused(
+        "the token header requires unsupported extensions (`crit`). Hint: configure the issuer not to use them");
+  if (fields->has("typ") && !is_plain_token(fields->text_if_any("typ")))
+    return refused(
+        "wrong token type: `typ` is not JWT. Hint: use the token "
+        "returned at login");
   return token;
 }
 
@@ -56,8 +70,15 @@ std::string signed_token(std::string_view payload, std::string_view secret) {
 }
 
 Result<void> check_signature(const CompactToken& token, std::string_view secret) {
-  if (token.algorithm != "HS256") return refused(fmt::format("the token says that it was signed by {}, and ours are by HS256", token.algorithm));
-  if (!net::is_same_secret(token.signature, hmac(token.signed_part, secret))) return refused("the token was not signed by this server, or was changed");
+  if (token.algorithm != "HS256")
+    return refused(
+        fmt::format("the token is signed with {}, but this server uses HS256. Hint: use a token from "
+                    "/auth/login",
+                    token.algorithm));
+  if (!net::is_same_secret(token.signature, hmac(token.signed_part, secret)))
+    return refused(
+        "invalid token signature: the token was modified or "
+        "was not issued by this server. Hint: log in again");
   return {};
 }
 
@@ -66,11 +87,16 @@ Result<void> check_times(const UntrustedJson& claims, std::chrono::sys_seconds n
   const Result<std::chrono::sys_seconds> expires = claims.date("exp"), issued = claims.date("iat");
   const Result<std::chrono::sys_seconds> begins = claims.has("nbf") ? claims.date("nbf") : std::chrono::sys_seconds{};
   for (const auto* date : {&expires, &issued, &begins}) {
-    if (!*date) return refused(fmt::format("the token does not say when it counts: {}", date->error().message()));
+    if (!*date)
+      return refused(
+          fmt::format("the token has an invalid validity period: {}. Hint: log in again", date->error().message()));
   }
-  if (now >= *expires) return refused("the token has expired: sign in again");
-  if (now + leeway < *issued) return refused("the token is from the future: one of the clocks is wrong");
-  if (now + leeway < *begins) return refused("the token does not count yet");
+  if (now >= *expires) return refused("the token has expired. Hint: log in again");
+  if (now + leeway < *issued)
+    return refused(
+        "the token's issue time is in the future. Hint: synchronize the clocks of the server and the issuer");
+  if (now + leeway < *begins)
+    return refused("the token is not valid yet (`nbf`). Hint: synchronize the clocks of the server and the issuer");
   return {};
 }
 

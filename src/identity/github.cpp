@@ -7,7 +7,9 @@ GithubProvider::GithubProvider(net::Loop& loop, GithubSettings settings, Surroun
 
 Result<std::unique_ptr<GithubProvider>> GithubProvider::open(net::Loop& loop, GithubSettings settings, Surroundings surroundings) {
   if (settings.client.client_id.empty() || settings.client.client_secret.empty()) {
-    return Error(ErrorCode::invalid_argument, "GitHub needs a client id and a client secret: it gives them to each program that is registered as an OAuth app");
+    return Error(ErrorCode::invalid_argument,
+                 "the GitHub client id or client secret is missing. Hint: register an OAuth app on GitHub, then set "
+                 "--github-client-id and --github-client-secret");
   }
   for (const std::string& address : {settings.site, settings.api, settings.client.callback}) VARPULIS_CHECK(protected_url(address));
   return std::unique_ptr<GithubProvider>(new GithubProvider(loop, std::move(settings), std::move(surroundings)));
@@ -36,10 +38,14 @@ void GithubProvider::finish(std::string_view query, std::string_view cookie, std
 }
 
 Result<ExternalUser> GithubProvider::user_in(const Result<WebRequests::Answer>& answer) const {
-  VARPULIS_TRY(const UntrustedJson document, object_in(answer, "your name"));
+  VARPULIS_TRY(const UntrustedJson document, object_in(answer, "the user profile"));
   const Result<std::int64_t> id = document.whole_number("id");
   const Result<std::string> login = document.text("login");
-  if (!id || !login) return Error(ErrorCode::unavailable, fmt::format("GitHub's answer does not say who you are: {}", (id ? login.error() : id.error()).message()));
+  if (!id || !login)
+    return Error(ErrorCode::unavailable,
+                 fmt::format("GitHub returned an invalid user profile: {}. Hint: log in again, or check "
+                             "--github-url",
+                             (id ? login.error() : id.error()).message()));
   const std::string name = document.text_if_any("name");
   ExternalUser user{.provider = settings_.site,
                     .subject = std::to_string(*id),

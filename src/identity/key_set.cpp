@@ -14,7 +14,9 @@ Error refused(std::string why) { return {ErrorCode::permission_denied, std::move
 Result<KeySet> KeySet::parse(std::string_view document) {
   VARPULIS_TRY(const UntrustedJson object, UntrustedJson::parse(document));
   VARPULIS_TRY(const std::vector<UntrustedJson> keys, object.objects("keys"));
-  if (keys.size() > keys_max) return Error(ErrorCode::limit_exceeded, fmt::format("it has {} keys, more than {}", keys.size(), keys_max));
+  if (keys.size() > keys_max)
+    return Error(ErrorCode::limit_exceeded,
+                 fmt::format("the key set has {} keys, but the limit is {}", keys.size(), keys_max));
   KeySet set;
   for (const UntrustedJson& key : keys)
     set.entries_.push_back({.id = key.text_if_any("kid"), .key = PublicKey::read(key)});
@@ -27,19 +29,35 @@ Result<UntrustedJson> KeySet::payload_of(std::string_view text) const {
   for (const Entry& entry : entries_) {
     if (token.key_id.empty() ? entry.key.ok() : entry.id == token.key_id) named.push_back(&entry);
   }
-  if (named.empty()) return Error(ErrorCode::not_found, fmt::format("the provider has no key `{}`, with which the token was signed", token.key_id));
-  if (token.key_id.empty() && named.size() > 1) return refused("the token does not name its key, and the provider has several");
+  if (named.empty())
+    return Error(ErrorCode::not_found,
+                 fmt::format("the identity provider does not publish the token's signing key `{}`. Hint: "
+                             "log in again, or check the provider's key set (JWKS)",
+                             token.key_id));
+  if (token.key_id.empty() && named.size() > 1)
+    return refused(
+        "the token has no key id (`kid`), and the identity provider has several keys. "
+        "Hint: configure the provider to send `kid`");
   std::string why;
   for (const Entry* entry : named) {
     if (!entry->key) {
-      why = fmt::format("the token's key `{}` cannot be used: {}", entry->id, entry->key.error().message());
+      why = fmt::format(
+          "cannot use the token's signing key `{}`: {}. Hint: configure a valid RS256 or ES256 key at the identity "
+          "provider",
+          entry->id, entry->key.error().message());
     } else if (entry->key->algorithm() != token.algorithm) {
-      why = fmt::format("the token says that it was signed by {}, and its key is for {}", token.algorithm, entry->key->algorithm());
+      why = fmt::format(
+          "the token declares algorithm {}, but its key is for {}. Hint: check the identity provider's signing "
+          "settings",
+          token.algorithm, entry->key->algorithm());
     } else if (!entry->key->has_signed(token.signed_part, token.signature)) {
-      why = "the token was not signed by the provider, or was changed";
+      why =
+          "invalid token signature: the token was modified or was not issued by the identity provider. Hint: log in "
+          "again";
     } else {
       Result<UntrustedJson> payload = UntrustedJson::parse(token.payload);
-      return payload ? std::move(payload) : refused(fmt::format("the token's payload cannot be read: {}", payload.error().message()));
+      return payload ? std::move(payload)
+                     : refused(fmt::format("invalid token payload: {}. Hint: log in again", payload.error().message()));
     }
   }
   return refused(std::move(why));

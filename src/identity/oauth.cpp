@@ -70,7 +70,8 @@ std::string authorization_address(std::string_view endpoint, const ClientSetting
 }
 
 Result<Callback> Callback::parse(std::string_view query) {
-  if (query.size() > query_bytes_max) return refused("the provider's answer is too long");
+  if (query.size() > query_bytes_max)
+    return refused("the query string of the login callback is too long. Hint: log in again");
   std::map<std::string, std::string> fields;
   while (!query.empty()) {
     const std::string_view field = query.substr(0, query.find('&'));
@@ -79,17 +80,20 @@ Result<Callback> Callback::parse(std::string_view query) {
     std::string name = without_form_escapes(field.substr(0, equals));
     if (name.empty()) continue;
     const bool is_new = fields.emplace(std::move(name), without_form_escapes(field.substr(std::min(equals + 1, field.size())))).second;
-    if (!is_new) return refused("the provider's answer names a field twice");
+    if (!is_new) return refused("the login callback has a duplicate parameter. Hint: log in again");
   }
   Callback callback{.code = fields["code"], .state = fields["state"], .issuer = fields["iss"], .refusal = with_description(fields["error"], fields["error_description"])};
-  if (callback.state.empty()) return refused("the provider's answer lacks the `state` of an attempt to sign in: begin at this server");
-  if (callback.code.empty() && callback.refusal.empty()) return refused("the provider's answer has no `code`");
+  if (callback.state.empty())
+    return refused("the login callback has no `state` parameter. Hint: start from this server's login page");
+  if (callback.code.empty() && callback.refusal.empty())
+    return refused("the login callback has no `code` parameter. Hint: log in again");
   return callback;
 }
 
 Result<PendingSignIn> attempt_of(const Callback& callback, std::string_view cookie, PendingSignIns& pending, std::chrono::sys_seconds now) {
   VARPULIS_TRY(PendingSignIn attempt, pending.take(callback.state, cookie, now));
-  if (!callback.refusal.empty()) return refused(fmt::format("the provider did not sign you in: {}", callback.refusal));
+  if (!callback.refusal.empty())
+    return refused(fmt::format("the identity provider denied the login: {}", callback.refusal));
   return attempt;
 }
 
@@ -113,12 +117,14 @@ WebRequest token_request(std::string_view endpoint, const ClientSettings& client
 
 Result<UntrustedJson> object_in(const Result<WebRequests::Answer>& answer, std::string_view asked) {
   constexpr int ok = 200;
-  const auto failed = [&](std::string_view why) { return Error(ErrorCode::unavailable, fmt::format("the provider did not give {}: {}", asked, why)); };
+  const auto failed = [&](std::string_view why) {
+    return Error(ErrorCode::unavailable, fmt::format("cannot fetch {} from the identity provider: {}", asked, why));
+  };
   if (!answer) return failed(answer.error().message());
   Result<UntrustedJson> object = UntrustedJson::parse(answer->body);
   if (object && object->has("error")) return failed(with_description(object->text_if_any("error"), object->text_if_any("error_description")));
-  if (answer->status != ok) return failed(fmt::format("it answered with status {}", answer->status));
-  if (!object) return failed(fmt::format("its answer cannot be read: {}", object.error().message()));
+  if (answer->status != ok) return failed(fmt::format("HTTP status {}", answer->status));
+  if (!object) return failed(fmt::format("invalid response: {}", object.error().message()));
   return object;
 }
 

@@ -23,10 +23,19 @@ using SharedAttempt = std::shared_ptr<Attempt>;
 Result<void> check_settings(const OidcSettings& settings) {
   const auto wrong = [](std::string why) { return Error(ErrorCode::invalid_argument, std::move(why)); };
   VARPULIS_CHECK(protected_url(settings.issuer));
-  if (settings.issuer.find_first_of("?#") != std::string::npos) return wrong("the issuer of an OpenID provider has neither `?` nor `#`");
-  if (settings.client.client_id.empty()) return wrong("an OpenID provider needs a client id: it gives one to each program that it knows");
+  if (settings.issuer.find_first_of("?#") != std::string::npos)
+    return wrong(
+        "the OpenID Connect issuer URL contains `?` or `#`. Hint: remove the "
+        "query or fragment from --oidc-issuer");
+  if (settings.client.client_id.empty())
+    return wrong(
+        "the OpenID Connect client id is missing. Hint: register Varpulis with the provider, then "
+        "set --oidc-client-id");
   VARPULIS_CHECK(protected_url(settings.client.callback));
-  if (fmt::format(" {} ", settings.scope).find(" openid ") == std::string::npos) return wrong("the scope of an OpenID provider has to contain `openid`");
+  if (fmt::format(" {} ", settings.scope).find(" openid ") == std::string::npos)
+    return wrong(
+        "the OpenID Connect scope does not include "
+        "`openid`. Hint: add it to --oidc-scope");
   return {};
 }
 
@@ -40,7 +49,7 @@ struct OidcProvider::Work {
     /// Whether the caller has to ask for it.
     [[nodiscard]] bool join(Next next) {
       if (all_.size() >= waiting_max) {
-        next(Error(ErrorCode::limit_exceeded, "too many are signing in at this moment: try again"));
+        next(Error(ErrorCode::limit_exceeded, "too many logins are in progress. Hint: retry in a few seconds"));
         return false;
       }
       all_.push_back(std::move(next));
@@ -66,9 +75,11 @@ struct OidcProvider::Work {
              [this](const Result<WebRequests::Answer>& answer) { for_metadata.tell(read_metadata(answer)); });
   }
   Result<void> read_metadata(const Result<WebRequests::Answer>& answer) {
-    VARPULIS_TRY(const UntrustedJson document, object_in(answer, "its configuration"));
+    VARPULIS_TRY(const UntrustedJson document, object_in(answer, "the discovery document"));
     Result<OidcMetadata> read = OidcMetadata::read(document, settings.issuer);
-    if (!read) return Error(ErrorCode::unavailable, fmt::format("the provider's configuration cannot be used: {}", read.error().message()));
+    if (!read)
+      return Error(ErrorCode::unavailable,
+                   fmt::format("the identity provider's discovery document is invalid: {}", read.error().message()));
     metadata = std::move(read).value();
     metadata_read = now();
     return {};
@@ -80,9 +91,11 @@ struct OidcProvider::Work {
     web.send({.url = metadata.keys, .authorization = {}, .form = {}}, [this](const Result<WebRequests::Answer>& answer) { for_keys.tell(read_keys(answer)); });
   }
   Result<void> read_keys(const Result<WebRequests::Answer>& answer) {
-    VARPULIS_CHECK(object_in(answer, "its keys"));
+    VARPULIS_CHECK(object_in(answer, "the signing keys"));
     Result<KeySet> read = KeySet::parse(answer->body);
-    if (!read) return Error(ErrorCode::unavailable, fmt::format("the provider's keys cannot be used: {}", read.error().message()));
+    if (!read)
+      return Error(ErrorCode::unavailable,
+                   fmt::format("the identity provider's key set (JWKS) is invalid: {}", read.error().message()));
     keys = std::move(read).value();
     keys_read = now();
     return {};
@@ -104,7 +117,9 @@ struct OidcProvider::Work {
   void ask_for_token(const SharedAttempt& attempt) {
     const std::string& issuer = attempt->callback.issuer;
     if (issuer.empty() ? metadata.names_itself_in_answers : issuer != settings.issuer) {
-      return attempt->done(Error(ErrorCode::permission_denied, "the browser comes from another provider than it was sent to: begin again"));
+      return attempt->done(Error(ErrorCode::permission_denied,
+                                 "the login callback's `iss` is missing or does not match the configured identity "
+                                 "provider. Hint: log in again"));
     }
     web.send(token_request(metadata.token, settings.client, attempt->pending, attempt->callback.code,
                            metadata.takes_secret_in_header),
@@ -132,17 +147,18 @@ struct OidcProvider::Work {
   void ask_for_user(const SharedAttempt& attempt, const UntrustedJson& claims) {
     const bool is_complete = claims.has("name") && claims.has("email") && claims.has(settings.groups_claim);
     if (is_complete || metadata.user_info.empty() || attempt->access_token.empty()) return attempt->done(user_of(claims, {}));
-    web.send(
-        {.url = metadata.user_info,
-         .authorization = Secret(fmt::format("Bearer {}", attempt->access_token.reveal())),
-         .form = {}},
-        [this, attempt, claims](const Result<WebRequests::Answer>& answer) {
-          const Result<UntrustedJson> more = object_in(answer, "your name");
-          if (!more) return attempt->done(more.error());
-          if (more->text_if_any("sub") != claims.text_if_any("sub"))
-            return attempt->done(Error(ErrorCode::permission_denied, "the provider's answers are about two people"));
-          attempt->done(user_of(claims, *more));
-        });
+    web.send({.url = metadata.user_info,
+              .authorization = Secret(fmt::format("Bearer {}", attempt->access_token.reveal())),
+              .form = {}},
+             [this, attempt, claims](const Result<WebRequests::Answer>& answer) {
+               const Result<UntrustedJson> more = object_in(answer, "the user profile");
+               if (!more) return attempt->done(more.error());
+               if (more->text_if_any("sub") != claims.text_if_any("sub"))
+                 return attempt->done(Error(ErrorCode::permission_denied,
+                                            "the ID token and the user profile identify different users (`sub`). Hint: "
+                                            "log in again, or check the identity provider's configuration"));
+               attempt->done(user_of(claims, *more));
+             });
   }
   [[nodiscard]] Result<ExternalUser> user_of(const UntrustedJson& claims, const UntrustedJson& more) const {
     const auto with = [&](std::string_view name) { return claims.has(name) ? claims : more; };
@@ -155,7 +171,11 @@ struct OidcProvider::Work {
                       .role = {}};
     if (const UntrustedJson groups = with(settings.groups_claim); groups.has(settings.groups_claim)) {
       Result<std::vector<std::string>> named = groups.texts(settings.groups_claim);
-      if (!named) return Error(ErrorCode::permission_denied, fmt::format("the provider's list of your groups cannot be read: {}", named.error().message()));
+      if (!named)
+        return Error(ErrorCode::permission_denied,
+                     fmt::format("invalid groups claim: {}. Hint: configure the identity provider to send "
+                                 "an array of strings",
+                                 named.error().message()));
       user.groups = std::move(named).value();
     }
     VARPULIS_TRY(user.role, settings.roles.role_of(user.groups));

@@ -9,7 +9,10 @@ Result<std::string> address_of(const UntrustedJson& document, std::string_view n
   VARPULIS_TRY(std::string address, document.text(name));
   VARPULIS_TRY(const net::HttpUrl url, protected_url(address));
   // A remote provider has no business with what listens on this machine.
-  if (issuer.starts_with("https://") && !url.server.tls) return Error(ErrorCode::invalid_data, fmt::format("its `{}` does not begin with https://", name));
+  if (issuer.starts_with("https://") && !url.server.tls)
+    return Error(ErrorCode::invalid_data, fmt::format("`{}` is not an https:// URL. Hint: "
+                                                      "configure the provider to publish HTTPS endpoints",
+                                                      name));
   return address;
 }
 
@@ -22,7 +25,11 @@ std::string OidcMetadata::address(std::string_view issuer) {
 
 Result<OidcMetadata> OidcMetadata::read(const UntrustedJson& document, std::string_view issuer) {
   VARPULIS_TRY(const std::string named, document.text("issuer"));
-  if (named != issuer) return Error(ErrorCode::invalid_data, fmt::format("it calls itself `{}`, and the settings call it `{}`: write it as it does", named, issuer));
+  if (named != issuer)
+    return Error(ErrorCode::invalid_data,
+                 fmt::format("the provider reports issuer `{}`, but `{}` is configured. Hint: set "
+                             "--oidc-issuer to exactly the reported value",
+                             named, issuer));
   OidcMetadata read;
   VARPULIS_TRY(read.authorization, address_of(document, "authorization_endpoint", issuer));
   VARPULIS_TRY(read.token, address_of(document, "token_endpoint", issuer));

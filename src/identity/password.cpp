@@ -38,7 +38,11 @@ Result<std::string> scrypt(std::string_view password, const Stored& with) {
                                     reinterpret_cast<unsigned char*>(hash.data()), hash.size());
   if (done != 1) {
     ::ERR_clear_error();
-    return Error(ErrorCode::unavailable, fmt::format("passwords cannot be checked: {} MB of memory are missing", memory_of(with.cost) >> 20U));
+    return Error(
+        ErrorCode::unavailable,
+        fmt::format("cannot allocate {} MB of memory to hash the password. Hint: retry, or free up memory on the "
+                    "server",
+                    memory_of(with.cost) >> 20U));
   }
   return hash;
 }
@@ -76,10 +80,15 @@ std::optional<Stored> read(std::string_view text) {
 Result<std::string> stored_password(std::string_view password, const RandomBytes& random, const ScryptCost& cost) {
   const auto characters = std::count_if(password.begin(), password.end(), [](char c) { return (static_cast<unsigned char>(c) & 0xc0U) != 0x80U; });
   if (static_cast<std::size_t>(characters) < password_characters_min) {
-    return Error(ErrorCode::invalid_argument, fmt::format("a password has at least {} characters", password_characters_min));
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("the password is too short: use at least {} characters", password_characters_min));
   }
-  if (password.size() > password_bytes_max) return Error(ErrorCode::invalid_argument, fmt::format("a password has at most {} bytes", password_bytes_max));
-  if (!is_allowed(cost)) return Error(ErrorCode::invalid_argument, "passwords cannot be stored at this cost");
+  if (password.size() > password_bytes_max)
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("the password is too long: use at most {} bytes", password_bytes_max));
+  if (!is_allowed(cost))
+    return Error(ErrorCode::invalid_argument,
+                 "the scrypt cost parameters are out of range. Hint: report this as a bug");
   const Stored with{.cost = cost, .salt = random(salt_bytes), .hash = std::string(hash_bytes, '\0')};
   VARPULIS_TRY(const std::string hash, scrypt(password, with));
   return fmt::format("$scrypt$ln={},r={},p={}${}${}", cost.rounds_log2, cost.block_size, cost.passes,
@@ -89,8 +98,14 @@ Result<std::string> stored_password(std::string_view password, const RandomBytes
 Result<bool> is_password(std::string_view given, std::string_view stored) {
   const bool is_somebody = !stored.empty();
   const std::optional<Stored> with = is_somebody ? read(stored) : Stored{.cost = {}, .salt = std::string(salt_bytes, '\0'), .hash = std::string(hash_bytes, '\0')};
-  if (!with) return Error(ErrorCode::invalid_data, "the stored password is no text of scrypt in the PHC string format");
-  if (!is_allowed(with->cost)) return Error(ErrorCode::limit_exceeded, "the stored password costs more to check than is allowed");
+  if (!with)
+    return Error(ErrorCode::invalid_data,
+                 "the stored password hash is not a valid scrypt PHC string. Hint: ask an administrator to "
+                 "reset the password");
+  if (!is_allowed(with->cost))
+    return Error(ErrorCode::limit_exceeded,
+                 "the stored password hash exceeds the scrypt cost limit. Hint: ask an "
+                 "administrator to reset the password");
   // No stored password is as long as that.
   VARPULIS_TRY(const std::string hash, scrypt(given.substr(0, password_bytes_max + 1), *with));
   return net::is_same_secret(hash, with->hash) && is_somebody;

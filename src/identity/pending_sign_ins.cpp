@@ -21,13 +21,17 @@ const PendingSignIn& PendingSignIns::begin(std::chrono::sys_seconds now, const R
 Result<PendingSignIn> PendingSignIns::take(std::string_view state, std::string_view cookie, std::chrono::sys_seconds now) {
   const auto refused = [](std::string why) { return Error(ErrorCode::permission_denied, std::move(why)); };
   const auto found = by_state_.find(state);
-  if (found == by_state_.end()) return refused("this attempt to sign in is not known, was used already, or took more than ten minutes: begin again");
+  if (found == by_state_.end())
+    return refused("this login attempt is unknown, was already used, or expired after ten minutes. Hint: log in again");
   const auto place = found->second;
   by_state_.erase(found);
   PendingSignIn taken = std::move(*place);
   by_age_.erase(place);
-  if (now - taken.begun >= lifetime) return refused("this attempt to sign in took more than ten minutes: begin again");
-  if (!net::is_same_secret(cookie, taken.cookie)) return refused("this attempt to sign in was begun in another browser, or cookies are turned off: begin again here");
+  if (now - taken.begun >= lifetime) return refused("this login attempt expired after ten minutes. Hint: log in again");
+  if (!net::is_same_secret(cookie, taken.cookie))
+    return refused(
+        "this login attempt was started in another browser, or cookies are disabled. "
+        "Hint: enable cookies and log in again in this browser");
   return taken;
 }
 

@@ -36,7 +36,7 @@ Error wrong(std::string why) { return {ErrorCode::unsupported, std::move(why)}; 
 Result<std::string> bytes_of(const UntrustedJson& key, std::string_view name) {
   VARPULIS_TRY(const std::string text, key.text(name));
   std::optional<std::string> bytes = from_base64(text, base64_url);
-  if (!bytes) return wrong(fmt::format("its `{}` is not written in base64url", name));
+  if (!bytes) return wrong(fmt::format("`{}` is not valid base64url", name));
   return std::move(*bytes);
 }
 
@@ -54,30 +54,34 @@ std::shared_ptr<void> made_key(const char* kind, OSSL_PARAM* parameters) {
 Result<std::shared_ptr<void>> rsa_key(const UntrustedJson& key) {
   VARPULIS_TRY(const std::string modulus_bytes, bytes_of(key, "n"));
   VARPULIS_TRY(const std::string exponent_bytes, bytes_of(key, "e"));
-  if (modulus_bytes.size() * 8 > modulus_bits_max || exponent_bytes.size() * 8 > exponent_bits_max) return wrong("it is longer than any in use");
+  if (modulus_bytes.size() * 8 > modulus_bits_max || exponent_bytes.size() * 8 > exponent_bits_max)
+    return wrong("the RSA modulus or exponent is too large");
   const Number modulus = number(modulus_bytes), exponent = number(exponent_bytes);
-  if (::BN_num_bits(modulus.get()) < modulus_bits_min) return wrong(fmt::format("it has {} bits, and fewer than {} are not safe", ::BN_num_bits(modulus.get()), modulus_bits_min));
-  if (::BN_is_odd(exponent.get()) == 0 || ::BN_is_one(exponent.get()) == 1) return wrong("its exponent is none");
+  if (::BN_num_bits(modulus.get()) < modulus_bits_min)
+    return wrong(fmt::format("the RSA key has {} bits, but at least {} are required", ::BN_num_bits(modulus.get()),
+                             modulus_bits_min));
+  if (::BN_is_odd(exponent.get()) == 0 || ::BN_is_one(exponent.get()) == 1) return wrong("invalid RSA exponent");
   const ParameterList list(::OSSL_PARAM_BLD_new());
   ::OSSL_PARAM_BLD_push_BN(list.get(), OSSL_PKEY_PARAM_RSA_N, modulus.get());
   ::OSSL_PARAM_BLD_push_BN(list.get(), OSSL_PKEY_PARAM_RSA_E, exponent.get());
   const Parameters parameters(::OSSL_PARAM_BLD_to_param(list.get()));
   std::shared_ptr<void> made = made_key("RSA", parameters.get());
-  if (!made) return wrong("it is no key of RSA");
+  if (!made) return wrong("invalid RSA key");
   return made;
 }
 
 Result<std::shared_ptr<void>> curve_key(const UntrustedJson& key) {
   VARPULIS_TRY(const std::string curve, key.text("crv"));
-  if (curve != "P-256") return wrong(fmt::format("it is of the curve {}, and Varpulis checks P-256", curve));
+  if (curve != "P-256") return wrong(fmt::format("unsupported curve {}, expected P-256", curve));
   VARPULIS_TRY(const std::string x, bytes_of(key, "x"));
   VARPULIS_TRY(const std::string y, bytes_of(key, "y"));
-  if (x.size() != coordinate_bytes || y.size() != coordinate_bytes) return wrong("its point does not have two times 32 bytes");
+  if (x.size() != coordinate_bytes || y.size() != coordinate_bytes)
+    return wrong("the coordinates `x` and `y` are not 32 bytes each");
   std::string group = "prime256v1", point = "\x04" + x + y;  // not compressed
   OSSL_PARAM parameters[] = {::OSSL_PARAM_construct_utf8_string(OSSL_PKEY_PARAM_GROUP_NAME, group.data(), group.size()),
                              ::OSSL_PARAM_construct_octet_string(OSSL_PKEY_PARAM_PUB_KEY, point.data(), point.size()), ::OSSL_PARAM_construct_end()};
   std::shared_ptr<void> made = made_key("EC", parameters);
-  if (!made) return wrong("its point is not on the curve");
+  if (!made) return wrong("the point is not on the curve");
   return made;
 }
 
@@ -99,10 +103,12 @@ std::string der_signature(std::string_view signature) {
 
 Result<PublicKey> PublicKey::read(const UntrustedJson& key) {
   VARPULIS_TRY(const std::string kind, key.text("kty"));
-  if (kind != "RSA" && kind != "EC") return wrong(fmt::format("it is of the kind `{}`, and Varpulis checks RSA and EC", kind));
+  if (kind != "RSA" && kind != "EC") return wrong(fmt::format("unsupported key type `{}`, expected RSA or EC", kind));
   const std::string_view algorithm = kind == "RSA" ? rs256 : es256;
-  if (key.has("use") && key.text_if_any("use") != "sig") return wrong("it is not for signatures");
-  if (key.has("alg") && key.text_if_any("alg") != algorithm) return wrong(fmt::format("it is for {}, and Varpulis checks RS256 and ES256", key.text_if_any("alg")));
+  if (key.has("use") && key.text_if_any("use") != "sig") return wrong("the key's `use` is not `sig`");
+  if (key.has("alg") && key.text_if_any("alg") != algorithm)
+    return wrong(
+        fmt::format("unsupported algorithm {}, expected RS256 for RSA or ES256 for EC", key.text_if_any("alg")));
   VARPULIS_TRY(std::shared_ptr<void> made, kind == "RSA" ? rsa_key(key) : curve_key(key));
   return PublicKey(algorithm, std::move(made));
 }

@@ -30,8 +30,10 @@ Result<Session> read_session(std::string_view line) {
 
 Result<void> Sessions::check(const Session& session, std::chrono::sys_seconds now) const {
   const auto over = [](std::string why) { return Error(ErrorCode::permission_denied, std::move(why)); };
-  if (now - session.begun >= limits_.absolute) return over(fmt::format("you signed in more than {} ago: sign in again", in_words(limits_.absolute)));
-  if (now - session.used >= limits_.idle) return over(fmt::format("you have done nothing for {}: sign in again", in_words(limits_.idle)));
+  if (now - session.begun >= limits_.absolute)
+    return over(fmt::format("the session expired {} after login. Hint: log in again", in_words(limits_.absolute)));
+  if (now - session.used >= limits_.idle)
+    return over(fmt::format("the session expired after {} of inactivity. Hint: log in again", in_words(limits_.idle)));
   return {};
 }
 
@@ -46,7 +48,8 @@ Result<Sessions::Begun> Sessions::begin(std::string_view user_id, std::string_vi
   const std::vector<Session> others = of_user(user_id, now);
   const std::size_t too_many = others.size() + 1 - std::min(others.size() + 1, std::max<std::size_t>(limits_.per_user_max, 1));
   if (all_.size() - too_many >= limits_.all_max) {
-    return Error(ErrorCode::limit_exceeded, fmt::format("{} sessions are open, as many as there may be: try again later", all_.size()));
+    return Error(ErrorCode::limit_exceeded,
+                 fmt::format("the server has reached its limit of {} open sessions. Hint: retry later", all_.size()));
   }
   begun.ended.assign(others.begin(), others.begin() + static_cast<std::ptrdiff_t>(too_many));
   for (const Session& session : begun.ended) end(session.id);
@@ -57,7 +60,7 @@ Result<Sessions::Begun> Sessions::begin(std::string_view user_id, std::string_vi
 
 Result<Session> Sessions::use(std::string_view id, std::chrono::sys_seconds now) {
   const auto found = all_.find(id);
-  if (found == all_.end()) return Error(ErrorCode::permission_denied, "this session has ended: sign in again");
+  if (found == all_.end()) return Error(ErrorCode::permission_denied, "this session has ended. Hint: log in again");
   if (Result<void> checked = check(found->second, now); !checked) {
     erase(found);
     return std::move(checked).error();
@@ -115,7 +118,10 @@ std::string Sessions::text(std::chrono::sys_seconds now) const {
 }
 
 Result<Sessions> Sessions::read(std::string_view text, std::chrono::sys_seconds now, const SessionLimits& limits) {
-  if (!text.starts_with(first_line)) return Error(ErrorCode::version_mismatch, "the saved sessions are not of this release: without them everybody signs in again");
+  if (!text.starts_with(first_line))
+    return Error(ErrorCode::version_mismatch,
+                 "the saved sessions have an unsupported format; all users must log "
+                 "in again");
   text.remove_prefix(first_line.size());
   Sessions sessions(limits);
   for (std::size_t number = 2; !text.empty(); ++number) {
@@ -123,14 +129,20 @@ Result<Sessions> Sessions::read(std::string_view text, std::chrono::sys_seconds 
     const std::string_view line = text.substr(0, end);
     text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
     Result<Session> session = read_session(line);
-    if (!session) return Error(ErrorCode::invalid_data, fmt::format("line {} of the saved sessions cannot be read: {}", number, session.error().message()));
+    if (!session)
+      return Error(ErrorCode::invalid_data,
+                   fmt::format("line {} of the saved sessions is corrupt: {}", number, session.error().message()));
     // A clock that was wrong does not prolong them.
     session->begun = std::min(session->begun, now);
     session->used = std::min(session->used, now);
     if (!sessions.check(*session, now)) continue;
-    if (sessions.all_.size() >= limits.all_max) return Error(ErrorCode::limit_exceeded, fmt::format("there are more than {} saved sessions", limits.all_max));
+    if (sessions.all_.size() >= limits.all_max)
+      return Error(ErrorCode::limit_exceeded,
+                   fmt::format("the number of saved sessions exceeds the limit of {}", limits.all_max));
     const auto [place, is_new] = sessions.all_.emplace(session->id, *session);
-    if (!is_new) return Error(ErrorCode::invalid_data, fmt::format("line {} of the saved sessions has the id of an earlier one", number));
+    if (!is_new)
+      return Error(ErrorCode::invalid_data,
+                   fmt::format("line {} of the saved sessions has a duplicate session id", number));
     sessions.of_users_[session->user_id].push_back(session->id);
   }
   return sessions;

@@ -24,14 +24,24 @@ Result<TokenClaims> read(const UntrustedJson& claims) {
 
 Result<TokenSigner> TokenSigner::with(std::string_view secret) {
   if (secret.size() < token_secret_bytes_min) {
-    return Error(ErrorCode::invalid_argument, fmt::format("the secret that signs tokens has {} bytes, and needs {}: `openssl rand -hex 32` makes one", secret.size(), token_secret_bytes_min));
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("the token signing secret has {} bytes, but at least {} are required. Hint: generate "
+                             "one with `openssl rand -hex 32`",
+                             secret.size(), token_secret_bytes_min));
   }
   return TokenSigner(Secret(secret));
 }
 
 std::string TokenSigner::sign(const TokenClaims& claims) const {
-  return signed_token(json_text({{"sub", claims.subject}, {"name", claims.name}, {"email", claims.email}, {"iat", seconds(claims.issued)}, {"exp", seconds(claims.expires)},
-                                 {"user_id", claims.user_id}, {"org_id", claims.org_id}, {"role", claims.role}, {"session_id", claims.session_id},
+  return signed_token(json_text({{"sub", claims.subject},
+                                 {"name", claims.name},
+                                 {"email", claims.email},
+                                 {"iat", seconds(claims.issued)},
+                                 {"exp", seconds(claims.expires)},
+                                 {"user_id", claims.user_id},
+                                 {"org_id", claims.org_id},
+                                 {"role", claims.role},
+                                 {"session_id", claims.session_id},
                                  {"auth_method", claims.auth_method}}),
                       secret_.reveal());
 }
@@ -40,10 +50,15 @@ Result<TokenClaims> TokenSigner::check(std::string_view text, std::chrono::sys_s
   VARPULIS_TRY(const CompactToken token, CompactToken::parse(text));
   VARPULIS_CHECK(check_signature(token, secret_.reveal()));
   Result<UntrustedJson> payload = UntrustedJson::parse(token.payload);
-  if (!payload) return Error(ErrorCode::permission_denied, fmt::format("the token's payload cannot be read: {}", payload.error().message()));
+  if (!payload)
+    return Error(ErrorCode::permission_denied,
+                 fmt::format("invalid token payload: {}. Hint: log in again", payload.error().message()));
   VARPULIS_CHECK(check_times(*payload, now));
   Result<TokenClaims> claims = read(*payload);
-  if (!claims) return Error(ErrorCode::permission_denied, fmt::format("the token is not of this release: {}", claims.error().message()));
+  if (!claims)
+    return Error(
+        ErrorCode::permission_denied,
+        fmt::format("the token is incompatible with this release: {}. Hint: log in again", claims.error().message()));
   return claims;
 }
 

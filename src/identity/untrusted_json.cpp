@@ -14,7 +14,7 @@ constexpr int depth_max = 16;
 constexpr double seconds_max = 9'007'199'254'740'992;  // up to here a double knows each of them
 
 Error wrong(std::string_view name, std::string_view what) {
-  return {ErrorCode::invalid_data, fmt::format("its `{}` {}", name, what)};
+  return {ErrorCode::invalid_data, fmt::format("field `{}` {}", name, what)};
 }
 
 bool has_control_character(std::string_view text) {
@@ -23,9 +23,9 @@ bool has_control_character(std::string_view text) {
 }
 
 Result<std::string> checked_text(std::string_view name, const Json& value) {
-  if (!value.is_string()) return wrong(name, fmt::format("has to be a text, found {}", value.type_name()));
+  if (!value.is_string()) return wrong(name, fmt::format("must be a string, got {}", value.type_name()));
   const auto& text = value.get_ref<const std::string&>();
-  if (has_control_character(text)) return wrong(name, "holds a control character");
+  if (has_control_character(text)) return wrong(name, "contains a control character");
   return text;
 }
 
@@ -47,10 +47,11 @@ Result<UntrustedJson> UntrustedJson::parse(std::string_view text) {
     return true;
   };
   Json json = Json::parse(text, look, false);
-  if (is_deep) return Error(ErrorCode::invalid_data, fmt::format("it is nested more than {} deep", depth_max));
-  if (json.is_discarded()) return Error(ErrorCode::invalid_data, "it is not JSON");
-  if (!json.is_object()) return Error(ErrorCode::invalid_data, "it is not a JSON object");
-  if (twice) return wrong(has_control_character(*twice) ? "..." : *twice, "is there twice");
+  if (is_deep)
+    return Error(ErrorCode::invalid_data, fmt::format("the JSON is nested more than {} levels deep", depth_max));
+  if (json.is_discarded()) return Error(ErrorCode::invalid_data, "not valid JSON");
+  if (!json.is_object()) return Error(ErrorCode::invalid_data, "not a JSON object");
+  if (twice) return wrong(has_control_character(*twice) ? "..." : *twice, "appears twice");
   return UntrustedJson(std::make_shared<const Json>(std::move(json)));
 }
 
@@ -92,14 +93,14 @@ Result<std::int64_t> UntrustedJson::whole_number(std::string_view name) const {
   const bool fits =
       value->is_number_integer() &&
       (!value->is_number_unsigned() || value->get<std::uint64_t>() <= std::numeric_limits<std::int64_t>::max());
-  if (!fits) return wrong(name, "has to be a whole number");
+  if (!fits) return wrong(name, "is not a 64-bit integer");
   return value->get<std::int64_t>();
 }
 
 Result<std::chrono::sys_seconds> UntrustedJson::date(std::string_view name) const {
   VARPULIS_TRY(const Json* const value, find(name));
   const double seconds = value->is_number() ? value->get<double>() : -1;
-  if (!(seconds >= 0 && seconds <= seconds_max)) return wrong(name, "has to be a date in seconds since 1970");
+  if (!(seconds >= 0 && seconds <= seconds_max)) return wrong(name, "is not a valid Unix timestamp in seconds");
   return std::chrono::sys_seconds(std::chrono::seconds(static_cast<std::int64_t>(std::floor(seconds))));
 }
 
@@ -114,7 +115,7 @@ Result<std::vector<UntrustedJson>> UntrustedJson::objects(std::string_view name)
   VARPULIS_TRY(const Json* const value, find(name));
   const bool is_list = value->is_array() && std::all_of(value->begin(), value->end(),
                                                         [](const Json& element) { return element.is_object(); });
-  if (!is_list) return wrong(name, "has to be a list of objects");
+  if (!is_list) return wrong(name, "is not an array of objects");
   std::vector<UntrustedJson> all;
   for (const Json& element : *value) all.push_back(UntrustedJson(std::make_shared<const Json>(element)));
   return all;

@@ -9,9 +9,12 @@ bool is_this_machine(std::string_view host) { return host == "localhost" || host
 
 Result<net::HttpUrl> protected_url(std::string_view url) {
   VARPULIS_TRY(net::HttpUrl parsed, net::HttpUrl::parse(url));
-  if (!parsed.user.empty()) return Error(ErrorCode::invalid_argument, fmt::format("the address of {} has a user name in it: leave it out", parsed.server.host));
+  if (!parsed.user.empty())
+    return Error(ErrorCode::invalid_argument, fmt::format("the URL for {} contains a username. Hint: remove the "
+                                                          "credentials from the URL",
+                                                          parsed.server.host));
   if (!parsed.server.tls && !is_this_machine(parsed.server.host)) {
-    return Error(ErrorCode::invalid_argument, fmt::format("`{}` would be asked in the clear: it has to begin with https://", url));
+    return Error(ErrorCode::invalid_argument, fmt::format("`{}` is not encrypted. Hint: use an https:// URL", url));
   }
   return parsed;
 }
@@ -32,7 +35,7 @@ struct WebRequests::Request final : net::HttpClient::Events {
   void answered(const net::HttpResponse& response) override { finish(Answer{.status = response.status, .body = std::string(response.body)}); }
   void failed(const std::string& cause) override { finish(Error(ErrorCode::unavailable, cause)); }
   void progressed(const net::HttpResponse& /*response*/, std::string& body) override {
-    if (body.size() > answer_bytes_max) client.give_up(fmt::format("the answer has more than {} bytes", answer_bytes_max));
+    if (body.size() > answer_bytes_max) client.give_up(fmt::format("the response exceeds {} bytes", answer_bytes_max));
   }
   /// The client may not be destroyed while it calls us, so that follows later.
   void finish(Result<Answer> answer) {
@@ -64,7 +67,8 @@ void WebRequests::send(const WebRequest& request, Done done) {
   };
   Result<net::HttpUrl> url = protected_url(request.url);
   if (!url) return refuse(std::move(url).error());
-  if (state_->under_way.size() >= under_way_max) return refuse(Error(ErrorCode::limit_exceeded, "too many are signing in at this moment: try again"));
+  if (state_->under_way.size() >= under_way_max)
+    return refuse(Error(ErrorCode::limit_exceeded, "too many logins are in progress. Hint: retry in a few seconds"));
   if (url->server.tls) url->server.tls->ca_file = state_->ca_file;
   std::string text = fmt::format("{} {} HTTP/1.1\r\nHost: {}\r\nUser-Agent: varpulis\r\nAccept: application/json\r\nConnection: close\r\n", request.form ? "POST" : "GET",
                                  url->target, url->host);
