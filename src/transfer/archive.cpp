@@ -8,7 +8,7 @@ namespace {
 constexpr std::string_view archive_words = "varpulis backup ";
 
 Error unusable_archive(std::string_view why) {
-  return {ErrorCode::invalid_data, fmt::format("the backup cannot be used: {}; take another one", why)};
+  return {ErrorCode::invalid_data, fmt::format("invalid backup: {}. Hint: use another backup", why)};
 }
 
 }  // namespace
@@ -24,7 +24,9 @@ Result<void> read_archive(const ArchiveInput& input, const FrameSink& take) {
 /// False: it is not whole yet.
 Result<bool> ArchiveReader::read_line() {
   constexpr std::size_t line_bytes_max = 40;
-  const Error none(ErrorCode::invalid_data, "this is no backup of Varpulis, or its beginning is damaged");
+  const Error none(
+      ErrorCode::invalid_data,
+      "the file is not a Varpulis backup, or its header is corrupt. Hint: use a file created by `varpulis backup`");
   const std::size_t end = line_.find('\n');
   if (end > line_bytes_max) return line_.size() > line_bytes_max ? Result<bool>(none) : false;
   std::uint64_t form = 0;
@@ -33,9 +35,9 @@ Result<bool> ArchiveReader::read_line() {
       std::from_chars(line_.data() + archive_words.size(), last, form).ptr != last || form == 0)
     return none;
   if (form > transfer_form) {
-    return Error(ErrorCode::invalid_data,
-                 fmt::format("the backup is of a newer release (form {}; this one reads {}): update it first", form,
-                             transfer_form));
+    return Error(ErrorCode::invalid_data, fmt::format("the backup has format version {} from a newer release, but this "
+                                                      "release supports up to {}. Hint: upgrade Varpulis",
+                                                      form, transfer_form));
   }
   frames_.add(std::string_view(std::exchange(line_, {})).substr(end + 1));
   return true;
@@ -54,16 +56,16 @@ Result<void> ArchiveReader::read(std::string_view bytes, const FrameSink& take) 
     if (!*frame) return {};
     const auto kind = static_cast<ArchiveKind>((*frame)->kind);
     if (!std::exchange(has_head_, true) && kind != ArchiveKind::head)
-      return unusable_archive("it does not say what it is of");
+      return unusable_archive("the header record is missing");
     has_ended_ = kind == ArchiveKind::end;
     VARPULIS_CHECK(take(**frame));
   }
-  return frames_.is_at_end() ? Result<void>() : unusable_archive("something follows its end");
+  return frames_.is_at_end() ? Result<void>() : unusable_archive("unexpected data after the end marker");
 }
 
 Result<void> ArchiveReader::check_end() const {
   if (has_ended_) return {};
-  return unusable_archive("it is cut off, or damaged");
+  return unusable_archive("the archive is truncated or corrupt");
 }
 
 }  // namespace varpulis::transfer

@@ -52,7 +52,9 @@ bool index_frame(const journal::Frame& frame, ArchiveContents& contents) {
 
 Result<void> ArchiveContents::add(const journal::Frame& frame) {
   if (index_frame(frame, *this)) return {};
-  return Error(ErrorCode::invalid_data, "the backup has a part that this release cannot read");
+  return Error(
+      ErrorCode::invalid_data,
+      "the backup contains a record that this release cannot read. Hint: upgrade Varpulis, or use another backup");
 }
 
 const tenancy::Placement* ArchiveContents::placement_of(const Program& program) const {

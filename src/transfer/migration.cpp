@@ -34,7 +34,10 @@ struct MigrationRun {
       if (progress != Progress::behind) return progress;
       VARPULIS_CHECK(migration.check());
     } while (migration.now() <= deadline);
-    return Error(ErrorCode::unavailable, fmt::format("{} does not keep up with the pipeline", migration.target_name));
+    return Error(
+        ErrorCode::unavailable,
+        fmt::format("{} could not catch up with the pipeline in time. Hint: retry when the event rate is lower",
+                    migration.target_name));
   }
 
   /// Each round sends what arrived during the previous one. Once they stop getting shorter, more gain nothing.
@@ -55,7 +58,8 @@ struct MigrationRun {
     VARPULIS_CHECK(source.hand_over());
     VARPULIS_TRY(const Progress progress, copy(deadline));
     if (progress == Progress::complete) return {};
-    return Error(ErrorCode::io, fmt::format("{} does not have all of the state", migration.target_name));
+    return Error(ErrorCode::io,
+                 fmt::format("{} did not receive the complete state. Hint: retry the move", migration.target_name));
   }
 };
 
