@@ -57,7 +57,8 @@ Result<void> AlertFile::open() {
     std::error_code ignored;
     for (const char* const end : {"", "-wal"})
       std::filesystem::rename(path() + end, path() + ".damaged" + end, ignored);
-    tell_(fmt::format("{}; it is {}.damaged now, and alerts are stored anew", table.error().message(), path()));
+    tell_(fmt::format("{}; the file was renamed to {}.damaged, and new alerts go to an empty store",
+                      table.error().message(), path()));
     table = AlertTable::open(path());
   }
   VARPULIS_TRY(table_, std::move(table));
@@ -74,7 +75,8 @@ void AlertFile::note_newest() {
 Result<void> AlertFile::check_room() const {
   std::error_code unknown;
   if (folder_.empty() || std::filesystem::space(folder_, unknown).available >= free_bytes_min) return {};
-  return Error(ErrorCode::io, fmt::format("the disk of {} has less than {} MB left", folder_, free_bytes_min >> 20U));
+  return Error(ErrorCode::io, fmt::format("the disk of {} has less than {} MB free. Hint: free up disk space", folder_,
+                                          free_bytes_min >> 20U));
 }
 
 Result<void> AlertFile::transact(const std::function<Result<void>(AlertTable& table)>& changes) {

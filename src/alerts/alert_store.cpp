@@ -36,8 +36,9 @@ std::optional<AlertStore::Waiting> AlertStore::addition_of(hosting::Alerts alert
   if (!has_room()) alerts.missed += std::exchange(alerts.list, {}).size();
   if (alerts.missed > 0)
     tell(
-        fmt::format("{} gives alerts faster than they can be stored, or too many of its matches wait behind their "
-                    "pattern: some are only counted",
+        fmt::format("some alerts of pipeline {} are counted but not stored: alerts arrive faster than they can be "
+                    "written, or too many matches "
+                    "are buffered after their pattern. Hint: make the rules more selective",
                     program->name));
   const MutexLock lock(mutex_);
   Version& version = versions_[program->id];
@@ -73,7 +74,7 @@ Result<void> AlertStore::take(std::vector<hosting::Alerts> all) {
     if (std::optional<Waiting> next = addition_of(std::move(alerts))) change.additions.push_back(std::move(*next));
   }
   Result<void> made = change.additions.empty() ? Result<void>() : make(change);
-  if (!made) tell(fmt::format("alerts wait at their workers: {}", made.error().message()));
+  if (!made) tell(fmt::format("cannot store alerts, so the workers keep them buffered: {}", made.error().message()));
   return made;
 }
 
@@ -97,7 +98,7 @@ void AlertStore::write() {
   for (auto& [tenant, counted] : std::exchange(unwritten_, {}))
     change.additions.push_back({.tenant = tenant, .alerts = std::move(counted)});
   if (const Result<void> written = make(change); !written) {
-    tell(fmt::format("alerts are not stored, but only counted: {}", written.error().message()));
+    tell(fmt::format("cannot store alerts, so they are only counted: {}", written.error().message()));
     for (const Waiting& each : change.additions) {
       hosting::Alerts& counted = unwritten_[each.tenant];
       counted.program = each.alerts.program;
@@ -110,7 +111,8 @@ void AlertStore::write() {
 bool AlertStore::secure() {
   write();
   if (const Result<void> synced = file_.sync(); !synced)
-    tell(fmt::format("the last alerts may not survive this machine: {}", synced.error().message()));
+    tell(fmt::format("cannot sync the latest alerts to disk, so a host crash may lose them: {}",
+                     synced.error().message()));
   return true;
 }
 
@@ -147,7 +149,7 @@ std::string AlertStore::look_after() {
   if (!is_sweeping_.exchange(true)) {
     work_.add([this] {
       if (const Result<void> swept = sweep(); !swept)
-        tell(fmt::format("old alerts are not removed: {}", swept.error().message()));
+        tell(fmt::format("cannot remove expired alerts: {}", swept.error().message()));
       is_sweeping_ = false;
     });
   }

@@ -75,7 +75,9 @@ Result<void> AlertTable::set_up() {
   if (found > format) {
     return Error(
         ErrorCode::unsupported,
-        fmt::format("the stored alerts have format {}, and this release knows {}: use a later one", found, format));
+        fmt::format(
+            "the alert store has format version {}, but this release supports version {}. Hint: upgrade Varpulis",
+            found, format));
   }
   if (found == 0) {
     // Opening has written the first page, so it takes a VACUUM until the file can shrink.
