@@ -4,7 +4,7 @@
 namespace varpulis::telemetry {
 namespace {
 
-constexpr std::string_view cluster_group = "A cluster, at its coordinator";
+constexpr std::string_view cluster_group = "Cluster (coordinator only)";
 
 /// Calls `Add` with the numbers that it reads, if this process has them.
 template <auto Add>
@@ -78,47 +78,51 @@ constexpr Metric cluster_metric(std::string_view name, MetricKind kind, std::str
 
 constexpr Metric cluster_metric_table[] = {
     cluster_metric<add_workers>("varpulis_cluster_workers_total", MetricKind::gauge, "status",
-                                "Workers that are `ready`, `unhealthy` (silent) or `draining`."),
+                                "Number of workers by status: `ready`, `unhealthy` (unresponsive) or `draining`."),
     cluster_metric<add_worker_states>("varpulis_cluster_worker_up", MetricKind::gauge, "worker",
-                                      "0: it is silent, or has stopped."),
+                                      "Whether the worker is up (1), or unresponsive or stopped (0)."),
     cluster_metric<add_silences>("varpulis_cluster_worker_silence_seconds", MetricKind::gauge, "worker",
-                                 "Since its last report."),
-    cluster_metric<add_of_workers<&WorkerNumbers::pipelines>>("varpulis_cluster_worker_pipelines", MetricKind::gauge,
-                                                              "worker",
-                                                              "That are placed on it, or on their way to it."),
+                                 "Time since the worker's last heartbeat."),
+    cluster_metric<add_of_workers<&WorkerNumbers::pipelines>>(
+        "varpulis_cluster_worker_pipelines", MetricKind::gauge, "worker",
+        "Number of pipelines placed on or migrating to the worker."),
     cluster_metric<add_of_workers<&WorkerNumbers::pipelines_max>>("varpulis_cluster_worker_max_pipelines",
-                                                                  MetricKind::gauge, "worker", "Its --max-pipelines."),
-    cluster_metric<add_stream_connections>("varpulis_cluster_worker_reaches_jetstream", MetricKind::gauge, "worker",
-                                           "0: it has no connection, or its journals wait."),
+                                                                  MetricKind::gauge, "worker",
+                                                                  "Pipeline limit of the worker (--max-pipelines)."),
+    cluster_metric<add_stream_connections>(
+        "varpulis_cluster_worker_reaches_jetstream", MetricKind::gauge, "worker",
+        "Whether the worker reaches JetStream (1), or is disconnected or has blocked journal writes (0)."),
     cluster_metric<add_count<&ClusterNumbers::groups>>("varpulis_cluster_pipeline_groups_total", MetricKind::gauge, "",
-                                                       "Groups of pipelines."),
+                                                       "Number of pipeline groups."),
     cluster_metric<add_count<&ClusterNumbers::placements>>("varpulis_cluster_deployments_total", MetricKind::gauge, "",
-                                                           "Pipelines, wherever they are."),
+                                                           "Number of pipelines in the cluster."),
     cluster_metric<add_count<&ClusterNumbers::waiting>>(
         "varpulis_cluster_pipelines_waiting", MetricKind::gauge, "",
-        "Those that should run and do not; `varpulis cluster status` says why."),
-    cluster_metric<add_count<&ClusterNumbers::unreplicated>>("varpulis_cluster_pipelines_unreplicated",
-                                                             MetricKind::gauge, "",
-                                                             "Those whose state is on their machine alone."),
+        "Number of pipelines that should be running but are not. `varpulis cluster status` shows the cause."),
+    cluster_metric<add_count<&ClusterNumbers::unreplicated>>(
+        "varpulis_cluster_pipelines_unreplicated", MetricKind::gauge, "",
+        "Number of pipelines whose state exists on only one node."),
     cluster_metric<add_migrations>("varpulis_cluster_migrations_total", MetricKind::counter, "result",
-                                   "Moves and failovers: `success`, `failure`."),
+                                   "Migrations and failovers by result: `success` or `failure`."),
     cluster_metric<add_outcomes<&ClusterNumbers::migrations>>(
         "varpulis_cluster_migration_duration_seconds", MetricKind::histogram, "result",
-        "From the decision until the pipeline runs at its target."),
-    cluster_metric<add_outcomes<&ClusterNumbers::deployments>>(
-        "varpulis_cluster_deploy_duration_seconds", MetricKind::histogram, "result", "Likewise, of first starts."),
+        "Time from the decision to migrate until the pipeline runs on the target worker."),
+    cluster_metric<add_outcomes<&ClusterNumbers::deployments>>("varpulis_cluster_deploy_duration_seconds",
+                                                               MetricKind::histogram, "result",
+                                                               "Time from initial placement until the pipeline runs."),
     cluster_metric<add_rounds>("varpulis_cluster_health_sweep_duration_seconds", MetricKind::histogram, "",
-                               "Of the rounds in which the coordinator looks at all and decides."),
+                               "Duration of the coordinator's health check and scheduling rounds."),
     cluster_metric<add_of_stream<&StreamNumbers::is_up>>(
         "varpulis_cluster_jetstream_up", MetricKind::gauge, "",
-        "0: the journal stream does not respond, or fails the leader's probe."),
+        "Whether the journal stream responds and passes the leader's probe (1) or not (0)."),
     cluster_metric<add_of_stream<&StreamNumbers::bytes>>("varpulis_cluster_jetstream_bytes", MetricKind::gauge, "",
-                                                         "Its size."),
-    cluster_metric<add_of_stream<&StreamNumbers::bytes_max>>("varpulis_cluster_jetstream_max_bytes", MetricKind::gauge,
-                                                             "", "Its room; events stop at 80 % of it."),
-    cluster_metric<add_of_stream<&StreamNumbers::restarts>>(
-        "varpulis_cluster_jetstream_restarts_total", MetricKind::counter, "",
-        "How often the coordinator has had to start nats-server again."),
+                                                         "Size of the journal stream."),
+    cluster_metric<add_of_stream<&StreamNumbers::bytes_max>>(
+        "varpulis_cluster_jetstream_max_bytes", MetricKind::gauge, "",
+        "Capacity of the journal stream. Ingestion stops at 80% of this value."),
+    cluster_metric<add_of_stream<&StreamNumbers::restarts>>("varpulis_cluster_jetstream_restarts_total",
+                                                            MetricKind::counter, "",
+                                                            "Restarts of nats-server by the coordinator."),
     cluster_metric<add_of_stream<&StreamNumbers::replicas>>("varpulis_cluster_jetstream_replicas", MetricKind::gauge,
                                                             "", "Configured number of replicas of each stream."),
     cluster_metric<add_of_stream<&StreamNumbers::replicas_in_sync>>(
@@ -126,15 +130,18 @@ constexpr Metric cluster_metric_table[] = {
         "In-sync replicas of the stream that has the fewest; 0 while JetStream is down."),
     cluster_metric<add_of_peers<&PeerNumbers::role>>(
         "varpulis_cluster_raft_role", MetricKind::gauge, "",
-        "2: it leads; 1: it is about to; 0: it stands by, and has only the metrics from here on."),
+        "Coordinator role: 2 is leader, 1 is becoming leader, 0 is standby. Of the cluster metrics, a standby exports "
+        "only those on Raft, etcd, "
+        "coordinators and probes."),
     cluster_metric<add_of_peers<&PeerNumbers::term>>("varpulis_cluster_raft_term", MetricKind::gauge, "",
-                                                     "How often another coordinator has begun to lead."),
+                                                     "Leadership term, which increases with each change of leader."),
     cluster_metric<add_of_peers<&PeerNumbers::commit_index>>("varpulis_cluster_raft_commit_index", MetricKind::gauge,
-                                                             "", "Of its member of etcd."),
+                                                             "", "Commit index of this coordinator's etcd member."),
     cluster_metric<add_of_peers<&PeerNumbers::etcd_restarts>>(
-        "varpulis_cluster_etcd_restarts_total", MetricKind::counter, "", "How often it has had to start that again."),
-    cluster_metric<add_coordinators>("varpulis_cluster_coordinator_up", MetricKind::gauge, "coordinator",
-                                     "0: that one does not answer this one, or fails a health probe."),
+        "varpulis_cluster_etcd_restarts_total", MetricKind::counter, "", "Restarts of etcd by the coordinator."),
+    cluster_metric<add_coordinators>(
+        "varpulis_cluster_coordinator_up", MetricKind::gauge, "coordinator",
+        "Whether the named coordinator responds to this one and passes its health probes (1) or not (0)."),
     cluster_metric<add_store_probes>(
         "varpulis_cluster_probe_success", MetricKind::gauge, "store",
         "1 if this coordinator wrote a value to `etcd` or `jetstream` and read it back within the last 9 seconds."),

@@ -83,7 +83,8 @@ struct Exporter::Work {
     for (std::size_t kind = 0; kind < kinds; ++kind) {
       const std::size_t lost = left[kind] + channels[kind]->records();
       counts[kind].dropped += lost;
-      if (lost > 0) tell(fmt::format("{} {} were not sent before the end", lost, kind_names[kind]));
+      if (lost > 0)
+        tell(fmt::format("dropped {} {} that could not be exported before shutdown", lost, kind_names[kind]));
     }
   }
 

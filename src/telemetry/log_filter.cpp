@@ -11,9 +11,9 @@ constexpr std::array<std::string_view, 6> level_names = {"trace", "debug", "info
 Result<LogLevel> level_of(std::string_view text) {
   const auto found = std::ranges::find(level_names, text);
   if (found != level_names.end()) return static_cast<LogLevel>(found - level_names.begin());
-  return Error(ErrorCode::invalid_argument,
-               fmt::format("levels of the log are {}, found `{}`: write `info`, or `info,http=debug` for more of one part",
-                           fmt::join(level_names, ", "), text));
+  return Error(ErrorCode::invalid_argument, fmt::format("the log level must be one of {}, got `{}`. Hint: use `info`, "
+                                                        "or `info,http=debug` for more detail from one component",
+                                                        fmt::join(level_names, ", "), text));
 }
 
 }  // namespace

@@ -87,12 +87,15 @@ void OtlpChannel::answered(const net::HttpResponse& response) {
     const std::size_t lost = std::min(rejected(response.body), message_.records);
     counts_.dropped += lost;
     message_.records -= lost;
-    if (lost > 0) trouble(fmt::format("{} has thrown away {} of them: {}", address_, lost, one_line(response.body.substr(0, told_bytes_max))));
+    if (lost > 0)
+      trouble(
+          fmt::format("{} rejected {} records: {}", address_, lost, one_line(response.body.substr(0, told_bytes_max))));
     else if (std::exchange(is_in_trouble_, false))
-      options_.tell(fmt::format("{} reach {} again; {} were lost until now", options_.kind, address_, counts_.dropped.load()));
+      options_.tell(fmt::format("export of {} to {} has recovered; {} dropped so far", options_.kind, address_,
+                                counts_.dropped.load()));
     return settle(true);
   }
-  const std::string cause = fmt::format("{} answered {} {}", address_, response.status, one_line(response.reason));
+  const std::string cause = fmt::format("{} returned {} {}", address_, response.status, one_line(response.reason));
   if (is_passing(response.status)) return try_again(cause, wanted_pause(response.headers["Retry-After"]));
   refuse(cause);
 }
@@ -122,7 +125,8 @@ void OtlpChannel::try_again(const std::string& cause, std::chrono::milliseconds 
 }
 
 void OtlpChannel::trouble(const std::string& cause) {
-  if (!std::exchange(is_in_trouble_, true)) options_.tell(fmt::format("{} do not all arrive: {}", options_.kind, cause));
+  if (!std::exchange(is_in_trouble_, true))
+    options_.tell(fmt::format("cannot export all {} to the OpenTelemetry collector: {}", options_.kind, cause));
 }
 
 }  // namespace varpulis::telemetry

@@ -23,7 +23,8 @@ Result<std::vector<std::pair<std::string, std::string>>> pairs_of(std::string_vi
     const std::size_t equals = part.find('=');
     // Not what was found: it may be a key.
     if (equals == std::string_view::npos || trimmed(part.substr(0, equals)).empty())
-      return wrong(variable, fmt::format("write `name=value,name=value`; part {} is none", pairs.size() + 1));
+      return wrong(variable,
+                   fmt::format("entry {} is malformed. Hint: use the form `name=value,name=value`", pairs.size() + 1));
     pairs.emplace_back(net::without_escapes(trimmed(part.substr(0, equals))), net::without_escapes(trimmed(part.substr(equals + 1))));
   }
   return pairs;
@@ -50,7 +51,8 @@ Result<std::optional<OtlpSettings>> OtlpSettings::read(const std::function<std::
   Result<net::HttpUrl> url = net::HttpUrl::parse(endpoint);
   if (!url) return wrong(endpoint_variable, url.error().message());
   if (url->target.find('?') != std::string::npos)
-    return wrong(endpoint_variable, "the address has a path at most, to which /v1/traces and others are added");
+    return wrong(endpoint_variable,
+                 "the URL contains a query string. Hint: use a base URL; paths such as /v1/traces are appended to it");
   OtlpSettings settings{.collector = std::move(*url), .headers = {}, .resource = {}, .sampler = {}};
   if (!settings.collector.target.ends_with('/')) settings.collector.target += '/';
   if (settings.collector.server.tls) settings.collector.server.tls->ca_file = value_of("OTEL_EXPORTER_OTLP_CERTIFICATE");
@@ -61,7 +63,9 @@ Result<std::optional<OtlpSettings>> OtlpSettings::read(const std::function<std::
         Secret(fmt::format("Authorization: {}\r\n",
                            net::basic_authorization(settings.collector.user, settings.collector.password.reveal())));
   for (const auto& [name, value] : headers) {
-    if (!is_header(name, value)) return wrong(headers_variable, fmt::format("`{}` is no header, or its value has line ends", name));
+    if (!is_header(name, value))
+      return wrong(headers_variable,
+                   fmt::format("header `{}` has an invalid name, or its value contains a line break", name));
     settings.headers = Secret(fmt::format("{}{}: {}\r\n", settings.headers.reveal(), name, value));
   }
 

@@ -4,7 +4,7 @@
 namespace varpulis::telemetry {
 namespace {
 
-constexpr std::string_view process_group = "The process", journal_group = "The journal";
+constexpr std::string_view process_group = "Process", journal_group = "Journal";
 
 void add(Samples& samples, const std::optional<std::uint64_t>& value) {
   if (value) samples.add({}, *value);
@@ -15,7 +15,7 @@ const Metric process_table[] = {
      .name = "varpulis_journal_bytes",
      .kind = MetricKind::gauge,
      .labels = "",
-     .help = "Size of its files.",
+     .help = "Total size of the journal files.",
      .of_process =
          [](const Everything& all, Samples& samples) {
            if (all.process.journal) samples.add({}, all.process.journal->statistics.bytes);
@@ -24,7 +24,7 @@ const Metric process_table[] = {
      .name = "varpulis_journal_syncs_total",
      .kind = MetricKind::counter,
      .labels = "",
-     .help = "How often it was written to the disk.",
+     .help = "Number of journal syncs to disk.",
      .of_process =
          [](const Everything& all, Samples& samples) {
            if (all.process.journal) samples.add({}, all.process.journal->statistics.syncs);
@@ -33,7 +33,7 @@ const Metric process_table[] = {
      .name = "varpulis_journal_sync_seconds_total",
      .kind = MetricKind::counter,
      .labels = "",
-     .help = "Seconds that this took.",
+     .help = "Total time spent syncing the journal to disk.",
      .of_process =
          [](const Everything& all, Samples& samples) {
            if (all.process.journal) samples.add_seconds({}, all.process.journal->statistics.all_syncs_ns);
@@ -42,28 +42,29 @@ const Metric process_table[] = {
      .name = "varpulis_journal_last_sync_age_seconds",
      .kind = MetricKind::gauge,
      .labels = "",
-     .help = "How long ago it was.",
+     .help = "Time since the last journal sync.",
      .of_process =
          [](const Everything& all, Samples& samples) {
-           if (all.process.journal && all.process.journal->sync_age) samples.add_seconds({}, *all.process.journal->sync_age);
+           if (all.process.journal && all.process.journal->sync_age)
+             samples.add_seconds({}, *all.process.journal->sync_age);
          }},
     {.group = process_group,
      .name = "process_resident_memory_bytes",
      .kind = MetricKind::gauge,
      .labels = "",
-     .help = "Memory that it has.",
+     .help = "Resident memory size in bytes.",
      .of_process = [](const Everything& all, Samples& samples) { add(samples, all.process.usage.resident_bytes); }},
     {.group = process_group,
      .name = "process_virtual_memory_bytes",
      .kind = MetricKind::gauge,
      .labels = "",
-     .help = "Addresses that it has.",
+     .help = "Virtual memory size in bytes.",
      .of_process = [](const Everything& all, Samples& samples) { add(samples, all.process.usage.virtual_bytes); }},
     {.group = process_group,
      .name = "process_cpu_seconds_total",
      .kind = MetricKind::counter,
      .labels = "",
-     .help = "Time that its threads have run.",
+     .help = "Total CPU time of all threads in seconds.",
      .of_process =
          [](const Everything& all, Samples& samples) {
            if (all.process.usage.cpu_seconds) samples.add_real({}, *all.process.usage.cpu_seconds);
@@ -72,20 +73,20 @@ const Metric process_table[] = {
      .name = "process_open_fds",
      .kind = MetricKind::gauge,
      .labels = "",
-     .help = "Files and connections that it has open.",
+     .help = "Number of open file descriptors.",
      .of_process = [](const Everything& all, Samples& samples) { add(samples, all.process.usage.open_files); }},
     {.group = process_group,
      .name = "varpulis_clock_jumps_total",
      .kind = MetricKind::counter,
      .labels = "",
-     .help = "How often the machine's time of day has jumped by more than 5 s. A jump counts for events only once it has lasted for a minute.",
+     .help = "System clock jumps of more than 5 s. A jump affects events only after it has persisted for a minute.",
      .of_process = [](const Everything& all, Samples& samples) { samples.add({}, all.process.clock_jumps); }},
     {.group = process_group,
      .name = "varpulis_numbers_age_seconds",
      .kind = MetricKind::gauge,
      .labels = "",
-     .help = "How old all numbers but those of the process are. They are taken between two steps: one that takes long, or "
-             "waits for a connector of .to, delays them.",
+     .help = "Age of all metrics except the process metrics. Metrics are collected between batches, so a slow batch or "
+             "a blocked sink delays them.",
      .together = Together::greatest,
      .of_process =
          [](const Everything& all, Samples& samples) {
@@ -96,7 +97,7 @@ const Metric process_table[] = {
      .name = "varpulis_telemetry_records_total",
      .kind = MetricKind::counter,
      .labels = "kind, result",
-     .help = "Spans, lines of logs and values of metrics that a collector of OpenTelemetry has (sent) or will never get (dropped).",
+     .help = "Spans, log records and metric points delivered to the OpenTelemetry collector (sent) or lost (dropped).",
      .of_process =
          [](const Everything& all, Samples& samples) {
            for (const ExportNumbers& each : all.process.exports) {

@@ -45,87 +45,88 @@ void add_rows_in(const ProgramNumbers& run, Samples& samples) {
 
 struct Group {
   static constexpr std::string_view events = "Events and results", patterns = "Patterns and state", errors = "Errors",
-                                    sources = "Connectors of `.from`", sinks = "Connectors of `.to`", storage = "Checkpoints";
+                                    sources = "Sources (`.from`)", sinks = "Sinks (`.to`)", storage = "Checkpoints";
 };
 
 /// Names without this program's own logic are those of dashboards and alert rules that exist.
 const Metric program_table[] = {
     {Group::events, "varpulis_events_total", MetricKind::counter, "event_type",
-     "Events taken; those of types that the program does not read have the type _other.",
+     "Events ingested. Types that the program does not read are labeled _other.",
      [](const ProgramNumbers& run, Samples& samples) {
        for (const auto& [type, count] : run.measured.events) samples.add({{"event_type", type}}, count);
      }},
-    {Group::events, "varpulis_events_processed_total", MetricKind::counter, "stream",
-     "Rows that the stream has taken in.", &add_rows_in},
+    {Group::events, "varpulis_events_processed_total", MetricKind::counter, "stream", "Input rows of the stream.",
+     &add_rows_in},
     {Group::events, "varpulis_events_processed", MetricKind::counter, "stream",
-     "The same by its older name, which the text for Prometheus calls untyped.", &add_rows_in},
+     "Legacy name of `varpulis_events_processed_total`, exposed as untyped.", &add_rows_in},
     {Group::events, "varpulis_output_events_total", MetricKind::counter, "event_type",
-     "Results that have left the program.",
+     "Results emitted by the pipeline.",
      [](const ProgramNumbers& run, Samples& samples) {
        for (const auto& [type, count] : run.measured.outputs) samples.add({{"event_type", type}}, count);
      }},
     {Group::events, "varpulis_stream_outputs_total", MetricKind::counter, "stream",
-     "The same by the stream that they come from, since the state began.",
+     "Results emitted by the stream since its state was created.",
      [](const ProgramNumbers& run, Samples& samples) {
        for (const engine::StreamStatistics& stream : run.engine.streams)
          samples.add({{"stream", stream.name}}, stream.outputs);
      }},
     {Group::events, "varpulis_processing_latency_seconds", MetricKind::histogram, "",
-     "From reading events to passing on what came of them, for events that are taken together.",
+     "Time from reading a batch of events to emitting its results.",
      [](const ProgramNumbers& run, Samples& samples) { samples.add(run.measured.steps); }},
     {Group::events, "varpulis_pipeline_up", MetricKind::gauge, "",
-     "1: the pipeline runs; 0: it has stopped with an error. Only in a server.",
+     "Whether the pipeline is running (1) or has stopped with an error (0). Server only.",
      [](const ProgramNumbers& run, Samples& samples) {
        if (run.is_up) samples.add({}, *run.is_up ? 1U : 0U);
      },
      Together::least},
     {Group::events, "varpulis_pipeline_paused", MetricKind::gauge, "",
-     "1: the pipeline is paused, and has no `varpulis_pipeline_up`. Missing for all others.",
+     "1 for a paused pipeline, which has no `varpulis_pipeline_up`. Absent for other pipelines.",
      [](const ProgramNumbers& run, Samples& samples) {
        if (run.is_paused) samples.add({}, 1U);
      }},
     {Group::events, "varpulis_pipeline_stalled", MetricKind::gauge, "",
-     "1: the pipeline is cut off from its input or its journal, and holds its timers. Only in a server or cluster.",
+     "1 if the pipeline is cut off from its input or journal and has suspended its timers. Server and cluster only.",
      [](const ProgramNumbers& run, Samples& samples) {
        if (run.is_stalled) samples.add({}, *run.is_stalled ? 1U : 0U);
      }},
-    {Group::events, "varpulis_active_streams", MetricKind::gauge, "", "Streams of the program.",
+    {Group::events, "varpulis_active_streams", MetricKind::gauge, "", "Number of streams in the program.",
      [](const ProgramNumbers& run, Samples& samples) { samples.add({}, run.engine.streams.size()); }},
 
-    {Group::patterns, "varpulis_matches_open", MetricKind::gauge, "stream",
-     "Matches that have begun and are not complete.",
+    {Group::patterns, "varpulis_matches_open", MetricKind::gauge, "stream", "Current number of partial matches.",
      [](const ProgramNumbers& run, Samples& samples) {
        for_each_pattern(run,
                         [&](const std::string& stream, const engine::OperatorStatistics& all) { samples.add({{"stream", stream}}, all.state.rows); });
      }},
-    {Group::patterns, "varpulis_sase_peak_active_runs", MetricKind::gauge, "stream", "The most of them at a time.",
+    {Group::patterns, "varpulis_sase_peak_active_runs", MetricKind::gauge, "stream",
+     "Peak number of concurrent partial matches.",
      [](const ProgramNumbers& run, Samples& samples) {
        for_each_pattern(
            run, [&](const std::string& stream, const engine::OperatorStatistics& all) { samples.add({{"stream", stream}}, all.state.most_rows); });
      },
      Together::greatest},
     {Group::patterns, "varpulis_sase_events_total", MetricKind::counter, "stream",
-     "Events that its patterns have looked at.",
+     "Events evaluated by the stream's patterns.",
      [](const ProgramNumbers& run, Samples& samples) {
        for_each_pattern(run,
                         [&](const std::string& stream, const engine::OperatorStatistics& all) { samples.add({{"stream", stream}}, all.rows_in); });
      }},
-    {Group::patterns, "varpulis_sase_matches_total", MetricKind::counter, "stream", "Matches that were completed.",
+    {Group::patterns, "varpulis_sase_matches_total", MetricKind::counter, "stream", "Completed matches.",
      [](const ProgramNumbers& run, Samples& samples) {
        for_each_pattern(run,
                         [&](const std::string& stream, const engine::OperatorStatistics& all) { samples.add({{"stream", stream}}, all.rows_out); });
      }},
-    {Group::patterns, "varpulis_state_bytes", MetricKind::gauge, "stream", "About how much memory its state takes.",
+    {Group::patterns, "varpulis_state_bytes", MetricKind::gauge, "stream",
+     "Approximate memory used by the stream's state.",
      [](const ProgramNumbers& run, Samples& samples) {
        for (const engine::StreamStatistics& stream : run.engine.streams)
          samples.add({{"stream", stream.name}}, stream.state.bytes);
      }},
 
-    {Group::errors, "varpulis_dlq_events_total", MetricKind::counter, "", "Bad records: they were no events.",
+    {Group::errors, "varpulis_dlq_events_total", MetricKind::counter, "",
+     "Input records that could not be parsed as events.",
      [](const ProgramNumbers& run, Samples& samples) { samples.add({}, run.read.bad_records); }},
     {Group::errors, "varpulis_events_errors_total", MetricKind::counter, "pipeline, stage",
-     "What came to nothing because of an error. Stage input: bad records; a stream: evaluations, functions and lookups "
-     "that failed.",
+     "Errors by stage: bad records for the stage input; failed evaluations, functions and lookups for a stream.",
      [](const ProgramNumbers& run, Samples& samples) {
        samples.add({{"pipeline", run.program}, {"stage", "input"}}, run.read.bad_records);
        for (const engine::StreamStatistics& stream : run.engine.streams) {
@@ -138,7 +139,7 @@ const Metric program_table[] = {
        }
      }},
     {Group::errors, "varpulis_stream_counter_total", MetricKind::counter, "stream, counter",
-     "What did not come through, by cause; those that are above 0.",
+     "Rows dropped or otherwise affected, by cause. Only nonzero counters are exported.",
      [](const ProgramNumbers& run, Samples& samples) {
        for (const engine::StreamStatistics& stream : run.engine.streams) {
          for (std::size_t i = 0; i < stream.counters.size(); ++i) {
@@ -149,7 +150,7 @@ const Metric program_table[] = {
      }},
 
     {Group::sources, "varpulis_connector_healthy", MetricKind::gauge, "connector, connector_type",
-     "1: it reaches its other side, or has none; 0: the program waits for it. Also of .to.",
+     "Whether the source or sink is connected or needs no connection (1), or is unavailable (0).",
      [](const ProgramNumbers& run, Samples& samples) {
        std::map<std::string, bool> healthy;
        for (const auto& source : run.live.input.connectors) healthy[source.name] = source.is_connected.value_or(true);
@@ -163,19 +164,19 @@ const Metric program_table[] = {
        }
      },
      Together::least},
-    {Group::sources, "varpulis_connector_messages_total", MetricKind::counter, "connector", "Messages that came.",
+    {Group::sources, "varpulis_connector_messages_total", MetricKind::counter, "connector",
+     "Messages received from the source.",
      [](const ProgramNumbers& run, Samples& samples) {
        for (const auto& source : run.live.input.connectors) samples.add({{"connector", source.name}}, source.messages);
      }},
     {Group::sources, "varpulis_connector_decode_failures_total", MetricKind::counter, "connector",
-     "Bad records in them.",
+     "Records from the source that could not be parsed.",
      [](const ProgramNumbers& run, Samples& samples) {
        for (const auto& source : run.live.input.connectors)
          samples.add({{"connector", source.name}}, source.bad_records);
      }},
     {Group::sources, "varpulis_source_lag", MetricKind::gauge, "connector, partition",
-     "Messages that are not read yet: without a partition those that came, with one those that are still at the other "
-     "side.",
+     "Unread messages: buffered locally (without a partition label) or still on the broker (with one).",
      [](const ProgramNumbers& run, Samples& samples) {
        for (const auto& source : run.live.input.connectors) {
          samples.add({{"connector", source.name}}, source.waiting);
@@ -184,43 +185,45 @@ const Metric program_table[] = {
        }
      }},
     {Group::sources, "varpulis_stream_queue_size", MetricKind::gauge, "stream",
-     "Messages of all connectors that came and are not read yet; stream is _all.",
+     "Messages received from all sources and not yet read. The stream label is _all.",
      [](const ProgramNumbers& run, Samples& samples) {
        std::uint64_t waiting = 0;
        for (const auto& source : run.live.input.connectors) waiting += source.waiting;
        if (!run.live.input.connectors.empty()) samples.add({{"stream", "_all"}}, waiting);
      }},
     {Group::sources, "varpulis_queue_pressure_ratio", MetricKind::gauge, "stream",
-     "How full the queue in front of the program is, 0 to 1; stream is _all. Of programs in a server.",
+     "Fill ratio of the pipeline's input queue, from 0 to 1. The stream label is _all. Server only.",
      [](const ProgramNumbers& run, Samples& samples) {
        if (run.queue_pressure) samples.add_real({{"stream", "_all"}}, *run.queue_pressure);
      },
      Together::greatest},
     {Group::sources, "varpulis_source_behind_seconds", MetricKind::gauge, "",
-     "How long ago the message came that is read next.",
+     "Source lag: time since the next unread message was received.",
      [](const ProgramNumbers& run, Samples& samples) {
        if (!run.live.input.connectors.empty()) samples.add_seconds({}, run.live.input.behind_ns);
      },
      Together::greatest},
 
     {Group::sinks, "varpulis_sink_events_total", MetricKind::counter, "sink, result",
-     "Rows that the other side has (sent) or will never take (refused).",
+     "Rows delivered to the sink (sent) or permanently rejected (refused).",
      [](const ProgramNumbers& run, Samples& samples) {
        for (const auto& [name, sink] : sinks_by_connector(run)) {
          samples.add({{"sink", name}, {"result", "sent"}}, sink.sent);
          samples.add({{"sink", name}, {"result", "refused"}}, sink.refused);
        }
      }},
-    {Group::sinks, "varpulis_sink_queue_size", MetricKind::gauge, "sink", "Rows on their way.",
+    {Group::sinks, "varpulis_sink_queue_size", MetricKind::gauge, "sink", "Rows awaiting delivery to the sink.",
      [](const ProgramNumbers& run, Samples& samples) {
        for (const auto& [name, sink] : sinks_by_connector(run)) samples.add({{"sink", name}}, sink.waiting);
      }},
-    {Group::sinks, "varpulis_sink_retries_total", MetricKind::counter, "sink", "How often it was not ready.",
+    {Group::sinks, "varpulis_sink_retries_total", MetricKind::counter, "sink",
+     "Delivery retries because the sink was unavailable.",
      [](const ProgramNumbers& run, Samples& samples) {
        for (const auto& [name, sink] : sinks_by_connector(run)) samples.add({{"sink", name}}, sink.retries);
      }},
     {Group::sinks, "varpulis_circuit_breaker_state", MetricKind::gauge, "sink",
-     "0: it takes rows; 1: one attempt is under way; 2: nothing is tried until the next one.",
+     "Circuit breaker state: 0 is closed (delivering), 1 is half-open (one attempt in flight), 2 is open (waiting to "
+     "retry).",
      [](const ProgramNumbers& run, Samples& samples) {
        for (const auto& [name, sink] : sinks_by_connector(run))
          samples.add({{"sink", name}}, static_cast<std::uint64_t>(sink.circuit));
@@ -228,12 +231,14 @@ const Metric program_table[] = {
      Together::greatest},
 
     {Group::storage, "varpulis_checkpoint_age_seconds", MetricKind::gauge, "pipeline",
-     "Age of the newest checkpoint. In a server for how long it has lacked something: 0 while it has all.",
+     "Age of the newest checkpoint. On a server, the time since the checkpoint became out of date, or 0 if it is "
+     "current.",
      [](const ProgramNumbers& run, Samples& samples) {
        if (run.live.checkpoint_age) samples.add_seconds({{"pipeline", run.program}}, *run.live.checkpoint_age);
      },
      Together::greatest},
-    {Group::storage, "varpulis_checkpoint_duration_seconds", MetricKind::histogram, "", "How long it took to save one.",
+    {Group::storage, "varpulis_checkpoint_duration_seconds", MetricKind::histogram, "",
+     "Time taken to save a checkpoint.",
      [](const ProgramNumbers& run, Samples& samples) {
        if (run.measured.checkpoints.count() > 0) samples.add(run.measured.checkpoints);
      }},

@@ -17,12 +17,15 @@ Result<Sampler> Sampler::parse(std::string_view name, std::string_view argument)
   }
   if (own != "traceidratio") {
     return Error(ErrorCode::invalid_argument,
-                 fmt::format("OTEL_TRACES_SAMPLER is always_on, always_off, traceidratio or one of these after `parentbased_`, found `{}`", name));
+                 fmt::format("OTEL_TRACES_SAMPLER must be always_on, always_off or traceidratio, optionally prefixed "
+                             "with `parentbased_`, got `{}`",
+                             name));
   }
   if (argument.empty()) return sampler;
   const auto [end, error] = std::from_chars(argument.data(), argument.data() + argument.size(), sampler.share_);
   if (error != std::errc() || end != argument.data() + argument.size() || !(sampler.share_ >= 0 && sampler.share_ <= 1))
-    return Error(ErrorCode::invalid_argument, fmt::format("OTEL_TRACES_SAMPLER_ARG is a share between 0 and 1, found `{}`", argument));
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("OTEL_TRACES_SAMPLER_ARG must be a number between 0 and 1, got `{}`", argument));
   return sampler;
 }
 

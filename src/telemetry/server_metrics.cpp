@@ -4,7 +4,7 @@
 namespace varpulis::telemetry {
 namespace {
 
-constexpr std::string_view server_group = "The server";
+constexpr std::string_view server_group = "Server";
 constexpr std::size_t tenants_max = 2'000;  // with series of their own; the others are summed
 
 /// The value of a label for each tenant.
@@ -26,7 +26,7 @@ const Metric server_table[] = {
      .name = "varpulis_tenant_events_total",
      .kind = MetricKind::counter,
      .labels = "tenant_id",
-     .help = "Events that the programs of the tenant have taken. Those of tenants beyond 2,000 are summed as _other.",
+     .help = "Events ingested by the tenant's pipelines. Tenants beyond the first 2,000 are aggregated as _other.",
      .of_process =
          [](const Everything& all, Samples& samples) {
            for_each_tenant(all, [&](std::string_view id, const TenantNumbers& tenant) { samples.add({{"tenant_id", id}}, tenant.events); });
@@ -35,7 +35,7 @@ const Metric server_table[] = {
      .name = "varpulis_tenant_events_rate",
      .kind = MetricKind::gauge,
      .labels = "tenant_id",
-     .help = "The same for each second, of late.",
+     .help = "Recent ingestion rate of the tenant in events per second.",
      .of_process =
          [](const Everything& all, Samples& samples) {
            for_each_tenant(
@@ -45,7 +45,7 @@ const Metric server_table[] = {
      .name = "varpulis_tenant_pipelines_active",
      .kind = MetricKind::gauge,
      .labels = "tenant_id",
-     .help = "Programs of the tenant that run.",
+     .help = "Number of running pipelines of the tenant.",
      .of_process =
          [](const Everything& all, Samples& samples) {
            for_each_tenant(all, [&](std::string_view id, const TenantNumbers& tenant) { samples.add({{"tenant_id", id}}, tenant.pipelines); });
@@ -54,7 +54,7 @@ const Metric server_table[] = {
      .name = "varpulis_http_requests_total",
      .kind = MetricKind::counter,
      .labels = "route, method, status",
-     .help = "Requests that were answered. Paths without a route are _other.",
+     .help = "Completed HTTP requests. Paths without a route are labeled _other.",
      .of_process =
          [](const Everything& all, Samples& samples) {
            for_each_route(all, [&](std::string_view path, std::string_view method, const RequestCounts::Route& route) {
@@ -66,7 +66,7 @@ const Metric server_table[] = {
      .name = "varpulis_http_request_duration_seconds",
      .kind = MetricKind::histogram,
      .labels = "route, method",
-     .help = "From the complete request to its answer.",
+     .help = "Time from receiving a complete request to sending the response.",
      .of_process =
          [](const Everything& all, Samples& samples) {
            for_each_route(all, [&](std::string_view path, std::string_view method, const RequestCounts::Route& route) {
@@ -77,7 +77,7 @@ const Metric server_table[] = {
      .name = "varpulis_ws_connections",
      .kind = MetricKind::gauge,
      .labels = "",
-     .help = "Connections by WebSocket.",
+     .help = "Open WebSocket connections.",
      .of_process =
          [](const Everything& all, Samples& samples) {
            if (all.process.server) samples.add({}, all.process.server->websocket_connections);
@@ -86,44 +86,48 @@ const Metric server_table[] = {
      .name = "varpulis_connections_busy",
      .kind = MetricKind::gauge,
      .labels = "",
-     .help = "Connections with a request under way, a stream or a WebSocket.",
+     .help = "Connections with an in-flight request, an event stream or a WebSocket.",
      .of_process =
          [](const Everything& all, Samples& samples) {
-           if (all.process.server && all.process.server->connections) samples.add({}, all.process.server->connections->busy);
+           if (all.process.server && all.process.server->connections)
+             samples.add({}, all.process.server->connections->busy);
          }},
     {.group = server_group,
      .name = "varpulis_connections_limit",
      .kind = MetricKind::gauge,
      .labels = "",
-     .help = "How many connections the server takes: --max-connections.",
+     .help = "Connection limit of the server (--max-connections).",
      .of_process =
          [](const Everything& all, Samples& samples) {
-           if (all.process.server && all.process.server->connections) samples.add({}, all.process.server->connections->most);
+           if (all.process.server && all.process.server->connections)
+             samples.add({}, all.process.server->connections->most);
          }},
     {.group = server_group,
      .name = "varpulis_connections_refused_total",
      .kind = MetricKind::counter,
      .labels = "limit",
-     .help = "Connections that were refused by the limit of their key, tenant or address, of the server, or of bodies in memory.",
+     .help = "Connections rejected, by limit: per key, tenant, address or server, or memory for request bodies.",
      .of_process =
          [](const Everything& all, Samples& samples) {
            if (!all.process.server || !all.process.server->connections) return;
-           for (const auto& [limit, count] : all.process.server->connections->refused) samples.add({{"limit", limit}}, count);
+           for (const auto& [limit, count] : all.process.server->connections->refused)
+             samples.add({{"limit", limit}}, count);
          }},
     {.group = server_group,
      .name = "varpulis_connections_displaced_total",
      .kind = MetricKind::counter,
      .labels = "",
-     .help = "Idle connections that were closed for new ones.",
+     .help = "Idle connections evicted to accept new ones.",
      .of_process =
          [](const Everything& all, Samples& samples) {
-           if (all.process.server && all.process.server->connections) samples.add({}, all.process.server->connections->closed);
+           if (all.process.server && all.process.server->connections)
+             samples.add({}, all.process.server->connections->closed);
          }},
     {.group = server_group,
      .name = "varpulis_disk_free_bytes",
      .kind = MetricKind::gauge,
      .labels = "",
-     .help = "Room that is left on the disk of --state-dir.",
+     .help = "Free space on the disk of --state-dir.",
      .of_process =
          [](const Everything& all, Samples& samples) {
            if (all.process.server && all.process.server->disk) samples.add({}, all.process.server->disk->free_bytes);
@@ -132,43 +136,48 @@ const Metric server_table[] = {
      .name = "varpulis_disk_full",
      .kind = MetricKind::gauge,
      .labels = "",
-     .help = "1: events and deployments are refused for lack of it.",
+     .help = "1 if events and deployments are rejected because the disk is full.",
      .of_process =
          [](const Everything& all, Samples& samples) {
-           if (all.process.server && all.process.server->disk) samples.add({}, std::uint64_t{all.process.server->disk->is_full});
+           if (all.process.server && all.process.server->disk)
+             samples.add({}, std::uint64_t{all.process.server->disk->is_full});
          }},
     {.group = server_group,
      .name = "varpulis_memory_used_bytes",
      .kind = MetricKind::gauge,
      .labels = "",
-     .help = "Resident memory of the server without that of files: what counts for --max-memory.",
+     .help = "Resident memory of the server, excluding file-backed pages. --max-memory applies to this value.",
      .of_process =
          [](const Everything& all, Samples& samples) {
-           if (all.process.server && all.process.server->memory) samples.add({}, all.process.server->memory->used_bytes);
+           if (all.process.server && all.process.server->memory)
+             samples.add({}, all.process.server->memory->used_bytes);
          }},
     {.group = server_group,
      .name = "varpulis_memory_limit_bytes",
      .kind = MetricKind::gauge,
      .labels = "",
-     .help = "That limit.",
+     .help = "Memory limit of the server (--max-memory).",
      .of_process =
          [](const Everything& all, Samples& samples) {
-           if (all.process.server && all.process.server->memory) samples.add({}, all.process.server->memory->limit_bytes);
+           if (all.process.server && all.process.server->memory)
+             samples.add({}, all.process.server->memory->limit_bytes);
          }},
     {.group = server_group,
      .name = "varpulis_memory_stopped_programs",
      .kind = MetricKind::gauge,
      .labels = "",
-     .help = "Programs that are stopped by a limit of memory.",
+     .help = "Number of pipelines stopped by a memory limit.",
      .of_process =
          [](const Everything& all, Samples& samples) {
-           if (all.process.server && all.process.server->memory) samples.add({}, all.process.server->memory->stopped_programs);
+           if (all.process.server && all.process.server->memory)
+             samples.add({}, all.process.server->memory->stopped_programs);
          }},
     {.group = server_group,
      .name = "varpulis_programs_summed",
      .kind = MetricKind::gauge,
      .labels = "",
-     .help = "Programs without series of their own, because there are too many streams. Counters of _other begin anew when one of them ends.",
+     .help = "Number of pipelines aggregated as _other because there are too many streams. The _other counters reset "
+             "when one of these pipelines stops.",
      .of_process =
          [](const Everything& all, Samples& samples) {
            if (all.process.server || all.summed > 0) samples.add({}, all.summed);
