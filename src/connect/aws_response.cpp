@@ -65,7 +65,7 @@ AwsFailure parse_aws_error(const HttpExchange::Answer& answer, std::string_view 
   }
   if (code.empty() && message.empty())
     message = codec::excerpt(std::string_view(answer.body).substr(0, answer.body.find('\n')));
-  std::string cause = fmt::format("{} answered {} {}", server, answer.status, answer.reason);
+  std::string cause = fmt::format("{} returned {} {}", server, answer.status, answer.reason);
   if (!code.empty()) cause += ": " + code;
   if (!message.empty()) cause += ": " + message;
   return {.fault = classify_aws_error(answer.status, code),

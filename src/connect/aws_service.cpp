@@ -12,11 +12,11 @@ namespace {
 constexpr std::int64_t timeout_ms = 30'000;
 
 std::string aws_error_hint(std::string_view code, std::string_view region) {
-  if (code == "NoSuchBucket") return "; make the bucket first";
-  if (code == "ResourceNotFoundException") return "; make the stream first";
+  if (code == "NoSuchBucket") return "; create the bucket first";
+  if (code == "ResourceNotFoundException") return "; create the stream first";
   if (code == "InvalidAccessKeyId" || code == "SignatureDoesNotMatch") return "; check `access_key` and `secret_key`";
-  if (code == "AccessDenied") return "; allow these keys to list, read and write there";
-  if (code == "RequestTimeTooSkewed") return "; set the clock of this machine";
+  if (code == "AccessDenied") return "; grant these credentials list, read and write access";
+  if (code == "RequestTimeTooSkewed") return "; synchronize the clock of this host";
   if (code == "PermanentRedirect" || code == "AuthorizationHeaderMalformed")
     return fmt::format("; check `region`, which is {}", region);
   if (code.starts_with("ExpiredToken"))
@@ -39,7 +39,7 @@ Result<std::unique_ptr<AwsService>> AwsService::open(const catalog::ConnectorSet
   result->credentials_ = AwsCredentialProvider::find(std::move(given), environment, result->region_);
   if (!result->credentials_) {
     return Error(ErrorCode::permission_denied,
-                 fmt::format("there are no credentials. Hint: set `access_key` and `secret_key`{}",
+                 fmt::format("no AWS credentials found. Hint: set `access_key` and `secret_key`{}",
                              may_read ? fmt::format(", or {}", aws_credential_sources) : ""));
   }
   std::string url(text_of(settings, "url"));

@@ -72,7 +72,7 @@ AwsFailure assume_role(const AwsWebIdentity& identity, const AwsRetry& retry, Ro
                   .session_token = Secret(first_element(xml.reveal(), "SessionToken"))};
   const std::optional<EventTime> expiry = parse_time(first_element(xml.reveal(), "Expiration"));
   if (!expiry || expiry->ns < 0 || !session.keys.is_complete())
-    return {.fault = AwsFault::permanent, .cause = "the response of STS contains no credentials"};
+    return {.fault = AwsFault::permanent, .cause = "the STS response contains no credentials"};
   session.expires_at = expiry->ns;
   session.renew_at = expiry->ns - std::clamp<std::int64_t>((expiry->ns - aws_now().ns) / 2, 0, role_renewal_margin);
   return {};

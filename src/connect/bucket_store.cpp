@@ -25,7 +25,7 @@ class BucketStore final : public journal::ObjectStore {
   Result<void> read(const std::string& name, const Sink& sink) override {
     VARPULIS_TRY(const std::vector<S3Store::Object> objects, list(prefix_ + name));
     const auto found = std::ranges::find(objects, prefix_ + name, &S3Store::Object::key);
-    if (found == objects.end()) return Error(ErrorCode::not_found, fmt::format("there is no {}", place_of(name)));
+    if (found == objects.end()) return Error(ErrorCode::not_found, fmt::format("{} does not exist", place_of(name)));
     std::string bytes;
     for (std::uint64_t at = 0; at < found->size; at += bytes.size()) {
       VARPULIS_CHECK(
@@ -108,7 +108,9 @@ Result<std::unique_ptr<journal::ObjectStore>> open_object_store(const std::strin
   constexpr std::string_view request_ms = "60000";  // for a part, on a slow line
   if (!place.starts_with(scheme)) {
     if (place.empty() || place.find("://") != std::string::npos)
-      return Error(ErrorCode::invalid_argument, fmt::format("`{}` is neither a folder nor s3://BUCKET/PREFIX", place));
+      return Error(
+          ErrorCode::invalid_argument,
+          fmt::format("invalid storage location `{}`. Hint: specify a directory or s3://BUCKET/PREFIX", place));
     return journal::folder_store(place);
   }
   const std::size_t slash = std::min(place.find('/', scheme.size()), place.size());
@@ -122,8 +124,7 @@ Result<std::unique_ptr<journal::ObjectStore>> open_object_store(const std::strin
                                                            {"timeout", data::Value::text(request_ms)}}};
   Result<std::unique_ptr<S3Store>> store = S3Store::open(settings, nullptr, std::move(retry));
   if (!store && store.error().code() == ErrorCode::permission_denied)
-    return Error(ErrorCode::invalid_argument,
-                 fmt::format("there are no credentials for S3. Hint: {}", aws_credential_sources));
+    return Error(ErrorCode::invalid_argument, fmt::format("no S3 credentials found. Hint: {}", aws_credential_sources));
   if (!store) return store.error();
   return std::unique_ptr<journal::ObjectStore>(
       std::make_unique<BucketStore>(std::move(*store), std::move(bucket), std::move(prefix)));

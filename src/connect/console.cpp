@@ -48,7 +48,8 @@ constexpr catalog::SinkSupport sinks = {
     .check = [](const catalog::ConnectorSettings& settings) -> Result<void> {
       const std::string_view format = text_of(settings, "format");
       if (format.empty() || format == "text" || format == "json") return {};
-      return Error(ErrorCode::invalid_argument, fmt::format(R"(`format` of a console is "text" or "json", found "{}")", format));
+      return Error(ErrorCode::invalid_argument,
+                   fmt::format(R"(`format` must be "text" or "json" for a console, got "{}")", format));
     },
 };
 
@@ -59,14 +60,16 @@ using catalog::ParameterKind;
 catalog::ConnectorDescriptor console_connector() {
   return {
       .name = "console",
-      .parameters = {sink_only("topic", ParameterKind::text, "Accepted and without effect."),
-                     sink_only("format", ParameterKind::text, "text (without it) or json.")},
-      .summary = "Lines on standard output, for looking at events.",
+      .parameters = {sink_only("topic", ParameterKind::text, "Accepted but ignored."),
+                     sink_only("format", ParameterKind::text, "Output format: text or json. Default: text.")},
+      .summary = "Prints events to standard output, one per line.",
       .example = "connector Screen = console()",
       .is_source = false,
       .sinks = &sinks,
       .local = true,
-      .test = [](const catalog::ConnectorSettings&, catalog::ConnectorUse) -> Result<std::string> { return std::string("standard output"); },
+      .test = [](const catalog::ConnectorSettings&, catalog::ConnectorUse) -> Result<std::string> {
+        return std::string("standard output");
+      },
   };
 }
 

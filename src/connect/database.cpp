@@ -6,6 +6,7 @@
 #include "connect/marked_times.h"
 #include "connect/parameters.h"
 #include "connect/reach.h"
+#include "data/text.h"
 
 namespace varpulis::connect {
 namespace {
@@ -18,7 +19,8 @@ constexpr std::string_view in_file = "sqlite:";
 Result<void> check_address(std::string_view url) {
   constexpr std::string_view schemes[] = {in_file, "postgres://", "postgresql://", "mysql://", "mariadb://"};
   if (std::ranges::any_of(schemes, [&](std::string_view scheme) { return url.starts_with(scheme); })) return {};
-  return Error(ErrorCode::invalid_argument, "`url` has to begin with sqlite:, postgres:// or mysql://");
+  return Error(ErrorCode::invalid_argument,
+               "`url` has a missing or unsupported scheme. Hint: use sqlite:, postgres:// or mysql://");
 }
 
 /// The part that knows the database behind an address.
@@ -41,10 +43,12 @@ bool has_place_for_key(std::string_view query) {
 Result<void> check_lookups(const ConnectorSettings& settings) {
   VARPULIS_CHECK(check_address(text_of(settings, "url")));
   if (!has_place_for_key(text_of(settings, "query")))
-    return Error(ErrorCode::invalid_argument, "lookups need a `query` in which `$1`, and nothing else, stands for the key");
+    return Error(ErrorCode::invalid_argument,
+                 "missing or invalid lookup `query`. Hint: use `$1` for the key, and no other placeholder");
   if (const data::Value* most = settings.find("max_connections");
       most != nullptr && (most->kind() != data::Kind::integer || most->as_integer() < 1 || most->as_integer() > connections_limit))
-    return Error(ErrorCode::invalid_argument, fmt::format("`max_connections` is from 1 to {}", connections_limit));
+    return Error(ErrorCode::invalid_argument, fmt::format("`max_connections` must be an integer from 1 to {}, got {}",
+                                                          connections_limit, data::display(*most)));
   return {};
 }
 
@@ -56,12 +60,18 @@ Result<std::string> with_files(std::string_view url, const catalog::FilePlace& p
     VARPULIS_TRY(const std::string path, place(url));
     return fmt::format("{}//{}", in_file, path);
   }
-  if (url.starts_with("sqlite")) return Error(ErrorCode::invalid_argument, "`url` has to begin with sqlite:, postgres:// or mysql://");
+  if (url.starts_with("sqlite"))
+    return Error(ErrorCode::invalid_argument,
+                 "`url` has a missing or unsupported scheme. Hint: use sqlite:, "
+                 "postgres:// or mysql://");
   for (const std::string_view name : {"sslcert", "sslkey", "sslrootcert", "sslcrl", "passfile", "service", "ssl-ca", "socket"}) {
     for (const char before : {'?', '&'}) {
       const std::size_t at = url.find(fmt::format("{}{}=", before, name));
       if (at == std::string_view::npos || url.substr(at + 1).starts_with("sslrootcert=system")) continue;
-      return Error(ErrorCode::permission_denied, fmt::format("addresses of database servers name no files here: leave out `{}`", name));
+      return Error(ErrorCode::permission_denied,
+                   fmt::format("this server does not allow database URLs to refer to local files. Hint: remove `{}` "
+                               "from `url`",
+                               name));
     }
   }
   return std::string(url);
@@ -76,7 +86,8 @@ std::unique_ptr<catalog::LookupSource> open_lookups(const ConnectorSettings& set
 Result<std::string> reach(const ConnectorSettings& settings, catalog::ConnectorUse use) {
   VARPULIS_CHECK(check_address(text_of(settings, "url")));
   if (part_of(settings) == "sqlite" && use == catalog::ConnectorUse::sink) {
-    if (const Result<std::string> there = reach_url(settings, use); !there) return fmt::format("the first row makes {}", text_of(settings, "url").substr(in_file.size()));
+    if (const Result<std::string> there = reach_url(settings, use); !there)
+      return fmt::format("the first row will create {}", text_of(settings, "url").substr(in_file.size()));
   }
   return reach_by_part(part_of(settings), settings);
 }
@@ -85,7 +96,10 @@ constexpr catalog::LookupSupport lookups = {
     .check = &check_lookups,
     .load = [] { return Result<void>(); },  // which part it takes is known when it is opened
     .open = &open_lookups,
-    .package = "install libpq5, libmariadb3 or libsqlite3-0, whichever the database needs, and build varpulis where its -dev package is",
+    .package =
+        "install the database's client library (libpq5, libmariadb3 or libsqlite3-0), and build varpulis with the "
+        "matching -dev package "
+        "installed",
 };
 constexpr catalog::SourceSupport sources = {
     .open = [](const std::vector<ConnectorSettings>& subscriptions, const catalog::SourceHost& host) -> Result<std::unique_ptr<catalog::Source>> {
@@ -102,7 +116,10 @@ constexpr catalog::SinkSupport sinks = {
     .delivery = [](const ConnectorSettings&) { return catalog::Delivery::can_go_back; },
     .check = [](const ConnectorSettings& settings) -> Result<void> {
       VARPULIS_CHECK(check_address(text_of(settings, "url")));
-      if (text_of(settings, "table").empty()) return Error(ErrorCode::invalid_argument, "`.to` needs the `table` for its rows");
+      if (text_of(settings, "table").empty())
+        return Error(ErrorCode::invalid_argument,
+                     "missing parameter `table` for `.to`. Hint: set it to the "
+                     "table that receives the rows");
       return {};
     },
 };
@@ -112,24 +129,38 @@ constexpr catalog::SinkSupport sinks = {
 using catalog::ParameterKind;
 
 catalog::ConnectorDescriptor database_connector() {
-  catalog::ConnectorParameter url = required(setting("url", ParameterKind::text, "Address; its scheme names the database: postgres, mysql or sqlite."));
+  catalog::ConnectorParameter url = required(setting("url", ParameterKind::text,
+                                                     "Database URL. The scheme selects the database system: postgres, "
+                                                     "mysql or sqlite."));
   url.with_files = &with_files;
   return {
       .name = "database",
       .parameters = {url,
-                     anywhere("table", ParameterKind::text, "Table that `.from` reads or `.to` fills, with its schema before a point where that is not the usual one."),
-                     source_only("query", ParameterKind::text, "For `.from`, instead of a table: a query whose rows are the events. For `.enrich`: one with `$1` for the key."),
-                     source_only("cursor", ParameterKind::names, "Columns that grow with each new row: a number, or a time and a number; `id` without it."),
-                     source_only("begin", ParameterKind::text, "Where `.from` begins at the first start: start (without it) or end of the table."),
-                     source_only("poll_interval", ParameterKind::duration, "How often `.from` looks for new rows; 100 ms without it."),
-                     source_only("delay", ParameterKind::duration, "How long `.from` leaves a new row, because a longer transaction may still add one before it; 1 s for MySQL, else 0 s."),
-                     sink_only("key", ParameterKind::names, "Columns by which a row of `.to` replaces the earlier one; without it every row is added."),
-                     sink_only("create", ParameterKind::boolean, "Make tables that are not there; true without it."),
-                     setting("max_connections", ParameterKind::integer, "Connections of `.enrich` at most; 5 without it."),
-                     setting("username", ParameterKind::text, "User name."),
-                     secret("password", "Password.")},
+                     anywhere(
+                         "table", ParameterKind::text,
+                         "Table that `.from` reads or `.to` writes. Use `schema.table` outside the default schema."),
+                     source_only("query", ParameterKind::text,
+                                 "SQL query. For `.from`, an alternative to `table` whose rows become events. For "
+                                 "`.enrich`, `$1` is the lookup key."),
+                     source_only("cursor", ParameterKind::names,
+                                 "Columns that increase with each new row: a number, or a timestamp and a number. "
+                                 "Default: `id`."),
+                     source_only("begin", ParameterKind::text,
+                                 "Initial position of `.from` in the table: start or end. Default: start."),
+                     source_only("poll_interval", ParameterKind::duration,
+                                 "Interval at which `.from` polls for new rows. Default: 100 ms."),
+                     source_only("delay", ParameterKind::duration,
+                                 "Delay before `.from` reads a new row, so that longer transactions can commit "
+                                 "earlier rows. Default: 1 s for MySQL, otherwise 0 s."),
+                     sink_only("key", ParameterKind::names,
+                               "Upsert key: `.to` replaces the row with the same values in these columns. Default: "
+                               "every row is inserted."),
+                     sink_only("create", ParameterKind::boolean, "Create missing tables. Default: true."),
+                     setting("max_connections", ParameterKind::integer,
+                             "Maximum number of connections for `.enrich`. Default: 5."),
+                     setting("username", ParameterKind::text, "User name."), secret("password", "Password.")},
       .plain_texts = {"table", "query", "cursor", "begin", "key"},
-      .summary = "Tables of PostgreSQL, MySQL or SQLite: appends rows, polls for new ones, looks up data.",
+      .summary = "PostgreSQL, MySQL or SQLite tables: inserts rows, polls for new rows and looks up data.",
       .example = "connector Store = database(url: \"postgres://localhost/plant\", table: \"events\")",
       .lookups = &lookups,
       .sources = &sources,

@@ -98,14 +98,23 @@ class Documents {
     }
     if (constexpr int too_large = 413; answer->status == too_large) return take_too_large(first, rows, body.size());
     if (!answer->is_fine()) {
-      cause = fmt::format("{} answered {} {}: {}", server_, answer->status, answer->reason, codec::excerpt(std::string_view(answer->body).substr(0, answer->body.find('\n'))));
+      cause = fmt::format("{} returned {} {}: {}", server_, answer->status, answer->reason,
+                          codec::excerpt(std::string_view(answer->body).substr(0, answer->body.find('\n'))));
       constexpr int unauthorized = 401, forbidden = 403;
-      if (answer->status == unauthorized || answer->status == forbidden) cause += "; check `username` and `password`, or `api_key`, and what they may do";
+      if (answer->status == unauthorized || answer->status == forbidden)
+        cause +=
+            ". Hint: check `username` and `password`, or `api_key`, and "
+            "their privileges";
       return varpulis_not_now;
     }
     const Result<data::Map> content = codec::read_answer(answer->body);
     const data::Value* const items = content ? content->find("items") : nullptr;
-    if (items == nullptr || items->kind() != data::Kind::array || items->as_array().size() != rows) return cause = fmt::format("{} does not answer like Elasticsearch: check `url`", server_), varpulis_not_now;
+    if (items == nullptr || items->kind() != data::Kind::array || items->as_array().size() != rows)
+      return cause = fmt::format(
+                 "{} did not return a valid "
+                 "Elasticsearch bulk response. Hint: check `url`",
+                 server_),
+             varpulis_not_now;
     request_bytes_ = std::min(request_bytes_ + request_bytes_ / 4, allowed_bytes_);
     answered_.clear();
     answered_from_ = first;
@@ -121,7 +130,11 @@ class Documents {
       return varpulis_fine;
     }
     answered_from_ = first;
-    answered_ = {{.is_done = false, .is_refused = true, .cause = fmt::format("{} takes no request of {} bytes (413): raise `http.max_content_length` there, or the limit of a proxy before it", server_, bytes)}};
+    answered_ = {{.is_done = false,
+                  .is_refused = true,
+                  .cause = fmt::format("{} rejected a request of {} bytes as too large (413). Hint: raise "
+                                       "`http.max_content_length` on the server, or the limit of its proxy",
+                                       server_, bytes)}};
     return varpulis_fine;
   }
 

@@ -15,20 +15,31 @@ using catalog::ParameterKind;
 catalog::ConnectorDescriptor email_connector() {
   return {
       .name = "email",
-      .parameters = {required(setting("host", ParameterKind::text, "Name or address of the mail server.")),
-                     setting("port", ParameterKind::integer, "Port; 587 without it, 465 with `encryption: \"tls\"`, 25 on this machine."),
-                     setting("encryption", ParameterKind::text, "starttls (without it), tls from the first byte, or none (without it on this machine)."),
-                     setting("username", ParameterKind::text, "User name, if the server wants one."),
+      .parameters = {required(setting("host", ParameterKind::text, "Host name or IP address of the SMTP server.")),
+                     setting("port", ParameterKind::integer,
+                             "Port. Default: 587; 465 with `encryption: \"tls\"`; 25 for localhost."),
+                     setting("encryption", ParameterKind::text,
+                             "Encryption mode: starttls, tls (implicit TLS) or none. Default: starttls; tls on "
+                             "port 465; otherwise none for localhost."),
+                     setting("username", ParameterKind::text, "User name, if the server requires authentication."),
                      secret("password", "Password."),
                      required(sink_only("from", ParameterKind::text, "Sender: an address, or `Name <address>`.")),
-                     required(sink_only("to", ParameterKind::names, "Who gets the mails: an address, or a list.")),
-                     sink_only("subject", ParameterKind::text, "Subject of all mails; without it the field `subject` of the row, or what the mail begins with."),
-                     setting("gather", ParameterKind::duration, "Rows that come within this time go in one mail; 10 seconds without it."),
-                     setting("timeout", ParameterKind::duration, "How long to wait for an answer; 30 seconds without it. For the one to a whole mail it is 10 minutes at least."),
-                     names_file(setting("ca_file", ParameterKind::text, "Certificates to trust; the system's without it."))},
+                     required(
+                         sink_only("to", ParameterKind::names, "Recipients: an address or an array of addresses.")),
+                     sink_only("subject", ParameterKind::text,
+                               "Subject of every email. Default: the row's `subject` field, or the start of the body."),
+                     setting("gather", ParameterKind::duration,
+                             "Interval within which rows are combined into one email. Default: 10 seconds."),
+                     setting("timeout", ParameterKind::duration,
+                             "Response timeout. The timeout after sending a complete email is at least 10 "
+                             "minutes. Default: 30 seconds."),
+                     names_file(setting("ca_file", ParameterKind::text,
+                                        "File of trusted CA certificates. Default: the system trust store."))},
       .plain_texts = {"encryption", "from", "to", "subject"},
-      .summary = "Mails: the field `text` of each row, or all fields.",
-      .example = "connector Mail = email(host: \"smtp.example.com\", username: \"rules\", password: \"${env:MAIL_PASSWORD}\", from: \"rules@example.com\", to: \"ops@example.com\")",
+      .summary = "Sends emails that contain the `text` field of each row, or all fields.",
+      .example =
+          "connector Mail = email(host: \"smtp.example.com\", username: \"rules\", password: \"${env:MAIL_PASSWORD}\", "
+          "from: \"rules@example.com\", to: \"ops@example.com\")",
       .is_source = false,
       .sinks = &sinks,
       .test = &reach_email,

@@ -2,6 +2,7 @@
 
 #include "base/time.h"
 #include "connect/loaded_lookup.h"
+#include "data/text.h"
 
 namespace varpulis::connect {
 namespace {
@@ -10,7 +11,9 @@ Error wrong(std::string why) { return Error(ErrorCode::invalid_argument, std::mo
 
 Result<MailAddress> address_of(std::string_view text) {
   std::optional<MailAddress> address = MailAddress::parse(text);
-  if (!address) return wrong(fmt::format("`{}` is no mail address", text));
+  if (!address)
+    return wrong(
+        fmt::format("invalid email address `{}`. Hint: use `user@example.com` or `Name <user@example.com>`", text));
   return *address;
 }
 
@@ -48,10 +51,12 @@ Result<EmailSettings> email_settings(const catalog::ConnectorSettings& settings)
   address.host = text_of(settings, "host");
   const bool is_here = address.host == "localhost" || address.host == "::1" || address.host.starts_with("127.");
   const data::Value* const port = settings.find("port");
-  if (port != nullptr && (port->kind() != data::Kind::integer || port->as_integer() < 1 || port->as_integer() > 65'535)) return wrong("`port` is a number from 1 to 65535");
+  if (port != nullptr && (port->kind() != data::Kind::integer || port->as_integer() < 1 || port->as_integer() > 65'535))
+    return wrong(fmt::format("`port` must be an integer from 1 to 65535, got {}", data::display(*port)));
   std::string_view encryption = text_of(settings, "encryption");
   if (encryption.empty()) encryption = port != nullptr && port->as_integer() == tls_port ? "tls" : is_here ? "none" : "starttls";
-  if (encryption != "tls" && encryption != "starttls" && encryption != "none") return wrong(fmt::format("`encryption` is \"starttls\", \"tls\" or \"none\", found \"{}\"", encryption));
+  if (encryption != "tls" && encryption != "starttls" && encryption != "none")
+    return wrong(fmt::format("`encryption` must be \"starttls\", \"tls\" or \"none\", got \"{}\"", encryption));
   if (port != nullptr) address.port = static_cast<std::uint16_t>(port->as_integer());
   else address.port = encryption == "tls" ? tls_port : is_here ? relay_port : submission_port;
   const net::Tls tls{.ca_file = std::string(text_of(settings, "ca_file")), .certificate_file = {}, .key_file = {}};
@@ -65,7 +70,7 @@ Result<EmailSettings> email_settings(const catalog::ConnectorSettings& settings)
     VARPULIS_TRY(MailAddress to, address_of(each));
     result.to.push_back(std::move(to));
   }
-  if (result.to.empty()) return wrong("`to` names nobody");
+  if (result.to.empty()) return wrong("`to` is empty. Hint: specify at least one recipient");
   result.subject = text_of(settings, "subject");
   result.gather = duration_of(settings, "gather", result.gather);
   return result;

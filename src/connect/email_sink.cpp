@@ -133,7 +133,8 @@ class Mailer {
       refuse(outcome.cause);
     }
     if (!sent.owed.recipients.empty() && std::chrono::steady_clock::now() >= sent.given_up) {
-      refuse(fmt::format("{} did not get it in {} minutes: {}", fmt::join(sent.owed.recipients, ", "), deferral_max.count(), deferral));
+      refuse(fmt::format("could not deliver the email to {} within {} minutes: {}",
+                         fmt::join(sent.owed.recipients, ", "), deferral_max.count(), deferral));
       sent.owed.recipients.clear();
     }
     go_on(deferral, true);
@@ -163,7 +164,9 @@ class EmailSink final : public catalog::Sink {
   Result<SinkAnswer> write(const catalog::SinkRecords& records) override {
     const std::size_t taken = mailer_.queue().add(records);
     if (taken > 0) mailer_.call(false);
-    if (taken < records.count) return SinkAnswer{.outcome = SinkAnswer::Outcome::try_again, .taken = taken, .cause = "earlier mails have not been sent yet"};
+    if (taken < records.count)
+      return SinkAnswer{
+          .outcome = SinkAnswer::Outcome::try_again, .taken = taken, .cause = "earlier emails have not been sent yet"};
     return SinkAnswer{.taken = taken};
   }
   Result<std::uint64_t> make_durable() override { return mailer_.queue().done(); }

@@ -12,7 +12,8 @@ namespace {
 constexpr catalog::LookupSupport lookups = {
     .check = [](const catalog::ConnectorSettings& settings) -> Result<void> {
       if (!text_of(settings, "path").empty() || !text_of(settings, "url").empty()) return {};
-      return Error(ErrorCode::invalid_argument, "lookups need the `path` of the file");
+      return Error(ErrorCode::invalid_argument,
+                   "missing parameter `path`. Hint: set it to the file that contains the lookup table");
     },
     .load = [] { return Result<void>(); },
     .open = &open_table_lookup,
@@ -39,17 +40,27 @@ using catalog::ParameterKind;
 catalog::ConnectorDescriptor file_connector() {
   return {
       .name = "file",
-      .parameters = {names_file(anywhere("path", ParameterKind::text, "Path of the file. For `.to` created if absent, never truncated; `<name>.jsonl` without it.")),
-                     names_file(anywhere("url", ParameterKind::text, "Another name of `path`.")),
-                     sink_only("topic", ParameterKind::text, "Accepted and without effect."),
-                     sink_only("rotate", ParameterKind::text, "Put the file aside under a name with its date when it has this size, such as 100MB, or with each new `day` of the rows."),
-                     sink_only("keep", ParameterKind::integer, "How many files that were put aside are kept; all without it."),
-                     setting("format", ParameterKind::text, "Of rows: json (without it), json-nested with the fields in an object `data`, or csv. Of lines that are read: that of messages."),
-                     source_only("begin", ParameterKind::text, "Where `.from` begins at the first start: start (without it) or end of the file."),
-                     setting("key", ParameterKind::text, "For `.enrich`: the column that holds the keys; without it the one named like the key.")},
+      .parameters = {names_file(anywhere("path", ParameterKind::text,
+                                         "File path. `.to` creates the file if necessary and never truncates it. "
+                                         "Default: `<name>.jsonl`.")),
+                     names_file(anywhere("url", ParameterKind::text, "Alias of `path`.")),
+                     sink_only("topic", ParameterKind::text, "Accepted but ignored."),
+                     sink_only("rotate", ParameterKind::text,
+                               "When to rotate the file to a dated name: at a size, such as 100MB, or on each new "
+                               "`day` of event time."),
+                     sink_only("keep", ParameterKind::integer, "Number of rotated files to retain. Default: all."),
+                     setting("format", ParameterKind::text,
+                             "Data format. For `.to`: json, json-nested (fields in a `data` object) or csv. For "
+                             "`.from`: the message format of each line. Default: json."),
+                     source_only("begin", ParameterKind::text,
+                                 "Initial position of `.from` in the file: start or end. Default: start."),
+                     setting("key", ParameterKind::text,
+                             "Key column for `.enrich`. Default: the column with the same name as the key.")},
       .plain_texts = {"rotate", "begin", "key"},
-      .summary = "A file of JSON lines, to which events are appended, also as CSV, or which is followed while others append to it, or a table (CSV, JSON Lines) in "
-                 "which `.enrich` looks things up.",
+      .summary =
+          "Local files: appends events as JSON Lines or CSV, tails a growing file, or provides a lookup table (CSV, "
+          "JSON Lines) for "
+          "`.enrich`.",
       .example = "connector Archive = file(path: \"out.jsonl\")",
       .lookups = &lookups,
       .sources = &sources,

@@ -203,14 +203,15 @@ class FileSink final : public catalog::Sink {
   Result<void> go_back(std::string_view text) override {
     const std::optional<Place> place = Place::read(text);
     if (!place) return refused("a newer release wrote the checkpoint");
-    if (!readable_.is_open()) return refused("it cannot be read");
+    if (!readable_.is_open()) return refused("the file is not readable");
     if (place->is_rotated) VARPULIS_CHECK(bring_back(*place));
     VARPULIS_TRY(const Place end, end_of_file());
     if (end.length < place->length) {
-      return refused(fmt::format("it had {} bytes then and has {} now", place->length, end.length), "put back the file that was there");
+      return refused(fmt::format("the file shrank from {} to {} bytes", place->length, end.length),
+                     "restore the original file");
     }
     const Result<std::uint64_t> hash = hash_before(readable_, place->length);
-    if (!hash || *hash != place->hash) return refused("it is another file now", "put back the file that was there");
+    if (!hash || *hash != place->hash) return refused("the file was replaced", "restore the original file");
     if (end.length == place->length) return {};
     VARPULIS_CHECK(check_alone(*place));
     VARPULIS_CHECK(check_own(readable_, place->length));
@@ -239,7 +240,12 @@ class FileSink final : public catalog::Sink {
 
   static constexpr std::uint64_t header_bytes_max = 1U << 20U;
 
-  [[nodiscard]] Error no_table() const { return failed(fmt::format("it is no table of this program, whose last column is `{}`; move it elsewhere", CsvTable::more)); }
+  [[nodiscard]] Error no_table() const {
+    return failed(
+        fmt::format("the existing file is not a CSV output of this pipeline, whose last column "
+                    "would be `{}`. Hint: move the file, or change `path`",
+                    CsvTable::more));
+  }
 
   /// Before something is appended to a table: which columns it has.
   [[nodiscard]] Result<void> find_columns() {
@@ -247,7 +253,9 @@ class FileSink final : public catalog::Sink {
     // Another process may have copied its rows and emptied it.
     if (const auto [status, error] = file_.status(); !error) length_ = std::min(length_, status.size);
     if (has_columns_ || length_ == 0) return {};
-    if (!readable_.is_open()) return failed("it has rows already and cannot be read, which would tell their columns");
+    if (!readable_.is_open())
+      return failed(
+          "the file is not empty and its CSV header is not readable. Hint: grant read permission, or change `path`");
     const Result<std::string> begin = bytes_at(readable_, 0, header_bytes_max);
     has_columns_ = begin && table_.go_on_with(*begin);
     return has_columns_ ? Result<void>() : no_table();
@@ -272,7 +280,7 @@ class FileSink final : public catalog::Sink {
 
   [[nodiscard]] Result<void> append(std::string_view bytes) {
     if (const auto error = file_.write(bytes))
-      return failed(error == std::errc::broken_pipe ? "its reader has gone away" : error.message());
+      return failed(error == std::errc::broken_pipe ? "the reader closed the pipe" : error.message());
     length_ += bytes.size();
     return {};
   }
@@ -351,14 +359,18 @@ class FileSink final : public catalog::Sink {
     const bool is_there = os::status(path).value.id == own.id;
     if (is_there && file_.try_lock(os::LockMode::exclusive) == std::errc::operation_would_block) {
       options_.rules = RotationRules();
-      if (options_.host.tell) options_.host.tell(fmt::format("{} is not put aside from here on: others write to it, too", options_.path));
+      if (options_.host.tell)
+        options_.host.tell(
+            fmt::format("rotation of {} is now disabled because the file has other writers. Hint: use a "
+                        "separate file for each pipeline",
+                        options_.path));
       return {};
     }
     if (const auto error = file_.sync()) return failed(error.message());
     if (day_ == no_day) day_ = std::max<std::int64_t>(last_day_of(length_), 0);
     const auto error =
         is_there ? os::rename_file(path, files_.path_of(files_.next(day_text(day_)))) : std::error_code();
-    if (error) return failed("it cannot be put aside: " + error.message());
+    if (error) return failed("rotation failed: " + error.message());
     VARPULIS_CHECK(begin_file(own));
     if (at_places_.empty()) remove_old(nullptr);
     return {};
@@ -394,11 +406,11 @@ class FileSink final : public catalog::Sink {
         const std::string path = files_.path_of(later[i]);
         const os::File file = open_to_read(path);
         if (!later[i].behind.empty() || !file.is_open())
-          return refused(fmt::format("{} was put aside since then, and was changed", path),
-                         "put back the file that was there");
+          return refused(fmt::format("{} has since been rotated and modified", path), "restore the original file");
         if (i == 0) {
           const Result<std::uint64_t> hash = hash_before(file, place.length);
-          if (!hash || *hash != place.hash) return refused(fmt::format("{} is another file now", path), "put back the file that was there");
+          if (!hash || *hash != place.hash)
+            return refused(fmt::format("{} was replaced", path), "restore the original file");
         }
         VARPULIS_CHECK(check_own(file, i == 0 ? place.length : 0));
       }
@@ -431,8 +443,10 @@ class FileSink final : public catalog::Sink {
 
   [[nodiscard]] Error failed(std::string_view why) const { return Error(ErrorCode::io, fmt::format("cannot write {}: {}", options_.path, why)); }
   [[nodiscard]] Error refused(std::string_view why, std::string_view remedy = {}) const {
-    return Error(ErrorCode::invalid_data, fmt::format("cannot take back what was written to {} after the last checkpoint: {}; {}{}begin anew with another checkpoint folder",
-                                                      options_.path, why, remedy, remedy.empty() ? "" : ", or "));
+    return Error(ErrorCode::invalid_data,
+                 fmt::format("cannot roll back {} to the last checkpoint: {}. Hint: {}{}start with empty state in "
+                             "another checkpoint directory",
+                             options_.path, why, remedy, remedy.empty() ? "" : ", or "));
   }
   [[nodiscard]] Result<Place> end_of_file() const {
     const auto [status, error] = file_.status();
@@ -447,7 +461,10 @@ class FileSink final : public catalog::Sink {
   /// Whether no other sink writes to the file. A lock for it is held afterwards.
   [[nodiscard]] Result<void> check_alone(const Place& place) {
     const bool is_in_use = file_.try_lock(os::LockMode::exclusive) == std::errc::operation_would_block;
-    if (is_in_use || place.is_shared) return refused("others write to it, too", "remove the rows yourself and give each program a file of its own");
+    if (is_in_use || place.is_shared)
+      return refused("the file has other writers",
+                     "remove the newer rows manually and use a separate file for each "
+                     "pipeline");
     return {};
   }
   /// Whether all lines from `begin` on are rows of this sink; the last one may be cut off.
@@ -494,9 +511,9 @@ class FileSink final : public catalog::Sink {
     }
   }
   [[nodiscard]] Error refused_line(std::string_view line) const {
-    return refused(line.empty() ? "there is an empty line, which this program did not write"
-                                : fmt::format("there is a line that this program did not write, `{}`", line),
-                   "move it elsewhere");
+    return refused(line.empty() ? "the file contains an empty line that this pipeline did not write"
+                                : fmt::format("the file contains a line that this pipeline did not write, `{}`", line),
+                   "move that line to another file");
   }
   struct NewDay {
     std::uint64_t record;  // the first one of the day
@@ -553,13 +570,13 @@ Result<std::unique_ptr<catalog::Sink>> open_file_sink(const catalog::ConnectorSe
   const bool follows_links = host.permissions == nullptr;
   auto [file, error] = open_to_append(path, follows_links);
   if (error) {
-    return Error(ErrorCode::io, fmt::format("cannot open {} for the connector {}: {}", path, settings.connector,
+    return Error(ErrorCode::io, fmt::format("cannot open {} for connector {}: {}", path, settings.connector,
                                             why_not_open(error, follows_links)));
   }
   if (rules && !file.status().value.is_regular)
-    return Error(
-        ErrorCode::invalid_argument,
-        fmt::format("the connector {}: {} is no regular file, and cannot be put aside", settings.connector, path));
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("connector {}: cannot rotate {} because it is not a regular file. Hint: remove `rotate`",
+                             settings.connector, path));
   FileSink::Options options{.path = std::move(path), .target = target_of_file(settings), .rules = rules, .writer = std::move(writer), .is_table = is_csv(settings), .host = host};
   auto sink = std::make_unique<FileSink>(std::move(options), std::move(file));
   VARPULIS_CHECK(sink->check_header());

@@ -94,7 +94,8 @@ class FileSource final : public catalog::Source {
         if (!found) return port.end(found.error());
         if (const std::string note = file.take_note(); !note.empty()) port.tell(note);
         const bool missing = *found == FollowedFile::Found::no_file;
-        if (missing && !is_missing[i]) port.tell(fmt::format("there is no file {} yet; its lines are taken when it comes", file.path()));
+        if (missing && !is_missing[i])
+          port.tell(fmt::format("file {} does not exist yet; waiting for it to be created", file.path()));
         is_missing[i] = missing;
         if (lines.empty()) continue;
         came = true;
@@ -137,7 +138,10 @@ Result<std::unique_ptr<catalog::Source>> open_file_source(const std::vector<cata
   std::vector<FileSource::Wanted> wanted;
   for (const catalog::ConnectorSettings& each : subscriptions) {
     const std::string_view path = path_of(each);
-    if (path.empty()) return Error(ErrorCode::invalid_argument, fmt::format("the connector {} needs the `path` of the file that is to be read", each.connector));
+    if (path.empty())
+      return Error(
+          ErrorCode::invalid_argument,
+          fmt::format("connector {}: missing parameter `path`. Hint: set it to the file to read", each.connector));
     if (std::ranges::find(wanted, path, &FileSource::Wanted::path) == wanted.end()) wanted.push_back({.path = std::string(path), .begins_at_end = begins_at_end(each)});
   }
   return std::unique_ptr<catalog::Source>(std::make_unique<FileSource>(wanted, host.permissions != nullptr));

@@ -71,7 +71,7 @@ void FollowedFile::go_on_from(std::string_view place) {
     return;
   }
   close();
-  note_ = fmt::format("{} is another file than before: it is read from its beginning", path_);
+  note_ = fmt::format("{} was replaced; reading from the beginning", path_);
 }
 
 std::uint64_t FollowedFile::offset_of(std::string_view place) {
@@ -124,7 +124,7 @@ Result<FollowedFile::Found> FollowedFile::read(std::vector<std::string_view>& li
   // Asked first: what was written until then is read before the next file is taken.
   const bool is_replaced = this->is_replaced();
   if (was_emptied()) {
-    note_ = fmt::format("{} was emptied: it is read from its beginning", path_);
+    note_ = fmt::format("{} was truncated; reading from the beginning", path_);
     last_line_ = skips_line_ ? std::string() : buffer_;  // its end will not come any more
     rewind();
     if (!last_line_.empty()) lines.push_back(last_line_);

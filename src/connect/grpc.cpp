@@ -14,7 +14,7 @@ catalog::ConnectorDescriptor grpc_connector() {
       .plain_texts = {"token"},
       .summary = "gRPC streams of events.",
       .example = "connector Peer = grpc(url: \"localhost:9000\")",
-      .unavailable = "this engine has no client for gRPC; send events to a connector of type http, or take results from one",
+      .unavailable = "gRPC is not supported; use an http connector to receive events or send results",
   };
 }
 

@@ -41,10 +41,11 @@ class ObjectReader {
   [[nodiscard]] Error wrong(std::string_view why) const { return Error(ErrorCode::invalid_data, fmt::format("event {}: {}", events_.size() + 1, why)); }
   Result<void> object() {
     const char* const begin = scanner_.at;
-    if (*begin != '{') return wrong("it is no JSON object");
+    if (*begin != '{') return wrong("not a JSON object");
     if (!scanner_.skip_value()) return wrong(scanner_.error());
     const std::string_view event(begin, static_cast<std::size_t>(scanner_.at - begin));
-    if (event.size() >= limits_.line_bytes_max) return wrong(fmt::format("it is longer than {} KiB", limits_.line_bytes_max >> 10U));
+    if (event.size() >= limits_.line_bytes_max)
+      return wrong(fmt::format("exceeds the size limit of {} KiB", limits_.line_bytes_max >> 10U));
     events_.push_back(event);
     return {};
   }
@@ -57,7 +58,7 @@ class ObjectReader {
       VARPULIS_CHECK(object());
       scanner_.skip_space();
       const char next = *scanner_.at;
-      if (next != ']' && next != ',') return wrong("expected `,` or `]` before it");
+      if (next != ']' && next != ',') return wrong("expected `,` or `]` before this event");
       ++scanner_.at;
       if (next == ']') return {};
     }
@@ -72,12 +73,17 @@ class ObjectReader {
 }  // namespace
 
 Result<std::vector<std::string_view>> events_of_body(std::string& body, bool is_text) {
-  if (!codec::is_utf8(body)) return Error(ErrorCode::invalid_data, "the body is not in UTF-8");
+  if (!codec::is_utf8(body))
+    return Error(ErrorCode::invalid_data, "the request body is not valid UTF-8. Hint: encode it as UTF-8");
   const std::size_t mark = body.size() - codec::without_byte_order_mark(body).size();
   const std::size_t begin = body.find_first_not_of(blank_characters, mark);
-  if (begin == std::string::npos) return Error(ErrorCode::invalid_data, "the body is empty");
+  if (begin == std::string::npos)
+    return Error(ErrorCode::invalid_data, "the request body is empty. Hint: send at least one event");
   if (body[begin] != '{' && body[begin] != '[') {
-    if (!is_text) return Error(ErrorCode::invalid_data, "the body is no JSON object and no list of them");
+    if (!is_text)
+      return Error(ErrorCode::invalid_data,
+                   "the request body is not a JSON object or an array of objects. Hint: send each event as a "
+                   "JSON object");
     return lines_of(std::string_view(body).substr(begin));
   }
   // Between the tokens of JSON a blank is as good as a line end.

@@ -27,7 +27,8 @@ struct HttpExchange::Work final : net::HttpClient::Events {
   void progressed(const net::HttpResponse& /*response*/, std::string& body) override {
     answer.body += body;
     body.clear();
-    if (answer.body.size() > body_bytes_max) client->give_up(fmt::format("the answer is longer than {} MB", body_bytes_max >> 20U));
+    if (answer.body.size() > body_bytes_max)
+      client->give_up(fmt::format("the response exceeds the limit of {} MB", body_bytes_max >> 20U));
   }
   void answered(const net::HttpResponse& response) override {
     answer.status = response.status;
@@ -49,7 +50,7 @@ struct HttpExchange::Work final : net::HttpClient::Events {
     MutexLock lock(mutex);
     if (number != finished) return;
     lock.unlock();
-    client->give_up("the request was cancelled");
+    client->give_up("the request was canceled");
   }
 
   std::optional<net::HttpClient> client;  // of the network thread

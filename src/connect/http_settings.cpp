@@ -37,7 +37,9 @@ Result<void> add_own_headers(const catalog::ConnectorSettings& settings, Request
     const std::size_t colon = line.find(':');
     const bool is_clean = std::ranges::none_of(line, [](char c) { return (c >= 0 && c < 0x20 && c != '\t') || c == 0x7f; });
     if (colon == std::string_view::npos || colon == 0 || line.substr(0, colon).find(' ') != std::string_view::npos || !is_clean) {
-      return wrong_http_setting(settings, "each line of `headers` has to be `Name: value`");
+      return wrong_http_setting(
+          settings,
+          "`headers` contains an invalid line. Hint: use one `Name: value` per line, without control characters");
     }
     const std::size_t value = line.find_first_not_of(" \t", colon + 1);
     headers.set(line.substr(0, colon), value == std::string_view::npos ? std::string_view() : line.substr(value));
@@ -48,7 +50,7 @@ Result<void> add_own_headers(const catalog::ConnectorSettings& settings, Request
 }  // namespace
 
 Error wrong_http_setting(const catalog::ConnectorSettings& settings, std::string_view why) {
-  return Error(ErrorCode::invalid_argument, fmt::format("the connector {}: {}", settings.connector, why));
+  return Error(ErrorCode::invalid_argument, fmt::format("connector {}: {}", settings.connector, why));
 }
 
 void RequestHeaders::set(std::string_view name, std::string_view value) {
@@ -67,7 +69,8 @@ std::string RequestHeaders::text() const {
 
 Result<HttpPeer> http_peer(const catalog::ConnectorSettings& settings) {
   const std::string address = url_with_topic(settings);
-  if (address.empty()) return wrong_http_setting(settings, "the `url` of the server is missing");
+  if (address.empty())
+    return wrong_http_setting(settings, "missing parameter `url`. Hint: set it to the URL of the endpoint");
   Result<net::HttpUrl> url = net::HttpUrl::parse(address);
   if (!url) return wrong_http_setting(settings, url.error().message());
   HttpPeer peer{.server = std::move(url->server), .target = std::move(url->target), .headers = {}};

@@ -41,12 +41,15 @@ Result<Destination> destination_of(const catalog::ConnectorSettings& settings) {
   VARPULIS_TRY(HttpPeer peer, http_peer(settings));
   Destination to{.server = std::move(peer.server), .head = {}, .timeout = peer.timeout};
   if (const data::Value* const size = settings.find("batch_size"); size != nullptr && size->kind() == data::Kind::integer) {
-    if (size->as_integer() < 1) return wrong_http_setting(settings, "`batch_size` is 1 or more");
+    if (size->as_integer() < 1)
+      return wrong_http_setting(settings, fmt::format("`batch_size` must be at least 1, got {}", size->as_integer()));
     to.rows_max = static_cast<std::size_t>(size->as_integer());
   }
   std::string_view method = text_of(settings, "method");
   if (method.empty()) method = "POST";
-  if (method != "POST" && method != "PUT" && method != "PATCH") return wrong_http_setting(settings, fmt::format("rows are sent by POST, PUT or PATCH, found `{}`", method));
+  if (method != "POST" && method != "PUT" && method != "PATCH")
+    return wrong_http_setting(settings,
+                              fmt::format("`method` must be POST, PUT or PATCH for a sink, got `{}`", method));
   const std::string_view type = media_type(settings);
   peer.headers.set_if_missing("Content-Type", type == "application/json" && to.rows_max > 1 ? "application/x-ndjson" : type);
   to.has_lines = to.rows_max > 1 && type != "application/msgpack";
@@ -134,7 +137,7 @@ class Poster final : net::HttpClient::Events {
   void answered(const net::HttpResponse& response) override {
     static constexpr int timed_out = 408, too_many = 429, not_yet = 500, redirects = 300;
     if (response.status < redirects) return settle({});
-    std::string cause = fmt::format("{} answered {} {}", to_.server.text(), response.status, response.reason);
+    std::string cause = fmt::format("{} returned {} {}", to_.server.text(), response.status, response.reason);
     if (const std::string line = codec::excerpt(response.body.substr(0, response.body.find('\n'))); !line.empty()) cause += fmt::format(": {}", line);
     static constexpr int conflict = 409, bad_gateway = 502, gateway_timeout = 504;
     if (client_->was_resent() || response.status == bad_gateway || response.status == gateway_timeout)
@@ -143,7 +146,8 @@ class Poster final : net::HttpClient::Events {
         (response.status == conflict && may_be_in_progress())) {
       return try_again(cause, wanted_pause(response.headers["Retry-After"]));
     }
-    if (const std::string_view place = response.headers["Location"]; !place.empty()) cause += fmt::format(": name the address to which it leads, {}", place);
+    if (const std::string_view place = response.headers["Location"]; !place.empty())
+      cause += fmt::format(". Hint: set `url` to the redirect target, {}", place);
     settle(cause);
   }
   void failed(const std::string& cause) override {
@@ -202,7 +206,10 @@ class HttpSink final : public catalog::Sink {
   Result<SinkAnswer> write(const catalog::SinkRecords& records) override {
     const std::size_t taken = poster_.queue().add(records);
     if (taken > 0) poster_.call();
-    if (taken < records.count) return SinkAnswer{.outcome = SinkAnswer::Outcome::try_again, .taken = taken, .cause = "earlier rows are not answered yet"};
+    if (taken < records.count)
+      return SinkAnswer{.outcome = SinkAnswer::Outcome::try_again,
+                        .taken = taken,
+                        .cause = "earlier rows have not been acknowledged yet"};
     return SinkAnswer{.taken = taken};
   }
   Result<std::uint64_t> make_durable() override { return poster_.queue().done(); }
@@ -218,7 +225,11 @@ class HttpSink final : public catalog::Sink {
     const std::size_t end = std::min(place.find(' '), place.size());
     const std::string_view digits = place.substr(std::min(end + 1, place.size()));
     if (std::from_chars(digits.data(), digits.data() + digits.size(), number).ec != std::errc()) {
-      return Error(ErrorCode::invalid_data, fmt::format("the checkpoint holds `{}`, which is no place of this connector", place));
+      return Error(
+          ErrorCode::invalid_data,
+          fmt::format("the checkpoint contains the invalid position `{}` for this connector. Hint: restore the "
+                      "state from a backup, or use a new state directory",
+                      place));
     }
     poster_.go_on_from(std::string(place.substr(0, end)), number);
     return {};

@@ -55,7 +55,8 @@ Result<HookSettings> hook_settings(const std::vector<catalog::ConnectorSettings>
   address.port = hook_port;
   const data::Value* const port = first.find("port");
   if (port != nullptr && port->kind() == data::Kind::integer) {
-    if (port->as_integer() < 0 || port->as_integer() > UINT16_MAX) return wrong_http_setting(first, fmt::format("{} is no port", port->as_integer()));
+    if (port->as_integer() < 0 || port->as_integer() > UINT16_MAX)
+      return wrong_http_setting(first, fmt::format("`port` must be from 0 to 65535, got {}", port->as_integer()));
     address.port = static_cast<std::uint16_t>(port->as_integer());
   }
   hook.path = fmt::format("/{}", without_slashes(text("path", "events")));
@@ -73,7 +74,11 @@ Result<HookSettings> hook_settings(const std::vector<catalog::ConnectorSettings>
   hook.takes_whole = !format.empty() && format != "json" && format != "json-nested";
   VARPULIS_TRY(const bool is_private, net::is_loopback(address.host));
   if (!is_private && hook.is_open()) {
-    return wrong_http_setting(first, fmt::format("everybody who reaches {} could send events: add `api_key: \"...\"`, or listen on 127.0.0.1", address.host));
+    return wrong_http_setting(
+        first,
+        fmt::format("cannot listen on {} without authentication, because any client could send events. Hint: add "
+                    "`api_key: \"...\"`, or listen on 127.0.0.1",
+                    address.host));
   }
   return hook;
 }
@@ -112,7 +117,8 @@ class WebHook final : public catalog::Source, net::HttpHandler {
     VARPULIS_TRY(server_, net::HttpServer::open(network(), settings_.server, *this));
     net::Address address = settings_.server.address;
     address.port = server_->port();
-    port.tell(fmt::format("takes events at {}://{}{}", address.tls ? "https" : "http", address.text(), settings_.path));
+    port.tell(fmt::format("listening for events at {}://{}{}", address.tls ? "https" : "http", address.text(),
+                          settings_.path));
     server_->start();
     return {};
   }
@@ -136,20 +142,32 @@ class WebHook final : public catalog::Source, net::HttpHandler {
   std::optional<net::HttpAnswer> check(const net::HttpRequest& request) override {
     const bool asks = request.method == "GET" || request.method == "HEAD";
     if (request.path == "/health" && asks) return net::HttpAnswer{.status = 200, .body = "{\"status\": \"ok\"}\n", .headers = {}};
-    if (!topic_of(request.path)) return refusal(404, fmt::format("events are sent to {}", settings_.path));
-    if (!is_allowed(request.headers)) return refusal(401, "the key is missing or wrong: send it as X-API-Key, or as Authorization: Bearer", "WWW-Authenticate: Bearer\r\n");
-    if (request.method != "POST") return refusal(405, "events are sent by POST", "Allow: POST\r\n");
-    if (!settings_.takes_whole && body_kind(request.headers["Content-Type"]) == BodyKind::other) return refusal(415, "events are sent as JSON or text");
+    if (!topic_of(request.path))
+      return refusal(404, fmt::format("path not found. Hint: send events to {}", settings_.path));
+    if (!is_allowed(request.headers))
+      return refusal(401,
+                     "missing or invalid API key. Hint: send it in the X-API-Key header, or as "
+                     "Authorization: Bearer",
+                     "WWW-Authenticate: Bearer\r\n");
+    if (request.method != "POST")
+      return refusal(405, "method not allowed. Hint: send events with POST", "Allow: POST\r\n");
+    if (!settings_.takes_whole && body_kind(request.headers["Content-Type"]) == BodyKind::other)
+      return refusal(415, "unsupported Content-Type. Hint: use application/json or text/plain");
     const std::string_view encoding = request.headers["Content-Encoding"];
-    if (!encoding.empty() && encoding != "identity") return refusal(415, "compressed bodies are not read", "Accept-Encoding: identity\r\n");
-    if (!has_room_) return refusal(503, "the program is busy with what it has: try again", "Retry-After: 1\r\n");
+    if (!encoding.empty() && encoding != "identity")
+      return refusal(415, "unsupported Content-Encoding. Hint: send the body uncompressed",
+                     "Accept-Encoding: identity\r\n");
+    if (!has_room_) return refusal(503, "the pipeline's input buffer is full. Hint: retry later", "Retry-After: 1\r\n");
     return std::nullopt;
   }
 
   void handle(std::uint64_t number, net::HttpRequest&& request) override {
     std::string_view key = request.headers["Idempotency-Key"];
     if (key.size() >= 2 && key.starts_with('"') && key.ends_with('"')) key = key.substr(1, key.size() - 2);
-    if (key.size() > key_bytes_max) return server_->answer(number, refusal(400, fmt::format("an Idempotency-Key may have {} bytes", key_bytes_max)));
+    if (key.size() > key_bytes_max)
+      return server_->answer(
+          number, refusal(400, fmt::format("Idempotency-Key exceeds the limit of {} bytes. Hint: use a shorter key",
+                                           key_bytes_max)));
     const std::string_view topic = topic_of(request.path).value_or(std::string_view());
     TakenRequest taken;
     if (!key.empty()) {
@@ -171,7 +189,10 @@ class WebHook final : public catalog::Source, net::HttpHandler {
   }
   /// Answers a request whose key is known as the first one is, or will be.
   void repeat(std::uint64_t number, const TakenRequest& known, const TakenRequest& now) {
-    if (known.fingerprint != now.fingerprint) return server_->answer(number, refusal(422, "another request had this Idempotency-Key"));
+    if (known.fingerprint != now.fingerprint)
+      return server_->answer(number, refusal(422,
+                                             "this Idempotency-Key was already used for a different "
+                                             "request. Hint: use a unique key for each request"));
     if (known.last <= safe_) return server_->answer(number, success(known.count));
     const auto behind = std::ranges::upper_bound(waiting_, known.last, {}, &Waiting::last);
     waiting_.insert(behind, {.request = number, .last = known.last, .count = known.count});
@@ -215,9 +236,10 @@ class WebHook final : public catalog::Source, net::HttpHandler {
 Result<std::unique_ptr<catalog::Source>> open_http_source(const std::vector<catalog::ConnectorSettings>& subscriptions, const catalog::SourceHost& host) {
   if (is_asked(subscriptions.front())) return open_http_stream(subscriptions, host);
   if (host.permissions != nullptr && !host.permissions->may_listen) {
-    return Error(ErrorCode::permission_denied,
-                 fmt::format("the connector {} would take events at a port of its own, which programs may not do on this server: send them to the server itself, "
-                             "or ask who runs it for --allow-listen", subscriptions.front().connector));
+    return Error(ErrorCode::permission_denied, fmt::format("connector {} listens on a port, which this server does not "
+                                                           "allow. Hint: send events through the server's API, or "
+                                                           "ask the administrator to set --allow-listen",
+                                                           subscriptions.front().connector));
   }
   VARPULIS_TRY(HookSettings settings, hook_settings(subscriptions));
   return std::unique_ptr<catalog::Source>(std::make_unique<WebHook>(std::move(settings)));

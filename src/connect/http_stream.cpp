@@ -70,15 +70,19 @@ class EventStream final : public catalog::Source, net::HttpClient::Events {
     }
     found_.clear();
     events_.read(body, found_);
-    if (body.size() > event_bytes_max) return client_->give_up(fmt::format("{} sends an event of more than {} MiB", peer_.server.text(), event_bytes_max >> 20U));
+    if (body.size() > event_bytes_max)
+      return client_->give_up(fmt::format("{} sent an event that exceeds the limit of {} MiB", peer_.server.text(),
+                                          event_bytes_max >> 20U));
     if (found_.empty()) return;
     messages_.clear();
     for (const ServerSentEvent& event : found_) messages_.push_back({.payload = event.data, .topic = event.name});
     if (!port_->take(messages_, {.part = {}, .text = events_.last_id})) client_->set_reading(false);
   }
   void answered(const net::HttpResponse& response) override {
-    ask_again(is_streaming_ ? fmt::format("{} has ended the stream", peer_.server.text())
-                            : fmt::format("{} answered {} {} of type `{}`, which is no stream of events", peer_.server.text(), response.status, response.reason,
+    ask_again(is_streaming_ ? fmt::format("{} closed the stream", peer_.server.text())
+                            : fmt::format("{} returned {} {} with content type `{}` instead of an event stream. Hint: "
+                                          "check `url` and the credentials",
+                                          peer_.server.text(), response.status, response.reason,
                                           response.headers["Content-Type"]));
   }
   void failed(const std::string& cause) override { ask_again(cause); }
@@ -88,7 +92,8 @@ class EventStream final : public catalog::Source, net::HttpClient::Events {
     const std::chrono::milliseconds wait = std::max(backoff_.next(), std::min(events_.retry.value_or(std::chrono::milliseconds(0)), retry_max));
     // Told once, not with every attempt.
     if (std::exchange(told_, cause) != cause) {
-      port_->tell(fmt::format("{}; next attempt in {:.1f} s, and so on until it works", cause, std::chrono::duration<double>(wait).count()));
+      port_->tell(fmt::format("{}; next attempt in {:.1f} s, retrying indefinitely", cause,
+                              std::chrono::duration<double>(wait).count()));
     }
     pause_->start(wait, [this] { ask(); });
   }
@@ -112,7 +117,10 @@ class EventStream final : public catalog::Source, net::HttpClient::Events {
 Result<std::unique_ptr<catalog::Source>> open_http_stream(const std::vector<catalog::ConnectorSettings>& subscriptions, const catalog::SourceHost& host) {
   const catalog::ConnectorSettings& first = subscriptions.front();
   for (const catalog::ConnectorSettings& each : subscriptions) {
-    if (text_of(each, "topic") != text_of(first, "topic")) return wrong_http_setting(first, "it has one stream of events: declare a second connector for the other topic");
+    if (text_of(each, "topic") != text_of(first, "topic"))
+      return wrong_http_setting(first,
+                                "cannot read different topics from one event stream. "
+                                "Hint: declare a connector for each topic");
   }
   VARPULIS_TRY(HttpPeer peer, http_peer(first));
   peer.server.egress = catalog::egress_of(host.permissions);

@@ -23,7 +23,10 @@ Result<void> check_topic_name(std::string_view name) {
   constexpr std::size_t bytes_max = 249;
   const auto is_legal = [](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' || c == '_' || c == '-'; };
   if (name.empty() || name.size() > bytes_max || name == "." || name == ".." || !std::ranges::all_of(name, is_legal)) {
-    return Error(ErrorCode::invalid_argument, fmt::format("the name of a Kafka topic has up to {} of the characters a-z, A-Z, 0-9, `.`, `_` and `-`", bytes_max));
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("invalid Kafka topic name. Hint: use 1 to {} of the characters a-z, A-Z, 0-9, `.`, `_` "
+                             "and `-`",
+                             bytes_max));
   }
   return {};
 }
@@ -65,28 +68,49 @@ using catalog::ParameterKind;
 catalog::ConnectorDescriptor kafka_connector() {
   return {
       .name = "kafka",
-      .parameters = {required(setting("brokers", ParameterKind::names, "Addresses of brokers, a list or a text separated by commas.")),
-                     required(anywhere("topic", ParameterKind::text, "Topic. `.to` may do without: then rows go to the topic that is named after their stream.")),
-                     source_only("group_id", ParameterKind::text, "Consumer group, where others see how far the program has read; `varpulis-<name>` without it."),
-                     anywhere("partition", ParameterKind::integer, "Only this partition."),
-                     source_only("auto_offset_reset", ParameterKind::text, "Where a program begins that has no state yet, in a new group: latest (without it) or earliest."),
-                     source_only("accept_loss", ParameterKind::boolean, "Go on with what is left where the broker has deleted what comes next; without it the program ends and says so."),
-                     sink_only("key", ParameterKind::text, "The field that is the key of a record; the type of the event without it."),
-                     sink_only("format", ParameterKind::text, format_summary),
-                     sink_only("batch_size", ParameterKind::integer, "Bytes sent at once; 65536 without it."),
-                     sink_only("linger_ms", ParameterKind::integer, "How long to wait for more, in milliseconds; 5 without it."),
-                     sink_only("compression_type", ParameterKind::text, "none, gzip, snappy, lz4 (without it) or zstd."),
-                     sink_only("message_timeout_ms", ParameterKind::integer, "How long one attempt may take, in milliseconds; 30000 without it. After it the next one begins."),
-                     sink_only("exactly_once", ParameterKind::boolean, "Send in transactions, about one a second, so that no row comes twice; false without it."),
-                     sink_only("transactional_id", ParameterKind::text, "How the identifiers of transactions begin; `varpulis-<name>` without it."),
-                     setting("security_protocol", ParameterKind::text, "plaintext (without it), ssl, sasl_plaintext or sasl_ssl."),
-                     setting("sasl_mechanism", ParameterKind::text, "PLAIN (without it, where there is a user name), SCRAM-SHA-256 or SCRAM-SHA-512."),
-                     setting("username", ParameterKind::text, "User name."),
-                     secret("password", "Password."),
-                     names_file(setting("ca_file", ParameterKind::text, "Certificates to trust; the system's without it.")),
-                     names_file(setting("certificate_file", ParameterKind::text, "Our own certificate, for brokers that ask for one.")),
-                     names_file(setting("key_file", ParameterKind::text, "Its key.")),
-                     setting("*", ParameterKind::text, "Any other option of librdkafka, with `_` in place of `.`: `fetch_min_bytes: 1000`.")},
+      .parameters =
+          {required(
+               setting("brokers", ParameterKind::names, "Broker addresses, as an array or a comma-separated string.")),
+           required(anywhere("topic", ParameterKind::text, "Topic name. Default for `.to`: the name of the stream.")),
+           source_only("group_id", ParameterKind::text,
+                       "Consumer group to which offsets are committed for monitoring. Default: "
+                       "`varpulis-<name>`."),
+           anywhere("partition", ParameterKind::integer, "Single partition to read or write."),
+           source_only("auto_offset_reset", ParameterKind::text,
+                       "Initial offset for a pipeline without saved state in a new group: "
+                       "latest or earliest. Default: latest."),
+           source_only("accept_loss", ParameterKind::boolean,
+                       "Resume with the remaining messages if the broker has deleted unread "
+                       "ones. Default: the pipeline stops with an error."),
+           sink_only("key", ParameterKind::text, "Field to use as the record key. Default: the event type."),
+           sink_only("format", ParameterKind::text, format_summary),
+           sink_only("batch_size", ParameterKind::integer, "Batch size in bytes. Default: 65536."),
+           sink_only("linger_ms", ParameterKind::integer,
+                     "Time to wait for a batch to fill, in milliseconds. Default: 5."),
+           sink_only("compression_type", ParameterKind::text,
+                     "Compression codec: none, gzip, snappy, lz4 or zstd. Default: lz4."),
+           sink_only("message_timeout_ms", ParameterKind::integer,
+                     "Timeout of each delivery attempt before a retry, in milliseconds. "
+                     "Default: 30000."),
+           sink_only("exactly_once", ParameterKind::boolean,
+                     "Write in transactions, about one per second, to prevent duplicate rows. "
+                     "Default: false."),
+           sink_only("transactional_id", ParameterKind::text,
+                     "Prefix of transactional IDs. Default: `varpulis-<name>`."),
+           setting("security_protocol", ParameterKind::text,
+                   "Security protocol: plaintext, ssl, sasl_plaintext or sasl_ssl. Default: "
+                   "plaintext."),
+           setting("sasl_mechanism", ParameterKind::text,
+                   "SASL mechanism: PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512. Default: PLAIN if a "
+                   "user name is set."),
+           setting("username", ParameterKind::text, "User name."),
+           secret("password", "Password."),
+           names_file(setting("ca_file", ParameterKind::text,
+                              "File of trusted CA certificates. Default: the system trust store.")),
+           names_file(setting("certificate_file", ParameterKind::text, "Client certificate file for mutual TLS.")),
+           names_file(setting("key_file", ParameterKind::text, "Private key file of the client certificate.")),
+           setting("*", ParameterKind::text,
+                   "Any other librdkafka option, with `_` instead of `.`: `fetch_min_bytes: 1000`.")},
       // `*` stands for options of the library, which the plugin rejects if egress is restricted.
       .plain_texts = {"group_id", "auto_offset_reset", "key", "compression_type", "transactional_id",
                       "security_protocol", "sasl_mechanism", "*"},
@@ -94,7 +118,8 @@ catalog::ConnectorDescriptor kafka_connector() {
       .example = "connector Log = kafka(brokers: [\"a:9092\", \"b:9092\"], topic: \"readings\")",
       .sources = &sources,
       .sinks = &sinks,
-      .test = [](const catalog::ConnectorSettings& settings, catalog::ConnectorUse /*use*/) { return reach_by_part(part, settings); },
+      .test = [](const catalog::ConnectorSettings& settings,
+                 catalog::ConnectorUse /*use*/) { return reach_by_part(part, settings); },
   };
 }
 

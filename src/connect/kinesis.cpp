@@ -19,7 +19,10 @@ constexpr catalog::SinkSupport sinks = {
     .open = &open_kinesis_sink,
     .batch_bytes = 64U << 10U,
     .check = [](const catalog::ConnectorSettings& settings) -> Result<void> {
-      if (text_of(settings, "stream").empty()) return Error(ErrorCode::invalid_argument, "the name of the `stream` is missing");
+      if (text_of(settings, "stream").empty())
+        return Error(ErrorCode::invalid_argument,
+                     "missing parameter `stream`. Hint: set it to the name of "
+                     "the Kinesis stream");
       VARPULIS_CHECK(row_writer(settings));
       return {};
     },
@@ -33,21 +36,24 @@ using catalog::ParameterKind;
 catalog::ConnectorDescriptor kinesis_connector() {
   return {
       .name = "kinesis",
-      .parameters = {anywhere("stream", ParameterKind::text, "Name of the stream."),
-                     setting("url", ParameterKind::text, "Address of a compatible service; Amazon's without it."),
-                     setting("region", ParameterKind::text, "Region; AWS_REGION without it, else us-east-1."),
-                     sink_only("partition_key", ParameterKind::text, "Field that chooses the shard; the type of the event without it."),
-                     sink_only("format", ParameterKind::text, format_summary),
-                     source_only("begin", ParameterKind::text, "Where `.from` begins at the first start: end (without it) or start of what the stream keeps."),
-                     source_only("batch_size", ParameterKind::integer, "Records read at once; 1000 without it."),
-                     source_only("poll_interval", ParameterKind::duration, "How often a shard is asked that had nothing; 200 ms without it."),
-                     setting("timeout", ParameterKind::duration, "How long to wait for an answer; 30 seconds without it."),
-                     secret("access_key", "Access key; AWS_ACCESS_KEY_ID without it."),
-                     secret("secret_key", "Secret key; AWS_SECRET_ACCESS_KEY without it."),
-                     secret("session_token", "Of temporary keys; AWS_SESSION_TOKEN without it."),
-                     names_file(setting("ca_file", ParameterKind::text, "Certificates to trust; the system's without it."))},
+      .parameters =
+          {anywhere("stream", ParameterKind::text, "Name of the stream."),
+           setting("url", ParameterKind::text, "Endpoint URL of a compatible service. Default: the AWS endpoint."),
+           setting("region", ParameterKind::text, "AWS region. Default: AWS_REGION, or us-east-1 if that is not set."),
+           sink_only("partition_key", ParameterKind::text, "Field that determines the shard. Default: the event type."),
+           sink_only("format", ParameterKind::text, format_summary),
+           source_only("begin", ParameterKind::text,
+                       "Initial position of `.from` in the retained records: start or end. Default: end."),
+           source_only("batch_size", ParameterKind::integer, "Maximum records per read. Default: 1000."),
+           source_only("poll_interval", ParameterKind::duration, "Polling interval for idle shards. Default: 200 ms."),
+           setting("timeout", ParameterKind::duration, "Response timeout. Default: 30 seconds."),
+           secret("access_key", "Access key. Default: AWS_ACCESS_KEY_ID."),
+           secret("secret_key", "Secret key. Default: AWS_SECRET_ACCESS_KEY."),
+           secret("session_token", "Session token for temporary credentials. Default: AWS_SESSION_TOKEN."),
+           names_file(setting("ca_file", ParameterKind::text,
+                              "File of trusted CA certificates. Default: the system trust store."))},
       .plain_texts = {"stream", "region", "partition_key", "begin", "access_key", "secret_key", "session_token"},
-      .summary = "Streams of Amazon Kinesis.",
+      .summary = "Amazon Kinesis data streams.",
       .example = "connector Feed = kinesis(url: \"http://localhost:4566\", stream: \"events\")",
       .sources = &sources,
       .sinks = &sinks,

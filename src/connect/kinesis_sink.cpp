@@ -52,7 +52,9 @@ class Records {
     std::ranges::sort(arrived_);
     while (taken < count && std::ranges::binary_search(arrived_, first + taken)) ++taken;
     if (!cause.empty()) return varpulis_not_now;
-    if (taken == refused) cause = fmt::format("it has more than {} KB", record_bytes_max >> 10U);
+    if (taken == refused)
+      cause = fmt::format("the row exceeds the Kinesis record limit of {} KB. Hint: emit fewer or smaller fields",
+                          record_bytes_max >> 10U);
     else if (taken < count) return send(records, count, first, taken, cause);
     return varpulis_fine;
   }
@@ -95,7 +97,7 @@ Result<std::string> reach_kinesis(const catalog::ConnectorSettings& settings, ca
   data::Map answer;
   KinesisStream::Failure failure;
   if (!stream->ask("ListShards", {}, answer, failure)) return Error(ErrorCode::unavailable, failure.cause);
-  return fmt::format("connected to {}, where the stream {} is", stream->place(), text_of(settings, "stream"));
+  return fmt::format("connected to {}; stream {} exists", stream->place(), text_of(settings, "stream"));
 }
 
 Result<std::unique_ptr<catalog::Sink>> open_kinesis_sink(const catalog::ConnectorSettings& settings, const catalog::SinkHost& host) {

@@ -114,8 +114,10 @@ class Shards {
     for (Shard& shard : shards_) {
       if (shard.place == all_taken || std::ranges::find(listed, shard.id, &Shard::id) != listed.end()) continue;
       const bool has_read = !shard.place.empty() && !shard.place.starts_with(since_mark);
-      const std::string text = fmt::format("the shard {} has expired before it was read to its end ({} since the start): what it had{} is lost; raise the retention period of the stream",
-                                           shard.id, ++expired_, has_read ? " behind the record " + shard.place : std::string());
+      const std::string text = fmt::format(
+          "shard {} expired before it was fully read ({} since startup); its records{} are lost. Hint: increase "
+          "the retention period of the stream",
+          shard.id, ++expired_, has_read ? " after sequence number " + shard.place : std::string());
       taker.tell(taker.to, part_text(text));
       shard.place = all_taken;
       hand_over(shard, {}, taker);
@@ -210,7 +212,8 @@ const varpulis_source_client kinesis_source_client = {
       const catalog::ConnectorSettings settings = settings_of_part(subscriptions[0], *host);
       for (std::size_t i = 1; i < count; ++i) {
         if (text_of(settings_of_part(subscriptions[i], *host), "stream") == text_of(settings, "stream")) continue;
-        return refuse("it is one stream: declare a second connector for the other one", take, to);
+        return refuse("one kinesis connector cannot read several streams. Hint: declare a connector for each stream",
+                      take, to);
       }
       Result<std::unique_ptr<KinesisStream>> stream = KinesisStream::open(settings, egress_of_part(*host));
       if (!stream) return refuse(stream.error().message(), take, to);

@@ -10,7 +10,9 @@ namespace varpulis::connect {
 Result<std::unique_ptr<KinesisStream>> KinesisStream::open(const catalog::ConnectorSettings& settings, std::shared_ptr<const net::Egress> egress) {
   std::unique_ptr<KinesisStream> stream(new KinesisStream());
   stream->name_ = text_of(settings, "stream");
-  if (stream->name_.empty()) return Error(ErrorCode::invalid_argument, "the name of the `stream` is missing");
+  if (stream->name_.empty())
+    return Error(ErrorCode::invalid_argument,
+                 "missing parameter `stream`. Hint: set it to the name of the Kinesis stream");
   VARPULIS_TRY(stream->service_, AwsService::open(settings, "kinesis", "kinesis.{region}.amazonaws.com", std::move(egress)));
   return stream;
 }

@@ -10,7 +10,12 @@ namespace varpulis::connect {
 Result<const varpulis_connector*> load_connector(std::string_view part, std::string_view type) {
   VARPULIS_TRY(void* const entry, client::load_part(part, client::connector_symbol));
   const varpulis_connector* const connector = reinterpret_cast<decltype(&varpulis_connector_2)>(entry)(part_text(type));
-  if (connector == nullptr) return Error(ErrorCode::unsupported, fmt::format("varpulis_{}.so has no connector of type {}: it is of another release", part, type));
+  if (connector == nullptr)
+    return Error(ErrorCode::unsupported,
+                 fmt::format("plugin varpulis_{}.so belongs to another release and has no "
+                             "connector type {}. Hint: install the plugins that were shipped with "
+                             "this executable",
+                             part, type));
   return connector;
 }
 

@@ -57,7 +57,7 @@ class LoadedSink final : public catalog::Sink {
   [[nodiscard]] Result<void> open() {
     std::string cause;
     sink_ = client_.open(settings_.all().data(), &settings_.host(), &take_into, &cause);
-    if (sink_ == nullptr) return Error(ErrorCode::invalid_argument, fmt::format("the connector {}: {}", connector_, cause));
+    if (sink_ == nullptr) return Error(ErrorCode::invalid_argument, fmt::format("connector {}: {}", connector_, cause));
     return {};
   }
 
@@ -106,7 +106,10 @@ class LoadedSink final : public catalog::Sink {
     const std::string_view digits = place.substr(std::min(end + 1, place.size()));
     std::uint64_t number = 0;
     if (std::from_chars(digits.data(), digits.data() + digits.size(), number).ec != std::errc()) {
-      return Error(ErrorCode::invalid_data, fmt::format("the checkpoint holds `{}`, which is no place of the connector {}", place, connector_));
+      return Error(ErrorCode::invalid_data,
+                   fmt::format("the checkpoint contains the invalid position `{}` for connector {}. Hint: restore the "
+                               "state from a backup, or use a new state directory",
+                               place, connector_));
     }
     const MutexLock lock(mutex_);
     run_ = place.substr(0, end);
@@ -132,7 +135,7 @@ class LoadedSink final : public catalog::Sink {
       is_numbered_ = false;
       if (result == varpulis_never) {
         const MutexLock lock(mutex_);
-        failure_ = Error(ErrorCode::unavailable, fmt::format("the connector {}: {}", connector_, cause));
+        failure_ = Error(ErrorCode::unavailable, fmt::format("connector {}: {}", connector_, cause));
         return;
       }
       pause(cause);
@@ -170,7 +173,11 @@ class LoadedSink final : public catalog::Sink {
     is_numbered_ = true;
     if (last == varpulis_unknown_number) return varpulis_fine;
     if (last > next) known_to_it_ = last;
-    if (last < next && tell_) tell_(fmt::format("{}: the other side has {} rows of this program, and had {}: it was put back to an older state, and lacks the others", connector_, last, next));
+    if (last < next && tell_)
+      tell_(
+          fmt::format("{}: the destination has {} rows from this pipeline but previously had {}. The destination was "
+                      "restored to an older state, and the later rows are missing from it",
+                      connector_, last, next));
     return varpulis_fine;
   }
 
@@ -297,7 +304,10 @@ Result<std::unique_ptr<catalog::Sink>> make_loaded_sink(const varpulis_sink_clie
 Result<std::unique_ptr<catalog::Sink>> open_loaded_sink(std::string_view part, const catalog::ConnectorSettings& settings, const catalog::SinkHost& host,
                                                         std::unique_ptr<codec::OutputWriter> writer) {
   VARPULIS_TRY(const varpulis_connector* const connector, load_connector(part, settings.type));
-  if (connector->sink == nullptr) return Error(ErrorCode::unsupported, fmt::format("the connector {}: varpulis_{}.so takes no rows", settings.connector, part));
+  if (connector->sink == nullptr)
+    return Error(ErrorCode::unsupported, fmt::format("connector {}: plugin varpulis_{}.so provides no sink for this "
+                                                     "type. Hint: use another connector type with `.to`",
+                                                     settings.connector, part));
   return make_loaded_sink(*connector->sink, settings, host, std::move(writer));
 }
 

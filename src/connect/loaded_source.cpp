@@ -80,7 +80,7 @@ class LoadedSource final : public catalog::Source {
       if (result == varpulis_fine) {
         is_connected_ = true;
         liveness_.set_connected(true);
-        if (!std::exchange(trouble_, {}).empty()) port_->tell("connected again");
+        if (!std::exchange(trouble_, {}).empty()) port_->tell("reconnected");
         continue;
       }
       pause(cause);
@@ -92,7 +92,9 @@ class LoadedSource final : public catalog::Source {
     if (std::exchange(is_connected_, false)) backoff_ = net::Backoff(retry_first, retry_last);
     liveness_.set_connected(false);
     const std::chrono::milliseconds wait = backoff_.next();
-    if (std::exchange(trouble_, cause) != cause) port_->tell(fmt::format("{}; next attempt in {:.1f} s, and so on until it works", cause, std::chrono::duration<double>(wait).count()));
+    if (std::exchange(trouble_, cause) != cause)
+      port_->tell(fmt::format("{}; next attempt in {:.1f} s, retrying indefinitely", cause,
+                              std::chrono::duration<double>(wait).count()));
     MutexLock lock(mutex_);
     changed_.wait_for(lock, wait, [this]() VARPULIS_REQUIRES(mutex_) { return is_stopped_; });
   }
@@ -164,7 +166,10 @@ std::unique_ptr<catalog::Source> make_loaded_source(const varpulis_source_client
 
 Result<std::unique_ptr<catalog::Source>> open_loaded_source(std::string_view part, const std::vector<catalog::ConnectorSettings>& subscriptions, const catalog::SourceHost& host) {
   VARPULIS_TRY(const varpulis_connector* const connector, load_connector(part, subscriptions.front().type));
-  if (connector->source == nullptr) return Error(ErrorCode::unsupported, fmt::format("the connector {}: varpulis_{}.so gives no events", subscriptions.front().connector, part));
+  if (connector->source == nullptr)
+    return Error(ErrorCode::unsupported, fmt::format("connector {}: plugin varpulis_{}.so provides no source for "
+                                                     "this type. Hint: use another connector type with `.from`",
+                                                     subscriptions.front().connector, part));
   return make_loaded_source(*connector->source, subscriptions, host);
 }
 

@@ -45,11 +45,11 @@ LookupAnswer answer_of(varpulis_outcome outcome, std::string_view text) {
         answer.cause = fields.error().message();
       }
       break;
-    case varpulis_missing: answer.cause = "there is nothing under the key"; break;
+    case varpulis_missing: answer.cause = "key not found"; break;
     case varpulis_failed: answer.cause = text; break;
     case varpulis_timed_out:
       answer.outcome = LookupAnswer::Outcome::timed_out;
-      answer.cause = "no answer in time";
+      answer.cause = "timed out waiting for a response";
       break;
   }
   return answer;
@@ -209,7 +209,7 @@ std::vector<LookupAnswer> LookupPool::request(std::span<const data::Value> keys,
     if (!given_up_at || shared_->serving > 0) continue;
     for (const std::shared_ptr<Job>& job : shared_->waiting) {
       job->answer = answer_of(varpulis_timed_out, {});
-      job->answer.cause = "too many requests hang";
+      job->answer.cause = "too many lookup requests are stalled; check the lookup service";
       job->done = true;
     }
     shared_->waiting.clear();

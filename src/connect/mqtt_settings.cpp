@@ -12,7 +12,7 @@ namespace {
 constexpr std::int64_t port_max = 65'535;
 
 Error wrong(const catalog::ConnectorSettings& settings, std::string_view what) {
-  return Error(ErrorCode::invalid_argument, fmt::format("the connector {}: {}", settings.connector, what));
+  return Error(ErrorCode::invalid_argument, fmt::format("connector {}: {}", settings.connector, what));
 }
 
 std::optional<std::int64_t> number_of(const catalog::ConnectorSettings& settings, std::string_view parameter) {
@@ -31,7 +31,8 @@ Result<void> take_url(const catalog::ConnectorSettings& settings, std::string_vi
   if (scheme_end != std::string_view::npos) {
     const std::string_view scheme = url.substr(0, scheme_end);
     if (scheme == "mqtts" || scheme == "ssl" || scheme == "tls") options.tls.emplace();
-    else if (scheme != "mqtt" && scheme != "tcp") return wrong(settings, fmt::format("`{}` is no address of a broker; it begins with mqtt:// or mqtts://", url));
+    else if (scheme != "mqtt" && scheme != "tcp")
+      return wrong(settings, fmt::format("unsupported broker URL scheme `{}`. Hint: use mqtt:// or mqtts://", scheme));
     url.remove_prefix(scheme_end + 3);
   }
   url = url.substr(0, url.find('/'));
@@ -48,7 +49,8 @@ Result<void> take_url(const catalog::ConnectorSettings& settings, std::string_vi
   const std::string_view port = url.substr(colon + 1);
   const auto [end, error] = std::from_chars(port.data(), port.data() + port.size(), options.port);
   has_port = true;
-  if (error != std::errc() || end != port.data() + port.size() || options.port == 0) return wrong(settings, fmt::format("`{}` is no port", port));
+  if (error != std::errc() || end != port.data() + port.size() || options.port == 0)
+    return wrong(settings, fmt::format("invalid port `{}`, expected an integer from 1 to 65535", port));
   return {};
 }
 
@@ -64,7 +66,8 @@ Result<mqtt::ClientOptions> mqtt_options(const catalog::ConnectorSettings& setti
   if (!url.empty()) VARPULIS_CHECK(take_url(settings, url, options, has_port));
   else if (!host.empty()) VARPULIS_CHECK(take_url(settings, host, options, has_port));
   if (const auto port = number_of(settings, "port")) {
-    if (*port < 1 || *port > port_max) return wrong(settings, fmt::format("{} is no port", *port));
+    if (*port < 1 || *port > port_max)
+      return wrong(settings, fmt::format("`port` must be from 1 to 65535, got {}", *port));
     options.port = static_cast<std::uint16_t>(*port);
     has_port = true;
   }
@@ -79,7 +82,8 @@ Result<mqtt::ClientOptions> mqtt_options(const catalog::ConnectorSettings& setti
   if (const std::string_view password = text_of(settings, "password"); !password.empty())
     options.password = Secret(password);
   const std::int64_t version = number_of(settings, "version").value_or(4);
-  if (version != 3 && version != 4 && version != 5) return wrong(settings, fmt::format("there is no MQTT {}: version is 3 (3.1.1) or 5", version));
+  if (version != 3 && version != 4 && version != 5)
+    return wrong(settings, fmt::format("`version` must be 3 (MQTT 3.1.1) or 5, got {}", version));
   options.version = version == 5 ? 5 : 4;
   options.client_id = text_of(settings, "client_id");
   if (options.client_id.empty()) {
@@ -91,7 +95,7 @@ Result<mqtt::ClientOptions> mqtt_options(const catalog::ConnectorSettings& setti
 
 Result<std::uint8_t> mqtt_qos(const catalog::ConnectorSettings& settings) {
   const std::int64_t qos = number_of(settings, "qos").value_or(1);
-  if (qos < 0 || qos > 2) return wrong(settings, fmt::format("there is no qos {}: it is 0, 1 or 2", qos));
+  if (qos < 0 || qos > 2) return wrong(settings, fmt::format("`qos` must be 0, 1 or 2, got {}", qos));
   return static_cast<std::uint8_t>(qos);
 }
 

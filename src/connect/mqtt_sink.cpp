@@ -171,7 +171,8 @@ std::string target_of_mqtt(const catalog::ConnectorSettings& settings) { return 
 
 Result<std::unique_ptr<catalog::Sink>> open_mqtt_sink(const catalog::ConnectorSettings& settings, const catalog::SinkHost& host) {
   std::string topic = topic_of(settings);
-  if (Result<void> checked = mqtt::check_topic(topic); !checked) return std::move(checked).error().during(fmt::format("opening the connector {}", settings.connector));
+  if (Result<void> checked = mqtt::check_topic(topic); !checked)
+    return std::move(checked).error().during(fmt::format("opening connector {}", settings.connector));
   VARPULIS_TRY(const std::uint8_t qos, mqtt_qos(settings));
   VARPULIS_TRY(std::unique_ptr<codec::OutputWriter> writer, row_writer(settings));
   VARPULIS_TRY(std::shared_ptr<Publisher> publisher, publisher_of(settings, host));

@@ -47,9 +47,16 @@ class MqttSource final : public catalog::Source, mqtt::ClientEvents {
   void connected(bool session_present) override {
     liveness_.set_connected(true);
     if (had_session_ && !session_present) {
-      port_->tell(keeps_session_ ? fmt::format("{} no longer has the session of this program: what was published since the last connection is lost; let the broker keep sessions "
-                                               "(`persistence true` and a short `autosave_interval` of mosquitto)", address_)
-                                 : std::string("what was published since the last connection is lost: only with --state-dir the broker keeps it"));
+      port_->tell(
+          keeps_session_
+              ? fmt::format(
+                    "{} no longer has this pipeline's session, so messages published since the last connection are "
+                    "lost. Hint: persist sessions on the broker (Mosquitto: `persistence true` and a short "
+                    "`autosave_interval`)",
+                    address_)
+              : std::string(
+                    "messages published since the last connection are lost. Hint: use --state-dir, so that the broker "
+                    "queues them in a persistent session"));
     }
     if (!std::exchange(had_session_, true) && keeps_session_ && !port_->take({}, {.part = std::string(session_part), .text = "1"})) client_.pause();
     port_->tell(fmt::format("connected to {}", address_));
@@ -59,7 +66,8 @@ class MqttSource final : public catalog::Source, mqtt::ClientEvents {
     liveness_.set_connected(false);
     // Told once, not with every attempt.
     if (std::exchange(told_, cause) == cause) return;
-    port_->tell(fmt::format("{}; next attempt in {:.1f} s, and so on until it works", cause, std::chrono::duration<double>(retry_in).count()));
+    port_->tell(fmt::format("{}; next attempt in {:.1f} s, retrying indefinitely", cause,
+                            std::chrono::duration<double>(retry_in).count()));
   }
   void received(std::span<const mqtt::Message> messages) override {
     told_.clear();
@@ -68,8 +76,8 @@ class MqttSource final : public catalog::Source, mqtt::ClientEvents {
     if (expects_qos_2_ && std::ranges::any_of(messages, [](const mqtt::Message& each) { return each.qos < 2; })) {
       expects_qos_2_ = false;
       port_->tell(
-          "messages come with less than QoS 2, and a crash may repeat or lose them: their senders have to publish with "
-          "QoS 2, too");
+          "messages are arriving with a QoS below 2, so a crash may duplicate or lose them. Hint: configure the "
+          "publishers to use QoS 2 as well");
     }
     if (!port_->take(messages_, std::exchange(place_, {}))) client_.pause();
   }
@@ -118,8 +126,9 @@ Result<std::unique_ptr<catalog::Source>> open_mqtt_source(const std::vector<cata
     const auto crossing = std::ranges::find_if(wanted, [&](const mqtt::Subscription& other) { return mqtt::overlap(other.filter, filter); });
     if (crossing != wanted.end()) {
       return Error(ErrorCode::invalid_argument,
-                   fmt::format("the connector {}: messages that match both `{}` and `{}` could come twice; declare a second connector for one of them, or "
-                               "take a filter that covers both",
+                   fmt::format("connector {}: topic filters `{}` and `{}` overlap, so messages could be duplicated. "
+                               "Hint: declare a second "
+                               "connector for one of them, or use one filter that covers both",
                                each.connector, crossing->filter, filter));
     }
     wanted.push_back({.filter = std::string(filter), .qos = qos});

@@ -41,14 +41,18 @@ constexpr catalog::SourceSupport sources = {
 };
 constexpr catalog::SinkSupport sinks = {
     .target = &target_of_loaded,
-    .open = [](const ConnectorSettings& settings, const catalog::SinkHost& host) { return open_loaded_sink("nats", in_part(settings), host); },
+    .open = [](const ConnectorSettings& settings,
+               const catalog::SinkHost& host) { return open_loaded_sink("nats", in_part(settings), host); },
     .batch_bytes = 64U << 10U,
-    .delivery = [](const ConnectorSettings& settings) { return is_stored(settings) ? catalog::Delivery::confirmed : catalog::Delivery::unconfirmed; },
+    .delivery =
+        [](const ConnectorSettings& settings) {
+          return is_stored(settings) ? catalog::Delivery::confirmed : catalog::Delivery::unconfirmed;
+        },
     .check = [](const ConnectorSettings& settings) -> Result<void> {
       VARPULIS_CHECK(row_writer(settings));
       return {};
     },
-    .row_id = "header Nats-Msg-Id, by which JetStream drops repetitions within the stream's duplicate window",
+    .row_id = "header Nats-Msg-Id, which JetStream uses for deduplication within the stream's duplicate window",
 };
 
 }  // namespace
@@ -58,29 +62,40 @@ using catalog::ParameterKind;
 catalog::ConnectorDescriptor nats_connector() {
   return {
       .name = "nats",
-      .parameters = {setting("url", ParameterKind::text, "Address: `nats://user:password@host:port`, `nats://token@host`, `tls://...`; `nats://localhost:4222` without it."),
-                     setting("servers", ParameterKind::names, "Several addresses, instead of url: the next one is taken when one fails."),
-                     anywhere("topic", ParameterKind::text, "Subject; for sources also with `*` and `>`, and `>` without it. Sinks without one use `<name>-output`."),
-                     source_only("queue_group", ParameterKind::text, "Share the messages with other members of this group."),
-                     anywhere("stream", ParameterKind::text, "Stream of JetStream: sources read it, and sinks wait until it has their rows."),
-                     source_only("durable", ParameterKind::text, "Durable consumer of the stream, which shares the messages; without it the program gets all of them."),
-                     source_only("begin", ParameterKind::text, "Where `.from` begins at the first start: start (without it) or end of the stream."),
+      .parameters = {setting("url", ParameterKind::text,
+                             "Server URL: `nats://user:password@host:port`, `nats://token@host`, `tls://...`. "
+                             "Default: `nats://localhost:4222`."),
+                     setting("servers", ParameterKind::names, "Server URLs for failover, as an alternative to `url`."),
+                     anywhere("topic", ParameterKind::text,
+                              "Subject. Sources accept the wildcards `*` and `>`. Default: `>` for sources, "
+                              "`<name>-output` for sinks."),
+                     source_only("queue_group", ParameterKind::text, "Queue group whose members share the messages."),
+                     anywhere("stream", ParameterKind::text,
+                              "JetStream stream. Sources consume it; sinks wait for it to acknowledge their rows."),
+                     source_only("durable", ParameterKind::text,
+                                 "Durable consumer whose clients share the stream's messages. Default: the "
+                                 "pipeline receives all messages."),
+                     source_only("begin", ParameterKind::text,
+                                 "Initial position of `.from` in the stream: start or end. Default: start."),
                      sink_only("format", ParameterKind::text, format_summary),
-                     setting("username", ParameterKind::text, "User name."),
-                     secret("password", "Password."),
+                     setting("username", ParameterKind::text, "User name."), secret("password", "Password."),
                      secret("token", "Access token."),
                      names_file(setting("credentials", ParameterKind::text, "Path of a credentials file (.creds).")),
-                     names_file(setting("nkey_file", ParameterKind::text, "Path of a file with the seed of an NKEY (SU...).")),
-                     setting("tls", ParameterKind::boolean, "Encrypt the connection; false without it."),
-                     names_file(setting("ca_file", ParameterKind::text, "Certificates to trust; the system's without it.")),
-                     names_file(setting("certificate_file", ParameterKind::text, "Our own certificate, for servers that ask for one.")),
-                     names_file(setting("key_file", ParameterKind::text, "Its key, if that is not in the same file."))},
+                     names_file(setting("nkey_file", ParameterKind::text, "Path of an NKey seed file (SU...).")),
+                     setting("tls", ParameterKind::boolean, "Encrypt the connection. Default: false."),
+                     names_file(setting("ca_file", ParameterKind::text,
+                                        "File of trusted CA certificates. Default: the system trust store.")),
+                     names_file(
+                         setting("certificate_file", ParameterKind::text, "Client certificate file for mutual TLS.")),
+                     names_file(setting("key_file", ParameterKind::text,
+                                        "Private key file, if the key is not in `certificate_file`."))},
       .plain_texts = {"queue_group", "stream", "durable", "begin", "token"},
-      .summary = "NATS: subjects, and streams of JetStream.",
+      .summary = "NATS subjects and JetStream streams.",
       .example = "connector Bus = nats(url: \"nats://localhost:4222\")",
       .sources = &sources,
       .sinks = &sinks,
-      .test = [](const ConnectorSettings& settings, catalog::ConnectorUse /*use*/) { return reach_by_part("nats", in_part(settings)); },
+      .test = [](const ConnectorSettings& settings,
+                 catalog::ConnectorUse /*use*/) { return reach_by_part("nats", in_part(settings)); },
   };
 }
 

@@ -23,7 +23,11 @@ namespace varpulis::connect {
 namespace {
 
 Error no_network(std::string_view connector) {
-  return {ErrorCode::unsupported, fmt::format("the connector {} needs a network, and this program was built without: `./dev build --release` makes the whole one", connector)};
+  return {
+      ErrorCode::unsupported,
+      fmt::format("connector {} requires network support, which this build does not include. Hint: use a full build "
+                  "(`./dev build --release`)",
+                  connector)};
 }
 
 }  // namespace

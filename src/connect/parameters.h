@@ -36,6 +36,6 @@ namespace varpulis::connect {
 }
 
 /// `unavailable` of types that need a client which this engine does not have yet.
-inline constexpr std::string_view no_client = "this engine has no client for it yet";
+inline constexpr std::string_view no_client = "this connector type is not implemented; use an http connector";
 
 }  // namespace varpulis::connect

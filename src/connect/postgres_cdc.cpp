@@ -21,23 +21,31 @@ using catalog::ParameterKind;
 catalog::ConnectorDescriptor postgres_cdc_connector() {
   return {
       .name = "postgres_cdc",
-      .parameters = {required(source_only("host", ParameterKind::text, "Name or address of the server.")),
-                     setting("port", ParameterKind::integer, "Port; 5432 without it."),
+      .parameters = {required(source_only("host", ParameterKind::text, "Host name or IP address of the server.")),
+                     setting("port", ParameterKind::integer, "Port. Default: 5432."),
                      required(source_only("dbname", ParameterKind::text, "Database.")),
-                     setting("user", ParameterKind::text, "User name, of a role with REPLICATION."),
+                     setting("user", ParameterKind::text, "Name of a role with the REPLICATION attribute."),
                      secret("password", "Password."),
-                     source_only("table", ParameterKind::text, "Table whose changes become events of the type before `.from`; without it that is the table and what happened, as in `orders.INSERT`."),
-                     setting("slot_name", ParameterKind::text, "Replication slot, made if it is not there; `varpulis_<name>` without it."),
-                     setting("publication", ParameterKind::text, "Publication, made if it is not there; `varpulis_<name>` without it."),
-                     setting("sslmode", ParameterKind::text, "Encryption: disable, prefer (without it), require, or verify-full, which also makes sure whose server it is."),
-                     names_file(setting("ca_file", ParameterKind::text, "Certificates to trust, for verify-full."))},
+                     source_only("table", ParameterKind::text,
+                                 "Table whose changes become events of the type before `.from`. Default: derived "
+                                 "from an event type that names the table and operation, such as `orders.INSERT`."),
+                     setting("slot_name", ParameterKind::text,
+                             "Replication slot, created if missing. Default: `varpulis_<name>`."),
+                     setting("publication", ParameterKind::text,
+                             "Publication, created if missing. Default: `varpulis_<name>`."),
+                     setting("sslmode", ParameterKind::text,
+                             "TLS mode: disable, prefer, require, or verify-full, which also verifies the "
+                             "server's identity. Default: prefer."),
+                     names_file(
+                         setting("ca_file", ParameterKind::text, "File of trusted CA certificates for verify-full."))},
       .plain_texts = {"dbname", "user", "table", "slot_name", "publication", "sslmode"},
-      .summary = "Changes of PostgreSQL tables, by logical replication.",
+      .summary = "Change data capture (CDC) from PostgreSQL tables through logical replication.",
       .example = "connector Changes = postgres_cdc(host: \"localhost\", dbname: \"plant\")",
       .is_sink = false,
       .sources = &sources,
       .gives_rows = true,
-      .test = [](const catalog::ConnectorSettings& settings, catalog::ConnectorUse) { return reach_by_part(part, settings); },
+      .test = [](const catalog::ConnectorSettings& settings,
+                 catalog::ConnectorUse) { return reach_by_part(part, settings); },
   };
 }
 

@@ -26,7 +26,10 @@ class Outcome {
   [[nodiscard]] Result<void> wait() {
     MutexLock lock(mutex_);
     changed_.wait_for(lock, patience, [this]() VARPULIS_REQUIRES(mutex_) { return result_.has_value(); });
-    if (!result_) return Error(ErrorCode::unavailable, fmt::format("no answer within {} s: check the address, and whether a firewall is in between", patience.count()));
+    if (!result_)
+      return Error(
+          ErrorCode::unavailable,
+          fmt::format("no response within {} s. Hint: check the address and firewall rules", patience.count()));
     return *result_;
   }
 
@@ -81,7 +84,10 @@ constexpr Scheme schemes[] = {{"http", 80},       {"https", 443, true}, {"ws", 8
 Result<net::Address> address_of(std::string_view url) {
   const std::size_t end = url.find("://");
   const auto scheme = std::ranges::find(schemes, url.substr(0, end), &Scheme::name);
-  if (end == std::string_view::npos || scheme == std::end(schemes)) return Error(ErrorCode::invalid_argument, "its `url` has no address that could be tried");
+  if (end == std::string_view::npos || scheme == std::end(schemes))
+    return Error(ErrorCode::invalid_argument,
+                 "cannot test the connection: `url` "
+                 "has a missing or unsupported scheme. Hint: use the form scheme://host:port");
   url.remove_prefix(end + 3);
   url = url.substr(0, url.find_first_of("/?#"));
   url.remove_prefix(url.rfind('@') == std::string_view::npos ? 0 : url.rfind('@') + 1);
@@ -93,7 +99,8 @@ Result<net::Address> address_of(std::string_view url) {
   if (colon == std::string_view::npos) return address;
   const std::string_view port = url.substr(colon + 1);
   if (const auto read = std::from_chars(port.data(), port.data() + port.size(), address.port); read.ec != std::errc() || read.ptr != port.data() + port.size()) {
-    return Error(ErrorCode::invalid_argument, fmt::format("`{}` is no port", port));
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("invalid port `{}`, expected an integer from 1 to 65535", port));
   }
   return address;
 }
@@ -125,7 +132,7 @@ Result<std::string> reach_url(const catalog::ConnectorSettings& settings, catalo
   if (url.empty() && settings.type == "redis") url = "redis://localhost:6379";
   VARPULIS_TRY(const net::Address address, address_of(url));
   VARPULIS_CHECK(Attempt::make(address));
-  return fmt::format("{} accepts connections; whether it accepts us shows with the first request", address.text());
+  return fmt::format("{} accepts connections; credentials are not verified until the first request", address.text());
 }
 
 Result<std::string> reach_email(const catalog::ConnectorSettings& settings, catalog::ConnectorUse use) {

@@ -8,7 +8,8 @@ namespace varpulis::connect {
 
 Result<std::string> reach_to_read(const std::string& path) {
   std::error_code error;
-  if (!std::filesystem::exists(path, error)) return Error(ErrorCode::not_found, fmt::format("there is no file {}: check the path", path));
+  if (!std::filesystem::exists(path, error))
+    return Error(ErrorCode::not_found, fmt::format("file {} does not exist. Hint: check the path", path));
   if (const auto denied = os::check_permission(path, os::Permission::read))
     return Error(ErrorCode::permission_denied, fmt::format("cannot read {}: {}", path, denied.message()));
   return fmt::format("can read {}", path);

@@ -24,7 +24,8 @@ ConnectorSettings in_part(ConnectorSettings settings) {
 
 Result<void> check_lookups(const ConnectorSettings& settings) {
   const std::string_view url = text_of(settings, "url");
-  if (!url.empty() && !url.starts_with("redis://")) return Error(ErrorCode::invalid_argument, "`url` has to begin with redis://");
+  if (!url.empty() && !url.starts_with("redis://"))
+    return Error(ErrorCode::invalid_argument, "`url` has an unsupported scheme. Hint: use redis://");
   return {};
 }
 
@@ -48,8 +49,11 @@ bool is_from(const ConnectorSettings& subscription, std::string_view topic) {
 constexpr catalog::LookupSupport lookups = {
     .check = &check_lookups,
     .load = [] { return load_lookup_part("redis"); },
-    .open = [](const ConnectorSettings& settings, const catalog::PermissionsPtr& permissions) { return open_lookup_part("redis", settings, connections_max, permissions); },
-    .package = "build varpulis where libhiredis-dev is installed",
+    .open =
+        [](const ConnectorSettings& settings, const catalog::PermissionsPtr& permissions) {
+          return open_lookup_part("redis", settings, connections_max, permissions);
+        },
+    .package = "build varpulis with libhiredis-dev installed",
 };
 constexpr catalog::SourceSupport sources = {
     .open = &open_source,
@@ -71,21 +75,26 @@ using catalog::ParameterKind;
 catalog::ConnectorDescriptor redis_connector() {
   return {
       .name = "redis",
-      .parameters = {setting("url", ParameterKind::text, "Address: `redis://user:password@host:port/db`; `redis://localhost:6379` without it."),
-                     anywhere("topic", ParameterKind::text, "Another name of `channel`."),
-                     anywhere("channel", ParameterKind::text, "Channel to publish and subscribe; for sources also a pattern with `*`, `?` and `[...]`. Sinks without one use `<name>-output`."),
-                     anywhere("list", ParameterKind::text, "Key of a list, instead of a channel: sources take from its left end, sinks append at the right one."),
+      .parameters = {setting("url", ParameterKind::text,
+                             "Server URL: `redis://user:password@host:port/db`. Default: `redis://localhost:6379`."),
+                     anywhere("topic", ParameterKind::text, "Alias of `channel`."),
+                     anywhere("channel", ParameterKind::text,
+                              "Pub/Sub channel. Sources accept patterns with `*`, `?` and `[...]`. Default for "
+                              "sinks: `<name>-output`."),
+                     anywhere("list", ParameterKind::text,
+                              "List key, as an alternative to `channel`. Sources pop from the left; sinks push to "
+                              "the right."),
                      sink_only("format", ParameterKind::text, format_summary),
-                     setting("key_prefix", ParameterKind::text, "Put before every key."),
-                     setting("username", ParameterKind::text, "User name."),
-                     secret("password", "Password.")},
+                     setting("key_prefix", ParameterKind::text, "Prefix added to every key."),
+                     setting("username", ParameterKind::text, "User name."), secret("password", "Password.")},
       .plain_texts = {"channel", "list", "key_prefix"},
-      .summary = "Redis: channels, lists as queues, and keys to look up.",
+      .summary = "Redis Pub/Sub channels, lists as queues, and key lookups.",
       .example = "connector Cache = redis(url: \"redis://localhost:6379\")",
       .lookups = &lookups,
       .sources = &sources,
       .sinks = &sinks,
-      .test = [](const ConnectorSettings& settings, catalog::ConnectorUse /*use*/) { return reach_by_part("redis", in_part(settings)); },
+      .test = [](const ConnectorSettings& settings,
+                 catalog::ConnectorUse /*use*/) { return reach_by_part("redis", in_part(settings)); },
   };
 }
 

@@ -14,7 +14,9 @@ using catalog::ConnectorSettings;
 Result<void> check_sink(const ConnectorSettings& settings) {
   VARPULIS_CHECK(row_writer(settings));
   const data::Value* const max_len = settings.find("max_len");
-  if (max_len != nullptr && max_len->kind() == data::Kind::integer && max_len->as_integer() < 1) return Error(ErrorCode::invalid_argument, "`max_len` is 1 or more");
+  if (max_len != nullptr && max_len->kind() == data::Kind::integer && max_len->as_integer() < 1)
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("`max_len` must be at least 1, got {}", max_len->as_integer()));
   return {};
 }
 
@@ -38,23 +40,33 @@ using catalog::ParameterKind;
 catalog::ConnectorDescriptor redis_stream_connector() {
   return {
       .name = "redis_stream",
-      .parameters = {setting("url", ParameterKind::text, "Address: `redis://user:password@host:port/db`; `redis://localhost:6379` without it."),
-                     anywhere("stream_key", ParameterKind::text, "Key of the stream. Sinks without one use `<name>-output`."),
-                     source_only("begin", ParameterKind::text, "Where `.from` begins at the first start: start (without it) or end of the stream."),
-                     source_only("group", ParameterKind::text, "Consumer group, which shares the entries; without it the program gets all of them."),
-                     source_only("consumer", ParameterKind::text, "Name in the group; made from the connector's name and the program's state without it."),
-                     source_only("claim_after", ParameterKind::duration, "Entries that another member of the group has not confirmed for so long are taken over; 5 minutes without it, never with `0s`."),
-                     source_only("batch_size", ParameterKind::integer, "Entries read at once; 100 without it."),
-                     sink_only("max_len", ParameterKind::integer, "Redis removes the oldest entries beyond about so many; unlimited without it."),
+      .parameters = {setting("url", ParameterKind::text,
+                             "Server URL: `redis://user:password@host:port/db`. Default: `redis://localhost:6379`."),
+                     anywhere("stream_key", ParameterKind::text, "Stream key. Default for sinks: `<name>-output`."),
+                     source_only("begin", ParameterKind::text,
+                                 "Initial position of `.from` in the stream: start or end. Default: start."),
+                     source_only("group", ParameterKind::text,
+                                 "Consumer group whose members share the entries. Default: the pipeline receives "
+                                 "all entries."),
+                     source_only("consumer", ParameterKind::text,
+                                 "Consumer name within the group. Default: derived from the connector name and "
+                                 "the pipeline's state."),
+                     source_only("claim_after", ParameterKind::duration,
+                                 "Time after which the unacknowledged entries of other consumers in the "
+                                 "group are claimed; `0s` disables claiming. Default: 5 minutes."),
+                     source_only("batch_size", ParameterKind::integer, "Maximum entries per read. Default: 100."),
+                     sink_only("max_len", ParameterKind::integer,
+                               "Approximate maximum stream length, above which Redis trims the oldest entries. "
+                               "Default: unlimited."),
                      sink_only("format", ParameterKind::text, format_summary),
-                     setting("username", ParameterKind::text, "User name."),
-                     secret("password", "Password.")},
+                     setting("username", ParameterKind::text, "User name."), secret("password", "Password.")},
       .plain_texts = {"stream_key", "begin", "group", "consumer"},
-      .summary = "Streams of Redis, read from a place or as a member of a consumer group.",
+      .summary = "Redis Streams, read from an offset or through a consumer group.",
       .example = "connector Log = redis_stream(url: \"redis://localhost:6379\", stream_key: \"events\")",
       .sources = &sources,
       .sinks = &sinks,
-      .test = [](const ConnectorSettings& settings, catalog::ConnectorUse /*use*/) { return reach_by_part("redis", settings); },
+      .test = [](const ConnectorSettings& settings,
+                 catalog::ConnectorUse /*use*/) { return reach_by_part("redis", settings); },
   };
 }
 

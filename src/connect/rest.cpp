@@ -8,12 +8,12 @@ using catalog::ParameterKind;
 catalog::ConnectorDescriptor rest_connector() {
   return {
       .name = "rest",
-      .parameters = {anywhere("url", ParameterKind::text, "Address of the service."),
-                     setting("base_url", ParameterKind::text, "Another name of `url`."),
-                     anywhere("topic", ParameterKind::text, "Path below the address."),
-                     sink_only("method", ParameterKind::text, "POST (without it), PUT or PATCH."),
-                     setting("headers", ParameterKind::text, "Further headers, one `Name: value` per line."),
-                     setting("timeout", ParameterKind::duration, "How long to wait for an answer; 5 seconds without it."),
+      .parameters = {anywhere("url", ParameterKind::text, "URL of the service."),
+                     setting("base_url", ParameterKind::text, "Alias of `url`."),
+                     anywhere("topic", ParameterKind::text, "Path appended to the URL."),
+                     sink_only("method", ParameterKind::text, "HTTP method: POST, PUT or PATCH. Default: POST."),
+                     setting("headers", ParameterKind::text, "Additional headers, one `Name: value` per line."),
+                     setting("timeout", ParameterKind::duration, "Response timeout. Default: 5 seconds."),
                      secret("token", "Bearer token.")},
       .plain_texts = {"method", "headers", "token"},
       .summary = "Requests to a REST service.",

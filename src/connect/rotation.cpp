@@ -5,6 +5,7 @@
 #include <filesystem>
 
 #include "connect/loaded_lookup.h"
+#include "data/text.h"
 
 namespace varpulis::connect {
 namespace {
@@ -39,12 +40,19 @@ std::uint64_t bytes_in(std::string_view text) {
 Result<std::optional<RotationRules>> RotationRules::of(const catalog::ConnectorSettings& settings) {
   const std::string_view when = text_of(settings, "rotate");
   const data::Value* const keep = settings.find("keep");
-  if (when.empty() && keep != nullptr) return Error(ErrorCode::invalid_argument, "`keep` needs a `rotate` beside it: \"day\", or a size such as \"100MB\"");
+  if (when.empty() && keep != nullptr)
+    return Error(ErrorCode::invalid_argument,
+                 "`keep` is set without `rotate`. Hint: set `rotate` to \"day\" "
+                 "or a size such as \"100MB\"");
   if (when.empty()) return std::optional<RotationRules>();
   RotationRules rules{.by_day = when == "day" || when == "daily"};
   if (!rules.by_day) rules.bytes_max = bytes_in(when);
-  if (!rules.by_day && rules.bytes_max == 0) return Error(ErrorCode::invalid_argument, fmt::format("`rotate` is \"day\", or a size such as \"100MB\", found \"{}\"", when));
-  if (keep != nullptr && (keep->kind() != data::Kind::integer || keep->as_integer() < 1)) return Error(ErrorCode::invalid_argument, "`keep` is 1 or more");
+  if (!rules.by_day && rules.bytes_max == 0)
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("`rotate` must be \"day\" or a size such as \"100MB\", got \"{}\"", when));
+  if (keep != nullptr && (keep->kind() != data::Kind::integer || keep->as_integer() < 1))
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("`keep` must be a positive integer, got {}", data::display(*keep)));
   if (keep != nullptr) rules.keep = static_cast<std::size_t>(keep->as_integer());
   return std::optional<RotationRules>(rules);
 }

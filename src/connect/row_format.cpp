@@ -78,7 +78,7 @@ Result<std::unique_ptr<codec::OutputWriter>> row_writer(const catalog::Connector
   const codec::FormatDescriptor* const format = row_format(settings);
   if (format == nullptr) {
     return Error(ErrorCode::invalid_argument,
-                 fmt::format(R"(`format` of rows is {}, found "{}")",
+                 fmt::format(R"(`format` must be {} for a sink, got "{}")",
                              codec::alternatives_text(settings.formats->names(codec::FormatUse::sink)),
                              text_of(settings, "format")));
   }
@@ -86,7 +86,9 @@ Result<std::unique_ptr<codec::OutputWriter>> row_writer(const catalog::Connector
   if (columns.empty() && format->supports(codec::FormatOption::columns))
     return Error(
         ErrorCode::invalid_argument,
-        fmt::format(R"(rows as {} need `columns`, such as `columns: "timestamp,machine,celsius"`)", format->name));
+        fmt::format(
+            R"(missing parameter `columns` for format {}. Hint: list the fields, as in `columns: "timestamp,machine,celsius"`)",
+            format->name));
   if (format->writes_lines) return format->make_writer(columns);
   return std::unique_ptr<codec::OutputWriter>(std::make_unique<EscapedRows>(format->make_writer(columns)));
 }
@@ -94,9 +96,9 @@ Result<std::unique_ptr<codec::OutputWriter>> row_writer(const catalog::Connector
 Result<std::unique_ptr<codec::OutputWriter>> line_writer(const catalog::ConnectorSettings& settings) {
   const codec::FormatDescriptor* const format = is_csv(settings) ? &codec::json_format() : row_format(settings);
   if (format == &codec::json_format() || format == &codec::nested_json_format()) return format->make_writer({});
-  return Error(
-      ErrorCode::invalid_argument,
-      fmt::format(R"(`format` of a file is "json", "json-nested" or "csv", found "{}")", text_of(settings, "format")));
+  return Error(ErrorCode::invalid_argument,
+               fmt::format(R"(`format` must be "json", "json-nested" or "csv" for a file, got "{}")",
+                           text_of(settings, "format")));
 }
 
 bool is_csv(const catalog::ConnectorSettings& settings) { return row_format(settings) == &codec::csv_format(); }

@@ -25,6 +25,6 @@ namespace varpulis::connect {
 /// What it adds to the name of a sink: rows of two formats do not go the same way.
 [[nodiscard]] std::string format_mark(const catalog::ConnectorSettings& settings);
 
-inline constexpr std::string_view format_summary = "Of rows: {sink formats}. Default: json.";
+inline constexpr std::string_view format_summary = "Output format: {sink formats}. Default: json.";
 
 }  // namespace varpulis::connect

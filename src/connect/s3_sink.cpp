@@ -145,11 +145,13 @@ Result<void> check_s3_sink(const catalog::ConnectorSettings& settings) {
   const auto check = [&](std::string_view name, std::initializer_list<std::string_view> words) -> Result<void> {
     const std::string_view word = text_of(settings, name);
     if (word.empty() || std::ranges::find(words, word) != words.end()) return {};
-    return Error(ErrorCode::invalid_argument, fmt::format("`{}` is one of {}, found \"{}\"", name, fmt::join(words, ", "), word));
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("`{}` must be one of {}, got \"{}\"", name, fmt::join(words, ", "), word));
   };
   VARPULIS_CHECK(check("format", {"json", "jsonl", "csv"}));
   VARPULIS_CHECK(check("compression", {"none", "gzip", "zstd"}));
-  if (text_of(settings, "bucket").empty()) return Error(ErrorCode::invalid_argument, "the name of the `bucket` is missing");
+  if (text_of(settings, "bucket").empty())
+    return Error(ErrorCode::invalid_argument, "missing parameter `bucket`. Hint: set it to the name of the S3 bucket");
   return {};
 }
 
@@ -158,7 +160,7 @@ Result<std::string> reach_s3(const catalog::ConnectorSettings& settings, catalog
   std::vector<S3Store::Object> objects;
   S3Store::Failure failure;
   if (!store->list(folder_of(settings), {}, 1, objects, failure)) return Error(ErrorCode::unavailable, failure.cause);
-  return fmt::format("connected to {}, which shows the bucket {}", store->place(), text_of(settings, "bucket"));
+  return fmt::format("connected to {}; bucket {} can be listed", store->place(), text_of(settings, "bucket"));
 }
 
 Result<std::unique_ptr<catalog::Sink>> open_s3_sink(const catalog::ConnectorSettings& settings, const catalog::SinkHost& host) {

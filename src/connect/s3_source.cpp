@@ -40,7 +40,10 @@ class ObjectLines {
       text_.erase(0, at_);
       at_ = 0;
       searched = text_.size();
-      if (searched > line_bytes_max) return Error(ErrorCode::limit_exceeded, fmt::format("a line is longer than {} MB", line_bytes_max >> 20U));
+      if (searched > line_bytes_max)
+        return Error(
+            ErrorCode::limit_exceeded,
+            fmt::format("a line exceeds the limit of {} MB. Hint: write one record per line", line_bytes_max >> 20U));
       constexpr std::size_t piece = std::size_t{256} << 10U;
       text_.resize(searched + piece);
       VARPULIS_TRY(const std::size_t size, source_->read(text_.data() + searched, piece));
@@ -105,7 +108,10 @@ class Prefix {
       std::rotate(objects_.begin(), open, open + 1);
       return;
     }
-    const std::string text = fmt::format("the rest of the object in which the last run has ended is passed over, behind {} lines ({} since the start): it was removed or replaced", taken_.open_records(), ++passed_over_);
+    const std::string text = fmt::format(
+        "skipped the rest of the object that the previous run was reading, after {} lines ({} since startup): "
+        "the object was deleted or replaced",
+        taken_.open_records(), ++passed_over_);
     taker.tell(taker.to, part_text(text));
     taken_.set_records(0);
     give_place(taker);
@@ -115,12 +121,14 @@ class Prefix {
     using Kind = S3Store::Failure::Kind;
     const S3Store::Failure failure = *download_->failure();
     switch (failure.kind) {
-      case Kind::other: cause = fmt::format("the object {}: {}", objects_.front().key, failure.cause); return false;
-      case Kind::archived: pass_over("it is archived. To have it read, restore it and copy it onto itself", taker); break;
-      case Kind::missing: pass_over("it was removed before it was read to its end", taker); break;
+      case Kind::other: cause = fmt::format("object {}: {}", objects_.front().key, failure.cause); return false;
+      case Kind::archived:
+        pass_over("the object is archived. Hint: to ingest it, restore it and copy it onto itself", taker);
+        break;
+      case Kind::missing: pass_over("the object was deleted before it was fully read", taker); break;
       case Kind::replaced:
         // The new one may have the same time, so this one does not count as taken.
-        tell_passed_over("it was replaced, and the new one is read from its beginning", taker);
+        tell_passed_over("the object was replaced; the new version is read from the beginning", taker);
         taken_.set_records(0);
         next();
         give_place(taker);
@@ -177,8 +185,10 @@ class Prefix {
   void tell_passed_over(std::string_view cause, const varpulis_taker& taker) {
     const S3Store::Object& object = objects_.front();
     const std::uint64_t lines = taken_.records_of(object.key, object.changed);
-    const std::string what = lines == 0 ? fmt::format("the object {} is passed over", object.key) : fmt::format("the rest of the object {} is passed over, behind {} lines", object.key, lines);
-    const std::string text = fmt::format("{} ({} since the start): {}", what, ++passed_over_, cause);
+    const std::string what = lines == 0
+                                 ? fmt::format("skipped object {}", object.key)
+                                 : fmt::format("skipped the rest of object {} after {} lines", object.key, lines);
+    const std::string text = fmt::format("{} ({} since startup): {}", what, ++passed_over_, cause);
     taker.tell(taker.to, part_text(text));
   }
   void pass_over(std::string_view cause, const varpulis_taker& taker) {
@@ -237,7 +247,8 @@ const varpulis_source_client s3_source_client = {
         if (std::ranges::find(objects->prefixes, prefix.name(), &Prefix::name) != objects->prefixes.end()) continue;
         for (std::size_t k = 0; k < place_count; ++k) {
           if (text_of(places[k].part) != prefix.name() || prefix.restore(text_of(places[k].place))) continue;
-          return refuse("the state was written by a newer release", take, to);
+          return refuse("the state was written by a newer release. Hint: use that release, or a new state directory",
+                        take, to);
         }
         objects->prefixes.push_back(std::move(prefix));
       }

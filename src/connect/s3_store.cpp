@@ -12,7 +12,8 @@ Result<std::unique_ptr<S3Store>> S3Store::open(const catalog::ConnectorSettings&
   std::unique_ptr<S3Store> store(new S3Store());
   store->retry_ = std::move(retry);
   const std::string_view bucket = text_of(settings, "bucket");
-  if (bucket.empty()) return Error(ErrorCode::invalid_argument, "the name of the `bucket` is missing");
+  if (bucket.empty())
+    return Error(ErrorCode::invalid_argument, "missing parameter `bucket`. Hint: set it to the name of the S3 bucket");
   // Certificates of Amazon's are for one name before the rest.
   const bool is_in_host = text_of(settings, "url").empty() && bucket.find('.') == std::string_view::npos;
   if (!is_in_host) store->bucket_path_ = fmt::format("/{}", bucket);
@@ -60,7 +61,8 @@ bool S3Store::list(std::string_view prefix, std::string_view after, std::size_t 
         if (std::optional<std::string> text = next_element(*entry, tag, begin)) *field = std::move(*text);
       }
       if (std::from_chars(size.data(), size.data() + size.size(), object.size).ec != std::errc()) {
-        failure.cause = fmt::format("{} lists {} without its size: check `url`", place(), object.key);
+        failure.cause = fmt::format("{} listed {} without a size. Hint: check that `url` is an S3-compatible endpoint",
+                                    place(), object.key);
         objects.clear();
         return false;
       }
@@ -83,7 +85,10 @@ bool S3Store::read(const Object& object, std::uint64_t begin, std::uint64_t size
   constexpr int partial_content = 206;
   content = std::move(answer.body);
   if (answer.status != partial_content) content.erase(0, begin);
-  if (content.empty()) failure = {.cause = fmt::format("{} has less of it than it had listed", place()), .kind = Failure::Kind::replaced};
+  if (content.empty())
+    failure = {.cause = fmt::format(
+                   "{} returned fewer bytes than the listed object size; the object may have been replaced", place()),
+               .kind = Failure::Kind::replaced};
   return !content.empty();
 }
 
@@ -107,7 +112,9 @@ bool S3Store::begin_upload(Upload& upload, Failure& failure) {
   if (!ask({.method = "POST", .path = path_of(upload.key), .query = {{"uploads", ""}}}, answer, failure)) return false;
   std::size_t at = 0;
   upload.id = next_element(answer.body, "UploadId", at).value_or("");
-  if (upload.id.empty()) failure.cause = fmt::format("{} takes no objects in parts", place());
+  if (upload.id.empty())
+    failure.cause =
+        fmt::format("{} did not start a multipart upload. Hint: use a store that supports multipart uploads", place());
   return !upload.id.empty();
 }
 

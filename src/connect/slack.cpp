@@ -53,14 +53,18 @@ using catalog::ParameterKind;
 catalog::ConnectorDescriptor slack_connector() {
   return {
       .name = "slack",
-      .parameters = {required(secret("webhook_url", "Address of an incoming webhook; Mattermost, Rocket.Chat and others have the same.")),
-                     setting("timeout", ParameterKind::duration, "How long to wait for an answer; 5 seconds without it."),
-                     names_file(setting("ca_file", ParameterKind::text, "Certificates to trust; the system's without it."))},
-      .summary = "Messages in a channel of Slack, Mattermost or Rocket.Chat: the field `text` of each row, or all fields.",
+      .parameters = {required(secret(
+                         "webhook_url",
+                         "Incoming webhook URL of Slack or a compatible service, such as Mattermost or Rocket.Chat.")),
+                     setting("timeout", ParameterKind::duration, "Response timeout. Default: 5 seconds."),
+                     names_file(setting("ca_file", ParameterKind::text,
+                                        "File of trusted CA certificates. Default: the system trust store."))},
+      .summary = "Posts the `text` field of each row, or all fields, to a Slack, Mattermost or Rocket.Chat channel.",
       .example = "connector Channel = slack(webhook_url: \"${env:SLACK_WEBHOOK}\")",
       .is_source = false,
       .sinks = &sinks,
-      .test = [](const ConnectorSettings& settings, catalog::ConnectorUse use) { return reach_url(as_http(settings), use); },
+      .test = [](const ConnectorSettings& settings,
+                 catalog::ConnectorUse use) { return reach_url(as_http(settings), use); },
   };
 }
 

@@ -8,12 +8,16 @@ using catalog::ParameterKind;
 catalog::ConnectorDescriptor splunk_hec_connector() {
   return {
       .name = "splunk_hec",
-      .parameters = {setting("bind", ParameterKind::text, "Address of this machine."), setting("port", ParameterKind::integer, "Port; 8088 without it."), secret("token", "Token.")},
+      .parameters = {setting("bind", ParameterKind::text, "Local address to listen on."),
+                     setting("port", ParameterKind::integer, "Port. Default: 8088."), secret("token", "Token.")},
       .plain_texts = {"token"},
-      .summary = "Events that are sent to the HTTP Event Collector of Splunk.",
+      .summary = "Events sent with the Splunk HTTP Event Collector (HEC) protocol.",
       .example = "connector Collector = splunk_hec(port: 8088)",
       .is_sink = false,
-      .unavailable = "this engine does not answer as Splunk does; let the senders post their events to a connector of type http, such as http(port: 8088, token: \"...\")",
+      .unavailable =
+          "the Splunk HEC protocol is not supported; have clients post their events to an http connector, such as "
+          "http(port: 8088, "
+          "token: \"...\")",
   };
 }
 

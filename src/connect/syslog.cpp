@@ -23,23 +23,35 @@ using catalog::ParameterKind;
 catalog::ConnectorDescriptor syslog_connector() {
   return {
       .name = "syslog",
-      .parameters = {setting("host", ParameterKind::text, "For `.to`: name or address of the machine that collects logs."),
-                     setting("bind", ParameterKind::text, "For `.from`: an address of this machine; 127.0.0.1 without it."),
-                     setting("port", ParameterKind::integer, "Port; 514 without it, 6514 with `transport: \"tls\"`."),
-                     setting("transport", ParameterKind::text, "udp (without it), tcp or tls."),
-                     sink_only("framing", ParameterKind::text, "How the server finds the end of a message: by its length in front (without it for tls), or as a line (without it for tcp). `.from` takes both."),
-                     names_file(setting("ca_file", ParameterKind::text, "Certificates to trust; the system's without it. For `.from`: who sends needs one of these authorities.")),
-                     names_file(setting("certificate_file", ParameterKind::text, "For `.from` by TLS: our certificate.")),
-                     names_file(setting("key_file", ParameterKind::text, "Its key, if that is not in the same file."))},
+      .parameters = {setting("host", ParameterKind::text, "Host name or IP address of the syslog server, for `.to`."),
+                     setting("bind", ParameterKind::text,
+                             "Local address on which `.from` listens. Default: 127.0.0.1."),
+                     setting("port", ParameterKind::integer, "Port. Default: 514, or 6514 with `transport: \"tls\"`."),
+                     setting("transport", ParameterKind::text, "Transport protocol: udp, tcp or tls. Default: udp."),
+                     sink_only("framing", ParameterKind::text,
+                               "Message framing: length (octet counting) or line (newline-delimited). `.from` "
+                               "accepts both. Default: length for tls, line for tcp."),
+                     names_file(setting("ca_file", ParameterKind::text,
+                                        "File of trusted CA certificates. If set for `.from`, clients must "
+                                        "present a certificate from one of these CAs. Default: the system trust "
+                                        "store.")),
+                     names_file(setting("certificate_file", ParameterKind::text,
+                                        "Server certificate file, for `.from` with TLS.")),
+                     names_file(setting("key_file", ParameterKind::text,
+                                        "Private key file, if the key is not in `certificate_file`."))},
       .plain_texts = {"transport", "framing"},
-      .summary = "Takes messages of other machines (RFC 3164 and 5424, CEF), or sends some to a syslog server: the field `text` of each row, or all fields, under the severity in the field `severity`.",
+      .summary =
+          "Receives syslog messages (RFC 3164, RFC 5424, CEF), or sends the `text` field of each row, or all fields, "
+          "to a syslog server. "
+          "The `severity` field sets the severity.",
       .example = "connector Log = syslog(host: \"localhost\")",
       .sources = &sources,
       .sinks = &sinks,
       .test = [](const catalog::ConnectorSettings& settings, catalog::ConnectorUse use) -> Result<std::string> {
-        if (use == catalog::ConnectorUse::source) return std::string("waits for messages: nobody is asked");
+        if (use == catalog::ConnectorUse::source)
+          return std::string("listens for messages; there is no remote endpoint to test");
         VARPULIS_CHECK(check_syslog(settings));
-        return std::string("nobody confirms messages of syslog: look for them there");
+        return std::string("syslog has no acknowledgments; verify delivery on the syslog server");
       },
   };
 }

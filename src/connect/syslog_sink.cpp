@@ -38,17 +38,23 @@ Error wrong(std::string why) { return Error(ErrorCode::invalid_argument, std::mo
 
 Result<SyslogSettings> syslog_settings(const catalog::ConnectorSettings& settings) {
   SyslogSettings result;
-  if (text_of(settings, "host").empty()) return wrong("the `host` that collects logs is missing");
+  if (text_of(settings, "host").empty()) return wrong("missing parameter `host`. Hint: set it to the syslog server");
   const std::string_view transport = text_of(settings, "transport");
-  if (!transport.empty() && transport != "udp" && transport != "tcp" && transport != "tls") return wrong(fmt::format("`transport` is \"udp\", \"tcp\" or \"tls\", found \"{}\"", transport));
+  if (!transport.empty() && transport != "udp" && transport != "tcp" && transport != "tls")
+    return wrong(fmt::format("`transport` must be \"udp\", \"tcp\" or \"tls\", got \"{}\"", transport));
   result.is_udp = transport.empty() || transport == "udp";
   const std::string_view framing = text_of(settings, "framing");
-  if (!framing.empty() && framing != "length" && framing != "line") return wrong(fmt::format("`framing` is \"length\" or \"line\", found \"{}\"", framing));
-  if (!framing.empty() && result.is_udp) return wrong("`framing` is for `transport: \"tcp\"` and \"tls\": a datagram is one message");
+  if (!framing.empty() && framing != "length" && framing != "line")
+    return wrong(fmt::format("`framing` must be \"length\" or \"line\", got \"{}\"", framing));
+  if (!framing.empty() && result.is_udp)
+    return wrong(
+        "`framing` does not apply to UDP, where each datagram is one message. Hint: remove it, or "
+        "set `transport` to \"tcp\" or \"tls\"");
   result.has_lengths = framing.empty() ? transport == "tls" : framing == "length";  // RFC 5425, 4.3
   result.server = {.host = std::string(text_of(settings, "host")), .port = static_cast<std::uint16_t>(transport == "tls" ? 6514 : 514), .tls = {}};
   if (const data::Value* const port = settings.find("port"); port != nullptr) {
-    if (port->kind() != data::Kind::integer || port->as_integer() < 1 || port->as_integer() > 65'535) return wrong("`port` is a number from 1 to 65535");
+    if (port->kind() != data::Kind::integer || port->as_integer() < 1 || port->as_integer() > 65'535)
+      return wrong(fmt::format("`port` must be an integer from 1 to 65535, got {}", data::display(*port)));
     result.server.port = static_cast<std::uint16_t>(port->as_integer());
   }
   if (transport == "tls") result.server.tls = net::Tls{.ca_file = std::string(text_of(settings, "ca_file")), .certificate_file = {}, .key_file = {}};
@@ -143,7 +149,9 @@ class SyslogSender : net::Connection::Events {
       std::string message;
       if (queue_.look(0, 1, [&](const std::string& record) { message = record; }) == 0) return;
       if (message.size() > datagram_bytes_max) {
-        queue_.settle(1, fmt::format("a message of {} bytes does not fit into a datagram: use `transport: \"tcp\"`", message.size()));
+        queue_.settle(
+            1, fmt::format("a message of {} bytes is too large for a UDP datagram. Hint: use `transport: \"tcp\"`",
+                           message.size()));
         continue;
       }
       if (const std::string cause = datagrams_->send(message); !cause.empty()) return fail(cause);
@@ -179,7 +187,10 @@ class SyslogSender : net::Connection::Events {
     connection_.reset();
     probation_->stop();
     if (is_proven_ || under_way_ == 0) return fail(cause);
-    const std::string suspicion = fmt::format("{}, right after the first messages: it may want `framing: \"{}\"`, or shorter messages", cause, settings_.has_lengths ? "line" : "length");
+    const std::string suspicion = fmt::format(
+        "{} immediately after the first messages. Hint: the server may require `framing: \"{}\"` or shorter "
+        "messages",
+        cause, settings_.has_lengths ? "line" : "length");
     if (++failed_probations_ < probations_max) return fail(suspicion);
     failed_probations_ = 0;
     queue_.settle(under_way_, suspicion);
@@ -211,7 +222,10 @@ class SyslogSink final : public catalog::Sink {
   Result<SinkAnswer> write(const catalog::SinkRecords& records) override {
     const std::size_t taken = sender_.queue().add(records);
     if (taken > 0) sender_.call();
-    if (taken < records.count) return SinkAnswer{.outcome = SinkAnswer::Outcome::try_again, .taken = taken, .cause = "earlier messages have not left yet"};
+    if (taken < records.count)
+      return SinkAnswer{.outcome = SinkAnswer::Outcome::try_again,
+                        .taken = taken,
+                        .cause = "earlier messages have not been sent yet"};
     return SinkAnswer{.taken = taken};
   }
   Result<std::uint64_t> make_durable() override { return sender_.queue().done(); }

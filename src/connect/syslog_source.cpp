@@ -23,17 +23,22 @@ struct ListenerSettings {
 };
 
 Result<ListenerSettings> listener_settings(const catalog::ConnectorSettings& settings) {
-  const auto wrong = [&](std::string why) { return Error(ErrorCode::invalid_argument, fmt::format("the connector {}: {}", settings.connector, why)); };
+  const auto wrong = [&](std::string why) {
+    return Error(ErrorCode::invalid_argument, fmt::format("connector {}: {}", settings.connector, why));
+  };
   const std::string_view transport = text_of(settings, "transport"), bind = text_of(settings, "bind");
-  if (!transport.empty() && transport != "udp" && transport != "tcp" && transport != "tls") return wrong(fmt::format("`transport` is \"udp\", \"tcp\" or \"tls\", found \"{}\"", transport));
+  if (!transport.empty() && transport != "udp" && transport != "tcp" && transport != "tls")
+    return wrong(fmt::format("`transport` must be \"udp\", \"tcp\" or \"tls\", got \"{}\"", transport));
   ListenerSettings result{.address = {.host = std::string(bind.empty() ? "127.0.0.1" : bind), .port = static_cast<std::uint16_t>(transport == "tls" ? 6514 : 514), .tls = {}},
                           .is_udp = transport.empty() || transport == "udp"};
   if (const data::Value* const port = settings.find("port"); port != nullptr) {
-    if (port->kind() != data::Kind::integer || port->as_integer() < 0 || port->as_integer() > UINT16_MAX) return wrong("`port` is a number from 0 to 65535");
+    if (port->kind() != data::Kind::integer || port->as_integer() < 0 || port->as_integer() > UINT16_MAX)
+      return wrong(fmt::format("`port` must be an integer from 0 to 65535, got {}", data::display(*port)));
     result.address.port = static_cast<std::uint16_t>(port->as_integer());
   }
   if (transport != "tls") return result;
-  if (text_of(settings, "certificate_file").empty()) return wrong("TLS needs our certificate: name it in `certificate_file`");
+  if (text_of(settings, "certificate_file").empty())
+    return wrong("missing server certificate for TLS. Hint: set `certificate_file`");
   result.address.tls = net::Tls{.ca_file = std::string(text_of(settings, "ca_file")), .certificate_file = std::string(text_of(settings, "certificate_file")), .key_file = std::string(text_of(settings, "key_file"))};
   return result;
 }
@@ -62,7 +67,10 @@ class SyslogSource final : public catalog::Source {
       VARPULIS_TRY(listener_, net::Listener::open(network(), address));
       address.port = listener_->port();
     }
-    port.tell(fmt::format("takes messages at {} ({})", address.text(), settings_.is_udp ? "udp" : address.tls ? "tls" : "tcp"));
+    port.tell(fmt::format("listening for messages at {} ({})", address.text(),
+                          settings_.is_udp ? "udp"
+                          : address.tls    ? "tls"
+                                           : "tcp"));
     network().post([this] {
       if (datagrams_) datagrams_->start([this](std::string_view datagram, const std::string& from) { take({&datagram, 1}, from); });
       if (listener_) listener_->start([this](std::shared_ptr<net::Accepted> accepted) { accept(std::move(accepted)); });
@@ -89,7 +97,9 @@ class SyslogSource final : public catalog::Source {
       rest_ = bytes.substr(used);
       if (!messages.empty()) source_.take(messages, connection_.host());
       if (const std::size_t count = frames_.take_too_long(); count > 0) {
-        source_.port_->tell(fmt::format("{} {} from {} passed over: longer than {} KB", count, count == 1 ? "message was" : "messages were", connection_.host(), SyslogFrames::message_bytes_max >> 10U));
+        source_.port_->tell(fmt::format("{} {} skipped because {} exceeded the message size limit of {} KB", count,
+                                        count == 1 ? "message was" : "messages were", connection_.host(),
+                                        SyslogFrames::message_bytes_max >> 10U));
       }
       return used;
     }
@@ -107,7 +117,11 @@ class SyslogSource final : public catalog::Source {
 
   void accept(std::shared_ptr<net::Accepted> accepted) {
     if (senders_.size() >= connections_max) {
-      if (!std::exchange(has_told_, true)) port_->tell(fmt::format("{} are connected: others are turned away", connections_max));
+      if (!std::exchange(has_told_, true))
+        port_->tell(
+            fmt::format("the limit of {} connections is reached; rejecting new connections. Hint: "
+                        "combine senders through a syslog relay",
+                        connections_max));
       return;
     }
     senders_.emplace_back(*this, std::move(accepted));
@@ -145,7 +159,10 @@ class SyslogSource final : public catalog::Source {
 Result<std::unique_ptr<catalog::Source>> open_syslog_source(const std::vector<catalog::ConnectorSettings>& subscriptions, const catalog::SourceHost& host) {
   const catalog::ConnectorSettings& first = subscriptions.front();
   if (host.permissions != nullptr && !host.permissions->may_listen) {
-    return Error(ErrorCode::permission_denied, fmt::format("the connector {} would take messages at a port of its own, which programs may not do on this server: ask who runs it for --allow-listen", first.connector));
+    return Error(ErrorCode::permission_denied,
+                 fmt::format("connector {} listens on a port, which this server does not allow. Hint: ask the "
+                             "administrator to set --allow-listen",
+                             first.connector));
   }
   VARPULIS_TRY(ListenerSettings settings, listener_settings(first));
   return std::unique_ptr<catalog::Source>(std::make_unique<SyslogSource>(std::move(settings)));

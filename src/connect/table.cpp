@@ -39,7 +39,7 @@ Result<std::shared_ptr<const Table>> Table::read(std::string bytes) {
   VARPULIS_TRY(std::string text, unpacked(std::move(bytes)));
   const auto table = std::make_shared<Table>();
   const std::size_t begin = text.find_first_not_of(" \t\r\n");
-  if (begin == std::string::npos) return Error(ErrorCode::invalid_data, "it is empty");
+  if (begin == std::string::npos) return Error(ErrorCode::invalid_data, "the file is empty");
   const bool is_json = text[begin] == '{' || text[begin] == '[';
   VARPULIS_CHECK(is_json ? table->read_json_lines(text) : table->read_csv(std::move(text)));
   return std::shared_ptr<const Table>(table);
@@ -67,8 +67,8 @@ Result<void> Table::read_csv(std::string text) {
     }
   }
   const codec::ReadCounts counts = reader->counts();
-  append_oddity(oddities_, counts.bad_records, "line is no row", "lines are no rows");
-  append_oddity(oddities_, counts.texts_cut, "text was cut", "texts were cut");
+  append_oddity(oddities_, counts.bad_records, "line is not a valid row", "lines are not valid rows");
+  append_oddity(oddities_, counts.texts_cut, "string was truncated", "strings were truncated");
   return {};
 }
 
@@ -86,8 +86,8 @@ Result<void> Table::read_json_lines(std::string_view text) {
     for (const auto& [name, value] : fields->entries()) add(name, value);
     ++rows_;
   }
-  if (rows_ == 0) return Error(ErrorCode::invalid_data, "none of its lines is a JSON object, nor is it CSV");
-  append_oddity(oddities_, bad, "line is no JSON object", "lines are no JSON objects");
+  if (rows_ == 0) return Error(ErrorCode::invalid_data, "the file is neither JSON Lines nor CSV");
+  append_oddity(oddities_, bad, "line is not a JSON object", "lines are not JSON objects");
   return {};
 }
 
@@ -104,7 +104,8 @@ Result<void> Table::check_columns(const std::string& key, std::span<const std::s
     if (std::ranges::find(columns_, name, &Column::name) != columns_.end()) return {};
     std::vector<std::string_view> names;
     for (const Column& column : columns_) names.push_back(column.name);
-    return Error(ErrorCode::invalid_data, fmt::format("it has no column `{}`; there are {}", name, fmt::join(names, ", ")));
+    return Error(ErrorCode::invalid_data,
+                 fmt::format("the table has no column `{}`; available columns: {}", name, fmt::join(names, ", ")));
   };
   VARPULIS_CHECK(check(key));
   if (!has_header_) return {};
@@ -130,8 +131,8 @@ const Table::Index& Table::index(const std::string& column) const {
     if (!is_first && ++repeated == 1) first_repeated = place->first;
   }
   append_oddity(index.oddities, missing, "row has no key", "rows have no key");
-  append_oddity(index.oddities, repeated, "row repeats a key", "rows repeat a key");
-  if (repeated > 0) index.oddities += fmt::format(" (`{}`: its first row counts)", first_repeated);
+  append_oddity(index.oddities, repeated, "row has a duplicate key", "rows have duplicate keys");
+  if (repeated > 0) index.oddities += fmt::format(" (`{}`: the first row is used)", first_repeated);
   return index;
 }
 

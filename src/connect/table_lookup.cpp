@@ -19,7 +19,11 @@ class TableLookup final : public catalog::LocalSource {
   Result<void> set_question(std::string_view key, std::span<const std::string> fields) override {
     fields_.assign(fields.begin(), fields.end());
     if (key_.empty()) key_ = key;
-    if (key_.empty()) return Error(ErrorCode::invalid_argument, fmt::format("name the column that holds the keys: file(\"{}\", key: \"id\")", path_));
+    if (key_.empty())
+      return Error(ErrorCode::invalid_argument,
+                   fmt::format("cannot infer the key column. Hint: set `key`, as in file(\"{}\", "
+                               "key: \"id\")",
+                               path_));
     return {};
   }
 
@@ -41,8 +45,9 @@ class TableLookup final : public catalog::LocalSource {
     trouble_ = version.trouble;
     std::vector<News> news;
     if (!version.trouble.empty() && version.table != nullptr) {
-      news.push_back({.topic = fmt::format("file: {} {}: {}", path_, version.number, version.trouble),
-                      .text = fmt::format("{} is not read again: {}; what was read before goes on", path_, version.trouble)});
+      news.push_back(
+          {.topic = fmt::format("file: {} {}: {}", path_, version.number, version.trouble),
+           .text = fmt::format("cannot reload {}: {}; the previous version stays in use", path_, version.trouble)});
     }
     if (version.table == table_) return news;
     table_ = version.table;
@@ -62,7 +67,7 @@ class TableLookup final : public catalog::LocalSource {
         answers[i].outcome = LookupAnswer::Outcome::found;
         answers[i].fields = table_->row(found->second);
       } else {
-        answers[i].cause = fmt::format("no row has `{}` in its column `{}`", data::display(keys[i]), key_);
+        answers[i].cause = fmt::format("no row has `{}` in column `{}`", data::display(keys[i]), key_);
       }
     }
     return answers;

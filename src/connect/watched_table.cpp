@@ -20,7 +20,7 @@ Result<std::string> bytes_of(const std::string& path, bool follows_links) {
   const auto [file, error] = os::File::open(path, {.follows_links = follows_links, .blocks = false});
   if (error)
     return Error(os::is_missing(error) ? ErrorCode::not_found : ErrorCode::io, why_not_open(error, follows_links));
-  if (!file.status().value.is_regular) return Error(ErrorCode::invalid_data, "it is no regular file");
+  if (!file.status().value.is_regular) return Error(ErrorCode::invalid_data, "not a regular file");
   os::Attempt<std::string> bytes = file.read_to_end();
   if (bytes.error) return Error(ErrorCode::io, bytes.error.message());
   return std::move(bytes.value);

@@ -11,8 +11,10 @@ namespace {
 constexpr catalog::SourceSupport websocket_sources = {.open = &open_websocket_source, .matches = nullptr};
 Result<void> check_websocket_sink(const catalog::ConnectorSettings& settings) {
   if (const codec::FormatDescriptor* const format = row_format(settings); format != nullptr && format->is_binary)
-    return Error(ErrorCode::invalid_argument,
-                 fmt::format("rows are sent as texts, which {} is not; write `format: \"json\"`", format->name));
+    return Error(
+        ErrorCode::invalid_argument,
+        fmt::format("the binary format {} cannot be sent in WebSocket text messages. Hint: use `format: \"json\"`",
+                    format->name));
   return check_http_sink(settings);
 }
 
@@ -25,18 +27,21 @@ using catalog::ParameterKind;
 catalog::ConnectorDescriptor websocket_connector() {
   return {
       .name = "websocket",
-      .parameters = {setting("url", ParameterKind::text, "Address, `ws://` or `wss://`."),
-                     anywhere("topic", ParameterKind::text, "Path below the address."),
+      .parameters = {setting("url", ParameterKind::text, "Server URL, starting with `ws://` or `wss://`."),
+                     anywhere("topic", ParameterKind::text, "Path appended to the URL."),
                      sink_only("format", ParameterKind::text, format_summary),
-                     source_only("subscribe", ParameterKind::text, "Message that asks the server for events, sent whenever a connection begins."),
-                     setting("headers", ParameterKind::text, "Further headers, one `Name: value` per line."),
-                     setting("timeout", ParameterKind::duration, "How long to wait for a connection; 5 seconds without it."),
-                     secret("token", "Bearer token."),
-                     setting("username", ParameterKind::text, "User name."),
+                     source_only("subscribe", ParameterKind::text,
+                                 "Subscription message, sent to the server on every new connection."),
+                     setting("headers", ParameterKind::text, "Additional headers, one `Name: value` per line."),
+                     setting("timeout", ParameterKind::duration, "Connection timeout. Default: 5 seconds."),
+                     secret("token", "Bearer token."), setting("username", ParameterKind::text, "User name."),
                      secret("password", "Password."),
-                     names_file(setting("ca_file", ParameterKind::text, "Certificates to trust; the system's without it.")),
-                     names_file(setting("certificate_file", ParameterKind::text, "Our own certificate, for servers that ask for one.")),
-                     names_file(setting("key_file", ParameterKind::text, "Its key, if that is not in the same file."))},
+                     names_file(setting("ca_file", ParameterKind::text,
+                                        "File of trusted CA certificates. Default: the system trust store.")),
+                     names_file(
+                         setting("certificate_file", ParameterKind::text, "Client certificate file for mutual TLS.")),
+                     names_file(setting("key_file", ParameterKind::text,
+                                        "Private key file, if the key is not in `certificate_file`."))},
       .plain_texts = {"subscribe", "headers", "token"},
       .summary = "WebSocket connections: events as JSON messages.",
       .example = "connector Feed = websocket(url: \"wss://localhost/feed\")",

@@ -21,7 +21,8 @@ Result<HttpPeer> websocket_peer(catalog::ConnectorSettings settings) {
   for (auto& [name, value] : settings.parameters) {
     if (name != "url" || value.kind() != data::Kind::text) continue;
     const std::string_view url = value.as_text();
-    if (!url.starts_with("ws://") && !url.starts_with("wss://")) return wrong_http_setting(settings, "its `url` has to begin with ws:// or wss://");
+    if (!url.starts_with("ws://") && !url.starts_with("wss://"))
+      return wrong_http_setting(settings, "`url` has a missing or unsupported scheme. Hint: use ws:// or wss://");
     value = data::Value::text(fmt::format("http{}", url.substr(2)));
   }
   return http_peer(settings);
@@ -117,7 +118,7 @@ class WebSocketSource final : public catalog::Source, Link {
   }
   void lost(const std::string& what) override {
     liveness_.set_connected(false);
-    if (!std::exchange(has_told_, true)) port_->tell(fmt::format("{}, and so on until it works", what));
+    if (!std::exchange(has_told_, true)) port_->tell(fmt::format("{}, retrying indefinitely", what));
   }
   void heard() override { liveness_.set_connected(true); }
   void received(std::string_view message) override {
@@ -146,7 +147,9 @@ class WebSocketSink final : public catalog::Sink, Link {
       });
     }
     if (taken == records.count) return catalog::SinkAnswer{.taken = taken};
-    return catalog::SinkAnswer{.outcome = catalog::SinkAnswer::Outcome::try_again, .taken = taken, .cause = "earlier rows have not arrived yet"};
+    return catalog::SinkAnswer{.outcome = catalog::SinkAnswer::Outcome::try_again,
+                               .taken = taken,
+                               .cause = "earlier rows have not been delivered yet"};
   }
   Result<std::uint64_t> make_durable() override { return queue_.done(); }
   [[nodiscard]] bool delivers_later() const override { return true; }
@@ -185,7 +188,10 @@ class WebSocketSink final : public catalog::Sink, Link {
 Result<std::unique_ptr<catalog::Source>> open_websocket_source(const std::vector<catalog::ConnectorSettings>& subscriptions, const catalog::SourceHost& host) {
   const catalog::ConnectorSettings& first = subscriptions.front();
   for (const catalog::ConnectorSettings& each : subscriptions) {
-    if (text_of(each, "topic") != text_of(first, "topic")) return wrong_http_setting(first, "it is one connection: declare a second connector for the other topic");
+    if (text_of(each, "topic") != text_of(first, "topic"))
+      return wrong_http_setting(first,
+                                "cannot read different topics over one WebSocket "
+                                "connection. Hint: declare a connector for each topic");
   }
   VARPULIS_TRY(HttpPeer peer, websocket_peer(first));
   peer.server.egress = catalog::egress_of(host.permissions);
