@@ -47,7 +47,7 @@ void Faults::bad(std::uint64_t line, std::uint64_t offset, std::string_view caus
   static constexpr std::string_view topic = "record";
   if (options_.strict) stop_at(line, cause);
   else if (wants(topic))
-    tell(topic, fmt::format("{}, line {} is no event: {}: {}", options_.source, line, cause, excerpt(raw)));
+    tell(topic, fmt::format("{}, line {} is not a valid event: {}: {}", options_.source, line, cause, excerpt(raw)));
 }
 
 bool Faults::wants(std::string_view topic) const {
@@ -87,17 +87,21 @@ void Faults::add_findings_of_order(std::vector<Finding>& all) const {
   const StepCounts steps{.forward = std::max<std::uint64_t>(counts.times_forward, 1) - 1, .back = counts.times_back};
   // One step back may be a late event.
   if (steps.runs_backwards() && counts.events > 2) {
-    all.push_back({.topic = "backwards",
-                   .text = fmt::format("{}: the events run backwards, newest first, and are taken as they come: .watermark puts them in the order "
-                                       "of their times, but those of equal times stay reversed. Read them from a file with --order time, which turns "
-                                       "it round as a whole",
-                                       options_.source)});
+    all.push_back(
+        {.topic = "backwards",
+         .text = fmt::format(
+             "{}: events are in reverse order (newest first) and are processed as they arrive. .watermark reorders "
+             "them "
+             "by time, but events with equal timestamps stay reversed. Hint: read them from a file with --order time, "
+             "which reverses the whole input",
+             options_.source)});
   }
   static constexpr std::int64_t year_1971 = 365 * ns_per_day;  // offsets, as in `@5s`, are no dates
   if (untimed > 0 && times.last.ns >= year_1971) {
     all.push_back({.topic = "untimed",
-                   .text = fmt::format("{}: some events have no time while others have one; for {} they are of 1970-01-01. A declaration says where "
-                                       "those of a type have theirs: event Name @time(field: ...)",
+                   .text = fmt::format("{}: some events have no timestamp, so for {} they are dated 1970-01-01. Hint: "
+                                       "declare the timestamp field "
+                                       "of each type: event Name @time(field: ...)",
                                        options_.source, options_.time_use)});
   }
 }
@@ -111,15 +115,19 @@ std::vector<Finding> Faults::findings() const {
                    .severity = types.has_requested_type() ? Severity::note : Severity::warning});
   }
   if (!times.open_zone.empty()) {
-    all.push_back({.topic = "zone",
-                   .text = fmt::format("{}: several time zones are called `{}`, so its times are taken for UTC; --time-zone says which one it is",
-                                       options_.source, times.open_zone)});
+    all.push_back(
+        {.topic = "zone",
+         .text = fmt::format(
+             "{}: time zone abbreviation `{}` is ambiguous; assuming UTC. Hint: specify the zone with --time-zone",
+             options_.source, times.open_zone)});
   }
   if (!times.serial_day.empty()) {
-    all.push_back({.topic = "serial-day",
-                   .text = fmt::format("{}: the times begin with `{}`, which is taken for milliseconds since 1970; if they are "
-                                       "the days of a spreadsheet, add --time-format excel",
-                                       options_.source, times.serial_day)});
+    all.push_back(
+        {.topic = "serial-day",
+         .text = fmt::format(
+             "{}: the first timestamp, `{}`, is read as milliseconds since 1970. Hint: for spreadsheet serial dates, "
+             "add --time-format excel",
+             options_.source, times.serial_day)});
   }
   return all;
 }

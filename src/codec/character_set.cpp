@@ -63,8 +63,9 @@ bool CharacterSet::to_utf8(std::string_view& text, std::uint64_t line) {
   static constexpr std::string_view topic = "characters";
   if (faults_.wants(topic)) {
     faults_.tell(topic,
-                 fmt::format("{}, line {}: `{}` is not UTF-8 and read as Windows-1252; if texts look wrong, say what they are "
-                             "with --encoding NAME",
+                 fmt::format("{}, line {}: `{}` is not valid UTF-8 and is read as Windows-1252. Hint: if strings look "
+                             "wrong, specify --encoding "
+                             "NAME",
                              faults_.source(), line, excerpt(odd_word(text))),
                  Severity::note);
   }

@@ -29,7 +29,9 @@ class GzipSource final : public ByteSource {
       if (stream_.avail_in == 0) {
         VARPULIS_TRY(const std::size_t count, source_->read(buffer_.data(), buffer_.size()));
         if (count == 0) {
-          if (in_member_) return Error(ErrorCode::invalid_data, "gzip data ends early");
+          if (in_member_)
+            return Error(ErrorCode::invalid_data,
+                         "truncated gzip data. Hint: check that the file was written or copied completely");
           return std::size_t{0};
         }
         stream_.next_in = reinterpret_cast<Bytef*>(buffer_.data());
@@ -44,7 +46,8 @@ class GzipSource final : public ByteSource {
       }
       const int status = inflate(&stream_, Z_NO_FLUSH);
       if (status == Z_STREAM_END) in_member_ = false;
-      else if (status != Z_OK && status != Z_BUF_ERROR) return Error(ErrorCode::invalid_data, "damaged gzip data");
+      else if (status != Z_OK && status != Z_BUF_ERROR)
+        return Error(ErrorCode::invalid_data, "corrupt gzip data. Hint: replace the file with an intact copy");
     }
     return std::size_t{room - stream_.avail_out};
   }
@@ -71,14 +74,18 @@ class ZstdSource final : public ByteSource {
       if (in_.pos == in_.size && !pending_) {
         VARPULIS_TRY(const std::size_t count, source_->read(buffer_.data(), buffer_.size()));
         if (count == 0) {
-          if (in_frame_) return Error(ErrorCode::invalid_data, "zstd data ends early");
+          if (in_frame_)
+            return Error(ErrorCode::invalid_data,
+                         "truncated zstd data. Hint: check that the file was written or copied completely");
           return std::size_t{0};
         }
         in_ = {.src = buffer_.data(), .size = count, .pos = 0};
       }
       const std::size_t status = ZSTD_decompressStream(stream_.get(), &out, &in_);
       if (ZSTD_isError(status) != 0)
-        return Error(ErrorCode::invalid_data, fmt::format("damaged zstd data: {}", ZSTD_getErrorName(status)));
+        return Error(ErrorCode::invalid_data,
+                     fmt::format("corrupt zstd data: {}. Hint: replace the file with an intact copy",
+                                 ZSTD_getErrorName(status)));
       in_frame_ = status != 0;
       pending_ = in_frame_ && out.pos == out.size;  // there may be more output without more input
     }

@@ -22,8 +22,9 @@ void CsvColumn::judge(const CsvTypeGuess& guess, const Table& table) {
   } else if (!is_given && type.type == CsvType::text && odd.line != 0) {
     noted = odd;
     remark = fmt::format(
-        "because of `{}` the column `{}` holds texts: numbers never equal them, and their sum is "
-        "null. Name its type with --columns {}:float (or str), or in a declaration of the event {}",
+        "the value `{}` makes `{}` a string column: its values never equal a number, and their sum is null. Hint: set "
+        "the type with --columns "
+        "{}:float (or str), or in a declaration of event {}",
         excerpt(odd.text), name, name, table.event_type);
   }
   watch();
@@ -45,9 +46,8 @@ std::string CsvColumn::ambiguity(const std::string& text) const {
   };
   const bool is_comma = type.mark == DecimalMark::comma;
   return fmt::format(
-      "`{}` in the column `{}` may be {} or {}, and is taken for {}; --decimal comma or --decimal point says "
-      "which",
-      text, name, value('.'), value(','), value(is_comma ? ',' : '.'));
+      "`{}` in column `{}` could mean {} or {}; assuming {}. Hint: specify --decimal comma or --decimal point", text,
+      name, value('.'), value(','), value(is_comma ? ',' : '.'));
 }
 
 void CsvColumn::watch() {
@@ -92,22 +92,23 @@ void CsvColumn::report_unfit(const CsvCell& cell, std::uint64_t line, Faults& fa
   ++faults.counts.cells_unfit;
   if (!faults.wants(topic)) return;
   if (type.amounts) {
-    return faults.misread(
-        line, topic,
-        fmt::format("`{}` is not written like the amounts above it in the column `{}`, and stays a text; --decimal "
-                    "settles marks, and other units need a column of their own",
-                    excerpt(cell.text), name));
+    return faults.misread(line, topic,
+                          fmt::format("`{}` does not match the format of the earlier amounts in column `{}` and is "
+                                      "read as a string. Hint: set the decimal "
+                                      "separator with --decimal, and use one unit per column",
+                                      excerpt(cell.text), name));
   }
   const bool is_doubtful =
       type.mark == DecimalMark::open && local_cell_number(cell.text, ',') && local_cell_number(cell.text, '.');
   faults.misread(
       line, topic,
       is_doubtful
-          ? fmt::format("`{}` in the column `{}` may be two numbers, and is taken for a text; --decimal comma or "
-                        "--decimal point says which it is",
+          ? fmt::format("`{}` in column `{}` is an ambiguous number and is read as a string. Hint: specify --decimal "
+                        "comma or --decimal point",
                         excerpt(cell.text), name)
-          : fmt::format("`{}` in the column `{}` is not of its type, {}; --columns {}:str takes all of it as texts",
-                        excerpt(cell.text), name, csv_type_name(type.type), name));
+          : fmt::format(
+                "`{}` in column `{}` is not a valid {}. Hint: use --columns {}:str to read the column as strings",
+                excerpt(cell.text), name, csv_type_name(type.type), name));
 }
 
 }  // namespace varpulis::codec

@@ -40,7 +40,7 @@ void report_csv_column_names(const CsvOptions& csv, const std::string& event_typ
       report(fmt::format("the CSV has {} columns, but --column-names lists {}; the names are assigned from the left",
                          columns, names),
              Severity::warning);
-    else if (has_header) report("the CSV has a header, whose names --column-names replaces", Severity::note);
+    else if (has_header) report("--column-names replaces the names in the CSV header", Severity::note);
     return;
   }
   static constexpr std::string_view hint =

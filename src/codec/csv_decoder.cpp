@@ -96,9 +96,10 @@ class CsvDecoder final : public Decoder {
     if (!may_be_enough && !may_be_told) return false;
     const std::size_t whole_lines = chunk.is_last ? chunk.bytes.size() : chunk.bytes.rfind('\n') + 1;
     if (chunk.bytes.size() > 2 * sample_bytes_max) {
-      faults_.fail(Error(ErrorCode::invalid_data,
-                         fmt::format("{}: there is no header line of a CSV in the first {} bytes; --format says what the input is",
-                                     faults_.source(), chunk.bytes.size())));
+      faults_.fail(Error(
+          ErrorCode::invalid_data,
+          fmt::format("{}: no CSV header found in the first {} bytes. Hint: specify the input format with --format",
+                      faults_.source(), chunk.bytes.size())));
     }
     if (whole_lines == 0 || faults_.stop()) return false;
     layout_ = find_layout(chunk.bytes.substr(0, whole_lines));
@@ -187,11 +188,12 @@ class CsvDecoder final : public Decoder {
   void tell_lines_passed() {
     static constexpr std::string_view topic = "header";
     if (layout_.lines_passed == 0 || !faults_.wants(topic)) return;
-    faults_.tell(topic,
-                 fmt::format("{}: the names of the columns are in line {}; what stands above is passed over. --header-line N "
-                             "names another line",
-                             faults_.source(), place_.line),
-                 Severity::note);
+    faults_.tell(
+        topic,
+        fmt::format(
+            "{}: using line {} as the header and skipping earlier lines. Use --header-line N to select another line",
+            faults_.source(), place_.line),
+        Severity::note);
   }
 
   void tell_row_names() {
@@ -207,7 +209,9 @@ class CsvDecoder final : public Decoder {
   void tell_units(std::string_view record) {
     static constexpr std::string_view topic = "units";
     if (!faults_.wants(topic)) return;
-    faults_.tell(topic, fmt::format("{}: line {} has the units of the columns and is no event: {}", faults_.source(), place_.line, excerpt(record)),
+    faults_.tell(topic,
+                 fmt::format("{}: skipping line {}, which contains column units: {}", faults_.source(), place_.line,
+                             excerpt(record)),
                  Severity::note);
   }
 
@@ -215,9 +219,11 @@ class CsvDecoder final : public Decoder {
   void tell_odd_names() {
     static constexpr std::string_view topic = "names";
     if (columns_.size() == 1 && columns_[0].name.find_first_of(",;|\t") != std::string::npos) {
-      faults_.misread(place_.line, topic,
-                      fmt::format("the CSV has one column, `{}`; if it is to have several, take the quotes around whole lines away",
-                                  excerpt(columns_[0].name)));
+      faults_.misread(
+          place_.line, topic,
+          fmt::format(
+              "the CSV has only one column, `{}`. Hint: if you expect several, remove the quotes around whole lines",
+              excerpt(columns_[0].name)));
       return;
     }
     for (const CsvColumn& column : columns_) {
@@ -227,8 +233,7 @@ class CsvDecoder final : public Decoder {
       faults_.misread(
           place_.line, topic,
           fmt::format(
-              "`{}` stands where the names of the columns should be, and is taken for one; put a line with names "
-              "above the others, or use --column-names a,b,c",
+              "`{}` looks like data but is used as a column name. Hint: add a header line, or use --column-names a,b,c",
               excerpt(column.name)));
       return;
     }
@@ -262,24 +267,25 @@ class CsvDecoder final : public Decoder {
     std::string_view cause;
     if (!records_.split(record, line, cause)) {
       return Error(ErrorCode::invalid_data,
-                   fmt::format("{}, line {}: the header line of the CSV: {}; if the input is something else, --format says what",
+                   fmt::format("{}, line {}: invalid CSV header: {}. Hint: if the input is not CSV, specify --format",
                                faults_.source(), line, cause));
     }
     for (std::string& name : column_names()) {
       const bool is_nameless = name.empty();
       if (is_nameless) name = fmt::format("column_{}", columns_.size() + 1);
       if (std::ranges::find(columns_, name, &CsvColumn::name) != columns_.end()) {
-        return Error(
-            ErrorCode::invalid_data,
-            fmt::format("{}: the CSV has two columns called `{}`; give one another name, or say with --header-line N "
-                        "where the names are. If it has no header, use --column-names a,b,c",
-                        faults_.source(), name));
+        return Error(ErrorCode::invalid_data,
+                     fmt::format("{}: duplicate CSV column `{}`. Hint: rename one column, select the header with "
+                                 "--header-line N, or use --column-names "
+                                 "a,b,c if there is no header",
+                                 faults_.source(), name));
       }
       columns_.push_back({.name = std::move(name), .is_nameless = is_nameless, .is_spare = is_nameless});
     }
     if (columns_.size() > options_.limits.fields_max) {
-      return Error(ErrorCode::limit_exceeded, fmt::format("{}: the CSV has {} columns, at most {} are allowed",
-                                                          faults_.source(), columns_.size(), options_.limits.fields_max));
+      return Error(ErrorCode::limit_exceeded,
+                   fmt::format("{}: the CSV has {} columns, which exceeds the limit of {}. Hint: remove unused columns",
+                               faults_.source(), columns_.size(), options_.limits.fields_max));
     }
     const auto type_column =
         options_.ignores_type_members ? columns_.end() : std::ranges::find(columns_, "event_type", &CsvColumn::name);
@@ -287,15 +293,17 @@ class CsvDecoder final : public Decoder {
       type_column_ = static_cast<std::size_t>(type_column - columns_.begin());
       type_column->is_given = true;
     } else if (options_.event_type.empty()) {
-      return Error(
-          ErrorCode::invalid_argument,
-          fmt::format("{}: CSV from a source without a name needs an event type (--event-type), or a column event_type",
-                      faults_.source()));
+      return Error(ErrorCode::invalid_argument,
+                   fmt::format("{}: cannot infer the event type of CSV input without a file name. Hint: specify "
+                               "--event-type, or add an event_type column",
+                               faults_.source()));
     }
     for (const auto& [name, type] : csv_.column_types) {
       const auto column = std::ranges::find(columns_, name, &CsvColumn::name);
       if (column == columns_.end()) {
-        return Error(ErrorCode::invalid_argument, fmt::format("{}: the CSV has no column `{}`", faults_.source(), name));
+        return Error(ErrorCode::invalid_argument,
+                     fmt::format("{}: the CSV has no column `{}`. Hint: check the name against the header line",
+                                 faults_.source(), name));
       }
       column->type.type = *csv_type(type);
       column->is_given = true;
@@ -365,11 +373,11 @@ class CsvDecoder final : public Decoder {
   /// Of cells().
   bool can_be_event(std::string_view& cause) {
     if (!fits_columns()) {
-      cause_ = fmt::format("the record has {} cells, the header {}", cells().size(), columns_.size());
+      cause_ = fmt::format("the record has {} cells, but the header has {}", cells().size(), columns_.size());
       cause = cause_;
       return false;
     }
-    if (event_type().empty()) return cause = "the column event_type is empty, and there is no --event-type", false;
+    if (event_type().empty()) return cause = "the event_type column is empty and --event-type is not set", false;
     return true;
   }
 
@@ -424,7 +432,8 @@ class CsvDecoder final : public Decoder {
     const OwnTime own = own_time();
     const bool may_lack_time = own.time || is_no_value(own.text) || options_.counts_like_0_1;
     if (!may_lack_time && time_keeper_.refuses(own)) [[unlikely]] {
-      records_.report(place_, fmt::format("`{}` is no time, as `{}` has in other rows", excerpt(own.text), own.field), record);
+      records_.report(place_, fmt::format("invalid timestamp `{}` in column `{}`", excerpt(own.text), own.field),
+                      record);
       return std::nullopt;
     }
     return time_keeper_.time_of(own, place_.line);
@@ -533,7 +542,7 @@ Result<std::unique_ptr<Decoder>> make_csv_decoder(const DecodeOptions& options, 
   for (const auto& [column, type] : csv.column_types) {
     if (!csv_type(type)) {
       return Error(ErrorCode::invalid_argument,
-                   fmt::format("the type of CSV column `{}` should be int, float, str, bool or timestamp, found `{}`",
+                   fmt::format("the type of CSV column `{}` must be int, float, str, bool or timestamp, got `{}`",
                                column, type));
     }
   }

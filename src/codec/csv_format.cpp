@@ -56,8 +56,7 @@ void append_csv_cell(std::string& out, std::string_view text) {
 const FormatDescriptor& csv_format() {
   static const FormatDescriptor format{
       .name = "csv",
-      .summary =
-          "A table separated by commas, semicolons, tabs or bars. A sink writes the fields that `columns` names.",
+      .summary = "Values separated by commas, semicolons, tabs or pipes. A sink writes the fields listed in `columns`.",
       .extensions = {".csv", ".tsv"},
       .options = {FormatOption::columns, FormatOption::decimal},
       .make_decoder =

@@ -54,7 +54,7 @@ bool CsvRecords::next(const Chunk& chunk, std::size_t& used, CsvPlace& place, Cs
       const auto* const line_end = static_cast<const char*>(std::memchr(begin, '\n', static_cast<std::size_t>(limit - begin)));
       const bool is_long = left > size_max;
       const char* const raw_end = line_end != nullptr ? line_end : is_long ? begin + size_max : chunk_end;
-      report(place, is_long ? "record is too long" : "a quote is not closed", {begin, raw_end});
+      report(place, is_long ? "record is too long" : "missing closing quote", {begin, raw_end});
       place.discards = line_end == nullptr && is_long;
       take({begin, line_end != nullptr ? line_end + 1 : raw_end});
       continue;
@@ -114,8 +114,10 @@ bool CsvRecords::is_beside_table(CsvPlace& place, CsvSpan record) {
   if (layout_.has_name_in_front) place.is_new_table = text.starts_with(header_.substr(0, header_.find(layout_.delimiter)));
   else if (is_comment) place.is_new_table = true;
   if (place.is_new_table && (!is_comment || layout_.has_name_in_front) && !is_sampling_) {
-    faults_.fail(Error(ErrorCode::invalid_data,
-                       fmt::format("{}, line {}: a table with other columns begins here; put it into a file of its own", faults_.source(), place.line)));
+    faults_.fail(Error(
+        ErrorCode::invalid_data,
+        fmt::format("{}, line {}: a second table with different columns starts here. Hint: move it to a separate file",
+                    faults_.source(), place.line)));
   }
   return is_comment;
 }
@@ -124,7 +126,7 @@ bool CsvRecords::split(CsvSpan record, std::uint64_t line, std::string_view& cau
   std::string_view text = record.view();
   const bool is_plain = is_ascii(text);
   if (!is_plain && !characters_.to_utf8(text, line)) return cause = "not valid UTF-8", false;
-  if (!splitter_.split(text)) return cause = "text behind a closing quote", false;
+  if (!splitter_.split(text)) return cause = "unexpected text after a closing quote", false;
   if (text.data() != record.begin) {
     for (CsvCell& cell : cells()) cell.in_input = false;
   }

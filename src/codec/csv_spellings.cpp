@@ -112,12 +112,11 @@ bool begin_amounts(std::string_view cell, CsvColumnType& type) {
 }
 
 std::string note_of_amounts(std::string_view column, const CsvColumnType::Amounts& amounts, std::string_view example) {
-  const std::string how = amounts.unit.empty() ? "negative if in brackets or before a minus"
-                                               : fmt::format("with `{}` left out", amounts.unit);
+  const std::string how = amounts.unit.empty() ? "negative if in parentheses or followed by a minus sign"
+                                               : fmt::format("ignoring `{}`", amounts.unit);
   return fmt::format(
-      "the column `{0}` has amounts such as `{1}`: where the program calculates with them they are numbers, {2}; "
-      "--columns {0}:str "
-      "takes them as texts everywhere",
+      "column `{0}` contains amounts such as `{1}`. Calculations treat them as numbers, {2}. Use --columns {0}:str to "
+      "always read them as strings",
       column, example, how);
 }
 

@@ -70,9 +70,9 @@ std::string dead_letter_line(const RefusedRow& row, std::optional<std::int64_t> 
 }
 
 Error dead_letters_full(const std::string& path, std::uint64_t bytes_max) {
-  return Error(
-      ErrorCode::limit_exceeded,
-      fmt::format("{} is full with {} MB: `varpulis dlq` replays or drops what is in it", path, bytes_max / 1'000'000));
+  return Error(ErrorCode::limit_exceeded,
+               fmt::format("dead-letter file {} is full ({} MB); replay or drop its entries with `varpulis dlq`", path,
+                           bytes_max / 1'000'000));
 }
 
 std::optional<std::int64_t> DeadLetterFile::date() const {

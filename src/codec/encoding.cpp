@@ -82,10 +82,9 @@ Result<std::unique_ptr<ByteSource>> converted(std::unique_ptr<ByteSource> source
     return std::unique_ptr<ByteSource>(std::make_unique<Windows1252Source>(std::move(source)));
   const os::Utf8Converter converter = os::utf8_converter(encoding, invalid);
   if (!converter) {
-    return Error(ErrorCode::invalid_argument,
-                 fmt::format("this system knows no encoding `{}`; iconv -l lists them, for example windows-1252, cp850, "
-                             "shift_jis",
-                             encoding));
+    return Error(ErrorCode::invalid_argument, fmt::format("unknown encoding `{}`. Hint: `iconv -l` lists the supported "
+                                                          "encodings, such as windows-1252, cp850 and shift_jis",
+                                                          encoding));
   }
   return std::unique_ptr<ByteSource>(std::make_unique<SystemEncodingSource>(std::move(source), converter));
 }

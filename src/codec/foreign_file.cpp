@@ -3,10 +3,11 @@
 namespace varpulis::codec {
 namespace {
 
-constexpr std::string_view workbook = "this is an Excel workbook, not a text: save it as CSV there and take that file";
-constexpr std::string_view packed = "this is an archive of files: unpack it and take the files in it";
+constexpr std::string_view workbook = "Excel workbooks are not supported. Hint: save the sheet as CSV";
+constexpr std::string_view packed =
+    "file archives are not supported. Hint: extract the archive and pass the files it contains";
 constexpr std::string_view other_compression =
-    "this file is compressed in a way that is not read here: unpack it first, or use gzip or zstd";
+    "unsupported compression format. Hint: decompress the file first, or use gzip or zstd";
 
 struct Kind {
   std::string_view beginning;
@@ -15,14 +16,19 @@ struct Kind {
 using namespace std::string_view_literals;
 constexpr Kind kinds[] = {
     {"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1", workbook},
-    {"%PDF-", "this is a PDF file, not a text: export the data as CSV or JSON Lines where it comes from"},
-    {"SQLite format 3\0"sv, "this is an SQLite database: export a table with sqlite3 -header -csv FILE 'select * from ...'"},
-    {"PAR1\x15", "this is a Parquet file, not a text: export it as CSV or JSON Lines"},
-    {"ARROW1\0\0"sv, "this is an Arrow file, not a text: export it as CSV or JSON Lines"},
-    {"Obj\x01", "this is an Avro file, not a text: export it as CSV or JSON Lines"},
-    {"ElfFile\0"sv, "this is a Windows event log: export its events as CSV or JSON Lines"},
-    {"\xd4\xc3\xb2\xa1", "this is a capture of packets: export it as CSV or JSON, for example with tshark"},
-    {"\x0a\x0d\x0d\x0a", "this is a capture of packets: export it as CSV or JSON, for example with tshark"},
+    {"%PDF-", "PDF files are not supported. Hint: export the original data as CSV or JSON Lines"},
+    {"SQLite format 3\0"sv,
+     "an SQLite database cannot be read as an event file. Hint: export a table with sqlite3 -header -csv FILE 'select "
+     "* "
+     "from ...'"},
+    {"PAR1\x15", "Parquet files are not supported. Hint: export the data as CSV or JSON Lines"},
+    {"ARROW1\0\0"sv, "Arrow files are not supported. Hint: export the data as CSV or JSON Lines"},
+    {"Obj\x01", "Avro files are not supported. Hint: export the data as CSV or JSON Lines"},
+    {"ElfFile\0"sv, "binary Windows event logs are not supported. Hint: export the events as CSV or JSON Lines"},
+    {"\xd4\xc3\xb2\xa1",
+     "packet captures are not supported. Hint: export the packets as CSV or JSON, for example with tshark"},
+    {"\x0a\x0d\x0d\x0a",
+     "packet captures are not supported. Hint: export the packets as CSV or JSON, for example with tshark"},
     {"\xfd"
      "7zXZ\0"sv,
      other_compression},
@@ -38,8 +44,7 @@ std::string_view foreign_file(std::string_view beginning) {
   if (beginning.starts_with("PK\x03\x04")) {
     // The names of the files in a zip archive stand in it as they are.
     const auto has = [beginning](std::string_view name) { return beginning.find(name) != std::string_view::npos; };
-    if (has("opendocument.spreadsheet"))
-      return "this is a LibreOffice workbook, not a text: save it as CSV there and take that file";
+    if (has("opendocument.spreadsheet")) return "LibreOffice workbooks are not supported. Hint: save the sheet as CSV";
     return has("xl/") || has("[Content_Types].xml") ? workbook : packed;
   }
   for (const Kind& kind : kinds) {

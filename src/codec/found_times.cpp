@@ -60,10 +60,10 @@ std::string time_hints(const SampledEvents& events, std::string_view records, bo
       const std::string_view joint = records.empty() ? "" : records.ends_with("[]") ? "." : "[].";
       list = fmt::format("--records {} ", option_value(fmt::format("{}{}{}", records, joint, field.list)));
     }
-    hints += fmt::format("{} `{}`, add {}--time-field {}{}", hints.empty() ? "if it is in" : "; if in", path, list,
-                         option_value(field.path), *options);
+    hints += fmt::format("{} `{}`, add {}--time-field {}{}", hints.empty() ? "if the timestamp is in" : "; if in", path,
+                         list, option_value(field.path), *options);
   }
-  return count > hints_max ? fmt::format("{}; {} more fields look like times", hints, count - hints_max) : hints;
+  return count > hints_max ? fmt::format("{}; {} more fields look like timestamps", hints, count - hints_max) : hints;
 }
 
 /// Without the types whose declaration says where their time is.
@@ -87,8 +87,8 @@ FoundTimes find_time_fields(const EventSample& sample, const DecodeOptions& opti
   const std::optional<TimeField> field = find_time_field(events, options.time_spelling(), faults.times);
   if (!field) return {};
   FoundTimes found{.field = field->place, .by_type = {}, .in_line = {}};
-  std::string text = fmt::format("{}: the time of the events is taken from `{}`, as --time-field {} has it",
-                                 faults.source(), field->place, option_value(field->place));
+  std::string text = fmt::format("{}: reading event time from `{}` (equivalent to --time-field {})", faults.source(),
+                                 field->place, option_value(field->place));
   std::vector<std::string> others = field->others;
   std::map<std::string, SampledEvents> by_type;
   for (const SampledEvent* const event : events) by_type[event->type].push_back(event);
@@ -98,10 +98,11 @@ FoundTimes find_time_fields(const EventSample& sample, const DecodeOptions& opti
     if (!own) continue;
     found.by_type.emplace_back(type, own->place);
     std::erase(others, own->place);
-    text += fmt::format(", that of `{}` from `{}`", type, own->place);
+    text += fmt::format(", and for `{}` from `{}`", type, own->place);
   }
-  if (!others.empty()) text += fmt::format("; times are also in `{}`", fmt::join(others, "`, `"));
-  faults.tell("time-field " + found.field, text + ". --time-field names another field, or none", Severity::note);
+  if (!others.empty()) text += fmt::format("; other timestamp fields: `{}`", fmt::join(others, "`, `"));
+  faults.tell("time-field " + found.field, text + ". Use --time-field to select another field, or none",
+              Severity::note);
   return found;
 }
 
@@ -116,16 +117,15 @@ FoundTimes find_times_in_lines(const EventSample& sample, const DecodeOptions& o
     if (text == time_in_front_of(line) || form->kind == LogTimeForm::Kind::told ||
         form->kind == LogTimeForm::Kind::unknown)
       break;
-    faults.tell(
-        "time-in-line",
-        fmt::format("{}: the time of a line is taken from where `{}` stands{}. --time-format says another form, "
-                    "--time-field none "
-                    "looks for no time but a plain one in front",
-                    faults.source(), excerpt(text),
-                    form->kind == LogTimeForm::Kind::time_of_day
-                        ? "; it has no date, so days are counted from 1970-01-01"
-                        : ""),
-        Severity::note);
+    faults.tell("time-in-line",
+                fmt::format("{}: reading each line's timestamp at the position of `{}`{}. Use --time-format for "
+                            "another format, or --time-field none to "
+                            "recognize only a plain leading timestamp",
+                            faults.source(), excerpt(text),
+                            form->kind == LogTimeForm::Kind::time_of_day
+                                ? "; the timestamp has no date, so days are counted from 1970-01-01"
+                                : ""),
+                Severity::note);
     break;
   }
   return {.field = {}, .by_type = {}, .in_line = form};
@@ -154,7 +154,7 @@ void tell_lack_of_times(const EventSample& sample, const DecodeOptions& options,
     // Such a time has a warning of its own, which then comes early.
     for (const Finding& finding : sample.findings()) {
       if (finding.topic != "time" || options.time_use.empty()) continue;
-      faults.tell_first(finding.topic, fmt::format("{}. No time passes for {}", finding.text, options.time_use));
+      faults.tell_first(finding.topic, fmt::format("{}. Time does not advance for {}", finding.text, options.time_use));
     }
     return;
   }
@@ -162,12 +162,11 @@ void tell_lack_of_times(const EventSample& sample, const DecodeOptions& options,
   for (const SampledEvent& event : sample.events()) events.push_back(&event);
   const std::string hints =
       time_hints(events, options.records ? options.records->text() : std::string(), !options.time_use.empty());
-  const std::string lack =
-      fmt::format("{}: no event has a time, so all are taken for events of 1970-01-01", faults.source());
+  const std::string lack = fmt::format("{}: no event has a timestamp, so all are dated 1970-01-01", faults.source());
   if (!options.time_use.empty()) {
-    const std::string_view remedy = is_log ? "--time-format says how the lines write it"
-                                           : "give them a field `timestamp`, or name theirs with --time-field";
-    faults.tell_first("no-time", fmt::format("{}, and no time passes for {}; {}", lack, options.time_use,
+    const std::string_view remedy = is_log ? "specify the timestamp format with --time-format"
+                                           : "add a `timestamp` field, or select an existing field with --time-field";
+    faults.tell_first("no-time", fmt::format("{}, and time does not advance for {}. Hint: {}", lack, options.time_use,
                                              hints.empty() ? remedy : hints));
   } else if (!hints.empty()) {
     faults.tell("no-time", fmt::format("{}; {}", lack, hints), Severity::note);

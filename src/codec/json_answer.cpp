@@ -46,11 +46,13 @@ data::Value answer_value(const ordered_json& json, int depth) {
 
 Result<data::Map> read_answer(std::string_view text) {
   const ordered_json json = ordered_json::parse(text.begin(), text.end(), nullptr, false);
-  if (json.is_discarded()) return Error(ErrorCode::invalid_data, "the answer is no JSON");
-  if (!json.is_object()) return Error(ErrorCode::invalid_data, "the answer is no JSON object");
+  if (json.is_discarded())
+    return Error(ErrorCode::invalid_data, "the response is not valid JSON; expected a JSON object");
+  if (!json.is_object()) return Error(ErrorCode::invalid_data, "the response is not a JSON object");
   const data::Value value = answer_value(json, 0);
   if (value.is_missing())
-    return Error(ErrorCode::limit_exceeded, fmt::format("the answer is nested deeper than {}", answer_depth_max));
+    return Error(ErrorCode::limit_exceeded,
+                 fmt::format("the response exceeds the nesting limit of {} levels", answer_depth_max));
   return value.as_map();
 }
 

@@ -62,7 +62,8 @@ bool JsonDocumentDecoder::next_object(const Chunk& chunk, std::size_t& used, Rec
     take(chunk, used, p);
     if (p == end) {
       if (chunk.is_last && std::exchange(is_in_array_, false))
-        report({.time = {}, .body = {}, .line = line_, .offset = offset_}, "the array of events is not closed");
+        report({.time = {}, .body = {}, .line = line_, .offset = offset_},
+               "the event array is missing its closing ']'");
       return false;
     }
     if (*p == ']' || (*p == '[' && !is_in_array_)) {
@@ -78,11 +79,11 @@ bool JsonDocumentDecoder::next_object(const Chunk& chunk, std::size_t& used, Rec
     if (next == nullptr || next == end) {
       if (static_cast<std::size_t>(end - p) > size_max) {
         if (is_sampling_) return false;
-        faults_.fail(
-            Error(ErrorCode::limit_exceeded,
-                  fmt::format(
-                      "{}: the JSON value that begins in line {} has more than {} bytes, or its brackets do not match",
-                      faults_.source(), line_, size_max)));
+        faults_.fail(Error(ErrorCode::limit_exceeded,
+                           fmt::format("{}: the JSON value starting at line {} exceeds {} bytes or has unbalanced "
+                                       "brackets. Hint: check the brackets, or convert "
+                                       "the input to JSON Lines",
+                                       faults_.source(), line_, size_max)));
         return false;
       }
       if (!chunk.is_last) return false;
@@ -93,7 +94,7 @@ bool JsonDocumentDecoder::next_object(const Chunk& chunk, std::size_t& used, Rec
               .offset = offset_};
     take(chunk, used, next == nullptr ? end : next);
     if (is_object && next != nullptr) return true;
-    report(object, is_object ? "the object is not closed" : "not a JSON object");
+    report(object, is_object ? "the object is missing its closing '}'" : "not a JSON object");
     if (faults_.stop()) return false;
   }
 }

@@ -102,11 +102,10 @@ bool JsonListDecoder::next_document(const Chunk& chunk, std::size_t& used) {
   if (!is_object && document_end == end) document_end = nullptr;
   if (document_end == nullptr && !chunk.is_last) {
     if (static_cast<std::size_t>(end - p) > document_bytes_max) {
-      faults_.fail(
-          Error(ErrorCode::limit_exceeded,
-                fmt::format("{}: the JSON document that begins in line {} has more than {} MB; write its records one "
-                            "a line, for example with jq -c '.{}'",
-                            faults_.source(), line_, document_bytes_max >> 20U, lists_.path().text())));
+      faults_.fail(Error(ErrorCode::limit_exceeded,
+                         fmt::format("{}: the JSON document starting at line {} exceeds {} MB. Hint: convert it to "
+                                     "JSON Lines, for example with jq -c '.{}'",
+                                     faults_.source(), line_, document_bytes_max >> 20U, lists_.path().text())));
     }
     return false;
   }

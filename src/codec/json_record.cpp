@@ -151,7 +151,7 @@ void JsonRecordDecoder::enter_object(bool& more) {
 
 bool JsonRecordDecoder::at_end() {
   scanner_.skip_space();
-  return scanner_.at >= end_ || scanner_.fail("invalid JSON: text behind the object");
+  return scanner_.at >= end_ || scanner_.fail("invalid JSON: unexpected text after the object");
 }
 
 JsonRecordDecoder::Outcome JsonRecordDecoder::read_in_one_pass() {
@@ -230,7 +230,7 @@ bool JsonRecordDecoder::resolve_form() {
   }
   if (is_text(type)) return set_from_text(Form::record, type);
   if (options_.event_type.empty())
-    return scanner_.fail("Missing event_type field; --event-type names the type of such objects");
+    return scanner_.fail("Missing event_type field; use --event-type to set a default type");
   begin_type(Form::option, options_.event_type);
   return true;
 }

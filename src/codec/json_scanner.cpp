@@ -60,10 +60,11 @@ bool JsonScanner::escape() {
   if (!hex4(code_point)) return false;
   if (code_point >= 0xd800 && code_point <= 0xdfff) {
     char32_t low = 0;
-    if (code_point >= 0xdc00 || at[0] != '\\' || at[1] != 'u') return fail("invalid JSON: half a surrogate pair");
+    if (code_point >= 0xdc00 || at[0] != '\\' || at[1] != 'u')
+      return fail("invalid JSON: unpaired surrogate in a \\u escape");
     at += 2;
     if (!hex4(low)) return false;
-    if (low < 0xdc00 || low > 0xdfff) return fail("invalid JSON: half a surrogate pair");
+    if (low < 0xdc00 || low > 0xdfff) return fail("invalid JSON: unpaired surrogate in a \\u escape");
     code_point = 0x10000 + ((code_point - 0xd800) << 10U) + (low - 0xdc00);
   }
   append_utf8(decoded_, code_point);

@@ -70,7 +70,8 @@ Frame LogDecoder::take_frame(const Chunk& chunk, std::size_t used, FramePlace& p
   Frame frame = format_->frame(rest, chunk.is_last, state);
   if (!frame.error.empty()) return {.error = frame.error};
   if (frame.is_record && (frame.bytes > 0 ? frame.bytes : rest.size()) > options_.limits.payload_bytes_max)
-    return {.error = "the record is too long, or its end is missing"};
+    return {.error =
+                "the record is too long or unterminated. Hint: check that the input is complete and matches --format"};
   if (frame.bytes == 0 && chunk.is_last && !rest.empty()) frame = {.bytes = rest.size()};
   if (frame.bytes == 0 && frame.fault.empty()) return frame;
   const auto lines = framing_ == LogFormat::Framing::binary ? (frame.is_record ? 1 : 0)
@@ -176,7 +177,8 @@ bool LogDecoder::read(std::string_view line, std::uint64_t number, std::uint64_t
   std::string_view cause;
   if (framing_ == LogFormat::Framing::lines && !is_ascii(text_) && !characters_.to_utf8(text_, number))
     cause = "not valid UTF-8";
-  else if (!take_apart(text_)) cause = record_.error.empty() ? "not a line of this format" : record_.error;
+  else if (!take_apart(text_))
+    cause = record_.error.empty() ? "the line does not match the input format" : record_.error;
   if (cause.empty()) return true;
   faults_.bad(number, offset, cause, line);
   return false;

@@ -118,7 +118,7 @@ class LogMessages final : public MessageFormat {
     record_.clear();
     if (format_->framing() == LogFormat::Framing::lines && !is_utf8(line)) return records.bad("not valid UTF-8", line);
     if (!(is_multiline_ ? format_->read_lines(line, record_) : format_->read(line, record_)))
-      return records.bad(record_.error.empty() ? fmt::format("not a line of the format {}", format_->name())
+      return records.bad(record_.error.empty() ? fmt::format("the line does not match format {}", format_->name())
                                                : std::string(record_.error),
                          line);
     fields_.clear();
@@ -167,7 +167,7 @@ class CsvMessages final : public MessageFormat {
       const std::string_view record = without_end(rest.substr(0, end == nullptr ? rest.size() : static_cast<std::size_t>(end - begin)), "\r");
       rest.remove_prefix(end == nullptr ? rest.size() : static_cast<std::size_t>(end - begin) + 1);
       if (record.empty()) continue;
-      if (end == nullptr && is_open) return records.bad("a quoted cell has no end", record);
+      if (end == nullptr && is_open) return records.bad("missing closing quote", record);
       if (!has_header) {
         take_header(record);
         has_header = true;
@@ -176,7 +176,8 @@ class CsvMessages final : public MessageFormat {
       ++found;
       read_record(record, records);
     }
-    if (found == 0 && !whole.empty()) records.bad("only a line of column names; where messages have none, name them in `columns`", whole);
+    if (found == 0 && !whole.empty())
+      records.bad("the message contains only a header line; set `columns` if messages have no header", whole);
   }
 
  private:
@@ -188,9 +189,10 @@ class CsvMessages final : public MessageFormat {
   }
 
   void read_record(std::string_view record, MessageRecords& records) {
-    if (!splitter_.split(record)) return records.bad("text stands behind a closing quote", record);
+    if (!splitter_.split(record)) return records.bad("unexpected text after a closing quote", record);
     const std::vector<CsvCell>& cells = splitter_.cells();
-    if (cells.size() != columns_.size()) return records.bad(fmt::format("{} cells, and {} columns", cells.size(), columns_.size()), record);
+    if (cells.size() != columns_.size())
+      return records.bad(fmt::format("the record has {} cells, expected {}", cells.size(), columns_.size()), record);
     if (std::ranges::equal(cells, columns_, {}, &CsvCell::text)) return;  // the header again
     fields_.clear();
     std::string_view type, time;

@@ -109,11 +109,13 @@ class SortedInput {
     const bool is_turned = source_->turns_round(steps);
     source_->set_turned(is_turned);
     if (is_turned && steps.runs_backwards() && steps.forward + steps.back + 1 < events_) {
-      source_->faults().tell("backwards",
-                             fmt::format("{}: it runs backwards, newest first, and is turned round as a whole, events of equal times too; "
-                                         "--equal-times keep leaves those in the order of the input",
-                                         source_->name()),
-                             Severity::note);
+      source_->faults().tell(
+          "backwards",
+          fmt::format(
+              "{}: the input is ordered newest first and is read in reverse, including events with equal timestamps. "
+              "Use --tie-order keep to preserve their input order",
+              source_->name()),
+          Severity::note);
     }
     return records_.finish(is_turned);
   }
@@ -251,7 +253,7 @@ Result<std::unique_ptr<EventReader>> open_ordered_reader(const ReaderOptions& op
   if (order == Order::sorted && options.equal_times != EqualTimes::reverse)
     return make_arrival_reader(std::move(source));
   if (ordering.note && order == Order::unsorted)
-    ordering.note(source_name(options) + ": events are not in the order of their times; sorting them");
+    ordering.note(source_name(options) + ": events are not in timestamp order; sorting them");
   auto input = std::make_unique<SortedInput>(std::move(source), ordering.memory_bytes_max, ordering);
   auto reader = std::make_unique<SortingReader>();
   reader->add(std::move(input));

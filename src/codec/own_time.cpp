@@ -57,21 +57,24 @@ EventTime TimeKeeper::time_of_doubtful(const OwnTime& own, std::uint64_t line) {
   if (!faults_.wants(topic)) return time;
   const std::string field = own.field.data() == nullptr ? options_.time_field : std::string(own.field);
   const std::string found =
-      own.text.data() == nullptr ? fmt::format("there is no field `{}`, which {}", field,
-                                               options_.is_time_found ? "has the time of other events"
-                                               : own.is_declared      ? "the declaration of the event names"
-                                                                      : "--time-field names")
-      : own.text.empty()         ? fmt::format("the time in `{}` is empty", field)
-                                 : fmt::format("the time `{}` in `{}` cannot be read", excerpt(own.text), field);
+      own.text.data() == nullptr ? fmt::format("missing field `{}`, which {}", field,
+                                               options_.is_time_found ? "holds the timestamp of other events"
+                                               : own.is_declared ? "the event declaration specifies as the timestamp"
+                                                                 : "--time-field specifies")
+      : own.text.empty()         ? fmt::format("the timestamp in `{}` is empty", field)
+                                 : fmt::format("cannot parse timestamp `{}` in `{}`", excerpt(own.text), field);
   const std::string formats = own.text.empty() || knows_times() ? std::string() : usual_formats_of(own.text);
   const std::string remedy =
-      formats.empty() ? std::string("Times are written like 2026-03-02T09:00:00Z, 2026-03-02 09:00:00 or as a number since 1970; --time-format "
-                                    "says another form, --time-field NAME takes them from another field")
-                      : fmt::format("It is read with --time-format {}", formats);
+      formats.empty()
+          ? std::string(
+                "Hint: use 2026-03-02T09:00:00Z, 2026-03-02 09:00:00 or a Unix timestamp, specify another format with "
+                "--time-format, or select another field with --time-field NAME")
+          : fmt::format("Hint: use --time-format {}", formats);
   faults_.misread(line, topic,
-                  fmt::format("{}: {} {}. {}", found, arrival          ? "the event is taken to be of the time at which it came,"
-                                                      : is_like_before ? "the event is taken to be of the time of the one before,"
-                                                                       : "without it the event is of",
+                  fmt::format("{}: {} {}. {}", found,
+                              arrival          ? "using the arrival time,"
+                              : is_like_before ? "using the timestamp of the previous event,"
+                                               : "the event time defaults to",
                               format_time(time), remedy));
   return time;
 }
@@ -87,10 +90,9 @@ EventTime TimeKeeper::time_of_line(const OwnTime& own, std::uint64_t line) {
   if (faults_.wants(topic)) {
     faults_.tell(
         topic,
-        fmt::format(
-            "{}, line {} has no time where the others have theirs: such a line is of the time of the one before{}",
-            faults_.source(), line,
-            options_.is_multiline ? "" : ". Use --multiline to append it to the record before it"),
+        fmt::format("{}, line {} has no timestamp at the expected position and inherits that of the previous line{}",
+                    faults_.source(), line,
+                    options_.is_multiline ? "" : ". Use --multiline to append such lines to the previous record"),
         Severity::note);
   }
   return faults_.times.last == EventTime::min() ? EventTime{0} : faults_.times.last;

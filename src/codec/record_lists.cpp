@@ -46,7 +46,7 @@ bool RecordLists::collect(const char* object, const char* end, std::size_t level
     BracketSearch brackets;
     const char* const object_end = brackets.find(object, end);
     return receiver.add_bad({object, object_end == nullptr ? end : object_end},
-                            fmt::format("it has no list `{}`", list));
+                            fmt::format("the document has no array `{}`", list));
   }
   if (*value == 'n') return true;  // null
   std::string outside = around;

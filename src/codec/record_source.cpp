@@ -83,8 +83,9 @@ Result<std::unique_ptr<RecordSource>> RecordSource::open(const ReaderOptions& op
   const FormatDescriptor* format =
       options.format != nullptr ? options.format : options.formats->find_by_path(options.path);
   if (format != nullptr && format->is_binary && !options.encoding.empty())
-    return Error(ErrorCode::invalid_argument,
-                 fmt::format("--encoding does not apply to the binary format {}", format->name));
+    return Error(
+        ErrorCode::invalid_argument,
+        fmt::format("--encoding does not apply to the binary format {}. Hint: remove the option", format->name));
   Result<PlainText> text = plain_text(std::move(source), options.encoding, [&](std::string_view head) {
     if (format == nullptr && options.encoding.empty()) format = options.formats->detect(DetectionStage::bytes, head);
     return format != nullptr && format->is_binary;
@@ -127,7 +128,8 @@ Result<void> RecordSource::begin() {
   verdict_.is_multiline = options_.decode.is_multiline;
   if (options_.decode.records && !options_.format->supports(FormatOption::records)) {
     return Error(ErrorCode::invalid_argument,
-                 fmt::format("it is no JSON, so there is no list `{}` in it; leave out --records", options_.decode.records->text()));
+                 fmt::format("cannot select array `{}` because the input is not JSON. Hint: remove --records",
+                             options_.decode.records->text()));
   }
   if (options_.format == &json_lines_format() && !is_told && !options_.decode.records) VARPULIS_CHECK(look_for_list());
   return renew_decoder();
@@ -180,10 +182,11 @@ void RecordSource::use_guess() {
   if (!verdict_.is_log) return;
   faults_.tell(
       log_topic,
-      fmt::format("{}: {}, so it is read as a log, each line an event with the field `line`, as --format lines "
-                  "has it; --format names another",
+      fmt::format("{}: {}, so each line is read as an event with the field `line` (equivalent to --format lines). Use "
+                  "--format to select another "
+                  "format",
                   faults_.source(),
-                  is_unstructured_ ? "it has no consistent separator" : "its lines begin with a time"),
+                  is_unstructured_ ? "the input has no consistent separator" : "the lines start with a timestamp"),
       Severity::note);
 }
 
@@ -191,7 +194,7 @@ void RecordSource::report_unused_options() {
   if (is_multiline() && !options_.format->supports(FormatOption::multiline)) {
     options_.decode.is_multiline = false;
     const std::string_view reason = options_.format->is_plain_text
-                                        ? "every line of a container log has a time"
+                                        ? "every line of a container log has a timestamp"
                                         : "the input is not read as a log. Use --format lines if it is one";
     faults_.tell("multiline-unused",
                  fmt::format("{}: --multiline has no effect, because {}", faults_.source(), reason));
@@ -296,9 +299,10 @@ Result<void> RecordSource::choose_list() {
       event_list_of(input_.bytes().substr(input_.bytes().find('{'), document_bytes_), options_.decode);
   if (list.empty()) return {};
   VARPULIS_TRY(options_.decode.records, RecordPath::parse(list));
-  faults_.tell(records_topic,
-               fmt::format("{}: the events are taken from its list `{}`, as --records {} has it", faults_.source(), list, list),
-               Severity::note);
+  faults_.tell(
+      records_topic,
+      fmt::format("{}: reading events from the array `{}` (equivalent to --records {})", faults_.source(), list, list),
+      Severity::note);
   return {};
 }
 
@@ -361,7 +365,10 @@ void RecordSource::tell_emptiness() {
   static constexpr std::string_view topic = "empty";
   const bool has_given = passed_over_ + faults_.counts.events + faults_.counts.bad_records > 0;
   if (has_given || options_.path.empty() || options_.path == "-" || !faults_.wants(topic)) return;
-  faults_.tell(topic, fmt::format("{}: {}", faults_.source(), input_.consumed() == 0 ? "the file is empty" : "there is no event in the file"), Severity::note);
+  faults_.tell(topic,
+               fmt::format("{}: {}", faults_.source(),
+                           input_.consumed() == 0 ? "the file is empty" : "the file contains no events"),
+               Severity::note);
 }
 
 Chunk RecordSource::whole_chunk() const {
@@ -514,9 +521,11 @@ Result<bool> RecordSource::skip_known() {
 }
 
 Error input_is_shorter(const std::string& name, std::uint64_t taken, std::uint64_t events) {
-  return Error(ErrorCode::invalid_data, fmt::format("{}: the checkpoint has seen {} events of this input, but there "
-                                                    "are only {}; for another input use another folder",
-                                                    name, taken, events));
+  return Error(
+      ErrorCode::invalid_data,
+      fmt::format("{}: the checkpoint covers {} events, but this input has only {}. Hint: restore the original "
+                  "input, or use a new checkpoint directory",
+                  name, taken, events));
 }
 
 Result<void> RecordSource::scan(std::vector<Record>& records, std::size_t records_max, bool times_only) {

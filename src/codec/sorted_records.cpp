@@ -92,7 +92,9 @@ Result<void> SortedRecords::need(Run& run, std::size_t bytes) {
   VARPULIS_TRY(const std::size_t count, file_->read(run.next, run.buffer.data() + have, more));
   run.next += count;
   if (have + count < bytes)
-    return Error(ErrorCode::io, "the temporary file for sorting is shorter than what was written to it");
+    return Error(
+        ErrorCode::io,
+        "the temporary sort file is truncated. Hint: check the disk that holds the temporary directory, then retry");
   return {};
 }
 

@@ -11,7 +11,7 @@ Error failure(std::string_view what, std::error_code error) {
 
 Result<std::unique_ptr<TemporaryFile>> TemporaryFile::create(const std::string& directory) {
   auto [file, error] = os::File::temporary(directory);
-  if (error) return failure("create", error).during("creating one in " + directory);
+  if (error) return failure("create", error).during("using temporary directory " + directory);
   return std::make_unique<TemporaryFile>(std::move(file));
 }
 

@@ -160,7 +160,7 @@ TextDecoder::Event TextDecoder::timing(Line& line) {
   fits = fits && !__builtin_add_overflow(time.ns, fraction_ns, &time.ns);
   const bool has_fraction = fraction != whole_end;
   if (!fits || (has_fraction && fraction == fraction_end) || at == line.end || !is_space(*at)) {
-    bad("invalid offset", line);
+    bad("invalid offset; expected a time offset such as @5s before the event", line);
     return Event::none;
   }
   while (at < line.end && is_space(*at)) ++at;
@@ -301,7 +301,7 @@ std::size_t TextDecoder::decode(const Chunk& chunk, data::EpochBuilder& builder,
     if (time > faults_.times.not_after) [[unlikely]] {
       if (event == Event::json) json_.take_back();
       else evt_.take_back();
-      bad(fmt::format("its time, {}, is more than a day ahead", format_time(time)), line);
+      bad(fmt::format("timestamp {} is more than a day ahead; check the sender's clock", format_time(time)), line);
       continue;
     }
     builder.end_event(type, time);

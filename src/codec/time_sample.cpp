@@ -40,8 +40,9 @@ void TimeSample::judge(Faults& faults) const {
   times.order = has_meridiem_ ? DateOrder::month_first : DateOrder::day_first;
   static constexpr std::string_view topic = "date-order";
   if (!faults.wants(topic)) return;
-  faults.tell(topic, fmt::format("{}: dates like `{}` do not tell which number is the day, and none of the first {} records "
-                                 "has one above 12: the {} is taken to come first. --time-format {} says it",
+  faults.tell(topic, fmt::format("{}: dates such as `{}` are ambiguous, because none of the first {} records has a day "
+                                 "above 12; assuming that "
+                                 "the {} comes first. Hint: specify the order with --time-format {}",
                                  faults.source(), excerpt(open_date_), records_max, has_meridiem_ ? "month" : "day",
                                  usual_formats_of(open_date_)));
 }
