@@ -74,7 +74,7 @@ bool is_clf_line(std::string_view line) {
 
 codec::FormatDescriptor clf_format() {
   return {.name = "clf",
-          .summary = "Access logs of web servers, common and combined (Apache, nginx).",
+          .summary = "Web server access logs in common or combined format (Apache, nginx).",
           .detection = {.stage = codec::DetectionStage::first_line, .priority = 30, .matches = &is_clf_line},
           .options = {codec::FormatOption::multiline},
           .make_parser = &codec::make_parser<ClfFormat>};

@@ -187,7 +187,7 @@ bool append_packed_as_json(std::string& json, std::string_view& rest, std::size_
 Result<std::string_view> packed_message_as_json(std::string_view payload, std::string& json) {
   json.clear();
   if (append_packed_as_json(json, payload, 0) && payload.empty()) return std::string_view(json);
-  return Error(ErrorCode::invalid_data, "not MessagePack");
+  return Error(ErrorCode::invalid_data, "invalid MessagePack data");
 }
 
 /// A file of maps, or of arrays of maps.
@@ -199,7 +199,7 @@ class MessagePackParser final : public codec::LogFormat {
 
   codec::Frame frame(std::string_view bytes, bool is_last, codec::ParserState& state) override {
     std::uint64_t& elements_left = state.word;
-    if (bytes.empty() && is_last && elements_left > 0) return {.error = "the array of events is incomplete"};
+    if (bytes.empty() && is_last && elements_left > 0) return {.error = "the event array is truncated"};
     std::string_view rest = bytes;
     PackedToken token = take_packed_token(rest);
     if (token.type == Packed::array && elements_left == 0) {
@@ -207,7 +207,7 @@ class MessagePackParser final : public codec::LogFormat {
       return {.bytes = bytes.size() - rest.size(), .is_record = false};
     }
     if (token.is_container()) token = skip_packed(rest, token.children());
-    if (token.type == Packed::invalid) return {.error = "not MessagePack"};
+    if (token.type == Packed::invalid) return {.error = "invalid MessagePack data"};
     if (elements_left > 0) --elements_left;
     return {.bytes = token.is_valid() ? bytes.size() - rest.size() : 0};
   }
@@ -230,7 +230,7 @@ class MessagePackParser final : public codec::LogFormat {
     const PackedToken token = take_packed_token(rest);
     if (token.type == Packed::text && codec::is_utf8(token.bytes)) return token.bytes;
     if (!token.is_valid()) record.error = incomplete;
-    if (token.is_container()) record.error = "a key is a map or an array";
+    if (token.is_container()) record.error = "a MessagePack key is a map or an array; expected a scalar";
     return record.keep(data::display(packed_scalar(token)));
   }
 
@@ -280,12 +280,13 @@ class MessagePackParser final : public codec::LogFormat {
     }
   }
 
-  static constexpr std::string_view incomplete = "the map is incomplete";
+  static constexpr std::string_view incomplete = "the MessagePack map is truncated";
   const codec::DecodeOptions& options_;
 };
 
 Result<std::unique_ptr<codec::Decoder>> make_packed_decoder(const codec::DecoderContext& input) {
-  if (input.options.records) return Error(ErrorCode::unsupported, "--records does not apply to MessagePack files");
+  if (input.options.records)
+    return Error(ErrorCode::unsupported, "--records does not apply to MessagePack files. Hint: remove the option");
   return std::unique_ptr<codec::Decoder>(std::make_unique<codec::LogDecoder>(
       codec::make_parser<MessagePackParser>(input.options), input.options, input.faults));
 }

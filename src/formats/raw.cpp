@@ -40,7 +40,9 @@ class RawWriter final : public codec::OutputWriter {
 
 codec::FormatDescriptor raw_format() {
   return {.name = "raw",
-          .summary = "The whole message is the field `value`. A sink writes `value` or `text`, or JSON without them.",
+          .summary =
+              "The whole message is the field `value`. A sink writes the field `value` or `text`, or JSON if the row "
+              "has neither.",
           .message_as_json = &raw_as_json,
           .make_writer = [](auto) -> std::unique_ptr<codec::OutputWriter> { return std::make_unique<RawWriter>(); },
           .writes_lines = true,

@@ -264,7 +264,7 @@ class XmlFramer {
   codec::Frame characters(std::string_view text) {
     // What follows may be the inside of a comment or of CDATA, which must not be read as records.
     if (is_full_ && text.size() == window_.size() && (text.starts_with("<!") || text.starts_with("<?")))
-      return {.error = "an XML comment or CDATA section is too long, or its end is missing"};
+      return {.error = "an XML comment or CDATA section is too long or unterminated. Hint: close or shorten it"};
     const bool is_between_records = path_.empty() || (header().events && path_ == header().parent());
     return skip(text, is_between_records ? "text outside of an XML record" : "");
   }
