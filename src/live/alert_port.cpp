@@ -26,7 +26,7 @@ void AlertPort::hold(std::string_view lines) {
     lines.remove_prefix(std::min(lines.size(), line.size() + 1));
     if (held_bytes_ + line.size() > held_bytes_max) take_answers();
     if (held_bytes_ + line.size() > held_bytes_max) {
-      refused_.add({.record = std::string(line), .cause = fmt::format("too many wait before it: {}", state())});
+      refused_.add({.record = std::string(line), .cause = fmt::format("the alert buffer is full: {}", state())});
       continue;
     }
     if (held_.empty()) waiting_since_ = clock_.now();
@@ -98,17 +98,18 @@ void AlertPort::tell() {
   static constexpr std::int64_t told_after = 10 * ns_per_s;
   if (!host_.tell) return;
   if (held_.empty()) {
-    if (std::exchange(has_told_, false)) host_.tell(fmt::format("{}: all alerts have arrived", connector_));
+    if (std::exchange(has_told_, false)) host_.tell(fmt::format("{}: all alerts were delivered", connector_));
     return;
   }
   if (has_told_ || clock_.now() - waiting_since_ < told_after || sink_->state().empty()) return;
   has_told_ = true;
-  host_.tell(fmt::format("{}: {} on the way, and the program does not wait: {}", connector_, counted(held_.size()), state()));
+  host_.tell(fmt::format("{}: {} awaiting delivery while the pipeline continues: {}", connector_, counted(held_.size()),
+                         state()));
 }
 
 std::string AlertPort::state() const {
   const std::string state = sink_->state();
-  return state.empty() ? "it has not answered yet" : state;
+  return state.empty() ? "no response yet" : state;
 }
 
 Result<void> AlertPort::deliver() {
@@ -145,15 +146,21 @@ void AlertPort::give_up(bool is_kept) {
     kept_ = held_.size();
     return;
   }
-  for (std::string& record : held_) refused_.add({.record = std::move(record), .cause = fmt::format("the program ended before it arrived: {}", state())});
+  for (std::string& record : held_)
+    refused_.add(
+        {.record = std::move(record), .cause = fmt::format("the pipeline stopped before delivery: {}", state())});
   held_.clear();
   held_bytes_ = offered_ = 0;
 }
 
 std::vector<std::string> AlertPort::losses() const {
   std::vector<std::string> lines;
-  if (refused_.count() > 0) lines.push_back(fmt::format("{} did not reach {}: {}", counted(refused_.count()), connector_, refused_.why()));
-  if (kept_ > 0) lines.push_back(fmt::format("{} for {} {} in the checkpoint, and the next run sends {}: {}", counted(kept_), connector_, kept_ == 1 ? "waits" : "wait", kept_ == 1 ? "it" : "them", state()));
+  if (refused_.count() > 0)
+    lines.push_back(
+        fmt::format("{} could not be delivered to {}: {}", counted(refused_.count()), connector_, refused_.why()));
+  if (kept_ > 0)
+    lines.push_back(fmt::format("{} for {} {} in the checkpoint, and the next run will send {}: {}", counted(kept_),
+                                connector_, kept_ == 1 ? "waits" : "wait", kept_ == 1 ? "it" : "them", state()));
   return lines;
 }
 

@@ -71,7 +71,8 @@ Result<void> AnswerJournal::read_entry(std::string_view bytes) {
     StoredRow row{};
     std::memcpy(&row, rows.data() + at, sizeof row);
     if (row.answer >= texts.size())
-      return Error(ErrorCode::invalid_data, "answers of lookups in the journal are damaged");
+      return Error(ErrorCode::invalid_data,
+                   "the lookup results in the journal are corrupt. Hint: restore the state from a backup");
     earlier_.emplace(Question{.position = read_epoch_ + row.position, .hash = row.hash}, texts[row.answer]);
   }
   return {};

@@ -22,7 +22,7 @@ std::int64_t Calendar::at(std::int64_t date, std::int64_t elapsed) {
   const std::int64_t offset = date - elapsed, step = offset - offset_.value_or(offset);
   if (std::abs(step) <= step_max) {
     if (std::exchange(doubted_, std::nullopt))
-      tell("the clock of this machine is right again; no event got the time of its jump");
+      tell("the system clock is back to normal; the jump affected no event timestamps");
     offset_ = offset;
     return date;
   }
@@ -31,12 +31,13 @@ std::int64_t Calendar::at(std::int64_t date, std::int64_t elapsed) {
     doubted_ = Jump{.offset = offset, .since = elapsed};
     ++jumps_;
     tell(
-        fmt::format("the clock of this machine has jumped {}: time goes on as before, unless the clock stays so for {}",
+        fmt::format("the system clock jumped {}; the jump is ignored unless it persists for {}. Hint: check the host's "
+                    "time synchronization",
                     how, rough_duration(believed_after)));
   }
   if (elapsed - doubted_->since < believed_after) return elapsed + *offset_;
-  tell(fmt::format("the clock of this machine has stayed {}, and counts from now on{}", how,
-                   step > 0 ? "" : "; times of arrival never go back, and stay ahead of it"));
+  tell(fmt::format("the system clock jump ({}) has persisted, so the new time is now used{}", how,
+                   step > 0 ? "" : "; arrival times never decrease, so they remain ahead of the clock"));
   doubted_.reset();
   offset_ = offset;
   return date;

@@ -20,9 +20,13 @@ Result<void> read_saved_places(const state::SavedState& saved, Checkpoint& check
   const state::Blob* const inputs = saved.find({}, inputs_part);
   const state::Blob* const outputs = saved.find({}, outputs_part);
   if (inputs == nullptr || outputs == nullptr)
-    return Error(ErrorCode::invalid_data, "the checkpoint does not say how far it has read");
+    return Error(
+        ErrorCode::invalid_data,
+        "the checkpoint lacks its input or output offsets. Hint: restore the state from a backup, or use a new "
+        "directory");
   if (inputs->name.version > 1 || outputs->name.version > 1)
-    return Error(ErrorCode::version_mismatch, "the checkpoint is of a later release, which this one cannot read");
+    return Error(ErrorCode::version_mismatch,
+                 "the checkpoint was written by a newer release. Hint: use that release to resume");
   return read_places(inputs->bytes, outputs->bytes, checkpoint);
 }
 
@@ -142,8 +146,10 @@ Result<std::optional<Checkpoint>> CheckpointFolder::latest(std::vector<std::stri
     }
     const Result<state::SavedState> saved = state::SavedState::open(text);
     if (!saved && saved.error().code() == ErrorCode::version_mismatch) {
-      return Error(saved.error().code(),
-                   fmt::format("the checkpoint {} is of a later release: go on with that one, or begin anew with another folder", path(existing[i])));
+      return Error(saved.error().code(), fmt::format("checkpoint {} was written by a newer release. Hint: use that "
+                                                     "release to resume, or start with empty state in "
+                                                     "another directory",
+                                                     path(existing[i])));
     }
     Checkpoint checkpoint;
     if (!saved || !read_saved_places(*saved, checkpoint)) {

@@ -29,8 +29,10 @@ Result<Handover> Deployment::hand_over(const codec::EventReader& reader) {
 
 Result<void> Deployment::take_over(const Handover& handover) {
   if (engine().next_position() != handover.position) {
-    return Error(ErrorCode::invalid_data, fmt::format("the state has seen {} positions, and was handed over at {}",
-                                                      engine().next_position(), handover.position));
+    return Error(ErrorCode::invalid_data,
+                 fmt::format("the transferred state is at position {}, but the handover is at position {}. Hint: retry "
+                             "the move, and report a bug if the error recurs",
+                             engine().next_position(), handover.position));
   }
   Outlets& outlets = *surroundings_.outlets;
   VARPULIS_CHECK(outlets.go_back(handover.places.outputs));

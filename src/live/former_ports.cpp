@@ -60,8 +60,9 @@ bool SinkPorts::is_over(Named& former) {
       clock_->now() - former.former->since < (now.is_failing ? patience_with_failing : patience_with_silent);
   if (is_settled && !*is_settled && is_in_time) return false;
   const std::string why = is_settled ? trouble_of(now) : is_settled.error().message();
-  leave_unsent(former.connector, former.mark, former.port->unsent(),
-               fmt::format("the program was changed, and the connector as it was takes nothing: {}", why));
+  leave_unsent(
+      former.connector, former.mark, former.port->unsent(),
+      fmt::format("the program was updated, and the connector's previous destination is not accepting rows: {}", why));
   leave(former.connector, former.mark, former.port->take_refused());
   return true;
 }
@@ -71,8 +72,8 @@ void SinkPorts::leave_unsent(const std::string& connector, const std::string& ma
   RefusedRows refused;
   refused.add(rows, cause);
   if (refused.count() > 0 && tell_)
-    tell_(fmt::format("{}: {} {} given up: {}", connector, refused.count(),
-                      refused.count() == 1 ? "row is" : "rows are", cause));
+    tell_(fmt::format("{}: {} {} not delivered and will not be retried: {}", connector, refused.count(),
+                      refused.count() == 1 ? "row was" : "rows were", cause));
   leave(connector, mark, std::move(refused));
 }
 

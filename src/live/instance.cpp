@@ -88,7 +88,8 @@ Result<void> Instance::save() {
   const Result<bool> is_saved = deployment_->save(input_);
   if (!is_saved) return *(failure_ = is_saved.error());
   if (!*is_saved)
-    return Error(ErrorCode::unavailable, "the state cannot be saved now: its results have not been written");
+    return Error(ErrorCode::unavailable,
+                 "cannot save the state while output rows are pending. Hint: check the sinks, then retry");
   return {};
 }
 
@@ -109,7 +110,8 @@ void Instance::write_dead_letters(bool to_disk) {
   if (file == nullptr) return;
   // Those that cannot be kept are no reason to stop: they are counted, and that is told once.
   if (const Result<void> written = ports_ ? ports_->flush_letters(*file, to_disk) : file->flush(to_disk); !written)
-    tell(fmt::format("{}: from here on bad records are only counted", written.error().message()), Severity::warning);
+    tell(fmt::format("{}; further bad records are counted but not stored", written.error().message()),
+         Severity::warning);
 }
 
 void Instance::tell(std::string_view text, Severity severity) const {

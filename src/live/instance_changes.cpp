@@ -40,7 +40,7 @@ Result<void> Instance::start_sources(Successor& next) {
   VARPULIS_TRY(const bool is_kept, intake_->hand_over());
   if (!is_kept)
     return Error(ErrorCode::unavailable,
-                 "the journal has no room for what has come: make some on the disk, and try again");
+                 "the journal is full and cannot store the pending input. Hint: free disk space and retry");
   VARPULIS_CHECK(next.intake->take_over_from(*intake_, intake_->places()));
   return next.intake->start();
 }

@@ -11,7 +11,7 @@ Result<void> Instance::deliver(bool is_hurried) {
   if (exit_->awaits_checkpoint()) {
     return Error(
         ErrorCode::limit_exceeded,
-        fmt::format("the journal in {} has no room for the last answers of lookups, so their rows were not sent",
+        fmt::format("the journal in {} is full and cannot store the last lookup results, so their rows were not sent",
                     surroundings_.journal->where()));
   }
   return deployment_->is_finished() ? ports_->deliver() : ports_->deliver_what_arrives(is_hurried);

@@ -11,10 +11,15 @@ Result<bool> Instance::follow(std::uint64_t position) {
     VARPULIS_CHECK(answers_->read_on());
   }
   VARPULIS_TRY(const bool has_fed, deployment_->follow(input_, position));
-  if (!has_fed) return Error(ErrorCode::invalid_data, "the journal lacks events that the program has taken");
+  if (!has_fed)
+    return Error(ErrorCode::invalid_data,
+                 "the journal is missing events that the pipeline has already processed. Hint: retry the move");
   VARPULIS_CHECK(answers_->check());
   // The program had no room for these answers. The standby has asked again, and its state may be another one.
-  if (answers_->has_unsafe()) return Error(ErrorCode::unavailable, "the journal lacks answers: try again");
+  if (answers_->has_unsafe())
+    return Error(ErrorCode::unavailable,
+                 "the journal is missing lookup results. Hint: check the free disk space and "
+                 "retry the move");
   answers_->forget_before(engine().next_position() - 1);
   return engine().next_position() >= position;
 }
@@ -29,7 +34,7 @@ Result<void> Instance::renew_intake(const std::vector<codec::InputPlace>& places
 
 Result<Handover> Instance::hand_over(std::int64_t patience) {
   VARPULIS_CHECK(pass_on());
-  const Error full(ErrorCode::unavailable, "the journal has no room: make some on the disk, and try again");
+  const Error full(ErrorCode::unavailable, "the journal is full. Hint: free disk space and retry");
   if (exit_->awaits_checkpoint()) return full;
   // Rows arrive while the sources close.
   VARPULIS_CHECK(ports_->settle());

@@ -124,7 +124,11 @@ Result<void> Intake::add_origins(const plan::Plan& plan, const catalog::Catalog&
   for (const sema::BoundSource& source : plan.sources) {
     const catalog::ConnectorDescriptor* const type = catalog.connector(source.type);
     if (type == nullptr || type->sources == nullptr) {
-      return Error(ErrorCode::unsupported, fmt::format("the connector {} is of type {}, which this release cannot open", source.connector, source.type));
+      return Error(
+          ErrorCode::unsupported,
+          fmt::format("connector {} has type {}, which this release cannot use as a source. Hint: choose another "
+                      "connector type",
+                      source.connector, source.type));
     }
     auto origin = std::ranges::find(origins_, source.connector, [](const std::unique_ptr<Origin>& each) -> const std::string& { return each->connector; });
     if (origin == origins_.end()) {
@@ -220,13 +224,18 @@ Result<void> Intake::begin() {
   if (number_ == 0) lines_left_.reset();
   const std::uint64_t next = options_.journal->next_number();
   if (number_ > 0 && number_ >= next) {
-    return lacking(fmt::format("the newest checkpoint has seen {} entries of the journal, which has {}: it was deleted, or is an older one", number_, next - 1));
+    return lacking(
+        fmt::format("the latest checkpoint covers {} journal entries, but the journal has only {}: the journal was "
+                    "deleted or replaced "
+                    "by an older copy",
+                    number_, next - 1));
   }
   const std::uint64_t first = std::max<std::uint64_t>(number_, 1);
   Result<std::unique_ptr<journal::ProgramJournal::Reader>> reader = options_.journal->read_from(first);
   if (!reader && reader.error().code() == ErrorCode::not_found) {
-    return lacking(number_ == 0 ? "no checkpoint is there, and the journal does not reach back to where the program began"
-                                : fmt::format("the checkpoint goes on from entry {} of the journal, which is not there any more", number_));
+    return lacking(number_ == 0
+                       ? "no checkpoint exists, and the journal no longer contains the pipeline's first entries"
+                       : fmt::format("the checkpoint resumes from journal entry {}, which no longer exists", number_));
   }
   if (!reader) return lacking(reader.error().message());
   journalled_ = std::move(*reader);
@@ -368,7 +377,11 @@ bool Intake::is_left_out(const JournalRecord& record) const {
 void Intake::leave_out(Type& type, std::string_view line) const {
   ++type.faults.counts.bad_records;
   if (options_.input.bad_records == nullptr) return;
-  options_.input.bad_records->add({.source = type.name, .line = 1, .offset = 0, .cause = "the program had ended when it took this record", .raw = line.substr(0, line.find('\n'))});
+  options_.input.bad_records->add({.source = type.name,
+                                   .line = 1,
+                                   .offset = 0,
+                                   .cause = "the record was skipped because the pipeline failed while processing it",
+                                   .raw = line.substr(0, line.find('\n'))});
 }
 
 void Intake::note_taking(const JournalRecord& record, bool is_alone) {

@@ -70,9 +70,9 @@ Result<void> Intake::keep() {
     news_.push_back(
         lacks_room
             ? fmt::format(
-                  "the disk has no room for more of the journal in {}: no message is taken until somebody makes some",
+                  "no disk space left for the journal in {}; ingestion is paused. Hint: free disk space to resume",
                   options_.journal->where())
-            : std::string("the journal has room again"));
+            : std::string("the journal has free space again"));
   }
   return kept_.empty() ? Result<void>() : sync();
 }
@@ -149,7 +149,7 @@ Result<void> Intake::record(std::uint8_t kind, std::string_view bytes) {
   VARPULIS_TRY(const std::optional<std::uint64_t> appended, options_.recording->append(kind, bytes));
   if (!appended) {
     const MutexLock lock(mutex_);
-    news_.push_back("there is no room for more of the recording: it ends here, and the program goes on");
+    news_.push_back("no space left for the recording; recording has stopped, and the pipeline continues");
     options_.recording = nullptr;
     return {};
   }

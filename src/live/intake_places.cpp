@@ -70,7 +70,8 @@ Result<bool> Intake::resume(const std::vector<codec::InputPlace>& places, codec:
       source_places_[source_of(front)] = place.verdict;
     } else if (front.starts_with(lines_place)) {
       if (!place.verdict.ends_with('\n'))
-        return Error(ErrorCode::invalid_data, "messages in the checkpoint are damaged");
+        return Error(ErrorCode::invalid_data,
+                     "the messages in the checkpoint are corrupt. Hint: restore the state from a backup");
       front.remove_prefix(lines_place.size());
       const auto time = static_cast<std::int64_t>(place.bytes);
       add_lines(*types_[type_of_key(std::string(front))], place.verdict, EventTime{time}, EventTime{std::max(time, static_cast<std::int64_t>(place.events))});
@@ -84,7 +85,11 @@ Result<bool> Intake::resume(const std::vector<codec::InputPlace>& places, codec:
       resumption.other_inputs.emplace_back("the program's connectors");
     }
   }
-  if (was_kept && number_ > 0 && options_.journal == nullptr) return lacking(fmt::format("the newest checkpoint has seen {} entries of the journal, which is not there any more", number_));
+  if (was_kept && number_ > 0 && options_.journal == nullptr)
+    return lacking(
+        fmt::format("the latest checkpoint covers {} journal entries, but "
+                    "the journal no longer exists",
+                    number_));
   // Now, while nothing has been taken back of what the missing events set off.
   VARPULIS_CHECK(begin());
   resumption.comes_again = was_kept ? repairs == options_.repairs : all_can_be_read_again();

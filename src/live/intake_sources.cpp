@@ -17,9 +17,8 @@ Result<void> Intake::begin_new_messages() {
   has_started_ = true;
   if (strangers_ > 0) {
     const MutexLock lock(mutex_);
-    news_.push_back(fmt::format(
-        "{} messages in the journal are of connectors that the program does not have any more, and were passed over",
-        strangers_));
+    news_.push_back(
+        fmt::format("skipped {} journal messages from connectors that were removed from the program", strangers_));
   }
   return start();
 }
@@ -32,7 +31,11 @@ Result<void> Intake::start() {
     const MutexLock lock(mutex_);
     arrivals_.go_on_from(last_arrival_, clock_.now());
     if (const std::int64_t date = clock_.date(); last_arrival_ > date + Calendar::believed_after) {
-      news_.push_back(fmt::format("earlier messages came {} ahead of this machine's clock: times of arrival never go back, and stay ahead of it", rough_duration(last_arrival_ - date)));
+      news_.push_back(
+          fmt::format("earlier messages have arrival times {} ahead of the system clock; arrival times never decrease, "
+                      "so they remain "
+                      "ahead. Hint: check the host's time synchronization",
+                      rough_duration(last_arrival_ - date)));
     }
     open_sources_ = origins_.size();
   }
@@ -41,7 +44,7 @@ Result<void> Intake::start() {
     Result<void> started = start_source(*origin, places);
     if (started) continue;
     close_sources();
-    return std::move(started).error().during(fmt::format("opening the connector {}", origin->connector));
+    return std::move(started).error().during(fmt::format("opening connector {}", origin->connector));
   }
   sources_run_ = true;
   silent_since_.reset();
@@ -76,8 +79,9 @@ Result<void> Intake::start_source(Origin& origin, const SourcePlaces& all) {
     return !place.text.empty() && message.find(fmt::format("`{}`", place.text)) != std::string::npos;
   };
   if (std::ranges::none_of(places, is_named)) return started;
-  return Error(started.error().code(),
-               message + ": if it read something else before, give the connector another name, and it begins anew");
+  return Error(
+      started.error().code(),
+      message + ". Hint: if the connector previously read another source, rename the connector to reset its offset");
 }
 
 /// What they gave and the journal does not have yet is dropped where it comes again: they cannot be told any more that it is safe.

@@ -12,7 +12,7 @@ std::string late_event_text(const data::Rows& rows, std::size_t i, EventTime wat
   const EventTime time = rows.time(i);
   const auto behind = static_cast<std::uint64_t>(watermark.ns) - static_cast<std::uint64_t>(time.ns);
   const data::Value fields = data::Value::map(data::row_as_map(*rows.batch, rows.row(i)));
-  return fmt::format("{} {} of {} is late, {} behind the watermark", rows.type_of(i),
+  return fmt::format("{} {} at {} is late, {} behind the watermark", rows.type_of(i),
                      codec::excerpt(data::display(fields)), format_time(time),
                      data::display(data::Value::duration(time < watermark ? behind : 0)));
 }
@@ -42,8 +42,8 @@ std::vector<std::string> LateEvents::take_notes(const Origin& origin) {
       std::string text = fmt::format("{}: {}", name, event.text);
       if (const std::string from = origin(event.position); !from.empty()) text += "; " + from;
       if (const std::uint64_t more = std::exchange(stream.untold_before, 0); more > 0)
-        text += fmt::format("; {} more were late since the last such note", more);
-      if (++stream.told == told_max) text += "; the next ones are only counted for now";
+        text += fmt::format("; {} more were late since the previous report", more);
+      if (++stream.told == told_max) text += "; further late events are only counted for now";
       all.push_back({.position = event.position, .text = std::move(text)});
     }
   }

@@ -33,7 +33,9 @@ std::string columns_of(const catalog::ConnectorSettings& settings) {
   return header;
 }
 
-Error wrong(const catalog::ConnectorSettings& settings, std::string_view why) { return Error(ErrorCode::invalid_argument, fmt::format("the connector {}: {}", settings.connector, why)); }
+Error wrong(const catalog::ConnectorSettings& settings, std::string_view why) {
+  return Error(ErrorCode::invalid_argument, fmt::format("connector {}: {}", settings.connector, why));
+}
 
 constexpr char parsed_mark = '\x03';  // begins a line that holds the offset of a parsed record
 
@@ -118,7 +120,7 @@ Result<void> use_record_parameters(const catalog::ConnectorSettings& subscriptio
   const std::string records = text_of(subscription, "records");
   if (records.empty()) return {};
   if (!format.supports(codec::FormatOption::records))
-    return wrong(subscription, fmt::format("`records` does not apply to the format {}. It needs {}", format.name,
+    return wrong(subscription, fmt::format("`records` does not apply to the format {}. Set `format` to {}", format.name,
                                            formats_with(*subscription.formats, codec::FormatOption::records)));
   Result<codec::RecordPath> path = codec::RecordPath::parse(records);
   if (!path) return wrong(subscription, path.error().message());
@@ -150,7 +152,9 @@ Result<std::shared_ptr<const MessageReading>> MessageReading::of(const catalog::
   reading->format =
       format.empty() ? &codec::json_format() : subscription.formats->find(format, codec::FormatUse::source);
   if (reading->format == nullptr)
-    return wrong(subscription, fmt::format("there is no format `{}` of messages", format));
+    return wrong(subscription,
+                 fmt::format("unknown message format `{}`. Hint: use {}", format,
+                             codec::alternatives_text(subscription.formats->names(codec::FormatUse::source))));
   reading->words = {.columns = columns_of(subscription),
                     .decimal = text_of(subscription, "decimal") == "comma" ? ',' : '.'};
   VARPULIS_CHECK(use_record_parameters(subscription, *reading));

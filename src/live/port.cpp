@@ -6,7 +6,7 @@
 namespace varpulis::live {
 
 std::string trouble_of(const SinkStatistics& sink) {
-  if (!sink.is_failing || sink.state.empty()) return "it does not answer";
+  if (!sink.is_failing || sink.state.empty()) return "the destination is not responding";
   return sink.state.substr(0, sink.state.find(catalog::retry_separator));
 }
 
@@ -54,8 +54,8 @@ void RefusedRows::hand_over(std::string_view connector, std::string_view target,
 
 std::string RefusedRows::why() const {
   std::string text = cause_;
-  if (kept_ == count_) text += fmt::format("; kept in {}", path_);
-  else if (kept_ > 0) text += fmt::format("; {} kept in {}", kept_, path_);
+  if (kept_ == count_) text += fmt::format("; stored in {}", path_);
+  else if (kept_ > 0) text += fmt::format("; {} stored in {}", kept_, path_);
   return text;
 }
 

@@ -79,7 +79,9 @@ Result<ProgramFiles> ProgramFiles::with_secrets_of(const ProgramFiles& other, co
       }
       const auto found = known.find(piece.cleaned);
       if (found == known.end()) {
-        return Error(ErrorCode::not_found, fmt::format("its secrets are not kept, and `{}` is another one now", piece.cleaned.substr(0, piece.cleaned.find('\n'))));
+        return Error(ErrorCode::not_found,
+                     fmt::format("secrets are not stored with the previous program version, and `{}` has changed",
+                                 piece.cleaned.substr(0, piece.cleaned.find('\n'))));
       }
       text += found->second;
       if (!text.ends_with('\n')) text += '\n';
@@ -96,7 +98,7 @@ std::string ProgramFiles::packed() const {
 }
 
 Result<ProgramFiles> ProgramFiles::unpacked(std::string_view packed) {
-  const Error damaged(ErrorCode::invalid_data, "it is damaged, or a newer release wrote it");
+  const Error damaged(ErrorCode::invalid_data, "the saved program is corrupt or was written by a newer release");
   if (!packed.starts_with(packed_heading)) return damaged;
   packed.remove_prefix(packed_heading.size());
   ProgramFiles kept;

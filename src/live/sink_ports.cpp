@@ -79,14 +79,14 @@ Result<void> SinkPort::deliver() {
   for (;;) {
     VARPULIS_TRY(const bool is_done, settle());
     if (is_done) return {};
-    const std::string_view cause = retry_at_ ? std::string_view(retry_cause_) : "it has not stored all rows yet";
+    const std::string_view cause =
+        retry_at_ ? std::string_view(retry_cause_) : "the destination has not acknowledged all rows yet";
     tell_wait(cause);
     if (!on_the_way_.empty() && !retry_at_) delay_ = std::min(delay_, delay_on_the_way_max);
     if (!clock_.wait_until(retry_at_.value_or(clock_.now() + delay_))) {
       const std::string state = sink_->state();
-      failure_ =
-          Error(ErrorCode::cancelled, fmt::format("the connector {} was not ready when the program was stopped: {}",
-                                                  connector_, state.empty() ? cause : std::string_view(state)));
+      failure_ = Error(ErrorCode::cancelled, fmt::format("connector {} was not ready when the pipeline was stopped: {}",
+                                                         connector_, state.empty() ? cause : std::string_view(state)));
       return *failure_;
     }
     if (!retry_at_) delay_ = std::min(delay_ * 2, delay_max);
@@ -137,7 +137,7 @@ void SinkPort::note_refusals() {
 }
 
 void SinkPort::end_wait() {
-  if (std::exchange(has_told_, false)) host_.tell(fmt::format("{}: goes on", connector_));
+  if (std::exchange(has_told_, false)) host_.tell(fmt::format("{}: the pipeline has resumed", connector_));
   waiting_since_ = 0;
   delay_ = delay_first;
 }
@@ -182,14 +182,14 @@ void SinkPort::tell_failing() {
   if (on_the_way_.empty() || sink_->health().failures == failures_before_) {
     failing_since_.reset();
     if (std::exchange(has_told_failing_, false) && !has_told_)
-      host_.tell(fmt::format("{}: rows arrive again", connector_));
+      host_.tell(fmt::format("{}: delivery has resumed", connector_));
     return;
   }
   if (!failing_since_) failing_since_ = clock_.now();
   if (has_told_failing_ || has_told_ || !host_.tell || clock_.now() - *failing_since_ < trouble_told_after) return;
   has_told_failing_ = true;
   host_.tell(
-      fmt::format("{}: rows do not arrive; they are held, and the program goes on while there is room for more: {}",
+      fmt::format("{}: delivery is failing; rows are buffered, and the pipeline continues until the buffer is full: {}",
                   connector_, sink_->state()));
 }
 
@@ -199,12 +199,13 @@ void SinkPort::tell_wait(std::string_view cause) {
   if (waiting_since_ == 0) waiting_since_ = clock_.now();
   if (has_told_ || !host_.tell || clock_.now() - waiting_since_ < trouble_told_after) return;
   has_told_ = true;
-  host_.tell(fmt::format("{}: the program waits until it takes rows: {}", connector_, cause));
+  host_.tell(fmt::format("{}: the pipeline is blocked until the sink accepts rows: {}", connector_, cause));
 }
 
 std::vector<std::string> SinkPort::losses() const {
   if (refused_.count() == 0) return {};
-  return {fmt::format("{} {} refused by the connector {}: {}", refused_.count(), refused_.count() == 1 ? "row was" : "rows were", connector_, refused_.why())};
+  return {fmt::format("{} {} rejected by connector {}: {}", refused_.count(),
+                      refused_.count() == 1 ? "row was" : "rows were", connector_, refused_.why())};
 }
 
 void SinkPort::hand_over_refused(std::string_view target, codec::DeadLetters* file) {
@@ -240,7 +241,11 @@ Result<SinkPorts> SinkPorts::open(const plan::Plan& plan, const catalog::Catalog
   for (const sema::BoundSink& sink : plan.sinks) {
     const catalog::ConnectorDescriptor* const type = catalog.connector(sink.type);
     if (type == nullptr || type->sinks == nullptr) {
-      return Error(ErrorCode::unsupported, fmt::format("the connector {} is of type {}, which this release cannot open", sink.connector, sink.type));
+      return Error(
+          ErrorCode::unsupported,
+          fmt::format("connector {} has type {}, which this release cannot use as a sink. Hint: choose another "
+                      "connector type",
+                      sink.connector, sink.type));
     }
     const catalog::ConnectorSettings settings{
         .connector = sink.connector, .type = sink.type, .parameters = sink.parameters, .formats = &catalog.formats()};
@@ -404,7 +409,7 @@ std::vector<OutputPlace> SinkPorts::unsent() {
 void SinkPorts::take_up(const std::vector<OutputPlace>& unsent) {
   for (const OutputPlace& rows : unsent) {
     if (!rows.sink.starts_with(unsent_mark)) continue;
-    constexpr std::string_view cause = "it waited for a connector that the program does not have any more";
+    constexpr std::string_view cause = "the connector was removed from the program before delivery";
     const bool is_awaited = rows.sink.starts_with(unsent_rows_mark);
     const std::size_t target = is_awaited ? rows.sink.find('\n') + 1 : unsent_mark.size();
     if (Port* const port = find_stored(std::string_view(rows.sink).substr(target))) port->take_up(rows.text);
@@ -419,7 +424,9 @@ std::vector<SinkPorts::Undelivered> SinkPorts::undelivered(bool is_kept) {
     const SinkStatistics now = each.port->statistics();
     if (now.waiting == 0) continue;
     const bool is_one = now.waiting == 1;
-    const std::string_view fate = !is_kept ? "lost, since no state is kept" : is_one ? "kept, and the next start sends it" : "kept, and the next start sends them";
+    const std::string_view fate = !is_kept ? "lost, because state is not persisted"
+                                  : is_one ? "saved for delivery on the next start"
+                                           : "saved for delivery on the next start";
     all.push_back({.text = fmt::format("{} {} not reached the sink {} and {} {}: {}", now.waiting,
                                        is_one ? "row has" : "rows have", each.connector, is_one ? "is" : "are", fate,
                                        trouble_of(now)),
@@ -431,7 +438,8 @@ std::vector<SinkPorts::Undelivered> SinkPorts::undelivered(bool is_kept) {
 void SinkPorts::give_up(bool is_kept) {
   for (const Named& each : ports_) {
     each.port->give_up(is_kept && !each.target.empty());
-    if (each.former && !is_kept) leave_unsent(each.connector, each.mark, each.port->unsent(), "the program ended before it arrived");
+    if (each.former && !is_kept)
+      leave_unsent(each.connector, each.mark, each.port->unsent(), "the pipeline stopped before delivery");
   }
 }
 
@@ -466,7 +474,9 @@ std::vector<std::string> SinkPorts::losses() const {
     for (std::string& line : each.port->losses()) lines.push_back(std::move(line));
   }
   for (const Left& each : left_) {
-    lines.push_back(fmt::format("{} {} not reach {} as it was before the program changed: {}", each.rows.count(), each.rows.count() == 1 ? "row did" : "rows did", each.connector, each.rows.why()));
+    lines.push_back(fmt::format("{} {} not reach the destination that {} had before the program update: {}",
+                                each.rows.count(), each.rows.count() == 1 ? "row did" : "rows did", each.connector,
+                                each.rows.why()));
   }
   if (orphans_.count() > 0) lines.push_back(fmt::format("{} {} not sent: {}", orphans_.count(), orphans_.count() == 1 ? "alert was" : "alerts were", orphans_.why()));
   return lines;

@@ -12,7 +12,8 @@ namespace {
 
 std::string repair_remedy(const std::string& folder) {
   return fmt::format(
-      ". Put back a copy of {}; or `varpulis state repair {} --accept-loss` says what is lost, and the program goes on "
+      ". Hint: restore {} from a backup, or run `varpulis state repair {} --accept-loss`, which reports what is lost "
+      "and lets the pipeline resume "
       "with the rest",
       folder, folder);
 }
@@ -57,13 +58,13 @@ Result<void> StateFolder::take_folder() {
   std::error_code error;
   std::filesystem::create_directories(folder, error);
   if (error && is_live)
-    return Error(ErrorCode::io, fmt::format("cannot make the folder {}: {}: choose another one for the state", folder,
-                                            error.message()));
+    return Error(ErrorCode::io, fmt::format("cannot create state directory {}: {}. Hint: choose another directory",
+                                            folder, error.message()));
   if (const std::error_code denied = os::check_permission(folder, os::Permission::all)) {
     if (!is_live) return {};  // what it has can be read, perhaps
-    return Error(
-        ErrorCode::permission_denied,
-        fmt::format("cannot use the folder {}: {}: the program has to read and write there", folder, denied.message()));
+    return Error(ErrorCode::permission_denied,
+                 fmt::format("cannot use state directory {}: {}. Hint: grant this user read and write access", folder,
+                             denied.message()));
   }
   Result<journal::Disk::Locked> locked = disk_->lock(folder + "/lock");
   if (!locked) return is_live ? Result<void>(locked.error()) : Result<void>();
@@ -71,11 +72,14 @@ Result<void> StateFolder::take_folder() {
   if (lock_) return {};
   const std::string holder = locked->holder == 0 ? "another process" : fmt::format("process {}", locked->holder);
   if (is_live)
-    return Error(ErrorCode::unavailable,
-                 fmt::format("{} is in use by {}: stop that first, or choose another folder", folder, holder));
-  options_.tell(Severity::warning, fmt::format("{} is also in use by {}, and each goes on from the other's "
-                                               "checkpoints: give each a folder of its own",
-                                               folder, holder));
+    return Error(
+        ErrorCode::unavailable,
+        fmt::format("{} is in use by {}. Hint: stop that process, or choose another directory", folder, holder));
+  options_.tell(
+      Severity::warning,
+      fmt::format("{} is also in use by {}, so each process may resume from the other's checkpoints. Hint: use a "
+                  "separate directory for each",
+                  folder, holder));
   return {};
 }
 
@@ -89,9 +93,11 @@ Result<void> StateFolder::open_journal(Clock& clock) {
   syncs_ = std::make_unique<journal::SyncThread>(*journal_, options_.sync_interval);
   entries_ = journal::SharedJournal(*journal_, syncs_.get()).take(journal_program);
   if (const std::uint64_t cut = journal_->opened().cut_bytes; cut > 0) {
-    options_.tell(Severity::note, fmt::format("the last {} bytes of the journal in {} were not complete and are cut "
-                                              "off; the other side was not told that they are safe",
-                                              grouped(cut), folder));
+    options_.tell(
+        Severity::note,
+        fmt::format("truncated an incomplete write of {} bytes at the end of the journal in {}; the data had not been "
+                    "acknowledged to the source",
+                    grouped(cut), folder));
   }
   return {};
 }
@@ -101,17 +107,17 @@ Result<void> StateFolder::look_back() {
   if (!past_.note || past_.note->signal == 0) return {};
   const std::string signal = os::termination_name(past_.note->signal);
   if (past_.ends_again) {
-    const std::string record = past_.record.empty() ? fmt::format("entry {} of the journal", past_.note->first)
+    const std::string record = past_.record.empty() ? fmt::format("journal entry {}", past_.note->first)
                                                     : fmt::format("the record `{}`", past_.record);
     return Error(ErrorCode::invalid_data,
-                 fmt::format("the program crashed ({}) whenever it took {}. `varpulis state skip {}` makes that a bad "
-                             "record, and the program goes on behind it; a changed program, or another release, tries "
-                             "it again",
+                 fmt::format("the pipeline crashed repeatedly ({}) while processing {}. Hint: run `varpulis state skip "
+                             "{}` to mark it as a bad "
+                             "record and resume after it. A changed program or another release retries the record",
                              signal, record, options_.folder));
   }
-  options_.tell(Severity::note, fmt::format("the program had crashed ({}); what it was taking then is taken one by "
-                                            "one, to find out which record it was",
-                                            signal));
+  options_.tell(
+      Severity::note,
+      fmt::format("the previous run crashed ({}); replaying its last records one at a time to find the cause", signal));
   return {};
 }
 
@@ -132,7 +138,8 @@ std::optional<CrashNote> StateFolder::crash_note(const Instance& instance) const
 Error StateFolder::with_remedy(Error error, const Intake& intake) const {
   const std::string& folder = options_.folder;
   if (error.code() == ErrorCode::limit_exceeded)
-    return {error.code(), error.message() + ". Make room there; the next start goes on where the newest checkpoint is"};
+    return {error.code(),
+            error.message() + ". Hint: free disk space; the next start resumes from the latest checkpoint"};
   if (intake.lacks_entries()) return {error.code(), error.message() + repair_remedy(folder)};
   if (!intake.refused() || !entries_) return error;
   const JournalRecord& record = *intake.refused();
@@ -143,9 +150,11 @@ Error StateFolder::with_remedy(Error error, const Intake& intake) const {
                       .signal = 0,
                       .program = mark_};
   if (const Result<void> written = write_stop_note(folder, note); !written) return error;
-  return {error.code(),
-          fmt::format("{}; it comes again with the next start, unless `varpulis state skip {}` makes it a bad record",
-                      error.message(), folder)};
+  return {
+      error.code(),
+      fmt::format(
+          "{}. Hint: the record is replayed on the next start; run `varpulis state skip {}` to skip it as a bad record",
+          error.message(), folder)};
 }
 
 }  // namespace varpulis::live

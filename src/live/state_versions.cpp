@@ -18,23 +18,26 @@ Result<void> StateFolder::begin_version(const ProgramFiles& version, const catal
 
   const auto compile = [&]() -> Result<std::shared_ptr<const plan::Plan>> {
     if (!kept) return kept.error();
-    if (past_.note) return Error(ErrorCode::unavailable, "as it was, it had ended at that");
+    if (past_.note) return Error(ErrorCode::unavailable, "the previous version failed on that input");
     VARPULIS_TRY(const ProgramFiles complete, (*kept)->with_secrets_of(version, catalog));
     mark_ = complete.mark(options_.release);
     Result<std::shared_ptr<const plan::Plan>> plan = earlier.compile(complete);
     if (plan) return plan;
-    return Error(plan.error().code(), "as it was, it cannot be run any more: " + plan.error().message());
+    return Error(plan.error().code(), "the previous version no longer compiles: " + plan.error().message());
   };
   const std::string& name = version.files.front().name;
   const Result<std::shared_ptr<const plan::Plan>> plan = compile();
   if (!plan) {
-    options_.tell(Severity::note, fmt::format("{} has changed, and takes as it is now what had come before: {}", name,
-                                              plan.error().message()));
+    options_.tell(Severity::note,
+                  fmt::format("{} has changed, and the new version processes the pending journal entries: {}", name,
+                              plan.error().message()));
     return keep_version(version, catalog);
   }
-  options_.tell(Severity::note, fmt::format("{} has changed: what had come before is taken first, by the program as it "
-                                            "was. Without the file {} it is taken by the one of now",
-                                            name, version_path()));
+  options_.tell(
+      Severity::note,
+      fmt::format("{} has changed; the previous version processes the pending journal entries first. To use the new "
+                  "version for such entries, delete {} before starting",
+                  name, version_path()));
   VARPULIS_TRY(const bool is_done, earlier.run(*plan));
   return is_done ? keep_version(version, catalog) : Result<void>();
 }

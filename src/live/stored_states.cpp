@@ -60,7 +60,9 @@ Result<std::vector<StoredState>> stored_states(const std::string& path) {
     }
     std::ranges::sort(files);
   }
-  if (files.empty()) return Error(ErrorCode::not_found, fmt::format("there is no checkpoint in {}; `run --checkpoint-dir {}` writes some", path, path));
+  if (files.empty())
+    return Error(ErrorCode::not_found,
+                 fmt::format("no checkpoint found in {}. Hint: create one with `run --checkpoint-dir {}`", path, path));
   std::vector<StoredState> states;
   for (const std::string& file : files) {
     VARPULIS_TRY(states.emplace_back(), read(file));
