@@ -153,11 +153,11 @@ class Client::Work final : public net::Connection::Events,
     is_open_ = false;
     timer_->start(connect_limit_, [this] {
       const double seconds = std::chrono::duration<double>(connect_limit_).count();
-      lose(is_open_ ? fmt::format("{} accepts connections, but has not answered within {:g} s: is it an MQTT broker?",
+      lose(is_open_ ? fmt::format("{} accepted the connection but did not respond within {:g} s. Hint: check that this "
+                                  "is the port of an MQTT broker",
                                   address_.text(), seconds)
-                    : fmt::format(
-                          "{} has not answered within {:g} s: check the address, and whether a firewall is in between",
-                          address_.text(), seconds));
+                    : fmt::format("{} did not respond within {:g} s. Hint: check the address and firewall rules",
+                                  address_.text(), seconds));
     });
     connection_ = std::make_unique<net::Connection>(loop_, address_, *this);
   }
@@ -213,9 +213,9 @@ class Client::Work final : public net::Connection::Events,
   void closed(const std::string& cause) override { lose(cause); }
   void closed_by_peer(const std::string& cause) override {
     if (const std::string suspicion = session_.suspicion(); !suspicion.empty()) return lose(cause + ": " + suspicion);
-    lose(cause + (is_connected_  ? ": it stops, or another client has come with the same client id"
-                  : address_.tls ? " before it answered: check whether this port is for TLS"
-                                 : " before it answered: check whether this port wants TLS"));
+    lose(cause + (is_connected_  ? ": the broker is shutting down, or another client connected with the same client ID"
+                  : address_.tls ? " before responding. Hint: check whether this port supports TLS"
+                                 : " before responding. Hint: check whether this port requires TLS"));
   }
 
   // Of the session.

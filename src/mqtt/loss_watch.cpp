@@ -6,7 +6,7 @@ namespace {
 // `max_queued_messages` and `max_inflight_messages` as mosquitto 2 comes.
 constexpr std::uint64_t usual_queue = 1'000, usual_in_flight = 20;
 constexpr std::chrono::seconds quiet_time{1}, gathering_time{10};
-constexpr std::string_view remedy = "raise `max_queued_messages` of the broker";
+constexpr std::string_view remedy = "raise `max_queued_messages` on the broker";
 
 }  // namespace
 
@@ -35,10 +35,9 @@ void LossWatch::watch_backlog() {
     if (backlog_ > usual_queue + usual_in_flight || dropped_ > dropped) return;
     if (received_ > before || was_waited_for) return watch_backlog();
     if (backlog_ < usual_queue) return;
-    events_.warned(
-        fmt::format("{} had kept {} messages, which is where mosquitto stops unless it is told otherwise: later ones "
-                    "may be lost; {}",
-                    broker_, backlog_, remedy));
+    events_.warned(fmt::format(
+        "{} had queued {} messages, which is Mosquitto's default limit, so later messages may be lost. Hint: {}",
+        broker_, backlog_, remedy));
   });
 }
 
@@ -47,8 +46,9 @@ void LossWatch::tell_skipped() {
   is_gathering_ = count > 0;
   if (count == 0) return;
   dropped_ += count;
-  events_.warned(fmt::format("{} has dropped {} {} for this client, as its numbering shows, {} since the start: {}",
-                             broker_, count, count == 1 ? "message" : "messages", dropped_, remedy));
+  events_.warned(fmt::format(
+      "{} dropped {} {} for this client, according to gaps in its packet identifiers ({} since startup). Hint: {}",
+      broker_, count, count == 1 ? "message" : "messages", dropped_, remedy));
   if (!gathering_) gathering_.emplace(loop_);
   gathering_->start(gathering_time, [this] { tell_skipped(); });
 }

@@ -68,7 +68,7 @@ class Reader {
   explicit Reader(std::string_view bytes) : rest_(bytes) {}
 
   std::string_view take(std::size_t count) {
-    if (fault_ == nullptr && count > rest_.size()) refuse("ends too early");
+    if (fault_ == nullptr && count > rest_.size()) refuse("is truncated");
     if (fault_ != nullptr) return {};
     const std::string_view taken = rest_.substr(0, count);
     rest_.remove_prefix(count);
@@ -88,19 +88,19 @@ class Reader {
       value |= static_cast<std::uint32_t>(next & 0x7f) << shift;
       if ((next & 0x80) == 0) return value;
     }
-    refuse("has a number of more than four bytes");
+    refuse("has a variable-length integer longer than four bytes");
     return 0;
   }
   std::string_view binary() { return take(two()); }
   std::string_view text() {
     const std::string_view value = binary();
-    if (!is_text(value)) refuse("has a text that is not UTF-8");
+    if (!is_text(value)) refuse("has a string that is not valid UTF-8");
     return value;
   }
   /// Of packets and subscriptions; zero is none.
   std::uint16_t id() {
     const std::uint16_t value = two();
-    if (value == 0) refuse("has the packet identifier 0");
+    if (value == 0) refuse("has the invalid packet identifier 0");
     return value;
   }
 
@@ -128,8 +128,9 @@ class Reader {
       const std::uint8_t id = all.byte();
       const PropertyRule rule = id < property_ids ? property_rules[id] : PropertyRule{};
       if (rule.kind != Kind::unknown && (rule.packets & packet) == 0)
-        all.refuse("has a property that does not belong there");
-      if (rule.kind != Kind::unknown && !rule.can_repeat && (seen >> id & 1U) != 0) all.refuse("has a property twice");
+        all.refuse("has a property that is not allowed in this packet type");
+      if (rule.kind != Kind::unknown && !rule.can_repeat && (seen >> id & 1U) != 0)
+        all.refuse("has a duplicate property");
       seen |= rule.kind == Kind::unknown ? 0 : std::uint64_t{1} << id;
       all.value(rule.kind);
     }
@@ -147,7 +148,7 @@ class Reader {
   /// The packet, if nothing was wrong and nothing is left.
   template <typename Packet>
   Result<Packet> end(PacketType type, Packet packet) {
-    if (!rest_.empty()) refuse("is longer than what it says");
+    if (!rest_.empty()) refuse("has unexpected trailing bytes");
     if (fault_ != nullptr) return Error(ErrorCode::invalid_data, fmt::format("{} {}", name(type), fault_));
     return packet;
   }
@@ -228,14 +229,14 @@ Result<std::optional<Frame>> first_frame(std::string_view bytes) {
   const auto first = static_cast<std::uint8_t>(bytes[0]);
   const auto type = static_cast<PacketType>(first >> 4);
   const std::uint8_t flags = first & 0x0f;
-  if (first >> 4 == 0) return Error(ErrorCode::invalid_data, "a packet has the type 0");
+  if (first >> 4 == 0) return Error(ErrorCode::invalid_data, "invalid packet type 0");
   if (type != PacketType::publish && flags != required_flags(type))
-    return Error(ErrorCode::invalid_data, fmt::format("{} has the flags {}", name(type), flags));
+    return Error(ErrorCode::invalid_data, fmt::format("{} has invalid flags {}", name(type), flags));
   std::size_t length = 0;
   std::size_t header = 1;
   for (int shift = 0;; shift += 7) {
     if (shift == 28)
-      return Error(ErrorCode::invalid_data, fmt::format("{} has a length of more than four bytes", name(type)));
+      return Error(ErrorCode::invalid_data, fmt::format("{} has a length field longer than four bytes", name(type)));
     if (header == bytes.size()) return std::optional<Frame>();
     const auto next = static_cast<std::uint8_t>(bytes[header++]);
     length |= static_cast<std::size_t>(next & 0x7f) << shift;
@@ -291,7 +292,7 @@ Result<int> read_version(const Frame& connect) {
   const std::string_view name = reader.text();
   const int version = reader.byte();
   if (name != protocol || version < 4 || version > 5)
-    return Error(ErrorCode::unsupported, "CONNECT asks for a version other than 3.1.1 and 5");
+    return Error(ErrorCode::unsupported, "CONNECT requests an unsupported version; expected 3.1.1 or 5");
   return version;
 }
 
@@ -303,8 +304,7 @@ Result<Connect> read_connect(const Frame& frame, int version) {
   packet.clean_start = (flags & 0x02) != 0;
   const bool has_will = (flags & 0x04) != 0;
   const auto will_qos = static_cast<std::uint8_t>(flags >> 3 & 3);
-  if ((flags & 0x01) != 0 || will_qos == 3 || (!has_will && (flags & 0x38) != 0))
-    reader.refuse("has flags that the protocol does not know");
+  if ((flags & 0x01) != 0 || will_qos == 3 || (!has_will && (flags & 0x38) != 0)) reader.refuse("has invalid flags");
   packet.keep_alive = reader.two();
   if (version >= 5) packet.properties = reader.properties(in(PacketType::connect));
   packet.client_id = reader.text();
@@ -326,7 +326,7 @@ Result<Connack> read_connack(const Frame& frame, int version) {
   Reader reader(frame.body);
   Connack packet;
   const std::uint8_t flags = reader.byte();
-  if (flags > 1) reader.refuse("has flags that the protocol does not know");
+  if (flags > 1) reader.refuse("has invalid flags");
   packet.session_present = flags == 1;
   packet.reason = reader.byte();
   // A broker that knows version 4 only refuses version 5 in the form of version 4.
@@ -341,7 +341,7 @@ Result<Publish> read_publish(const Frame& frame, int version) {
   packet.retain = (frame.flags & 1) != 0;
   packet.qos = frame.flags >> 1 & 3;
   packet.repeated = (frame.flags & 8) != 0;
-  if (packet.qos == 3) reader.refuse("has the QoS 3");
+  if (packet.qos == 3) reader.refuse("has the invalid QoS 3");
   packet.topic = reader.text();
   if (packet.topic.find_first_of("+#") != std::string_view::npos) reader.refuse("has a topic with a wildcard");
   if (packet.qos > 0) packet.id = reader.id();
@@ -367,8 +367,7 @@ Result<Subscribe> read_subscribe(const Frame& frame, int version) {
   do {
     const std::string_view filter = reader.text();
     const std::uint8_t options = reader.byte();
-    if ((options & 3) == 3 || options >= (version >= 5 ? 0x30 : 4))
-      reader.refuse("has options that the protocol does not know");
+    if ((options & 3) == 3 || options >= (version >= 5 ? 0x30 : 4)) reader.refuse("has invalid subscription options");
     packet.filters.push_back({filter, options});
   } while (!reader.is_at_end());
   return reader.end(frame.type, std::move(packet));
@@ -390,7 +389,7 @@ Result<Answers> read_answers(const Frame& frame, int version) {
   if (version >= 5) packet.properties = reader.properties(in(frame.type));
   packet.reasons = reader.take(reader.rest().size());
   if (packet.reasons.empty() != (version < 5 && frame.type == PacketType::unsuback))
-    reader.refuse("has not one answer for each filter");
+    reader.refuse("does not have one reason code per filter");
   return reader.end(frame.type, packet);
 }
 

@@ -30,7 +30,9 @@ Publication make_publication(std::string_view topic, std::string_view payload, s
   if (const Result<void> checked = check_topic(topic); !checked) return refused(checked.error().message());
   const std::size_t head = 2 + topic.size() + (qos > 0 ? 2 : 0) + (version >= 5 ? 1 : 0);
   if (payload.size() > body_bytes_max - head)
-    return refused(fmt::format("a payload of {} bytes is more than MQTT can carry", payload.size()));
+    return refused(
+        fmt::format("a payload of {} bytes exceeds the MQTT packet size limit. Hint: emit fewer or smaller fields",
+                    payload.size()));
   write(made.packet, Publish{.topic = topic, .payload = payload, .qos = qos, .retain = retain}, version);
   made.id_place = header_bytes(head + payload.size()) + 2 + topic.size();
   return made;
@@ -70,9 +72,9 @@ std::string Publications::suspicion() const {
   const Result<std::optional<Frame>> frame = first_frame(packet);
   const Result<Publish> publish = read_publish(**frame, version_);
   return fmt::format(
-      "it does so whenever a message of {} bytes to '{}' comes: check whether it takes that size, and whether this "
-      "user "
-      "may publish there",
+      "this happens whenever a message of {} bytes is published to '{}'. Hint: check the broker's size limit and this "
+      "user's permission to "
+      "publish to the topic",
       publish->payload.size(), publish->topic);
 }
 
@@ -142,8 +144,8 @@ void Publications::take(PacketType type, const Acknowledgement& packet, std::str
                                          : publication->qos == (type == PacketType::puback ? 1 : 2)) {
     if (is_refused && type != PacketType::pubcomp) {
       const std::optional<std::string_view> words = packet.properties.text(PropertyId::reason);
-      refuse(number,
-             fmt::format("the broker does not take it: {}", words ? std::string(*words) : reason_text(packet.reason)));
+      refuse(number, fmt::format("the broker rejected the message: {}",
+                                 words ? std::string(*words) : reason_text(packet.reason)));
     } else {
       finish(*publication);
     }
@@ -155,12 +157,14 @@ std::size_t Publications::place(std::uint16_t id) const { return (id + std::size
 
 std::string Publications::obstacle(const Publication& publication) const {
   if (publication.packet.size() > limits_.packet_bytes_max) {
-    return fmt::format("with {} bytes it is longer than the {} that the broker takes", publication.packet.size(),
-                       limits_.packet_bytes_max);
+    return fmt::format(
+        "a packet of {} bytes exceeds the broker's limit of {}. Hint: raise the limit, or emit smaller rows",
+        publication.packet.size(), limits_.packet_bytes_max);
   }
   if (publication.qos > limits_.qos_max)
-    return fmt::format("the broker does not take QoS {}: publish with {}", publication.qos, limits_.qos_max);
-  if (publication.retain && !limits_.can_retain) return "the broker does not retain messages";
+    return fmt::format("the broker does not support QoS {}. Hint: set `qos: {}`", publication.qos, limits_.qos_max);
+  if (publication.retain && !limits_.can_retain)
+    return "the broker does not support retained messages. Hint: remove `retain`";
   return {};
 }
 

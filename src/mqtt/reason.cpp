@@ -4,42 +4,42 @@ namespace varpulis::mqtt {
 
 std::string reason_text(std::uint8_t reason) {
   switch (reason) {
-    case 0x80: return "it gives no reason";
-    case 0x81: return "a packet is malformed";
-    case 0x82: return "a packet breaks the protocol";
-    case 0x83: return "it does not do that";
-    case 0x84: return "it does not speak this version of MQTT";
-    case 0x85: return "the client id is not accepted";
-    case 0x86: return "user name or password is wrong";
-    case 0x87: return "that is not allowed";
-    case 0x88: return "it is not available";
-    case 0x89: return "it is busy";
+    case 0x80: return "unspecified error";
+    case 0x81: return "malformed packet";
+    case 0x82: return "protocol error";
+    case 0x83: return "implementation-specific error";
+    case 0x84: return "unsupported protocol version";
+    case 0x85: return "invalid client ID";
+    case 0x86: return "bad user name or password";
+    case 0x87: return "not authorized";
+    case 0x88: return "server unavailable";
+    case 0x89: return "server busy";
     case 0x8a: return "this client is banned";
-    case 0x8b: return "it is being shut down";
-    case 0x8c: return "it does not know this way to log in";
-    case 0x8d: return "it heard nothing within the keep-alive time";
-    case 0x8e: return "another client has connected with the same client id: each needs its own";
-    case 0x8f: return "the topic filter is not accepted";
-    case 0x90: return "the topic is not accepted";
+    case 0x8b: return "server shutting down";
+    case 0x8c: return "unsupported authentication method";
+    case 0x8d: return "keep-alive timeout";
+    case 0x8e: return "session taken over by another client with the same client ID; use a unique `client_id`";
+    case 0x8f: return "invalid topic filter";
+    case 0x90: return "invalid topic name";
     case 0x91: return "the packet identifier is in use";
     case 0x92: return "the packet identifier is unknown";
-    case 0x93: return "too many messages are unacknowledged";
-    case 0x94: return "the topic alias is not accepted";
+    case 0x93: return "too many unacknowledged messages";
+    case 0x94: return "invalid topic alias";
     case 0x95: return "the packet is too large";
-    case 0x96: return "too much is sent";
-    case 0x97: return "a quota is used up";
-    case 0x98: return "its administrator ended it";
-    case 0x99: return "the payload is not of the format that was named";
-    case 0x9a: return "it does not retain messages";
-    case 0x9b: return "it does not offer this QoS";
-    case 0x9c: return "another server is to be used for now";
+    case 0x96: return "message rate too high";
+    case 0x97: return "quota exceeded";
+    case 0x98: return "disconnected by an administrator";
+    case 0x99: return "invalid payload format";
+    case 0x9a: return "retained messages not supported";
+    case 0x9b: return "QoS not supported";
+    case 0x9c: return "temporarily use another server";
     case 0x9d: return "the server has moved";
-    case 0x9e: return "it does not offer shared subscriptions";
-    case 0x9f: return "there are too many connections in a short time";
-    case 0xa0: return "the time for this connection is over";
-    case 0xa1: return "it does not offer subscription identifiers";
-    case 0xa2: return "it does not offer wildcards in subscriptions";
-    default: return fmt::format("reason {:#04x}", reason);
+    case 0x9e: return "shared subscriptions not supported";
+    case 0x9f: return "connection rate exceeded";
+    case 0xa0: return "maximum connection time exceeded";
+    case 0xa1: return "subscription identifiers not supported";
+    case 0xa2: return "wildcard subscriptions not supported";
+    default: return fmt::format("reason code {:#04x}", reason);
   }
 }
 

@@ -22,7 +22,10 @@ constexpr std::size_t identifiers = 65'536;
 constexpr std::size_t answer_bytes_max = 1024 * 1024;
 
 Error broken(std::string_view server, std::string_view what) {
-  return Error(ErrorCode::invalid_data, fmt::format("{} breaks the protocol: {}", server, what));
+  return Error(
+      ErrorCode::invalid_data,
+      fmt::format("{} violated the MQTT protocol: {}. Hint: check the broker's log and the connector's `version`",
+                  server, what));
 }
 
 /// With what the broker says itself, if it does.
@@ -103,7 +106,7 @@ Result<std::size_t> Session::receive(std::string_view bytes) {
       is_message_next_ = false;
       if (Result<void> done = take(**frame); !done) fault = std::move(done).error();
       if (answers_.size() > answer_bytes_max || completions_.size() > identifiers)
-        fault = broken(server_, "it asks without end, and does not read the answers");
+        fault = broken(server_, "the broker keeps sending packets without reading the acknowledgments");
     }
   }
   hand_over();
@@ -152,20 +155,19 @@ Result<void> Session::take(const Frame& frame) {
       else publications_.take(frame.type, *packet, answers_);
       return {};
     }
-    case PacketType::connack: return is_accepted_ ? broken(server_, "CONNACK comes twice") : take_connack(frame);
+    case PacketType::connack: return is_accepted_ ? broken(server_, "duplicate CONNACK") : take_connack(frame);
     case PacketType::suback: return take_suback(frame);
     case PacketType::pingresp: return {};
     case PacketType::disconnect:
       if (version >= 5) {
         const Result<Notice> packet = read_notice(frame, version);
         if (!packet) return broken(server_, packet.error().message());
-        return Error(
-            ErrorCode::unavailable,
-            fmt::format("{} ended the connection: {}", server_,
-                        packet->reason == 0 ? "it gives no reason" : words(packet->reason, packet->properties)));
+        return Error(ErrorCode::unavailable,
+                     fmt::format("{} closed the connection: {}", server_,
+                                 packet->reason == 0 ? "no reason given" : words(packet->reason, packet->properties)));
       }
       [[fallthrough]];
-    default: return broken(server_, fmt::format("it sends {}", name(frame.type)));
+    default: return broken(server_, fmt::format("unexpected {} packet", name(frame.type)));
   }
 }
 
@@ -174,7 +176,7 @@ Result<void> Session::take_connack(const Frame& frame) {
   if (!packet) return broken(server_, packet.error().message());
   if (packet->reason != 0) return refused(*packet);
   if (packet->session_present && !options_.keeps_session)
-    return broken(server_, "it knows a session that we asked it to forget");
+    return broken(server_, "the broker resumed a session although a clean session was requested");
   is_accepted_ = true;
   session_present_ = packet->session_present;
   const Properties& properties = packet->properties;
@@ -188,7 +190,10 @@ Result<void> Session::take_connack(const Frame& frame) {
   if (const auto seconds = properties.number(PropertyId::session_expiry);
       seconds && *seconds != for_ever && options_.keeps_session && !has_subscribed_) {
     events_.warned(
-        fmt::format("{} keeps messages for this client for {} s only once the connection is lost", server_, *seconds));
+        fmt::format("{} retains messages for this client for only {} s after a disconnect. Hint: raise the broker's "
+                    "session expiry limit to "
+                    "survive longer outages",
+                    server_, *seconds));
   }
   PublicationLimits limits;
   limits.unconfirmed_max =
@@ -211,8 +216,8 @@ Error Session::strange(std::uint8_t first_byte) const {
   constexpr std::uint8_t tls_alert = 0x15;
   return Error(ErrorCode::invalid_data,
                first_byte == tls_alert
-                   ? fmt::format("{} speaks TLS on this port: connect with TLS, or to another port", server_)
-                   : fmt::format("{} does not answer as an MQTT broker: check the port", server_));
+                   ? fmt::format("{} requires TLS on this port. Hint: set `tls: true`, or use another port", server_)
+                   : fmt::format("{} did not send a valid MQTT response. Hint: check the port", server_));
 }
 
 Error Session::refused(const Connack& packet) const {
@@ -220,23 +225,23 @@ Error Session::refused(const Connack& packet) const {
   const auto because = [](std::string cause) { return Error(ErrorCode::permission_denied, std::move(cause)); };
   switch (reason) {
     case 0x84:
-      return because(fmt::format("{} does not speak MQTT {}: choose the other version", server_,
+      return because(fmt::format("{} does not support MQTT {}. Hint: change `version` (3 or 5)", server_,
                                  options_.version >= 5 ? "5" : "3.1.1"));
     case 0x85:
       return because(
           options_.client_id.empty()
-              ? fmt::format("{} wants a client id", server_)
-              : fmt::format("{} does not accept the client id '{}': choose another one", server_, options_.client_id));
+              ? fmt::format("{} requires a client ID. Hint: set `client_id`", server_)
+              : fmt::format("{} rejected client ID '{}'. Hint: set another `client_id`", server_, options_.client_id));
     case 0x86:
     case 0x87:
-      return because(
-          options_.username.empty()
-              ? fmt::format(
-                    "{} refuses the connection: it wants a user name and a password, or does not allow this client",
-                    server_)
-              : fmt::format("{} refuses the user '{}': check user name and password, and whether this user may connect",
-                            server_, options_.username));
-    default: return because(fmt::format("{} refuses the connection: {}", server_, words(reason, packet.properties)));
+      return because(options_.username.empty()
+                         ? fmt::format("{} rejected the anonymous connection. Hint: set `username` and `password`, or "
+                                       "authorize this client on the broker",
+                                       server_)
+                         : fmt::format("{} rejected user '{}'. Hint: check the user name, the password and the user's "
+                                       "permission to connect",
+                                       server_, options_.username));
+    default: return because(fmt::format("{} rejected the connection: {}", server_, words(reason, packet.properties)));
   }
 }
 
@@ -261,20 +266,22 @@ Result<void> Session::take_suback(const Frame& frame) {
                                 : std::size_t{filters_per_packet} * (packet->id - first_subscribe_id);
   if (first >= subscriptions_.size() ||
       packet->reasons.size() != std::min(filters_per_packet, subscriptions_.size() - first) || subscribing_ == 0) {
-    return broken(server_, "SUBACK does not answer a SUBSCRIBE of ours");
+    return broken(server_, "SUBACK does not match a pending SUBSCRIBE");
   }
   for (std::size_t i = 0; i < packet->reasons.size(); ++i) {
     const Subscription& subscription = subscriptions_[first + i];
     const auto reason = static_cast<std::uint8_t>(packet->reasons[i]);
     if (reason >= first_failure) {
       return Error(ErrorCode::permission_denied,
-                   fmt::format("{} refuses the subscription to '{}': {}", server_, subscription.filter,
+                   fmt::format("{} rejected the subscription to '{}': {}", server_, subscription.filter,
                                options_.version >= 5 ? words(reason, packet->properties)
-                                                     : "check whether this user may read it"));
+                                                     : "check this user's permission to read the topic"));
     }
     if (reason < subscription.qos) {
-      events_.warned(fmt::format("{} sends the messages of '{}' with QoS {} at most, not {}: some may get lost",
-                                 server_, subscription.filter, reason, subscription.qos));
+      events_.warned(fmt::format(
+          "{} granted the subscription to '{}' with QoS {} instead of {}, so messages may be lost. Hint: raise the "
+          "broker's maximum QoS",
+          server_, subscription.filter, reason, subscription.qos));
     }
   }
   if (--subscribing_ == 0) {
@@ -375,7 +382,7 @@ Result<void> Session::tick() {
   silent_ticks_ = has_heard_ || !takes_input() ? 0 : silent_ticks_ + 1;
   if (silent_ticks_ == 3) {
     return Error(ErrorCode::unavailable,
-                 fmt::format("{} has not answered for {} s, though it was asked: the connection is dead", server_,
+                 fmt::format("{} did not respond to a keep-alive ping for {} s; the connection is lost", server_,
                              keep_alive_.count()));
   }
   if (!has_heard_ || !has_written_) ping();

@@ -30,12 +30,14 @@ class Levels {
 };
 
 Result<void> check_text(std::string_view text, std::string_view what) {
-  if (text.empty()) return Error(ErrorCode::invalid_argument, fmt::format("the {} is empty", what));
+  if (text.empty()) return Error(ErrorCode::invalid_argument, fmt::format("the {} is empty. Hint: set `topic`", what));
   if (text.size() > topic_bytes_max)
-    return Error(ErrorCode::invalid_argument, fmt::format("the {} has {} bytes, more than 65535", what, text.size()));
-  if (!is_text(text))
     return Error(ErrorCode::invalid_argument,
-                 fmt::format("the {} is not UTF-8, or has the character zero in it", what));
+                 fmt::format("the {} has {} bytes, which exceeds the limit of 65535", what, text.size()));
+  if (!is_text(text))
+    return Error(
+        ErrorCode::invalid_argument,
+        fmt::format("the {} contains invalid UTF-8 or a NUL character. Hint: remove those bytes from `topic`", what));
   return {};
 }
 
@@ -46,8 +48,10 @@ bool is_reserved(std::string_view level) { return level.starts_with('$'); }
 Result<void> check_topic(std::string_view topic) {
   VARPULIS_CHECK(check_text(topic, "topic"));
   if (topic.find_first_of("+#") == std::string_view::npos) return {};
-  return Error(ErrorCode::invalid_argument,
-               fmt::format("the topic '{}' has a wildcard: + and # stand in subscriptions only", topic));
+  return Error(
+      ErrorCode::invalid_argument,
+      fmt::format("cannot publish to topic '{}', which contains a wildcard. Hint: use + and # only in subscriptions",
+                  topic));
 }
 
 Result<void> check_filter(std::string_view filter) {
@@ -59,16 +63,18 @@ Result<void> check_filter(std::string_view filter) {
   if (filter.starts_with(share)) {
     if (shared.group.empty() || shared.filter.empty()) return wrong("is not of the form $share/GROUP/FILTER");
     if (shared.group.find_first_of("+#") != std::string_view::npos)
-      return wrong("has a wildcard in the name of its group");
+      return wrong("has a wildcard in its group name. Hint: remove + and # from the group name");
   }
   std::string_view rest = shared.filter;
   while (true) {
     const std::size_t slash = rest.find('/');
     const std::string_view level = rest.substr(0, slash);
     if (level.size() > 1 && level.find_first_of("+#") != std::string_view::npos)
-      return wrong("has a wildcard beside other characters: + and # are levels of their own");
+      return wrong(
+          "mixes a wildcard with other characters. Hint: + and # must occupy a whole level, as in "
+          "sensors/+/temperature");
     if (slash == std::string_view::npos) return {};
-    if (level == "#") return wrong("goes on after #, which stands for all that follows");
+    if (level == "#") return wrong("has levels after #. Hint: use # only as the last level, or + to match one level");
     rest.remove_prefix(slash + 1);
   }
 }
