@@ -45,13 +45,20 @@ DatagramListener::~DatagramListener() {
 Result<std::unique_ptr<DatagramListener>> DatagramListener::open(Loop& loop, const Address& address) {
   boost::system::error_code error;
   const auto own = boost::asio::ip::make_address(address.host == "localhost" ? "127.0.0.1" : address.host, error);
-  if (error) return Error(ErrorCode::invalid_argument, fmt::format("`{}` is no address to listen on: write numbers, such as 127.0.0.1", address.host));
+  if (error)
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("invalid listen address `{}`. Hint: use an IP address, such as 127.0.0.1", address.host));
   const auto state = std::make_shared<State>(loop);
   const udp::endpoint endpoint(own, address.port);
   state->socket.open(endpoint.protocol(), error);
   if (!error) state->socket.bind(endpoint, error);
-  if (error == boost::asio::error::address_in_use) return Error(ErrorCode::unavailable, fmt::format("{} is in use already: stop who listens there, or choose another port", address.text()));
-  if (error == boost::asio::error::access_denied) return Error(ErrorCode::unavailable, fmt::format("{} needs special rights: choose a port from 1024 on", address.text()));
+  if (error == boost::asio::error::address_in_use)
+    return Error(ErrorCode::unavailable, fmt::format("{} is already in use. Hint: stop the process "
+                                                     "that listens on it, or choose another port",
+                                                     address.text()));
+  if (error == boost::asio::error::access_denied)
+    return Error(ErrorCode::unavailable,
+                 fmt::format("cannot listen on {}: permission denied. Hint: use port 1024 or higher", address.text()));
   if (error) return Error(ErrorCode::unavailable, fmt::format("cannot listen on {}: {}", address.text(), error.message()));
   boost::system::error_code ignored;  // the system may allow less
   state->socket.set_option(boost::asio::socket_base::receive_buffer_size(system_keeps_bytes), ignored);

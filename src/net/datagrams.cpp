@@ -24,7 +24,9 @@ struct Datagrams::State {
   void take(const Failure& failure, const Resolver::Places& found) {
     const std::function<void(const std::string&)> call = std::exchange(ready, nullptr);
     if (!call) return;
-    if (failure) return call(fmt::format("the host name '{}' is not known: check it, and the name service of this machine", address.host));
+    if (failure)
+      return call(
+          fmt::format("cannot resolve host name '{}'. Hint: check the name and the DNS configuration", address.host));
     std::string refusal;
     const Resolver::Places places = allowed_places(found, address, refusal);
     if (!refusal.empty()) return call(refusal);
@@ -57,8 +59,10 @@ std::string Datagrams::send(std::string_view datagram) {
   Failure refused;
   state_->socket.send(boost::asio::buffer(datagram.data(), datagram.size()), 0, refused);
   if (!refused) return {};
-  if (refused == boost::asio::error::connection_refused) return fmt::format("nobody listens at {}", state_->address.text());
-  return fmt::format("a datagram of {} bytes to {} does not leave: {}", datagram.size(), state_->address.text(), refused.message());
+  if (refused == boost::asio::error::connection_refused)
+    return fmt::format("no server is listening at {}. Hint: check the host and port", state_->address.text());
+  return fmt::format("cannot send a datagram of {} bytes to {}: {}", datagram.size(), state_->address.text(),
+                     refused.message());
 }
 
 }  // namespace varpulis::net

@@ -30,7 +30,9 @@ std::string escaped(std::string_view target) {
 }  // namespace
 
 Result<HttpUrl> HttpUrl::parse(std::string_view url) {
-  const auto wrong = [url](std::string_view why) { return Error(ErrorCode::invalid_argument, fmt::format("`{}` is no address: {}", url, why)); };
+  const auto wrong = [url](std::string_view why) {
+    return Error(ErrorCode::invalid_argument, fmt::format("invalid URL `{}`: {}", url, why));
+  };
   HttpUrl result;
   std::string_view rest = url;
   if (rest.starts_with("https://")) {
@@ -39,7 +41,7 @@ Result<HttpUrl> HttpUrl::parse(std::string_view url) {
   } else if (rest.starts_with("http://")) {
     result.server.port = 80;
   } else {
-    return wrong("it has to begin with http:// or https://");
+    return wrong("the scheme must be http:// or https://");
   }
   rest.remove_prefix(rest.find("//") + 2);
   rest = rest.substr(0, rest.find('#'));
@@ -60,10 +62,11 @@ Result<HttpUrl> HttpUrl::parse(std::string_view url) {
   if (colon != std::string_view::npos) {
     const std::string_view port = host.substr(colon + 1);
     const auto [behind, error] = std::from_chars(port.data(), port.data() + port.size(), result.server.port);
-    if (error != std::errc() || behind != port.data() + port.size() || result.server.port == 0) return wrong(fmt::format("`{}` is no port", port));
+    if (error != std::errc() || behind != port.data() + port.size() || result.server.port == 0)
+      return wrong(fmt::format("invalid port `{}`, expected an integer from 1 to 65535", port));
   }
   result.server.host = bracket == std::string_view::npos ? host.substr(0, colon) : host.substr(1, bracket - 1);
-  if (result.server.host.empty() || escaped(host) != host) return wrong("it names no host");
+  if (result.server.host.empty() || escaped(host) != host) return wrong("the host is missing or invalid");
   return result;
 }
 
@@ -76,7 +79,10 @@ struct HttpClient::Work final : Connection::Events {
     is_waiting = true;
     was_resent = false;
     is_sent = false;
-    timer.start(timeout, [this] { fail(fmt::format("{} did not answer within {:.3g} s", server.text(), std::chrono::duration<double>(timeout).count())); });
+    timer.start(timeout, [this] {
+      fail(fmt::format("{} did not respond within {:.3g} s", server.text(),
+                       std::chrono::duration<double>(timeout).count()));
+    });
     if (connection && !connection->needs_member_tls()) connection->wake();
     else connect();
   }
@@ -128,7 +134,7 @@ struct HttpClient::Work final : Connection::Events {
       boost::beast::error_code failure;
       const std::size_t more = parser->put(boost::asio::buffer(bytes.data() + used, bytes.size() - used), failure);
       if (failure && failure != boost::beast::http::error::need_more) {
-        fail(fmt::format("{} does not answer in HTTP: check the address", server.text()));
+        fail(fmt::format("{} did not send a valid HTTP response. Hint: check the URL", server.text()));
         return bytes.size();
       }
       used += more;

@@ -37,8 +37,14 @@ struct HttpRequestReader::Parser : boost::beast::http::request_parser<RoomyBody>
 
 std::string body_limit_text(std::size_t bytes_max) {
   constexpr std::size_t kib = 1024, mib = kib * 1024;
-  if (bytes_max >= mib) return fmt::format("a body may have {} MiB here", bytes_max / mib);
-  return bytes_max == 0 ? std::string("this takes no body") : fmt::format("a body may have {} bytes here", bytes_max);
+  if (bytes_max >= mib)
+    return fmt::format("the request body exceeds the limit of {} MiB. Hint: send less data per request",
+                       bytes_max / mib);
+  return bytes_max == 0 ? std::string("this endpoint does not accept a request body. Hint: omit the body")
+                        : fmt::format(
+                              "the request body exceeds the limit of {} bytes. Hint: send less data "
+                              "per request",
+                              bytes_max);
 }
 
 HttpRequestReader::HttpRequestReader(std::size_t body_bytes_max) : body_bytes_max_(body_bytes_max), parser_(std::make_unique<Parser>()) {
@@ -55,8 +61,14 @@ std::size_t HttpRequestReader::read(std::string_view bytes, std::optional<HttpAn
   const std::size_t used = parser_->put(boost::asio::buffer(bytes.data(), bytes.size()), failure);
   if (!failure || failure == Wrong::need_more) return used;
   if (failure == Wrong::body_limit) refusal = http_refusal(413, body_limit_text(body_bytes_max_));
-  else if (failure == Wrong::header_limit) refusal = http_refusal(431, fmt::format("headers may have {} KiB", request_header_max >> 10U));
-  else refusal = http_refusal(400, "this is no HTTP request");
+  else if (failure == Wrong::header_limit)
+    refusal = http_refusal(431, fmt::format("the request headers exceed the limit of {} KiB. Hint: send "
+                                            "fewer or shorter headers",
+                                            request_header_max >> 10U));
+  else
+    refusal = http_refusal(
+        400,
+        "malformed HTTP request. Hint: use HTTP/1.1, and check whether the URL should start with http:// or https://");
   return bytes.size();
 }
 

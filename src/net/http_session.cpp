@@ -40,7 +40,9 @@ HttpSession::HttpSession(HttpSessions& all, std::uint64_t number, std::shared_pt
 void HttpSession::opened() {
   certificate_ = connection_.certificate_name();
   is_member_ = connection_.serves_as_member() && !certificate_.empty();
-  if (is_one_too_many_) return refuse(http_refusal(503, "too many connections", "Retry-After: 1\r\n"));
+  if (is_one_too_many_)
+    return refuse(
+        http_refusal(503, "too many connections. Hint: close idle connections, or retry later", "Retry-After: 1\r\n"));
   ends_at_ = in(all_.options.idle_limit);
 }
 
@@ -168,7 +170,8 @@ bool HttpSession::check(HttpRequestReader& reader) {
   is_head_ = head.method == "HEAD";
   refusal_ = all_.handler.check(head);
   if (!refusal_ && asks_for_websocket(head)) {
-    refusal_ = reader.is_old() ? http_refusal(400, "WebSockets need HTTP/1.1") : refuse_handshake(head);
+    refusal_ = reader.is_old() ? http_refusal(400, "cannot open a WebSocket over HTTP/1.0. Hint: use HTTP/1.1")
+                               : refuse_handshake(head);
     if (refusal_) all_.handler.refusing(&head, head.peer, *refusal_);
   }
   body_bytes_max_ = refusal_ ? SIZE_MAX : all_.handler.body_bytes_max(head);
@@ -249,7 +252,9 @@ void HttpSession::upgrade(std::string_view headers) {
   if (state_ != State::answering) return;
   const HttpRequest asked = request(*reader_);
   if (!asks_for_websocket(asked))
-    return answer(request_, http_refusal(426, "this is served by WebSocket", "Upgrade: websocket\r\n"));
+    return answer(request_,
+                  http_refusal(426, "this endpoint requires a WebSocket upgrade. Hint: connect with a WebSocket client",
+                               "Upgrade: websocket\r\n"));
   outgoing_.add(fmt::format("HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Accept: {}\r\n{}\r\n",
                             websocket_accept(asked.headers["Sec-WebSocket-Key"]), headers));
   reader_.reset();
@@ -336,7 +341,8 @@ void HttpSession::stop() {
 }
 
 void HttpSession::give_up() {
-  if (state_ == State::reading) return refuse(http_refusal(408, "the request took too long"));
+  if (state_ == State::reading)
+    return refuse(http_refusal(408, "timed out waiting for the complete request. Hint: check the network and retry"));
   if (state_ != State::talking || websocket_->is_closing() || !websocket_->beat()) return vanish();
   ends_at_ = in(all_.options.ping_interval);
   connection_.wake();

@@ -32,7 +32,8 @@ IpAddress IpAddress::inner_v4(std::size_t begin) const {
 }
 
 Result<IpNetwork> IpNetwork::parse(std::string_view text) {
-  const Error wrong(ErrorCode::invalid_argument, fmt::format("`{}` is no network: write numbers, such as 10.0.0.0/8 or ::1/128", text));
+  const Error wrong(ErrorCode::invalid_argument,
+                    fmt::format("invalid network `{}`. Hint: use CIDR notation, such as 10.0.0.0/8 or ::1/128", text));
   const std::size_t slash = std::min(text.find('/'), text.size());
   const std::optional<IpAddress> address = IpAddress::parse(text.substr(0, slash));
   if (!address) return wrong;

@@ -18,7 +18,9 @@ constexpr std::chrono::milliseconds accept_pause{100};
 Result<boost::asio::ip::address> own_address(const std::string& host) {
   boost::system::error_code error;
   const auto address = boost::asio::ip::make_address(host == "localhost" ? "127.0.0.1" : host, error);
-  if (error) return Error(ErrorCode::invalid_argument, fmt::format("`{}` is no address to listen on: write numbers, such as 127.0.0.1", host));
+  if (error)
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("invalid listen address `{}`. Hint: use an IP address, such as 127.0.0.1", host));
   return address;
 }
 
@@ -30,9 +32,16 @@ std::string text_of(const boost::asio::ip::address& address) {
 
 std::string listening_cause(const boost::system::error_code& error, const Address& address) {
   namespace failure = boost::asio::error;
-  if (error == failure::address_in_use) return fmt::format("{} is in use already: stop who listens there, or choose another port", address.text());
-  if (error == boost::system::errc::address_not_available) return fmt::format("{} is no address of this machine", address.host);
-  if (error == failure::access_denied) return fmt::format("{} needs special rights: choose a port from 1024 on", address.text());
+  if (error == failure::address_in_use)
+    return fmt::format("{} is already in use. Hint: stop the process that listens on it, or choose another port",
+                       address.text());
+  if (error == boost::system::errc::address_not_available)
+    return fmt::format(
+        "cannot listen on {}: not an address of this host. Hint: use the "
+        "address of a local network interface",
+        address.host);
+  if (error == failure::access_denied)
+    return fmt::format("cannot listen on {}: permission denied. Hint: use port 1024 or higher", address.text());
   return fmt::format("cannot listen on {}: {}", address.text(), error.message());
 }
 

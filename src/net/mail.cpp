@@ -34,7 +34,10 @@ bool has_word(std::string_view line, std::string_view word) {
 
 MailDelivery::MailDelivery(Loop& loop, const MailServer& server, Mail mail, std::function<void(const MailOutcome&)> done)
     : server_(server), mail_(std::move(mail)), done_(std::move(done)), is_secure_(server.address.tls.has_value()), limit_(loop) {
-  limit_.start(server_.timeout, [this] { closed(fmt::format("{} does not answer", server_.address.text())); });
+  limit_.start(server_.timeout, [this] {
+    closed(
+        fmt::format("{} did not respond in time. Hint: check `host`, `port` and `encryption`", server_.address.text()));
+  });
   connection_ = std::make_unique<Connection>(loop, server_.address, static_cast<Connection::Events&>(*this));
 }
 
@@ -53,7 +56,8 @@ std::size_t MailDelivery::received(std::string_view bytes) {
   for (std::size_t at = 0;;) {
     const std::size_t end = bytes.find('\n', at);
     if (end == std::string_view::npos) {
-      if (bytes.size() > reply_bytes_max) closed(fmt::format("{} does not speak SMTP: check the port", server_.address.text()));
+      if (bytes.size() > reply_bytes_max)
+        closed(fmt::format("{} did not send a valid SMTP response. Hint: check the port", server_.address.text()));
       return 0;
     }
     std::string_view line = bytes.substr(at, end - at);
@@ -61,7 +65,7 @@ std::size_t MailDelivery::received(std::string_view bytes) {
     at = end + 1;
     const std::from_chars_result read = std::from_chars(line.data(), line.data() + std::min<std::size_t>(line.size(), 3), reply.code);
     if (read.ec != std::errc() || read.ptr != line.data() + 3) {
-      closed(fmt::format("{} does not speak SMTP: check the port", server_.address.text()));
+      closed(fmt::format("{} did not send a valid SMTP response. Hint: check the port", server_.address.text()));
       return 0;
     }
     reply.lines.emplace_back(line.substr(std::min<std::size_t>(line.size(), 4)));
@@ -77,7 +81,9 @@ void MailDelivery::say(Step step, const std::string& line) {
   // RFC 5321, 4.5.3.2.6: the server has the mail by then, and delivers it although the client has given up and sends it again.
   static constexpr std::chrono::milliseconds content_timeout = std::chrono::minutes(10);
   const std::chrono::milliseconds timeout = step == Step::content ? std::max(server_.timeout, content_timeout) : server_.timeout;
-  limit_.start(timeout, [this, timeout] { closed(fmt::format("{} has not answered for {} s", server_.address.text(), timeout.count() / 1000)); });
+  limit_.start(timeout, [this, timeout] {
+    closed(fmt::format("{} did not respond within {} s", server_.address.text(), timeout.count() / 1000));
+  });
   connection_->wake();
 }
 
@@ -104,14 +110,16 @@ void MailDelivery::take(const Reply& reply) {
       return finish(reply, fmt::format("mail from {}", mail_.sender));
     case Step::recipients: return take_recipient(reply);
     case Step::data:
-      if (!reply.is_fine()) return finish(reply, "the mail");
+      if (!reply.is_fine()) return finish(reply, "the message");
       return say(Step::content, mail_.content + ".");
     case Step::content:
-      if (!reply.is_fine()) return finish(reply, "the mail");
+      if (!reply.is_fine()) return finish(reply, "the message");
       return finish({.kind = MailOutcome::Kind::sent, .cause = left_out_, .deferred = deferred_, .deferral = deferral_});
   }
   // The server's administrator may correct that.
-  finish({.kind = MailOutcome::Kind::try_again, .cause = fmt::format("{} does not let `{}` in: {}: check `username` and `password`", server_.address.text(), server_.user, told(reply))});
+  finish({.kind = MailOutcome::Kind::try_again,
+          .cause = fmt::format("{} rejected the login of `{}`: {}. Hint: check `username` and `password`",
+                               server_.address.text(), server_.user, told(reply))});
 }
 
 void MailDelivery::take_hello(const Reply& reply) {
@@ -125,8 +133,12 @@ void MailDelivery::take_hello(const Reply& reply) {
   }
   if (server_.start_tls && !is_secure_) {
     if (can_start_tls) return say(Step::start_tls, "STARTTLS");
-    return finish({.kind = MailOutcome::Kind::try_again,
-                   .cause = fmt::format("{} offers no encryption: use another port, or say `encryption: \"none\"` if anybody on the way may read along", server_.address.text())});
+    return finish(
+        {.kind = MailOutcome::Kind::try_again,
+         .cause = fmt::format(
+             "{} does not offer STARTTLS. Hint: use another port, or set `encryption: \"none\"` if sending in "
+             "plaintext is acceptable",
+             server_.address.text())});
   }
   if (server_.user.empty()) return say(Step::sender, fmt::format("MAIL FROM:<{}>", mail_.sender));
   if (has_word(sign_in, "PLAIN")) {
@@ -138,7 +150,10 @@ void MailDelivery::take_hello(const Reply& reply) {
     return say(Step::sign_in, "AUTH PLAIN " + to_base64(Secret(std::move(secret)).reveal()));
   }
   if (has_word(sign_in, "LOGIN")) return say(Step::user, "AUTH LOGIN");
-  finish({.kind = MailOutcome::Kind::try_again, .cause = fmt::format("{} takes no user name and password{}", server_.address.text(), is_secure_ ? "" : " without encryption")});
+  finish({.kind = MailOutcome::Kind::try_again,
+          .cause = fmt::format("{} does not offer PLAIN or LOGIN authentication{}. Hint: check `encryption` "
+                               "and `port`, or remove `username`",
+                               server_.address.text(), is_secure_ ? "" : " without encryption")});
 }
 
 void MailDelivery::say_recipient() { say(Step::recipients, fmt::format("RCPT TO:<{}>", mail_.recipients[asked_])); }
@@ -150,7 +165,8 @@ void MailDelivery::take_recipient(const Reply& reply) {
   } else {
     if (!reply.is_final()) deferred_.push_back(recipient);
     std::string& causes = reply.is_final() ? left_out_ : deferral_;
-    causes += fmt::format("{}{} does not take mail to {}: {}", causes.empty() ? "" : "; ", server_.address.text(), recipient, told(reply));
+    causes += fmt::format("{}{} did not accept mail to {}: {}", causes.empty() ? "" : "; ", server_.address.text(),
+                          recipient, told(reply));
   }
   if (asked_ < mail_.recipients.size()) return say_recipient();
   if (accepted_ > 0) return say(Step::data, "DATA");
@@ -167,7 +183,8 @@ std::string MailDelivery::told(const Reply& reply) const {
 void MailDelivery::finish(const Reply& reply, std::string_view what) {
   const bool is_refusal = reply.is_final() && !what.empty();
   finish({.kind = is_refusal ? MailOutcome::Kind::refused : MailOutcome::Kind::try_again,
-          .cause = fmt::format("{} does not take {}: {}", server_.address.text(), what.empty() ? "mail" : what, told(reply))});
+          .cause = fmt::format("{} did not accept {}: {}", server_.address.text(), what.empty() ? "mail" : what,
+                               told(reply))});
 }
 
 void MailDelivery::finish(MailOutcome outcome) {

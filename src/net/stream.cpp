@@ -22,8 +22,7 @@ std::string openssl_cause() {
 }
 
 Error unreadable(std::string_view what, const std::string& file) {
-  return Error(ErrorCode::invalid_argument,
-               fmt::format("the file '{}' with {} cannot be used: {}", file, what, openssl_cause()));
+  return Error(ErrorCode::invalid_argument, fmt::format("cannot load '{}' as {}: {}", file, what, openssl_cause()));
 }
 
 /// Where distributions keep them; the place that OpenSSL was built with is Debian's.
@@ -42,9 +41,9 @@ Result<void> use_certificate(::SSL_CTX* context, const Tls& tls) {
   // A renewal can replace the file between the two reads, and the key then belongs to another certificate.
   for (int attempts_left = 2;; --attempts_left) {
     if (::SSL_CTX_use_certificate_chain_file(context, tls.certificate_file.c_str()) != 1)
-      return unreadable("our certificate", tls.certificate_file);
+      return unreadable("the TLS certificate", tls.certificate_file);
     if (::SSL_CTX_use_PrivateKey_file(context, key.c_str(), SSL_FILETYPE_PEM) == 1) return {};
-    if (attempts_left == 0) return unreadable("the key of our certificate", key);
+    if (attempts_left == 0) return unreadable("the TLS private key", key);
     ::ERR_clear_error();
   }
 }
@@ -53,7 +52,7 @@ Result<void> use_certificate(::SSL_CTX* context, const Tls& tls) {
 Result<void> ask_for_certificates(::SSL_CTX* context, const Tls& tls) {
   STACK_OF(X509_NAME)* const names = ::SSL_load_client_CA_file(tls.ca_file.c_str());
   if (names == nullptr || ::SSL_CTX_load_verify_locations(context, tls.ca_file.c_str(), nullptr) != 1)
-    return unreadable("the authorities of clients", tls.ca_file);
+    return unreadable("the client CA certificates", tls.ca_file);
   ::SSL_CTX_set_client_CA_list(context, names);  // clients with several certificates choose by it
   if (tls.is_client_certificate_optional) {
     ::SSL_CTX_set_verify(context, SSL_VERIFY_PEER, [](int, ::X509_STORE_CTX*) { return 1; });  // certificate_name() asks for the verdict
@@ -97,8 +96,9 @@ std::string certificate_cause(long verdict, const Address& address) {
   switch (verdict) {
     case X509_V_ERR_HOSTNAME_MISMATCH:
     case X509_V_ERR_IP_ADDRESS_MISMATCH:
-      return fmt::format("the certificate of {} is made out to another name: connect by a name that stands in it",
-                         server);
+      return fmt::format(
+          "the certificate of {} does not match the host name. Hint: connect with a name that the certificate lists",
+          server);
     case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
     case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
@@ -110,16 +110,17 @@ std::string certificate_cause(long verdict, const Address& address) {
             "`varpulis cluster rotate`, earlier pins and join tokens are invalid",
             server);
       return fmt::format(
-          "the certificate of {} comes from an authority that is not known here ({}): name the file with the "
-          "certificate of that authority",
-          server, ::X509_verify_cert_error_string(verdict));
+          "the certificate of {} is signed by an unknown authority ({}). Hint: specify the CA certificate file", server,
+          ::X509_verify_cert_error_string(verdict));
     case X509_V_ERR_CERT_HAS_EXPIRED:
-      return fmt::format("the certificate of {} has expired: the server needs a new one, or the clock here is wrong",
-                         server);
+      return fmt::format(
+          "the certificate of {} has expired. Hint: renew the server's certificate, or correct the local clock",
+          server);
     case X509_V_ERR_CERT_NOT_YET_VALID:
-      return fmt::format("the certificate of {} is not valid yet: check the clocks of both machines", server);
+      return fmt::format("the certificate of {} is not valid yet. Hint: check the clocks of both hosts", server);
     default:
-      return fmt::format("the certificate of {} is not accepted: {}", server, ::X509_verify_cert_error_string(verdict));
+      return fmt::format("the certificate of {} failed verification: {}", server,
+                         ::X509_verify_cert_error_string(verdict));
   }
 }
 
@@ -140,7 +141,7 @@ Result<void> Stream::secure(const Tls& tls, const std::string& host) {
   } else if (tls.ca_file.empty()) {
     believe_system(context);
   } else if (::SSL_CTX_load_verify_locations(context, tls.ca_file.c_str(), nullptr) != 1) {
-    return unreadable("certificates of authorities", tls.ca_file);
+    return unreadable("the CA certificates", tls.ca_file);
   }
   if (!tls.certificate_file.empty()) VARPULIS_CHECK(use_certificate(context, tls));
   secure_.emplace(socket_, *authorities_);
@@ -210,11 +211,12 @@ std::string Stream::cause(const boost::system::error_code& error, const Address&
   namespace failure = boost::asio::error;
   const std::string server = address.text();
   if (error.category() == failure::get_netdb_category())
-    return fmt::format("the host name '{}' is not known: check it, and the name service of this machine", address.host);
+    return fmt::format("cannot resolve host name '{}'. Hint: check the name and the DNS configuration", address.host);
   if (error == failure::connection_refused)
-    return fmt::format("{} refuses connections: check host and port, and that the server runs", server);
+    return fmt::format("{} refused the connection. Hint: check the host and port, and that the server is running",
+                       server);
   if (error == failure::network_unreachable || error == failure::host_unreachable) {
-    return fmt::format("{} cannot be reached ({}): check the address, and the network of this machine", server,
+    return fmt::format("{} cannot be reached ({}). Hint: check the address and the network configuration", server,
                        error.message());
   }
   if (is_closed_by_peer(error)) return fmt::format("{} closed the connection", server);
@@ -224,7 +226,7 @@ std::string Stream::cause(const boost::system::error_code& error, const Address&
   }
   if (error.category() == failure::get_ssl_category()) {
     const int reason = ERR_GET_REASON(static_cast<unsigned long>(error.value()));
-    if (reason == SSL_R_WRONG_VERSION_NUMBER) return fmt::format("{} does not speak TLS: check the port", server);
+    if (reason == SSL_R_WRONG_VERSION_NUMBER) return fmt::format("{} does not use TLS. Hint: check the port", server);
     if (!address.tls) return fmt::format("TLS with the client {} failed: {}", server, error.message());
     const bool is_refusal =
         reason == SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED || reason == SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE ||
@@ -232,13 +234,16 @@ std::string Stream::cause(const boost::system::error_code& error, const Address&
         reason == SSL_R_SSLV3_ALERT_CERTIFICATE_UNKNOWN || reason == SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED ||
         reason == SSL_R_SSLV3_ALERT_CERTIFICATE_REVOKED || reason == SSL_R_SSLV3_ALERT_UNSUPPORTED_CERTIFICATE;
     if (is_refusal && address.tls->certificate_file.empty())
-      return fmt::format("{} wants a client certificate: name the files with one and with its key", server);
+      return fmt::format("{} requires a client certificate. Hint: specify a certificate file and a private key file",
+                         server);
     if (is_refusal) {
-      return fmt::format("{} does not accept the client certificate '{}' ({}): take one of an authority that it knows",
-                         server, address.tls->certificate_file, error.message());
+      return fmt::format(
+          "{} rejected the client certificate '{}' ({}). Hint: use a valid certificate from a CA that the server "
+          "trusts",
+          server, address.tls->certificate_file, error.message());
     }
   }
-  return fmt::format("no connection to {}: {}", server, error.message());
+  return fmt::format("connection to {} failed: {}", server, error.message());
 }
 
 }  // namespace varpulis::net

@@ -29,7 +29,7 @@ struct WebSocket::Work final : Connection::Events {
     ::RAND_bytes(bytes.data(), bytes.size());
     key = to_base64({reinterpret_cast<const char*>(bytes.data()), bytes.size()});
     out = fmt::format("GET {} HTTP/1.1\r\n{}Upgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: {}\r\n\r\n", target, headers, key);
-    timer.start(timeout, [this] { fail(fmt::format("{} did not answer in time", server.text())); });
+    timer.start(timeout, [this] { fail(fmt::format("{} did not respond in time", server.text())); });
     connection = std::make_unique<Connection>(loop, server, *this);
   }
 
@@ -42,7 +42,7 @@ struct WebSocket::Work final : Connection::Events {
     connection->wake();
   }
   void beat() {
-    if (!has_heard) return fail(fmt::format("{} does not answer any more", server.text()));
+    if (!has_heard) return fail(fmt::format("{} stopped responding", server.text()));
     has_heard = is_paused;  // the pong cannot be read during backpressure
     send(WebSocketFrame::ping, {});
     timer.start(heartbeat, [this] { beat(); });
@@ -82,9 +82,11 @@ struct WebSocket::Work final : Connection::Events {
     const auto& answer = parser.get();
     const auto accepted = answer["Sec-WebSocket-Accept"];
     if (failure || answer.result_int() != switching || std::string_view(accepted.data(), accepted.size()) != websocket_accept(key)) {
-      fail(failure ? fmt::format("{} does not answer in HTTP: check the address", server.text())
-                   : fmt::format("{} answered {} {} and opened no WebSocket: check the address and the credentials", server.text(), answer.result_int(),
-                                 std::string_view(answer.reason().data(), answer.reason().size())));
+      fail(failure
+               ? fmt::format("{} did not send a valid HTTP response. Hint: check the URL", server.text())
+               : fmt::format("{} rejected the WebSocket upgrade with {} {}. Hint: check the URL and the credentials",
+                             server.text(), answer.result_int(),
+                             std::string_view(answer.reason().data(), answer.reason().size())));
       return gone;
     }
     is_open = true;
@@ -111,9 +113,14 @@ struct WebSocket::Work final : Connection::Events {
       case Kind::close: return fail(fmt::format("{} closed the connection{}{}", server.text(), event.payload.empty() ? "" : ": ", event.payload)), gone;
       case Kind::broken:
         if (event.code == websocket_code::too_large) {
-          return fail(fmt::format("{} sends a message of more than {} MiB", server.text(), message_bytes_max >> 20U)), gone;
+          return fail(fmt::format("{} sent a message that exceeds the limit of {} MiB", server.text(),
+                                  message_bytes_max >> 20U)),
+                 gone;
         }
-        return fail(fmt::format("{} breaks the WebSocket protocol: {}", server.text(), event.payload)), gone;
+        return fail(fmt::format(
+                   "{} violated the WebSocket protocol: {}. Hint: check the server and any proxy in front of it",
+                   server.text(), event.payload)),
+               gone;
     }
     return bytes.size() - rest.size();
   }

@@ -44,7 +44,7 @@ WebSocketEvent WebSocketReader::read(std::string_view& bytes) {
         bytes.remove_prefix(1);
       }
     }
-    if (!take_payload(bytes)) return broken(websocket_code::no_utf8, "the text is not UTF-8");
+    if (!take_payload(bytes)) return broken(websocket_code::no_utf8, "text message is not valid UTF-8");
     if (left_ > 0) return {};
     has_header_ = false;
     header_read_ = 0;
@@ -54,9 +54,10 @@ WebSocketEvent WebSocketReader::read(std::string_view& bytes) {
 
 WebSocketEvent WebSocketReader::begin_frame() {
   const auto wrong = [](std::string_view why) { return broken(websocket_code::protocol_error, why); };
-  if ((header_[0] & 0x70U) != 0) return wrong("extensions were not agreed on");
-  if (!is_known(kind())) return wrong("there is no such frame");
-  if (((header_[1] & 0x80U) != 0) != options_.is_masked) return wrong(options_.is_masked ? "frames of clients are masked" : "frames of servers are not masked");
+  if ((header_[0] & 0x70U) != 0) return wrong("reserved bits are set, but no extension was negotiated");
+  if (!is_known(kind())) return wrong("unknown frame opcode");
+  if (((header_[1] & 0x80U) != 0) != options_.is_masked)
+    return wrong(options_.is_masked ? "client frame is not masked" : "server frame must not be masked");
   left_ = header_[1] & 0x7fU;
   if (left_ >= two_bytes) {
     const std::size_t bytes = left_ == two_bytes ? 2 : 8;
@@ -66,11 +67,12 @@ WebSocketEvent WebSocketReader::begin_frame() {
   mask_at_ = 0;
   if (is_control()) {
     control_.clear();
-    if (!is_last() || left_ > control_bytes_max) return wrong("control frames are short and whole");
+    if (!is_last() || left_ > control_bytes_max) return wrong("control frame is fragmented or exceeds 125 bytes");
     return {};
   }
   if ((kind() == WebSocketFrame::continuation) == (message_kind_ == WebSocketFrame::continuation)) {
-    return wrong(kind() == WebSocketFrame::continuation ? "there is nothing to go on with" : "the message before has no end");
+    return wrong(kind() == WebSocketFrame::continuation ? "unexpected continuation frame"
+                                                        : "new message started before the previous one was complete");
   }
   if (left_ > options_.message_bytes_max || message_.size() + left_ > options_.message_bytes_max) {
     return broken(websocket_code::too_large, "the message is too large");
@@ -104,7 +106,7 @@ WebSocketEvent WebSocketReader::end_frame() {
   if (kind() == WebSocketFrame::pong) return {.kind = Kind::pong, .payload = control_};
   if (kind() == WebSocketFrame::close) return end_connection();
   if (!is_last()) return {};
-  if (!text_.is_complete()) return broken(websocket_code::no_utf8, "the text ends within a character");
+  if (!text_.is_complete()) return broken(websocket_code::no_utf8, "text message ends with a truncated UTF-8 sequence");
   is_told_ = true;
   const bool is_text = std::exchange(message_kind_, WebSocketFrame::continuation) == WebSocketFrame::text;
   return {.kind = is_text ? Kind::text : Kind::binary, .payload = message_};
@@ -112,11 +114,12 @@ WebSocketEvent WebSocketReader::end_frame() {
 
 WebSocketEvent WebSocketReader::end_connection() const {
   if (control_.empty()) return {.kind = WebSocketEvent::Kind::close, .payload = {}, .code = websocket_code::none};
-  if (control_.size() == 1) return broken(websocket_code::protocol_error, "a code has two bytes");
+  if (control_.size() == 1) return broken(websocket_code::protocol_error, "truncated close code");
   const unsigned code = static_cast<unsigned char>(control_[0]) * 256U + static_cast<unsigned char>(control_[1]);
   const std::string_view why = std::string_view(control_).substr(2);
-  if (!is_sendable(code)) return broken(websocket_code::protocol_error, "there is no such code");
-  if (Utf8Check text; options_.checks_text && (!text.add(why) || !text.is_complete())) return broken(websocket_code::no_utf8, "the reason is not UTF-8");
+  if (!is_sendable(code)) return broken(websocket_code::protocol_error, "invalid close code");
+  if (Utf8Check text; options_.checks_text && (!text.add(why) || !text.is_complete()))
+    return broken(websocket_code::no_utf8, "close reason is not valid UTF-8");
   return {.kind = WebSocketEvent::Kind::close, .payload = why, .code = static_cast<std::uint16_t>(code)};
 }
 

@@ -44,9 +44,12 @@ bool asks_for_websocket(const HttpRequest& request) {
 }
 
 std::optional<HttpAnswer> refuse_handshake(const HttpRequest& request) {
-  if (request.headers["Sec-WebSocket-Version"] != "13") return http_refusal(426, "WebSockets are served in version 13", "Sec-WebSocket-Version: 13\r\nUpgrade: websocket\r\n");
+  if (request.headers["Sec-WebSocket-Version"] != "13")
+    return http_refusal(426, "unsupported Sec-WebSocket-Version. Hint: use version 13",
+                        "Sec-WebSocket-Version: 13\r\nUpgrade: websocket\r\n");
   const std::string_view key = request.headers["Sec-WebSocket-Key"];
-  if (key.size() != key_size || !key.ends_with("==")) return http_refusal(400, "Sec-WebSocket-Key has to be 16 bytes in base64");
+  if (key.size() != key_size || !key.ends_with("=="))
+    return http_refusal(400, "invalid Sec-WebSocket-Key. Hint: send 16 bytes, encoded in base64");
   return std::nullopt;
 }
 

@@ -12,7 +12,9 @@ void WebSocketPeer::read(std::string_view bytes) {
       case Kind::text:
         if (!is_closing_) handler_.message(number_, event.payload);
         break;
-      case Kind::binary: close(websocket_code::unsupported, "messages are text"); break;
+      case Kind::binary:
+        close(websocket_code::unsupported, "binary messages are not supported; send text messages");
+        break;
       case Kind::ping:
         if (!is_closing_) put(WebSocketFrame::pong, event.payload);
         break;
