@@ -29,7 +29,11 @@ Result<void> for_each_entry(const Segment& segment, std::uint64_t end, const See
     VARPULIS_TRY(const std::optional<RecordHeader> header, reader.header(offset));
     std::optional<std::string_view> bytes;
     if (header) { VARPULIS_TRY(bytes, reader.bytes(offset, *header)); }
-    if (!bytes) return Error(ErrorCode::invalid_data, fmt::format("{} is damaged at byte {}", segment.path, offset));
+    if (!bytes)
+      return Error(ErrorCode::invalid_data,
+                   fmt::format("journal segment {} is corrupt at byte {}. Hint: check the disk, then restore a "
+                               "backup or run `varpulis state repair`",
+                               segment.path, offset));
     if (header->type == RecordType::entry) VARPULIS_CHECK(see(offset, *header, *bytes));
     offset += record_bytes(header->length);
   }

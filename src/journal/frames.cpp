@@ -21,8 +21,10 @@ std::uint32_t frame_number(std::string_view head, std::size_t at) {
 
 Result<void> FrameWriter::append(std::string& to, const Frame& frame) {
   if (frame.bytes.size() > Frame::bytes_max) {
-    return Error(ErrorCode::limit_exceeded, fmt::format("one piece of the state has {} bytes; the most is {}",
-                                                        frame.bytes.size(), Frame::bytes_max));
+    return Error(
+        ErrorCode::limit_exceeded,
+        fmt::format("a state frame of {} bytes exceeds the limit of {} bytes. Hint: reduce the pipeline's state",
+                    frame.bytes.size(), Frame::bytes_max));
   }
   std::string head(frame_head_bytes, static_cast<char>(frame.kind));
   const auto size = static_cast<std::uint32_t>(frame.bytes.size());
@@ -43,7 +45,7 @@ Result<std::optional<Frame>> FrameReader::next() {
   const std::string_view rest = std::string_view(bytes_).substr(at_);
   if (rest.size() < frame_head_bytes) return std::optional<Frame>();
   const auto damaged = [this] {
-    return Error(ErrorCode::invalid_data, fmt::format("it is damaged behind byte {}", before_ + at_));
+    return Error(ErrorCode::invalid_data, fmt::format("the data is corrupt after byte {}", before_ + at_));
   };
   const std::size_t size = frame_number(rest, frame_size_at);
   if (size > Frame::bytes_max) return damaged();

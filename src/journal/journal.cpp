@@ -115,9 +115,9 @@ Result<std::optional<Journal::Appended>> Journal::append(std::uint32_t program, 
   }
   const std::uint64_t record = record_bytes(length);
   if (length > UINT32_MAX || record > options_.room_bytes) {
-    return Error(ErrorCode::limit_exceeded,
-                 fmt::format("an entry of {} bytes is too large for the journal in {}, which may have {}: give it more room", length, folder_,
-                             options_.room_bytes));
+    return Error(ErrorCode::limit_exceeded, fmt::format("an entry of {} bytes is too large for the journal in {}, "
+                                                        "which is limited to {} bytes; raise the journal size limit",
+                                                        length, folder_, options_.room_bytes));
   }
   std::string large;
   if (length > large_entry_bytes) {

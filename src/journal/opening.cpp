@@ -7,7 +7,7 @@ namespace {
 constexpr std::uint64_t copied_bytes = 256 * 1024;
 
 Error damaged(const Segment& segment, std::uint64_t offset, std::string_view how) {
-  return Error(ErrorCode::invalid_data, fmt::format("{} is damaged at byte {}: {}", segment.path, offset, how));
+  return Error(ErrorCode::invalid_data, fmt::format("{} is corrupt at byte {}: {}", segment.path, offset, how));
 }
 
 Result<void> write_zeros(File& file, std::uint64_t from, std::uint64_t to) {
@@ -24,7 +24,7 @@ Result<void> write_again(Segment& segment, std::uint64_t from) {
   for (; from < segment.used; from += bytes.size()) {
     bytes.resize(std::min(copied_bytes, segment.used - from));
     VARPULIS_TRY(const std::size_t size, segment.file->read(from, bytes));
-    if (size < bytes.size()) return damaged(segment, from + size, "it has become shorter");
+    if (size < bytes.size()) return damaged(segment, from + size, "the file was truncated");
     VARPULIS_CHECK(write_all(*segment.file, from, bytes));
   }
   return segment.file->sync();
@@ -45,7 +45,9 @@ Result<std::unique_ptr<Journal>> Journal::open(Disk& disk, std::string folder, O
   VARPULIS_TRY(Disk::Locked locked, disk.lock(folder + "/journal-lock"));
   if (!locked.lock) {
     const std::string holder = locked.holder == 0 ? "another process" : fmt::format("process {}", locked.holder);
-    return Error(ErrorCode::unavailable, fmt::format("{} is in use by {}: stop that first, or choose another folder", folder, holder));
+    return Error(
+        ErrorCode::unavailable,
+        fmt::format("{} is in use by {}. Hint: stop that process, or choose another directory", folder, holder));
   }
   std::unique_ptr<Journal> journal(new Journal(disk, std::move(folder), std::move(options)));
   journal->lock_ = std::move(locked.lock);
@@ -57,7 +59,11 @@ Result<void> Journal::take_up() {
   VARPULIS_TRY(std::vector<std::shared_ptr<Segment>> found, find_segments());
   if (found.empty()) {
     VARPULIS_TRY(const bool is_made, make_segment(0));
-    if (!is_made) return Error(ErrorCode::limit_exceeded, fmt::format("the disk has no room for a journal in {}: make some, or choose another folder", folder_));
+    if (!is_made)
+      return Error(ErrorCode::limit_exceeded,
+                   fmt::format("not enough disk space for a journal in {}. Hint: free some space, or "
+                               "choose another directory",
+                               folder_));
     const MutexLock lock(mutex_);
     begin_segment();
     return {};
@@ -113,7 +119,8 @@ Result<std::vector<std::shared_ptr<Segment>>> Journal::find_segments() {
       const SegmentHeader& before = found.back()->header;
       const std::string next = segment_name(before.number + 1);
       if (name != next) return Error(ErrorCode::invalid_data, fmt::format("{}/{} is missing", folder_, next));
-      if (before.first + before.bytes != segment->header.first) return damaged(*segment, 0, "it does not continue the segment before it");
+      if (before.first + before.bytes != segment->header.first)
+        return damaged(*segment, 0, "the segment is not contiguous with the previous one");
     }
     found.push_back(std::move(segment));
   }
@@ -135,14 +142,15 @@ Result<bool> Journal::learn_records(const std::shared_ptr<Segment>& segment, std
     switch (header->type) {
       case RecordType::entry:
         if (header->number != programs_.next(header->program)) {
-          return damaged(*segment, offset, fmt::format("entry {} of program {} follows entry {}", header->number, header->program,
-                                                       programs_.next(header->program) - 1));
+          return damaged(*segment, offset,
+                         fmt::format("entry {} of pipeline {} follows entry {}", header->number, header->program,
+                                     programs_.next(header->program) - 1));
         }
         programs_.add(header->program, segment, offset);
         ++opened_.entries;
         break;
       case RecordType::programs:
-        if (!programs_.learn(*bytes)) return damaged(*segment, offset, "the numbers of programs can't be read");
+        if (!programs_.learn(*bytes)) return damaged(*segment, offset, "cannot read the pipelines' sequence numbers");
         if (offset == segment_header_bytes) segment->known_from = segment->end();
         break;
       case RecordType::end: return true;
@@ -158,7 +166,8 @@ Result<void> Journal::cut(std::vector<std::shared_ptr<Segment>>& segments, std::
   for (std::size_t i = last; i < segments.size(); ++i) {
     VARPULIS_TRY(const SegmentReader::Remains remains, SegmentReader(*segments[i]).look_behind(segments[i]->used));
     // A crash tears only what was not synced.
-    if (remains.synced > torn.end()) return damaged(torn, torn.used, "later entries are there");
+    if (remains.synced > torn.end())
+      return damaged(torn, torn.used, "an invalid record precedes entries that were already synced");
     ends.push_back(remains.end);
   }
   for (std::size_t i = last; i < segments.size(); ++i) {

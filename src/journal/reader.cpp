@@ -6,12 +6,14 @@ Result<Journal::Reader> Journal::read(std::uint32_t program, std::uint64_t numbe
   MutexLock lock(mutex_);
   const std::uint64_t next = programs_.next(program);
   if (number > next) {
-    return Error(ErrorCode::not_found, fmt::format("the journal in {} has entries of program {} up to number {}, and number {} is asked for", folder_,
-                                                   program, next - 1, number));
+    return Error(ErrorCode::not_found,
+                 fmt::format("the journal in {} has entries of pipeline {} only up to {}, but entry {} was requested",
+                             folder_, program, next - 1, number));
   }
   std::vector<Stretch> stretches = programs_.stretches(program, number);
   if (number < next && stretches.empty()) {
-    return Error(ErrorCode::not_found, fmt::format("the journal in {} no longer has entry {} of program {}", folder_, number, program));
+    return Error(ErrorCode::not_found,
+                 fmt::format("the journal in {} no longer contains entry {} of pipeline {}", folder_, number, program));
   }
   Reader reader(program, number, next, std::move(stretches));
   lock.unlock();
@@ -26,7 +28,9 @@ Journal::Reader::Reader(std::uint32_t program, std::uint64_t number, std::uint64
 
 Error Journal::Reader::missing() const {
   const std::string& path = stretches_[std::min(stretch_, stretches_.size() - 1)].segment->path;
-  return Error(ErrorCode::invalid_data, fmt::format("{}: entry {} of program {} can't be read (near byte {})", path, number_, program_, offset_));
+  return Error(ErrorCode::invalid_data,
+               fmt::format("{}: cannot read entry {} of pipeline {} (near byte {}); the journal is corrupt", path,
+                           number_, program_, offset_));
 }
 
 /// The last block that does not begin behind the wanted entry.

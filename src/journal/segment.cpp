@@ -75,12 +75,13 @@ Result<SegmentHeader> read_segment_header(File& file, const std::string& path, s
   VARPULIS_TRY(const std::size_t size, file.read(0, {reinterpret_cast<char*>(&text), sizeof text}));
   const bool is_ours = size == sizeof text && std::string_view(text.magic, sizeof text.magic) == segment_magic;
   if (is_ours && text.version > segment_version) {
-    return Error(ErrorCode::version_mismatch, fmt::format("{} was written by a newer release: go on with that one", path));
+    return Error(ErrorCode::version_mismatch,
+                 fmt::format("{} was written by a newer release. Hint: use that release to resume", path));
   }
   const bool is_whole = is_ours && text.version >= oldest_version && text.checksum == checksum_of(text);
   const bool makes_sense = text.number == number && text.first < place_max && text.first % 8 == 0 && text.bytes < place_max && text.bytes % 8 == 0 &&
                            text.bytes >= segment_header_bytes;
-  if (!is_whole || !makes_sense) return Error(ErrorCode::invalid_data, fmt::format("{} is damaged at its beginning", path));
+  if (!is_whole || !makes_sense) return Error(ErrorCode::invalid_data, fmt::format("{} has a corrupt header", path));
   return SegmentHeader{
       .number = text.number, .first = text.first, .bytes = text.bytes, .is_older = text.version < segment_version};
 }

@@ -75,7 +75,8 @@ class SharedJournal::Part final : public ProgramJournal {
   };
 
   [[nodiscard]] static Error fenced() {
-    return {ErrorCode::unavailable, "another instance of the program has taken up its journal, so this one stops"};
+    return {ErrorCode::unavailable,
+            "another instance of the pipeline took over the journal; this instance is stopping"};
   }
   void note_durable() VARPULIS_REQUIRES(mutex_) {
     for (; !unsynced_.empty() && unsynced_.front().place < journal_.durable(); unsynced_.pop_front())

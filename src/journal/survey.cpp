@@ -84,7 +84,7 @@ Result<Survey> survey(Disk& disk, const std::string& folder, std::uint32_t progr
         }
         VARPULIS_TRY(const std::uint64_t next, next_record(segment, offset + (header ? record_bytes(header->length) : 8)));
         if (header && header->type == RecordType::entry && header->program == program) survey.next = std::max(survey.next, header->number + 1);
-        survey.damage.push_back(fmt::format("{} is damaged from byte {} to {}", segment.path, offset, next));
+        survey.damage.push_back(fmt::format("{} is corrupt from byte {} to {}", segment.path, offset, next));
         offset = next;
         has_looked_again = false;
         continue;

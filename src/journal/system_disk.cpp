@@ -42,7 +42,7 @@ class SystemFile final : public File {
   }
   Result<void> sync() override { return disk_result("sync", path_, file_.sync_data()); }
   Result<void> reserve(std::uint64_t bytes) override {
-    return disk_result("make room for", path_, file_.reserve(bytes));
+    return disk_result("allocate space for", path_, file_.reserve(bytes));
   }
   Result<std::uint64_t> size() override {
     VARPULIS_TRY(const os::FileStatus status, disk_result("read", path_, file_.status()));
