@@ -50,8 +50,10 @@ Result<std::string> event_of(const Letter& letter, const plan::Plan& plan) {
     VARPULIS_TRY(goes_on, reader->read(builder, 2));
     events += builder.finish().positions;
   }
-  if (!cause.text.empty()) return Error(ErrorCode::invalid_data, fmt::format("it is still no event: {}", cause.text));
-  if (events != 1) return Error(ErrorCode::invalid_data, fmt::format("it is {} events, and not one", events));
+  if (!cause.text.empty())
+    return Error(ErrorCode::invalid_data, fmt::format("the record is still not a valid event: {}", cause.text));
+  if (events != 1)
+    return Error(ErrorCode::invalid_data, fmt::format("the record must contain exactly one event, got {}", events));
   return event;
 }
 

@@ -8,7 +8,9 @@ namespace {
 Result<std::optional<EventTime>> time_in(std::string_view name, const std::string& text) {
   if (text.empty()) return std::optional<EventTime>();
   const std::optional<EventTime> time = parse_time(text);
-  if (!time) return Error(ErrorCode::invalid_argument, fmt::format("`{}` is a time such as 2026-03-02T09:00:00Z, found '{}'", name, text));
+  if (!time)
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("`{}` must be a timestamp such as 2026-03-02T09:00:00Z, got '{}'", name, text));
   return time;
 }
 
@@ -30,7 +32,10 @@ Result<Filter> filter_of(const FilterTexts& texts) {
     rest.remove_prefix(std::min(rest.size(), id.size() + 1));
     if (!id.empty()) filter.ids.emplace_back(id);
   }
-  if (filter.ids.empty() && !texts.ids.empty()) return Error(ErrorCode::invalid_argument, "`id` names no dead letter");
+  if (filter.ids.empty() && !texts.ids.empty())
+    return Error(ErrorCode::invalid_argument,
+                 "`id` contains no dead letter ID. Hint: pass one or "
+                 "more IDs, separated by commas");
   VARPULIS_TRY(filter.from, time_in("from", texts.from));
   VARPULIS_TRY(filter.until, time_in("until", texts.until));
   return filter;

@@ -48,7 +48,7 @@ Letter letter_of(std::string_view line) {
   Letter letter{.id = id_of(line)};
   const nlohmann::ordered_json json = nlohmann::ordered_json::parse(line, nullptr, false);
   if (!json.is_object()) {
-    letter.cause = "this line is damaged: a process ended while it wrote it";
+    letter.cause = "this entry is corrupt because a process exited while writing it";
     letter.record = line;
     letter.is_damaged = true;
     return letter;

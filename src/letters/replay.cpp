@@ -40,7 +40,9 @@ Result<Replayed> replay(const Letters& letters, const Filter& filter, const std:
 Result<Letter> mended(Letter letter, std::string_view record) {
   const bool is_object = nlohmann::json::accept(record) && record[record.find_first_not_of(" \t\r\n")] == '{';
   if (letter.is_refused() && !is_object)
-    return Error(ErrorCode::invalid_data, fmt::format("a row for {} is a JSON object", letter.connector));
+    return Error(ErrorCode::invalid_data,
+                 fmt::format("the row for connector {} is not a JSON object. Hint: edit the record and resubmit it",
+                             letter.connector));
   letter.record = record;
   letter.is_damaged = false;
   // JSON has the ends of lines between its values alone.

@@ -44,8 +44,17 @@ Result<Sender::Way*> Sender::way_of(const Letter& letter) {
     is_clear = is_clear && (found == nullptr || found->mark == way->mark);
     found = way.get();
   }
-  if (found == nullptr) return Error(ErrorCode::not_found, fmt::format("the program sends nothing to a connector {}", letter.connector));
-  if (!is_clear) return Error(ErrorCode::not_found, fmt::format("the program was changed, and sends to {} in several ways: none is the one of then", letter.connector));
+  if (found == nullptr)
+    return Error(ErrorCode::not_found,
+                 fmt::format("the program has no sink for connector {}. Hint: replay with the program "
+                             "version that produced the row",
+                             letter.connector));
+  if (!is_clear)
+    return Error(ErrorCode::not_found,
+                 fmt::format("the program has changed, and none of its sinks for connector {} matches the "
+                             "row's original destination. Hint: replay with the program version that produced "
+                             "the row",
+                             letter.connector));
   if (found->opened) return found;
   const sema::BoundSink& sink = *found->sink;
   catalog::ConnectorSettings settings{
@@ -63,7 +72,8 @@ std::vector<Fate> Sender::send(const std::vector<Letter>& letters) {
   std::map<Way*, std::vector<std::size_t>> chosen;
   for (std::size_t i = 0; i < letters.size(); ++i) {
     if (!letters[i].is_refused()) {
-      fates[i].cause = "it is no row that a connector refused";
+      fates[i].cause =
+          "the dead letter is a malformed input record, not a rejected row, so it cannot be sent to a sink";
       continue;
     }
     if (const Result<Way*> way = way_of(letters[i])) chosen[*way].push_back(i);
@@ -107,7 +117,8 @@ void Sender::send(Way& way, const std::vector<Letter>& letters, const std::vecto
     open = std::min<std::uint64_t>(way.taken - std::min(way.taken, *durable), taken.size());
     if (open == 0) break;
     if (pause_()) continue;
-    trouble = fmt::format("{} has not answered in time{}{}", way.sink->connector, way.opened->state().empty() ? "" : ": ", way.opened->state());
+    trouble = fmt::format("{} did not respond in time{}{}", way.sink->connector,
+                          way.opened->state().empty() ? "" : ": ", way.opened->state());
     break;
   }
   const std::size_t answered = taken.size() - static_cast<std::size_t>(open);
