@@ -40,10 +40,14 @@ Result<void*> load_part(std::string_view name, const char* symbol) {
     // The part uses the system's OpenSSL, unless the executable exports its own.
     for (const os::DynamicLibrary scope : {*part, os::DynamicLibrary()}) disable_openssl_exit_handler(scope);
     void* const entry = part->find(symbol);
-    if (entry == nullptr) return Error(ErrorCode::version_mismatch, fmt::format("{} is of another version", path));
+    if (entry == nullptr)
+      return Error(ErrorCode::version_mismatch,
+                   fmt::format("plugin {} belongs to another release; install the plugins that "
+                               "were shipped with this executable",
+                               path));
     return entry;
   }
-  return Error(ErrorCode::not_found, fmt::format("{} is not installed", file));
+  return Error(ErrorCode::not_found, fmt::format("plugin {} is not installed", file));
 }
 
 }  // namespace varpulis::client
