@@ -38,7 +38,7 @@ struct Host {
 
 /// Of a sink that has found a higher generation than its own.
 [[nodiscard]] inline Outcome superseded() {
-  return never("the program runs on another machine now, which writes its rows: it stops here");
+  return never("the pipeline now runs on another node, which writes its rows; this instance is stopping");
 }
 
 struct Place {

@@ -28,7 +28,7 @@ class Egress {
   /// after saying why in `cause`.
   [[nodiscard]] std::vector<std::string> allowed(const std::string& host, std::string& cause) const {
     std::vector<std::string> numbers;
-    if (host.empty()) cause = "`url` names no host";
+    if (host.empty()) cause = "`url` has no host. Hint: specify a host name or IP address";
     else numbers = os::resolve(host, cause);
     std::erase_if(numbers, [&](const std::string& number) { return number.empty() || !allows(host, number, cause); });
     return numbers;

@@ -39,11 +39,15 @@ Outcome DatabaseSink::last_number(std::string_view run, std::uint64_t& last) {
   if (ran.how == Ran::How::no_table) {
     const std::string creation = "CREATE TABLE " + numbers_ + " (run " + std::string(dialect.key_text) + " PRIMARY KEY, last_number " + std::string(dialect.integer) + " NOT NULL, changed_at " +
                                  std::string(dialect.time) + " NOT NULL)" + std::string(dialect.table_options);
-    if (!may_create_) return not_now("there is no table " + numbers_ + ", by which no row comes twice, and `create: false` forbids to make it: " + creation);
+    if (!may_create_)
+      return not_now("deduplication table " + numbers_ + " does not exist and `create: false` is set. Hint: run " +
+                     creation);
     const Ran made = session_->run(creation);
     // Another sink may have made it at the same moment.
     ran = add_row(run_);
-    if (!ran.is_fine() && !made.is_fine()) return not_now("the table " + numbers_ + ", by which no row comes twice, cannot be made: " + made.cause + "; make it by hand: " + creation);
+    if (!ran.is_fine() && !made.is_fine())
+      return not_now("cannot create deduplication table " + numbers_ + ": " + made.cause +
+                     ". Hint: create the table manually: " + creation);
   }
   if (!ran.is_fine()) return not_now(ran.cause);
   if (Outcome claimed = claim(); claimed.result != varpulis_fine) return claimed;
@@ -51,7 +55,10 @@ Outcome DatabaseSink::last_number(std::string_view run, std::uint64_t& last) {
   Rows rows;
   ran = session_->run(Statement("SELECT last_number FROM " + numbers_ + " WHERE run = ").bind(run_).add(dialect.lock_row), &rows);
   if (!ran.is_fine()) return not_now(ran.cause);
-  if (rows.cells.empty() || !rows.cells[0][0].is_number_integer()) return not_now("the row of this program in " + numbers_ + " was deleted a moment ago");
+  if (rows.cells.empty() || !rows.cells[0][0].is_number_integer())
+    return not_now("the deduplication row of this pipeline in " + numbers_ +
+                   " was deleted concurrently. "
+                   "Hint: do not delete the rows of running pipelines from this table");
   last = last_ = rows.cells[0][0].get<std::uint64_t>();
   return {};
 }
@@ -96,7 +103,7 @@ Ran DatabaseSink::set_last(std::uint64_t before, std::uint64_t last) {
 }
 
 Outcome DatabaseSink::send(std::span<const varpulis_record> records, std::uint64_t first, std::size_t& taken) {
-  if (!session_->is_connected()) return not_now("the connection to " + session_->peer() + " broke");
+  if (!session_->is_connected()) return not_now("the connection to " + session_->peer() + " was lost");
   const auto read = [](const varpulis_record& record) { return Json::parse(view(record.payload), nullptr, false); };
   if (!table_.is_known()) {
     std::vector<Json> rows;
@@ -125,8 +132,11 @@ Outcome DatabaseSink::send(std::span<const varpulis_record> records, std::uint64
   if (!ran.is_fine()) return give_up(ran);
   if (ran.changed != 1) {
     static_cast<void>(give_up(ran));
-    if (generation_ > 0) return not_now("the machine that had the program before has written some of these rows");
-    return never("another program writes with the same state: end one of them, or give it a `--state-dir` of its own");
+    if (generation_ > 0)
+      return not_now("the node that previously ran the pipeline has already written some of these rows");
+    return never(
+        "another pipeline is writing with the same state. Hint: stop one of them, or use a separate `--state-dir` for "
+        "each");
   }
   std::size_t stored = 0;
   ran = store(placed, stored);
@@ -134,7 +144,8 @@ Outcome DatabaseSink::send(std::span<const varpulis_record> records, std::uint64
   else if (!ran.is_fine()) return give_up(ran);
   if (stored == 0) {
     static_cast<void>(give_up(ran));
-    return session_->is_connected() ? Outcome{.text = refusal} : not_now("the connection to " + session_->peer() + " broke");
+    return session_->is_connected() ? Outcome{.text = refusal}
+                                    : not_now("the connection to " + session_->peer() + " was lost");
   }
   const std::uint64_t last = first + stored - 1;
   if (stored < placed.size()) {

@@ -51,7 +51,7 @@ class SinkOf final : public DatabaseSink {
     if (!settings.get("table").empty())
       return std::make_unique<SinkOf>(std::make_unique<Session>(settings, host.egress, true), settings,
                                       host.generation);
-    cause = "`.to` needs the `table` for its rows";
+    cause = "missing parameter `table` for `.to`. Hint: set it to the table that receives the rows";
     return nullptr;
   }
 };

@@ -39,8 +39,11 @@ std::int64_t time_in(const Json& cell) {
 std::string mistake_in_source(const Settings& settings) {
   if (!settings.get("table").empty()) return {};
   const std::string query = settings.get("query");
-  if (query.empty()) return "`.from` needs a `table`, or a `query` whose rows are the events";
-  if (query.find("$1") != std::string::npos) return "`.from` needs a `table`: the `query` with `$1` is one for `.enrich`";
+  if (query.empty())
+    return "missing parameter `table` or `query` for `.from`. Hint: set one of them to select the rows to read";
+  if (query.find("$1") != std::string::npos)
+    return "`.from` cannot use a `query` that contains `$1`, the key placeholder of `.enrich`. Hint: set "
+           "`table`";
   return {};
 }
 
@@ -70,7 +73,9 @@ CursorReader::CursorReader(const Dialect& dialect, const Settings& settings, std
     if (known.is_object() && known.contains(column)) last_.push_back(known[column]);
   }
   if (known.is_object() && last_.size() == known.size() && (known.empty() || last_.size() == cursor_.size())) return;
-  mistake_ = subject_ + ": an earlier run has read up to " + place + ", which is not what `cursor` names now: write it as it was, or begin anew with another `--state-dir`";
+  mistake_ = subject_ + ": the saved position " + place +
+             " does not match the `cursor` columns. Hint: restore the previous `cursor`, "
+             "or start with empty state in another `--state-dir`";
 }
 
 void CursorReader::add_type(std::string type) {
@@ -136,7 +141,10 @@ Outcome CursorReader::look_ahead(DatabaseSession& session, const Taker& taker, b
   }
   const std::vector<Json>& newest = rows.cells[0];
   for (std::size_t i = 0; i < cursor_.size(); ++i) {
-    if (newest[i].is_null()) return not_now(subject_ + ": the column " + cursor_[i] + " of the `cursor` is null in a row, which has no place in the order then");
+    if (newest[i].is_null())
+      return not_now(subject_ + ": cursor column " + cursor_[i] +
+                     " is null in a row, so the row cannot be ordered. Hint: use "
+                     "NOT NULL columns in `cursor`");
   }
   const Clock::time_point now = Clock::now();
   Horizon seen{.place = {newest.begin(), newest.begin() + static_cast<std::ptrdiff_t>(cursor_.size())}, .seen = now, .next_writer = tells_writers ? newest[cursor_.size() + 1].get<std::int64_t>() : 0};
@@ -144,7 +152,10 @@ Outcome CursorReader::look_ahead(DatabaseSession& session, const Taker& taker, b
     next_horizon_ = std::move(seen);
     may_read = now - horizon_->seen >= delay_ && (!tells_writers || newest[cursor_.size()].get<std::int64_t>() >= horizon_->next_writer);
     if (!may_read && tells_writers && now - horizon_->seen > delay_ + wait_told && !std::exchange(has_told_wait_, true)) {
-      taker.tell(subject_ + ": new rows wait for a transaction that was open before them and can still add earlier ones; pg_stat_activity shows whose it is");
+      taker.tell(subject_ +
+                 ": new rows are delayed by an older open transaction that could still insert earlier rows. Hint: find "
+                 "the transaction "
+                 "in pg_stat_activity");
     }
     return {};
   }
@@ -162,7 +173,10 @@ Outcome CursorReader::read(DatabaseSession& session, const Taker& taker) {
   if (!ran.is_fine()) return not_now(subject_ + ": " + ran.cause);
   std::vector<std::size_t> places;
   for (const std::string& column : cursor_) places.push_back(static_cast<std::size_t>(std::ranges::find(rows.columns, column, &DatabaseColumn::name) - rows.columns.begin()));
-  if (std::ranges::find(places, rows.columns.size()) != places.end()) return not_now(subject_ + ": its columns are not named as `cursor` writes them, in small and capital letters");
+  if (std::ranges::find(places, rows.columns.size()) != places.end())
+    return not_now(subject_ +
+                   ": a `cursor` column is missing from the result. "
+                   "Hint: column names in `cursor` are case-sensitive");
 
   std::vector<std::string> payloads;
   std::vector<varpulis_message> messages;

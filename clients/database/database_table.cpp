@@ -95,11 +95,15 @@ Ran DatabaseTable::look_up(DatabaseSession& session, std::span<const Json> rows,
   Ran ran = session.run(question, &found);
   if (ran.how == Ran::How::no_table) {
     const std::string creation = this->creation(rows);
-    if (!may_create) return {.how = Ran::How::failed, .cause = "there is no table " + name_ + ", and `create: false` forbids to make it: " + creation};
+    if (!may_create)
+      return {.how = Ran::How::failed,
+              .cause = "table " + name_ + " does not exist and `create: false` is set. Hint: run " + creation};
     ran = session.run(creation);
     // Another process may have made it at the same moment.
     if (const Ran again = session.run(question, &found); again.is_fine()) ran = again;
-    if (!ran.is_fine()) ran.cause = "the table " + name_ + " is not there and cannot be made: " + ran.cause + "; make it by hand: " + creation;
+    if (!ran.is_fine())
+      ran.cause = "table " + name_ + " does not exist and cannot be created: " + ran.cause +
+                  ". Hint: create the table manually: " + creation;
   }
   if (!ran.is_fine()) return ran;
   columns_ = std::move(found.columns);
@@ -117,7 +121,10 @@ Ran DatabaseTable::look_up(DatabaseSession& session, std::span<const Json> rows,
 Ran DatabaseTable::check_keys(DatabaseSession& session) const {
   if (keys_.empty()) return {};
   for (const std::string& key : keys_) {
-    if (find(key) == columns_.size()) return {.how = Ran::How::failed, .cause = "the table " + name_ + " has no column `" + key + "`, which `key` names"};
+    if (find(key) == columns_.size())
+      return {.how = Ran::How::failed,
+              .cause = "table " + name_ + " has no column `" + key +
+                       "`, which is listed in `key`. Hint: add the column or correct `key`"};
   }
   if (dialect_.has_upsert_keys) return {};
   const std::size_t point = name_.find('.');
@@ -145,7 +152,9 @@ Ran DatabaseTable::check_keys(DatabaseSession& session) const {
 std::string DatabaseTable::unique_index() const {
   std::string list;
   for (const std::string& key : keys_) list += (list.empty() ? "" : ", ") + dialect_.column(key);
-  return "`key` needs a unique index: CREATE UNIQUE INDEX " + dialect_.column(name_.substr(name_.find('.') + 1) + "_key") + " ON " + dialect_.table(name_) + " (" + list + ")";
+  return "the `key` columns have no unique index. Hint: run CREATE UNIQUE INDEX " +
+         dialect_.column(name_.substr(name_.find('.') + 1) + "_key") + " ON " + dialect_.table(name_) + " (" + list +
+         ")";
 }
 
 std::string DatabaseTable::creation(std::span<const Json> rows) const {
@@ -174,8 +183,10 @@ std::string DatabaseTable::creation(std::span<const Json> rows) const {
 }
 
 std::string DatabaseTable::missing_column(std::string_view field, const Json& value) const {
-  return "the table " + name_ + " has no column for the field `" + std::string(field) + "`: ALTER TABLE " + dialect_.table(name_) + " ADD COLUMN " + dialect_.column(field) + " " +
-         std::string(type_of(dialect_, kind_of(value, false))) + ", or ADD COLUMN " + dialect_.column(rest_column) + " " + std::string(dialect_.json) + " for all such fields";
+  return "table " + name_ + " has no column for the field `" + std::string(field) + "`. Hint: run ALTER TABLE " +
+         dialect_.table(name_) + " ADD COLUMN " + dialect_.column(field) + " " +
+         std::string(type_of(dialect_, kind_of(value, false))) + ", or ADD COLUMN " + dialect_.column(rest_column) +
+         " " + std::string(dialect_.json) + " for all such fields";
 }
 
 std::string DatabaseTable::place(const Json& row, PlacedRow& placed) const {
@@ -187,7 +198,7 @@ std::string DatabaseTable::place(const Json& row, PlacedRow& placed) const {
     if (column < columns_.size()) {
       const ColumnKind kind = columns_[column].kind;
       if (dialect_.rounds && kind == ColumnKind::integer && fitting(value, kind).is_number_float()) {
-        return "the column " + columns_[column].name + " holds whole numbers, and the field has " + as_answer(value);
+        return "column " + columns_[column].name + " has an integer type and cannot store " + as_answer(value);
       }
       placed.columns.push_back(column);
       placed.values.push_back(fitting(value, kind));
@@ -204,7 +215,10 @@ std::string DatabaseTable::place(const Json& row, PlacedRow& placed) const {
   }
   for (const std::string& key : keys_) {
     const auto found = std::ranges::find(placed.columns, find(key));
-    if (found == placed.columns.end()) return "the row has no field `" + key + "`, which is part of the `key`";
+    if (found == placed.columns.end())
+      return "the row has no field `" + key +
+             "`, which is part of `key`. Hint: emit the field in every row, or "
+             "remove it from `key`";
     placed.key += as_answer(placed.values[static_cast<std::size_t>(found - placed.columns.begin())]) + '\n';
   }
   return {};

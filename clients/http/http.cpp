@@ -71,7 +71,7 @@ class Connection {
   }
 
   varpulis_outcome request(const varpulis_key& key, std::int64_t timeout_ms, Answer answer) {
-    if (!handle_) return answer.failed("libcurl gives no handle");
+    if (!handle_) return answer.failed("cannot initialize libcurl; the process may be out of memory");
     const auto deadline = Clock::now() + std::chrono::milliseconds(timeout_ms);
     const std::string_view text(key.text.data, key.text.size);
     std::string url = url_, sent;
@@ -82,7 +82,8 @@ class Connection {
       sent += '}';
     } else {
       char* const escaped = curl_easy_escape(handle_.get(), text.data(), static_cast<int>(text.size()));
-      if (escaped == nullptr) return answer.failed("the key does not fit into an address");
+      if (escaped == nullptr)
+        return answer.failed("cannot URL-encode the lookup key. Hint: use a shorter key, or `method: \"POST\"`");
       url += url.find('?') == std::string::npos ? "?key=" : "&key=";
       if (!text.empty()) url += escaped;
       curl_free(escaped);
@@ -95,7 +96,10 @@ class Connection {
       if (left.count() <= 0) return varpulis_timed_out;
       const CURLcode code = perform(url, posts ? &sent : nullptr, is_trusted, static_cast<long>(left.count()));
       if (code == CURLE_OPERATION_TIMEDOUT) return varpulis_timed_out;
-      if (body_.size() > answer_bytes_max) return answer.failed("the answer is longer than 1 MiB");
+      if (body_.size() > answer_bytes_max)
+        return answer.failed(
+            "the lookup response exceeds the limit of 1 MiB. Hint: use an endpoint that "
+            "returns only the required fields");
       if (code != CURLE_OK && !refusal_.empty()) return answer.failed(refusal_);
       if (code != CURLE_OK) return answer.failed(error_[0] != '\0' ? error_.data() : curl_easy_strerror(code));
       long status = 0;
@@ -103,7 +107,9 @@ class Connection {
       curl_easy_getinfo(handle_.get(), CURLINFO_RESPONSE_CODE, &status);
       curl_easy_getinfo(handle_.get(), CURLINFO_REDIRECT_URL, &target);
       if (target == nullptr) return outcome(status, is_trusted ? std::string() : url, answer);
-      if (redirects == redirects_max) return answer.failed("more than " + std::to_string(redirects_max) + " redirects");
+      if (redirects == redirects_max)
+        return answer.failed("more than " + std::to_string(redirects_max) +
+                             " redirects. Hint: set `url` to the final address");
       url = target;
       if (status == 303) posts = false;  // the answer to what was posted lies there
       is_trusted = is_trusted && origin.trusts(Origin(url));
@@ -159,7 +165,9 @@ class Connection {
     if (status == 404) return varpulis_missing;
     std::string cause = "HTTP status " + std::to_string(status);
     if ((status == 401 || status == 403) && !elsewhere.empty())
-      cause += ": a redirect leads to " + Origin(elsewhere).host + ", which is not told the headers and credentials; name that address in `url`";
+      cause += ": redirected to " + Origin(elsewhere).host +
+               ", to which headers and credentials are not forwarded. Hint: set `url` to that "
+               "address";
     return answer.failed(cause);
   }
 

@@ -52,8 +52,12 @@ bool set(rd_kafka_conf_t& configuration, std::string_view parameter, const std::
   const rd_kafka_conf_res_t result = rd_kafka_conf_set(&configuration, option.c_str(), value.c_str(), said.data(), said.size());
   if (result == RD_KAFKA_CONF_OK) return true;
   cause = "`" + std::string(parameter) + "` ";
-  if (result == RD_KAFKA_CONF_UNKNOWN) cause += std::string("is no parameter of connectors of type kafka, and librdkafka ") + rd_kafka_version_str() + " has no option `" + option + "`";
-  else cause += is_secret(option) ? "cannot have this value" : "cannot have this value: " + std::string(said.data());
+  if (result == RD_KAFKA_CONF_UNKNOWN)
+    cause += std::string("is not a kafka connector parameter, and librdkafka ") + rd_kafka_version_str() +
+             " has no option `" + option + "`";
+  else
+    cause += is_secret(option) ? "has an invalid value. Hint: see the librdkafka configuration reference"
+                               : "has an invalid value: " + std::string(said.data());
   return false;
 }
 
@@ -63,7 +67,9 @@ bool add_sign_in(rd_kafka_conf_t& configuration, const Settings& settings, std::
   if (!set(configuration, "security_protocol", "security.protocol", protocol, cause)) return false;
   const bool has_user = !settings.get("username").empty() || !settings.get("sasl_username").empty();
   if (!protocol.starts_with("sasl")) {
-    if (has_user) cause = "the user name is for nothing while `security_protocol` is " + protocol + ": write sasl_ssl, or sasl_plaintext where nobody listens";
+    if (has_user)
+      cause = "a user name is set but has no effect because `security_protocol` is " + protocol +
+              ". Hint: use sasl_ssl, or sasl_plaintext on a trusted network";
     return !has_user;
   }
   return set(configuration, "sasl_mechanism", "sasl.mechanism", settings.get("sasl_mechanism", has_user ? "PLAIN" : "GSSAPI"), cause);
@@ -74,13 +80,16 @@ bool is_allowed(const Settings& settings, std::string& cause) {
     const bool is_known = contains(ours, parameter) || contains(of_everybody, parameter) ||
                           std::any_of(renamed.begin(), renamed.end(), [&](const Names& names) { return names.first == parameter; });
     if (!is_known) {
-      cause = "this program may not set `" + parameter + "`";
+      cause = "this server does not allow pipelines to set the Kafka option `" + parameter + "`";
       return false;
     }
   }
   const std::string mechanism = settings.get("sasl_mechanism", "PLAIN");
   if (mechanism == "PLAIN" || mechanism.starts_with("SCRAM-")) return true;
-  cause = "this program may use the mechanisms PLAIN and SCRAM-SHA-256 or -512 alone, which need no files of this machine";
+  cause =
+      "this server allows only SASL mechanisms that use no local files (PLAIN, SCRAM-SHA-256, SCRAM-SHA-512), but "
+      "`sasl_mechanism` is " +
+      mechanism;
   return false;
 }
 
@@ -100,7 +109,7 @@ bool add_settings(rd_kafka_conf_t& configuration, const Settings& settings, Clie
     if (contains(ours, parameter) || parameter == "security_protocol" || parameter == "sasl_mechanism") continue;
     const std::string option = option_of(parameter);
     if (contains(decided, option)) {
-      cause = "`" + parameter + "` is not for programs to decide: it would make them lose messages";
+      cause = "`" + parameter + "` cannot be overridden, because messages could be lost. Hint: remove the parameter";
       return false;
     }
     if (!set(configuration, parameter, option, SecretCString(value).reveal(), cause)) return false;
@@ -117,7 +126,7 @@ std::unique_ptr<Client> Client::open(const Settings& settings, const Host& host,
                                      Reports reports) {
   if (host.egress.is_limited() && !is_allowed(settings, cause)) return nullptr;
   if (settings.get("brokers").empty()) {
-    cause = "add `brokers: \"...\"`: the address of one, with its port";
+    cause = "missing parameter `brokers`. Hint: add `brokers: \"host:9092\"`";
     return nullptr;
   }
   Owned<rd_kafka_conf_t> configuration(rd_kafka_conf_new());
@@ -180,7 +189,11 @@ void Client::note(rd_kafka_resp_err_t error, std::string_view reason) {
   // Up to 2.6.0 the library repeats a nonce, which brokers from 4.0 on do not let pass.
   constexpr int first_right = 0x02060100;
   if (trouble_.ends_with("mechanism SCRAM-SHA-256") || trouble_.ends_with("mechanism SCRAM-SHA-512")) {
-    if (rd_kafka_version() < first_right) trouble_ += std::string(". If they are right: librdkafka ") + rd_kafka_version_str() + " cannot sign in by SCRAM at Kafka 4.0 or newer, 2.6.1 can";
+    if (rd_kafka_version() < first_right)
+      trouble_ += std::string(
+                      ". Hint: if the credentials are correct, upgrade to librdkafka 2.6.1 or later; "
+                      "version ") +
+                  rd_kafka_version_str() + " cannot authenticate to Kafka 4.0 or later with SCRAM";
   }
 }
 

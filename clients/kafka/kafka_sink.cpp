@@ -19,7 +19,9 @@ bool is_refusal(rd_kafka_resp_err_t error) {
 
 std::string refusal(rd_kafka_resp_err_t error, const varpulis_record& record) {
   if (error == RD_KAFKA_RESP_ERR_INVALID_RECORD || error == RD_KAFKA_RESP_ERR_INVALID_MSG) return rd_kafka_err2str(error);
-  return "a row of " + std::to_string(record.payload.size) + " bytes is more than `message_max_bytes` here or `max.message.bytes` of the topic allow";
+  return "a row of " + std::to_string(record.payload.size) +
+         " bytes exceeds the message size limit. Hint: raise `message_max_bytes` on the "
+         "connector or `max.message.bytes` on the topic";
 }
 
 rd_kafka_resp_err_t produce(Client& client, const varpulis_record& record, std::int32_t partition, void* mark) {
@@ -38,16 +40,20 @@ std::string why_silent(Client& client, std::string_view topic) {
   if (known == nullptr) return cause;
   for (const rd_kafka_metadata_topic& each : std::span(known->topics, static_cast<std::size_t>(known->topic_cnt))) {
     if (each.topic != topic || each.err == RD_KAFKA_RESP_ERR_NO_ERROR) continue;
-    return each.err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART ? "there is no topic " + std::string(topic) : "the topic " + std::string(topic) + " takes nothing: " + rd_kafka_err2str(each.err);
+    return each.err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART
+               ? "unknown topic " + std::string(topic) + ". Hint: create the topic, or correct `topic`"
+               : "topic " + std::string(topic) + " is not writable: " + rd_kafka_err2str(each.err);
   }
-  return "the broker has not stored all rows yet";
+  return "the broker has not acknowledged all rows yet";
 }
 
 bool read_sink_settings(const Settings& settings, std::int32_t& partition, std::string& cause) {
-  if (settings.get("topic").empty()) cause = "add `topic: \"...\"`: the name of the topic that gets the rows";
+  if (settings.get("topic").empty())
+    cause = "missing parameter `topic`. Hint: add `topic: \"...\"` with the topic to write to";
   const std::string text = settings.get("partition");
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), partition);
-  if (!text.empty() && (error != std::errc() || end != text.data() + text.size() || partition < 0)) cause = "`partition` has to be the number of one, from 0 on";
+  if (!text.empty() && (error != std::errc() || end != text.data() + text.size() || partition < 0))
+    cause = "`partition` must be a non-negative 32-bit integer, got " + text;
   return cause.empty();
 }
 

@@ -51,7 +51,10 @@ std::unique_ptr<Source> Source::open(const std::vector<Settings>& subscriptions,
   const Settings& first = subscriptions.front();
   for (const Settings& each : subscriptions) {
     if (shared(each) == shared(first)) continue;
-    cause = "`.from` of one connector share a connection and a group, and may differ in `topic`, `partition`, `auto_offset_reset` and `accept_loss` alone: declare another connector";
+    cause =
+        "the `.from` clauses of this connector have conflicting parameters. They share one connection and consumer "
+        "group, so only `topic`, "
+        "`partition`, `auto_offset_reset` and `accept_loss` may differ. Hint: declare another connector";
     return nullptr;
   }
   std::unique_ptr<Source> source(new Source);
@@ -68,7 +71,7 @@ std::unique_ptr<Source> Source::open(const std::vector<Settings>& subscriptions,
   for (const Place& place : places) {
     std::int64_t offset = 0;
     if (!read_number(place.place, offset)) {
-      cause = "the checkpoint says `" + place.place + "` of " + place.part + ", which is no offset";
+      cause = "the checkpoint contains `" + place.place + "` for " + place.part + ", which is not a valid Kafka offset";
       return nullptr;
     }
     source->places_[place.part] = offset;
@@ -83,20 +86,20 @@ std::unique_ptr<Source> Source::open(const std::vector<Settings>& subscriptions,
 bool Source::add(const Settings& subscription, std::string& cause) {
   auto topic = std::make_unique<Topic>(Topic{.name = subscription.get("topic"), .handle = nullptr});
   if (topic->name.empty()) {
-    cause = "add `topic: \"...\"`: the name of the topic to be read";
+    cause = "missing parameter `topic`. Hint: add `topic: \"...\"` with the topic to read";
     return false;
   }
   if (const std::string text = subscription.get("partition"); !text.empty()) {
     std::int64_t number = 0;
     if (!read_number(text, number) || number > INT32_MAX) {
-      cause = "`partition` has to be the number of one, from 0 on";
+      cause = "`partition` must be a non-negative 32-bit integer, got " + text;
       return false;
     }
     topic->only = static_cast<std::int32_t>(number);
   }
   const std::string reset = subscription.get("auto_offset_reset", "latest");
   if (reset != "latest" && reset != "earliest") {
-    cause = "`auto_offset_reset` has to be latest or earliest";
+    cause = "`auto_offset_reset` must be latest or earliest, got " + reset;
     return false;
   }
   topic->begins_at_end = reset == "latest";
@@ -104,12 +107,14 @@ bool Source::add(const Settings& subscription, std::string& cause) {
   const auto known = std::find_if(topics_.begin(), topics_.end(), [&](const std::unique_ptr<Topic>& each) { return each->name == topic->name; });
   if (known != topics_.end()) {
     if ((*known)->only == topic->only && (*known)->begins_at_end == topic->begins_at_end && (*known)->accepts_loss == topic->accepts_loss) return true;
-    cause = "the topic " + topic->name + " is read by two `.from` of this connector with other parameters: declare another connector for one of them";
+    cause = "topic " + topic->name +
+            " is read by two `.from` clauses of this connector with different parameters. Hint: declare another "
+            "connector for one of them";
     return false;
   }
   topic->handle.reset(rd_kafka_topic_new(client_->get(), topic->name.c_str(), nullptr));
   if (topic->handle == nullptr) {
-    cause = topic->name + " is no name of a topic";
+    cause = topic->name + " is not a valid topic name. Hint: check `topic`";
     return false;
   }
   topics_.push_back(std::move(topic));
@@ -189,9 +194,12 @@ Outcome Source::find_partitions(const Taker& taker, int timeout_ms) {
     const int count = error == RD_KAFKA_RESP_ERR_NO_ERROR ? answer->partition_cnt : 0;
     topic->partition_count = count;
     std::string trouble;
-    if (error == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART) trouble = "there is no topic " + topic->name;
-    else if (count == 0) trouble = "the topic " + topic->name + " cannot be read: " + rd_kafka_err2str(error);
-    else if (topic->only >= count) trouble = "the topic " + topic->name + " has " + count_of(count, "partition") + ", and none with the number " + std::to_string(topic->only);
+    if (error == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
+      trouble = "unknown topic " + topic->name + ". Hint: create the topic, or correct `topic`";
+    else if (count == 0) trouble = "topic " + topic->name + " cannot be read: " + rd_kafka_err2str(error);
+    else if (topic->only >= count)
+      trouble = "topic " + topic->name + " has " + count_of(count, "partition") +
+                " (numbered from 0), but `partition` is " + std::to_string(topic->only);
     if (!trouble.empty()) {
       // What it will have is new.
       topic->is_known = topic->is_known || error == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART;
@@ -210,7 +218,9 @@ Outcome Source::find_partitions(const Taker& taker, int timeout_ms) {
   }
   if (found.empty()) return partitions_.empty() ? not_now(missing) : Outcome();
   const bool is_first = partitions_.empty();
-  const std::string reads = (is_first ? "connected to " + std::string(known->orig_broker_name) + ", reads " : "reads ") + count_of(static_cast<std::int64_t>(found.size()), is_first ? "partition" : "more partition");
+  const std::string reads =
+      (is_first ? "connected to " + std::string(known->orig_broker_name) + ", reading " : "reading ") +
+      count_of(static_cast<std::int64_t>(found.size()), is_first ? "partition" : "more partition");
   Outcome begun = begin(found, taker);
   if (begun.result == varpulis_fine) taker.tell(reads);
   return begun;
@@ -247,7 +257,10 @@ Outcome Source::find_begin(std::vector<Partition>& found, const Taker& taker) {
   const Owned<rd_kafka_topic_partition_list_t> by_group = listed([](const Partition& each) { return !each.topic->is_known; });
   if (by_group->cnt > 0) {
     const rd_kafka_resp_err_t error = rd_kafka_committed(client_->get(), by_group.get(), 2 * answer_ms);
-    if (error == RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED) taker.tell("the broker does not let this user into the group " + group_ + ", where others could see how far it has read");
+    if (error == RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED)
+      taker.tell("this user is not authorized for consumer group " + group_ +
+                 ", so monitoring tools cannot "
+                 "see the pipeline's offsets. Hint: grant access to the group, or change `group_id`");
     else if (error != RD_KAFKA_RESP_ERR_NO_ERROR) return not_now(client_->why(error));
     for (int i = 0; i < by_group->cnt && error == RD_KAFKA_RESP_ERR_NO_ERROR; ++i) {
       if (by_group->elems[i].offset >= 0) partition_at(by_group->elems[i])->next = by_group->elems[i].offset;
@@ -270,8 +283,11 @@ Outcome Source::find_begin(std::vector<Partition>& found, const Taker& taker) {
     }
     // A place that has expired looks like none.
     if (at_end > 0 && !has_state_) {
-      taker.tell("the group " + group_ + " has no place in " + count_of(at_end, "partition") + " with earlier messages, which are passed over: it is new, or no program has read for "
-                 "`offsets.retention.minutes` of the broker. `auto_offset_reset: \"earliest\"` with a new `group_id` takes them");
+      taker.tell("consumer group " + group_ + " has no committed offset for " + count_of(at_end, "partition") +
+                 " with existing messages, which are skipped. The "
+                 "group is new, or was inactive for the broker's `offsets.retention.minutes`. Hint: to read those "
+                 "messages, set `auto_offset_reset: "
+                 "\"earliest\"` and a new `group_id`");
     }
   }
   // A later run goes on from there, even if nothing comes before it.
@@ -358,16 +374,27 @@ Outcome Source::go_on_behind_loss(Partition& partition, const Taker& taker) {
   rd_kafka_resp_err_t error = rd_kafka_offsets_for_times(client_->get(), ends.get(), 2 * answer_ms);
   if (error == RD_KAFKA_RESP_ERR_NO_ERROR) error = ends->elems[0].err;
   const std::int64_t begin = ends->elems[0].offset;
-  const std::string where = "partition " + std::to_string(partition.id) + " of the topic " + partition.topic->name;
+  const std::string where = "partition " + std::to_string(partition.id) + " of topic " + partition.topic->name;
   const std::string next = std::to_string(partition.next);
-  if (error != RD_KAFKA_RESP_ERR_NO_ERROR) return never(where + " does not have the offset " + next + ", from which the program goes on: " + client_->why(error));
-  const std::string what = begin > partition.next ? where + " begins at offset " + std::to_string(begin) + " now, and the program goes on from " + next + ": " + count_of(begin - partition.next, "message") + " in between " +
-                                                        (begin - partition.next == 1 ? "was" : "were") + " deleted before it could read them"
-                                                  : where + " does not reach to offset " + next + " any more, from which the program goes on: the topic was made anew, or its broker has lost messages";
+  if (error != RD_KAFKA_RESP_ERR_NO_ERROR)
+    return never(where + " does not contain offset " + next +
+                 ", where the pipeline must resume: " + client_->why(error));
+  const std::string what = begin > partition.next
+                               ? where + " now starts at offset " + std::to_string(begin) +
+                                     ", but the pipeline must resume at " + next + ": " +
+                                     count_of(begin - partition.next, "message") + " in between " +
+                                     (begin - partition.next == 1 ? "was" : "were") + " deleted before being read"
+                               : where + " now ends before offset " + next +
+                                     ", where the pipeline must resume: the topic "
+                                     "was recreated, or the broker lost messages";
   // A topic that is deleted while the program runs was deleted on purpose.
   const bool is_new = partition.topic->was_missing && begin <= partition.next;
-  if (!partition.topic->accepts_loss && !is_new) return never(what + ". Let the broker keep messages longer (`retention.ms`); with `accept_loss: true` in `.from` the program goes on with what is left");
-  taker.tell(is_new ? where + " was made anew, and is read from its beginning" : what + "; it goes on with what is left");
+  if (!partition.topic->accepts_loss && !is_new)
+    return never(what +
+                 ". Hint: set `accept_loss: true` in `.from` to resume with the remaining "
+                 "messages, and raise the topic's `retention.ms`");
+  taker.tell(is_new ? where + " was recreated; reading from the beginning"
+                    : what + "; resuming with the remaining messages");
   const Owned<rd_kafka_error_t> released(rd_kafka_incremental_unassign(client_->get(), ends.get()));
   if (released != nullptr) return not_now(client_->why(*released));
   partition.next = partition.confirmed = begin;
@@ -427,8 +454,12 @@ void Source::note_commits(const Taker* taker, int wait_ms) {
     partition.committed = of_all == RD_KAFKA_RESP_ERR_NO_ERROR && told->err == RD_KAFKA_RESP_ERR_NO_ERROR ? told->offset : RD_KAFKA_OFFSET_INVALID;
   }
   if (error == RD_KAFKA_RESP_ERR_NO_ERROR) return commit_trouble_.clear();
-  const std::string trouble = "the group " + group_ + " is not told how far the program has read: " + rd_kafka_err2str(error) +
-                              (error == RD_KAFKA_RESP_ERR_UNKNOWN_MEMBER_ID ? "; other consumers are in this group: give the program a `group_id` of its own" : "");
+  const std::string trouble = "consumer group " + group_ +
+                              " did not accept the offset commit: " + rd_kafka_err2str(error) +
+                              (error == RD_KAFKA_RESP_ERR_UNKNOWN_MEMBER_ID
+                                   ? ". Hint: other consumers use this group; give the pipeline a unique "
+                                     "`group_id`"
+                                   : "");
   if (taker != nullptr && std::exchange(commit_trouble_, trouble) != trouble) taker->tell(trouble);
 }
 

@@ -57,8 +57,10 @@ Outcome TransactionalSink::check_writer(const std::string& writer) const {
 
 Outcome TransactionalSink::taken_over() const {
   // Also a machine that wakes up shuts others out. The next look at the number says which of the two has to end.
-  if (host_.generation > 0) return not_now("another machine has begun a transaction as `" + id_ + "`");
-  return never("another process has taken this program up, and sends its rows as `" + id_ + "`: this one has to end");
+  if (host_.generation > 0) return not_now("another node started a transaction with transactional ID `" + id_ + "`");
+  return never("another process took over this pipeline and its transactional ID `" + id_ +
+               "`; this process is stopping. Hint: run only one "
+               "process per state directory");
 }
 
 Outcome TransactionalSink::last_number(std::string_view run, std::uint64_t& last) {
@@ -97,7 +99,10 @@ Outcome TransactionalSink::begin_run() {
     return {};
   }
   if (rd_kafka_error_code(error.get()) == RD_KAFKA_RESP_ERR_INVALID_TRANSACTION_TIMEOUT) {
-    return never("`message_timeout_ms` is also the longest time of a transaction, and more than the broker allows (`transaction.max.timeout.ms`)");
+    return never(
+        "`message_timeout_ms`, which is also the transaction timeout, exceeds the broker's "
+        "`transaction.max.timeout.ms`. Hint: lower "
+        "`message_timeout_ms` or raise the broker's limit");
   }
   Outcome outcome = not_now(client_->why(*error));
   if (!rd_kafka_error_is_retriable(error.get())) client_ = nullptr;
@@ -189,7 +194,8 @@ TransactionalSink::Verdict TransactionalSink::take_back(rd_kafka_resp_err_t why,
   std::string writer;
   if (outcome.result == varpulis_fine) outcome = read_number(there, writer);
   // Before there was a new producer, another process can have sent what comes next.
-  if (outcome.result == varpulis_fine && there > last - records.size()) outcome = not_now("another process sends rows as `" + id_ + "`");
+  if (outcome.result == varpulis_fine && there > last - records.size())
+    outcome = not_now("another process is sending rows with transactional ID `" + id_ + "`");
   if (outcome.result != varpulis_fine) return Verdict::failed;
   outcome = refused;
   return records.size() > 1 || is_refusal(why) ? Verdict::refused : Verdict::failed;

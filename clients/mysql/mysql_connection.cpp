@@ -9,7 +9,9 @@ namespace varpulis::clients {
 namespace {
 
 std::string unknown_parameter(const std::string& name, const std::string& value) {
-  return "`" + name + "=" + value + "` in `url` is not known; there are ssl-mode=DISABLED, ssl-mode=REQUIRED, ssl-mode=VERIFY_IDENTITY, ssl-ca=FILE and socket=FILE";
+  return "`" + name + "=" + value +
+         "` in `url` is not supported. Hint: use ssl-mode=DISABLED, ssl-mode=REQUIRED, ssl-mode=VERIFY_IDENTITY, "
+         "ssl-ca=FILE or socket=FILE";
 }
 
 }  // namespace
@@ -26,14 +28,18 @@ std::string MysqlConnection::connect(std::int64_t timeout_ms) {
   const unsigned no_files = 0;  // a server may not ask for files of this machine
   mysql_options(connection, MYSQL_OPT_LOCAL_INFILE, &no_files);
   unsigned port = 0;
-  if (!address_.port.empty() && !read_number(address_.port, port)) return refused("`" + address_.port + "` in `url` is no port");
+  if (!address_.port.empty() && !read_number(address_.port, port))
+    return refused("`" + address_.port + "` in `url` is not a valid port. Hint: use an integer from 1 to 65535");
   if (!address_.port.empty() || egress_.is_limited()) {
     const unsigned protocol = MYSQL_PROTOCOL_TCP;  // for `localhost` the library would take a socket file, whatever the port
     mysql_options(connection, MYSQL_OPT_PROTOCOL, &protocol);
   }
   std::string socket, authorities;
   for (const auto& [name, value] : address_.parameters) {
-    if (egress_.is_limited() && name != "ssl-mode") return refused("`" + name + "` in `url` names a file, which cannot be used here");
+    if (egress_.is_limited() && name != "ssl-mode")
+      return refused("`" + name +
+                     "` in `url` refers to a local file, which this server does not "
+                     "allow. Hint: remove the parameter");
     if (name == "socket") socket = value;
     else if (name == "ssl-ca") authorities = value;
     else if (name != "ssl-mode" || !set_ssl_mode(value)) return refused(unknown_parameter(name, value));
@@ -47,7 +53,10 @@ std::string MysqlConnection::connect(std::int64_t timeout_ms) {
     hosts = egress_.allowed(address_.host, cause);
     if (hosts.empty()) return refused(std::move(cause));
     // The library compares the certificate with what it connects to, and has no place for a second name.
-    if (verifies_name_ && hosts.front() != address_.host) return refused("`ssl-mode=VERIFY_IDENTITY` cannot be used here with the name of a host: write REQUIRED");
+    if (verifies_name_ && hosts.front() != address_.host)
+      return refused(
+          "`ssl-mode=VERIFY_IDENTITY` cannot be used with a host name when "
+          "outbound connections are restricted. Hint: use `ssl-mode=REQUIRED`");
   }
   const unsigned long options = CLIENT_MULTI_RESULTS /* for CALL */ | (hosts.size() > 1 ? CLIENT_REMEMBER_OPTIONS : 0UL);
   const auto connects = [&](const std::string& host) {
@@ -57,7 +66,10 @@ std::string MysqlConnection::connect(std::int64_t timeout_ms) {
   };
   if (std::ranges::none_of(hosts, connects)) return refused(mysql_error(connection));
   // The library goes on in clear with a server that has no TLS, even where it is told to enforce it.
-  if (needs_tls_ && mysql_get_ssl_cipher(connection) == nullptr) return refused("`ssl-mode` wants TLS, and the server has none");
+  if (needs_tls_ && mysql_get_ssl_cipher(connection) == nullptr)
+    return refused(
+        "`ssl-mode` requires TLS, but the database server does not offer "
+        "it. Hint: enable TLS on the database server");
   const bool is_ready =
       run("SET SESSION time_zone = '+00:00'") &&
       // The two servers that speak this protocol have different names for the limit, and neither may know the other's.

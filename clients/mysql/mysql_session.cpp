@@ -135,7 +135,10 @@ Ran MysqlSession::change(const Statement& statement) {
   std::size_t bytes = head_bytes;
   for (const std::string& each : texts) bytes += value_head_bytes + each.size();
   if (bytes > packet_bytes_max_) {
-    return {.how = Ran::How::refused, .cause = "it has about " + std::to_string(bytes) + " bytes, and the server takes " + std::to_string(packet_bytes_max_) + ": raise its `max_allowed_packet`"};
+    return {.how = Ran::How::refused,
+            .cause = "the statement has about " + std::to_string(bytes) +
+                     " bytes, which exceeds the server's limit of " + std::to_string(packet_bytes_max_) +
+                     ". Hint: raise `max_allowed_packet` on the database server"};
   }
   Handle<MYSQL_STMT, &mysql_stmt_close> prepared(mysql_stmt_init(connection_.get()));
   if (prepared == nullptr) return {.how = Ran::How::failed, .cause = "out of memory"};

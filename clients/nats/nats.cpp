@@ -18,7 +18,9 @@ varpulis_result reach_nats(const varpulis_settings* settings, const varpulis_hos
   natsStatus status = natsConnection_JetStream(&made, connection.get(), nullptr);
   const Handle<jsCtx, &jsCtx_Destroy> streams(made);
   if (status == NATS_OK) status = js_GetStreamInfo(&info, made, stream.c_str(), nullptr, &error);
-  if (status != NATS_OK) return detail::give(not_now(found + ", which has no stream " + stream + " for us: " + cause_of(status)), take, to);
+  if (status != NATS_OK)
+    return detail::give(not_now(found + ", but stream " + stream + " is not accessible: " + cause_of(status)), take,
+                        to);
   found += ", whose stream " + stream + " has " + std::to_string(info->State.Msgs) + " messages";
   jsStreamInfo_Destroy(info);
   return detail::give({.text = found}, take, to);
@@ -29,7 +31,8 @@ std::string subject_of_rows(const Settings& settings, const Host& host) { return
 std::string refusal_of_subject(std::string_view subject) {
   const bool has_empty_word = subject.empty() || subject.front() == '.' || subject.back() == '.' || subject.find("..") != std::string_view::npos;
   if (!has_empty_word && subject.find_first_of(" \t\r\n*>") == std::string_view::npos) return {};
-  return "rows cannot go to `" + std::string(subject) + "`: a subject has words between points, without spaces, `*` and `>`";
+  return "cannot publish to invalid subject `" + std::string(subject) +
+         "`. Hint: use non-empty tokens separated by dots, without spaces, `*` or `>`";
 }
 
 }  // namespace varpulis::clients

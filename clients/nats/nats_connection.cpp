@@ -16,12 +16,16 @@ constexpr std::int64_t patience_ms = 2000, ping_ms = 10'000;
 std::string cause_of(natsStatus status) {
   natsStatus last = NATS_OK;
   const char* const said = nats_GetLastError(&last);
-  if (status == NATS_SECURE_CONNECTION_WANTED) return "the server does not insist on encryption, and then this client cannot have it: make it insist, or leave out `tls` and `ca_file`";
+  if (status == NATS_SECURE_CONNECTION_WANTED)
+    return "the NATS server does not require TLS, and this client cannot use optional TLS. Hint: "
+           "require TLS on the server, or remove `tls` and `ca_file`";
   std::string cause = last == status && said != nullptr && *said != '\0' ? said : natsStatus_GetText(status);
   // It begins with a place in the source of the library: `(conn.c:733): `.
   if (const std::size_t end = cause.find("): "); cause.starts_with('(') && end != std::string::npos) cause.erase(0, end + 3);
   if (const std::size_t end = cause.find(": (null)"); end != std::string::npos) cause.erase(end);
-  if (cause == "Expected 'PONG', got ''") return "the server closed the connection when we signed in: it may want a certificate (`certificate_file`)";
+  if (cause == "Expected 'PONG', got ''")
+    return "the server closed the connection during authentication. Hint: the server may require a client "
+           "certificate (`certificate_file`)";
   return cause;
 }
 
@@ -43,7 +47,7 @@ NatsConnection::NatsConnection(const Settings& settings, const Host& host)
     const std::size_t begin = url.find_first_not_of(' ');
     if (begin != std::string_view::npos) add_server(settings, url.substr(begin, url.find_last_not_of(' ') + 1 - begin));
   }
-  if (servers_.empty()) wrong_ = "`servers` names none";
+  if (servers_.empty()) wrong_ = "`servers` is empty. Hint: list at least one URL, such as nats://localhost:4222";
 }
 
 void NatsConnection::add_server(const Settings& settings, std::string_view url) {
@@ -52,9 +56,11 @@ void NatsConnection::add_server(const Settings& settings, std::string_view url) 
   const Address address(Settings(own, std::size(own)));
   const std::size_t scheme_end = url.find("://");
   const std::string_view scheme = scheme_end == std::string_view::npos ? "nats" : url.substr(0, scheme_end);
-  if (scheme != "nats" && scheme != "tls") wrong_ = "an address of NATS begins with nats:// or tls://, not with " + std::string(scheme) + "://";
-  if (address.host.empty()) wrong_ = "an address names no host";
-  if (address.port.find_first_not_of("0123456789") != std::string::npos || address.port.size() > 5) wrong_ = "`" + address.port + "` is no port";
+  if (scheme != "nats" && scheme != "tls")
+    wrong_ = "a NATS URL must start with nats:// or tls://, got " + std::string(scheme) + "://";
+  if (address.host.empty()) wrong_ = "a NATS URL has no host. Hint: use the form nats://host:4222";
+  if (address.port.find_first_not_of("0123456789") != std::string::npos || address.port.size() > 5)
+    wrong_ = "`" + address.port + "` is not a valid port. Hint: use an integer from 1 to 65535";
   // nats://token@host
   const bool has_token = username.empty() && address.password.empty();
   servers_.push_back({.host = address.host,
@@ -88,7 +94,10 @@ Outcome NatsConnection::connect(const Server& server) {
     if (hosts.empty()) return not_now(cause);
   }
   const std::string nkey = nkey_file_.empty() ? "" : public_nats_key(nkey_file_);
-  if (!nkey_file_.empty() && nkey.empty()) return not_now("`nkey_file`: " + nkey_file_ + " cannot be read, or has no seed of a user (SU...)");
+  if (!nkey_file_.empty() && nkey.empty())
+    return not_now("`nkey_file`: " + nkey_file_ +
+                   " is unreadable or contains no user seed (SU...). Hint: "
+                   "check the path, permissions and content");
   natsOptions* made = nullptr;
   natsStatus status = natsOptions_Create(&made);
   const Options options(made);

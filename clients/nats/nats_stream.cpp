@@ -28,8 +28,14 @@ class StreamSource {
     cause = source->connection_.wrong();
     for (const Settings& each : subscriptions) {
       Consumer consumer{.stream = each.get("stream"), .filter = each.get("topic", ">"), .durable = each.get("durable"), .begins_at_end = each.get("begin") == "end"};
-      if (consumer.stream.empty()) cause = "some of its `.from` name no `stream`: declare a connector of its own for them";
-      if ((consumer.stream + consumer.durable).find_first_of(". *>\t") != std::string::npos) cause = "names of streams and durable consumers have no points, spaces, `*` and `>`";
+      if (consumer.stream.empty())
+        cause =
+            "the `.from` clauses of this connector mix JetStream (with `stream`) and core NATS (without). Hint: "
+            "declare a connector for each";
+      if ((consumer.stream + consumer.durable).find_first_of(". *>\t") != std::string::npos)
+        cause =
+            "invalid `stream` or `durable` name. Hint: "
+            "remove dots, spaces, `*` and `>`";
       if (const auto place = std::ranges::find(places, consumer.part(), &Place::part); place != places.end()) consumer.last = std::strtoull(place->place.c_str(), nullptr, 10);
       consumer.is_new = consumer.last == 0;
       source->consumers_.push_back(std::move(consumer));
@@ -126,7 +132,9 @@ class StreamSource {
     if (const natsStatus status = make_consumer(consumer, error); status != NATS_OK) return refused(consumer, status, error);
     if (consumer.is_pushed) {
       static_cast<void>(lost(NATS_OK));
-      return not_now(connection_.place() + ": the consumer " + consumer.name + " is push based: name one without a deliver subject in `durable`, or one that the program may make");
+      return not_now(connection_.place() + ": the consumer " + consumer.name +
+                     " is push-based, which is not supported. Hint: set `durable` to a "
+                     "pull consumer, or to a new name that the pipeline may create");
     }
     natsInbox* inbox = nullptr;
     natsSubscription* made = nullptr;
@@ -147,14 +155,18 @@ class StreamSource {
       consumer.last = consumer.begins_at_end ? last : 0;
       taker.take({}, consumer.part(), std::to_string(consumer.last));
     } else if (consumer.last > last) {
-      taker.tell("the stream " + consumer.stream + " ends at " + std::to_string(last) + ", and was read up to " + std::to_string(consumer.last) + ": it was made anew, and is read from its begin");
+      taker.tell("the stream " + consumer.stream + " ends at " + std::to_string(last) +
+                 ", but was already read up to " + std::to_string(consumer.last) +
+                 ": the stream was recreated; reading from the beginning");
       consumer.last = 0;
     } else if (consumer.last > 0 && first > consumer.last + 1) {
       tell_removed(consumer, first, taker);
     }
   }
   static void tell_removed(const Consumer& consumer, std::uint64_t next, const Taker& taker) {
-    taker.tell("the limits of the stream " + consumer.stream + " removed what came between " + std::to_string(consumer.last) + " and " + std::to_string(next) + " before it was read");
+    taker.tell("the retention limits of stream " + consumer.stream + " removed the messages between " +
+               std::to_string(consumer.last) + " and " + std::to_string(next) +
+               " before they were read. Hint: raise the stream's limits");
   }
   /// Limits also overtake a program that runs and is behind. Other gaps are messages that were deleted or superseded, and there may be many of these.
   void look_into_gap(Consumer& consumer, std::uint64_t next, const Taker& taker) {
@@ -246,7 +258,8 @@ class StreamSource {
       }
       consumer.wanted = std::max<std::int64_t>(consumer.wanted - 1, 0);
       if (consumer.durable.empty()) {
-        if (mark->consumer_sequence != ++consumer.last_of_consumer) outcome = not_now("messages of the stream " + consumer.stream + " are missing on the way");
+        if (mark->consumer_sequence != ++consumer.last_of_consumer)
+          outcome = not_now("messages of stream " + consumer.stream + " are missing from the delivery sequence");
         if (outcome.result != varpulis_fine) break;
         if (consumer.last > 0 && mark->sequence > consumer.last + 1) look_into_gap(consumer, mark->sequence, taker);
         consumer.last = mark->sequence;
@@ -294,7 +307,8 @@ class StreamSource {
     const std::string words = natsMsgHeader_Get(message, "Description", &description) == NATS_OK ? description : "";
     // The limits of a consumer can be changed while it is read.
     if (words.starts_with("Exceeded MaxRequest")) static_cast<void>(look_up(consumer));
-    const std::string trouble = connection_.place() + " ends a request for messages of the stream " + consumer.stream + " with " + status + " " + words + "; the program asks again";
+    const std::string trouble = connection_.place() + " ended a pull request for stream " + consumer.stream + " with " +
+                                status + " " + words + "; retrying";
     if (std::exchange(consumer.trouble, trouble) != trouble) taker.tell(trouble);
   }
 
@@ -321,9 +335,17 @@ class StreamSource {
 
   Outcome refused(const Consumer& consumer, natsStatus status, jsErrCode error) {
     Outcome outcome = lost(status);
-    if (error == JSStreamNotFoundErr) outcome.text = connection_.place() + ": there is no stream " + consumer.stream + ": check the name, or create it";
-    if (error == JSConsumerWQRequiresExplicitAckErr || error == JSConsumerPullRequiresAckErr) outcome.text = connection_.place() + ": the stream " + consumer.stream + " wants each message acknowledged, as work queues do: name a consumer by `durable`";
-    if (error == JSNotEnabledErr || error == JSNotEnabledForAccountErr || status == NATS_NO_RESPONDERS) outcome.text = connection_.place() + ": JetStream is not switched on there: leave out `stream`, or start the server with it";
+    if (error == JSStreamNotFoundErr)
+      outcome.text = connection_.place() + ": stream " + consumer.stream +
+                     " does not exist. Hint: check the name, or create the stream";
+    if (error == JSConsumerWQRequiresExplicitAckErr || error == JSConsumerPullRequiresAckErr)
+      outcome.text = connection_.place() + ": the stream " + consumer.stream +
+                     " requires explicit "
+                     "acknowledgments, as work queues do. Hint: set `durable` to a consumer name";
+    if (error == JSNotEnabledErr || error == JSNotEnabledForAccountErr || status == NATS_NO_RESPONDERS)
+      outcome.text = connection_.place() +
+                     ": JetStream is not enabled. "
+                     "Hint: enable it on the NATS server, or remove `stream`";
     return outcome;
   }
   Outcome lost(natsStatus status) {

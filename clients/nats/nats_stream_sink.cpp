@@ -103,9 +103,12 @@ Outcome NatsStreamSink::send(std::span<const varpulis_record> records, std::uint
   while (taken < count && is_stored[taken]) ++taken;
   if (status == NATS_NO_RESPONDERS) {
     static_cast<void>(lost(status));
-    return not_now(connection_.place() + ": no stream takes `" + subject_ + "`: create one with this subject, or leave out `stream`");
+    return not_now(connection_.place() + ": no stream captures subject `" + subject_ +
+                   "`. Hint: create a stream with this subject, or remove `stream`");
   }
-  if (taken == count && is_too_large) return {.text = "larger than `max_payload` of the server, " + std::to_string(natsConnection_GetMaxPayload(connection_.get())) + " bytes"};
+  if (taken == count && is_too_large)
+    return {.text = "the row exceeds the NATS server's `max_payload` of " +
+                    std::to_string(natsConnection_GetMaxPayload(connection_.get())) + " bytes"};
   if (taken == count) return {};
   if (taken != refused) return lost(status == NATS_OK ? NATS_TIMEOUT : status);
   // Only this record is too large for the stream; the other refusals are of the stream.

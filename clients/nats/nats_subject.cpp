@@ -20,7 +20,10 @@ class SubjectSource {
     std::unique_ptr<SubjectSource> source(new SubjectSource(subscriptions.front(), host));
     cause = source->connection_.wrong();
     for (const Settings& each : subscriptions) {
-      if (!each.get("stream").empty()) cause = "some of its `.from` name a `stream`: declare a connector of its own for the others";
+      if (!each.get("stream").empty())
+        cause =
+            "the `.from` clauses of this connector mix JetStream (with `stream`) and core NATS (without). "
+            "Hint: declare a connector for each";
       source->subscriptions_.push_back({.subject = each.get("topic", ">"), .group = each.get("queue_group"), .handle = nullptr});
     }
     return cause.empty() ? std::move(source) : nullptr;
@@ -106,7 +109,9 @@ class SubjectSource {
     for (Subscription& each : subscriptions_) {
       std::int64_t dropped = 0;
       if (natsSubscription_GetDropped(each.handle.get(), &dropped) != NATS_OK || dropped == each.dropped) continue;
-      taker.tell(std::to_string(dropped - each.dropped) + " messages under " + each.subject + " were dropped, because they came faster than the program took them");
+      taker.tell(std::to_string(dropped - each.dropped) + " messages on subject " + each.subject +
+                 " were dropped because they arrived faster than the "
+                 "pipeline consumed them. Hint: read from JetStream (`stream`) to avoid loss");
       each.dropped = dropped;
     }
   }
@@ -148,7 +153,9 @@ class SubjectSink {
     if (is_too_large || status == NATS_OK) status = natsConnection_FlushTimeout(connection_.get(), 2000);
     if (status != NATS_OK) return connection_.fail(status);
     taken = count;
-    return is_too_large ? Outcome{.text = "larger than `max_payload` of the server, " + std::to_string(natsConnection_GetMaxPayload(connection_.get())) + " bytes"} : Outcome();
+    return is_too_large ? Outcome{.text = "the row exceeds the NATS server's `max_payload` of " +
+                                          std::to_string(natsConnection_GetMaxPayload(connection_.get())) + " bytes"}
+                        : Outcome();
   }
 
  private:

@@ -74,7 +74,7 @@ class Model {
  public:
   bool open(const char* path, const varpulis_model_options& options, Failure& failure) {
     if (api() == nullptr) {
-      failure.tell("the installed ONNX Runtime is older than 1.11");
+      failure.tell("the installed ONNX Runtime is too old; install version 1.11 or later");
       return false;
     }
     Owned<OrtSessionOptions> settings;
@@ -124,7 +124,7 @@ class Model {
         failure.in(api()->GetAllocatorWithDefaultOptions(&allocator)))
       return false;
     if (inputs == 0 || outputs == 0) {
-      failure.tell("the model has no input or no output");
+      failure.tell("the model has no input or no output; export it with at least one of each");
       return false;
     }
     char* name = nullptr;
@@ -145,7 +145,9 @@ class Model {
     if (tensor == nullptr || failure.in(api()->GetTensorElementType(tensor, &element)) || failure.in(api()->GetDimensionsCount(tensor, &dimensions)))
       return false;
     if (element != ONNX_TENSOR_ELEMENT_DATA_TYPE_FLOAT || dimensions != 2) {
-      failure.tell("the model's first input is no table of 32-bit floats");
+      failure.tell(
+          "the model's first input is not a two-dimensional float32 tensor; export the model with input shape [rows, "
+          "features]");
       return false;
     }
     std::int64_t shape[2] = {0, 0};
@@ -198,7 +200,8 @@ class Model {
     int is_tensor = 0;
     if (failure.in(api()->IsTensor(output, &is_tensor))) return false;
     if (is_tensor == 0) {
-      failure.tell("the model's first output is no tensor");
+      failure.tell(
+          "the model's first output is not a tensor; export the model with a numeric tensor as its first output");
       return false;
     }
     Owned<OrtTensorTypeAndShapeInfo> info;
@@ -210,7 +213,8 @@ class Model {
     std::vector<std::int64_t> shape;
     if (!shape_of(info.get(), shape, failure)) return false;
     if (!has_rows(shape, rows)) {
-      failure.tell("the model's first output has no row for each of " + std::to_string(rows) + " events");
+      failure.tell("the model's first output does not have one row for each of " + std::to_string(rows) +
+                   " events; export the model with a dynamic first dimension");
       return false;
     }
     switch (element) {
@@ -218,7 +222,11 @@ class Model {
       case ONNX_TENSOR_ELEMENT_DATA_TYPE_DOUBLE: return copy<double>(output, elements, rows, out, outputs, failure);
       case ONNX_TENSOR_ELEMENT_DATA_TYPE_INT64: return copy<std::int64_t>(output, elements, rows, out, outputs, failure);
       case ONNX_TENSOR_ELEMENT_DATA_TYPE_INT32: return copy<std::int32_t>(output, elements, rows, out, outputs, failure);
-      default: failure.tell("the model's first output holds no numbers"); return false;
+      default:
+        failure.tell(
+            "the model's first output has an unsupported element type; export the model with a float, double, int32 or "
+            "int64 output");
+        return false;
     }
   }
 

@@ -30,7 +30,8 @@ Address address_of(const Settings& settings) {
 PostgresConnection connection_by(const Settings& settings, const Host& host) { return {address_of(settings), host.egress, {{"replication", "database"}}}; }
 
 std::string with_remedy(std::string cause, const std::string& user) {
-  if (cause.find("walsender") != std::string::npos) cause += ": ALTER ROLE " + (user.empty() ? "..." : user) + " REPLICATION";
+  if (cause.find("walsender") != std::string::npos)
+    cause += ". Hint: run ALTER ROLE " + (user.empty() ? "..." : user) + " REPLICATION";
   return cause;
 }
 
@@ -51,7 +52,9 @@ std::unique_ptr<ChangeSource> ChangeSource::open(const std::vector<Settings>& su
     if (next.table.empty()) {
       const auto operation = std::ranges::find_if(operations, [&](std::string_view name) { return next.event.ends_with(name); });
       if (operation == std::end(operations)) {
-        cause = "`" + next.event + ".from(" + host.connector + ")` needs the `table` whose changes become these events; without it they are called `orders.INSERT` and so on";
+        cause = "`" + next.event + ".from(" + host.connector +
+                ")` is missing the parameter `table`. Hint: set it to the table to capture, or use "
+                "an event type such as `orders.INSERT`";
         return nullptr;
       }
       next.table = next.event.substr(0, next.event.size() - operation->size());
@@ -68,7 +71,7 @@ std::unique_ptr<ChangeSource> ChangeSource::open(const std::vector<Settings>& su
   const Settings& settings = subscriptions.front();
   const std::string name = default_name(host.connector), slot = settings.get("slot_name", name);
   if (slot.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") != std::string::npos) {
-    cause = "`slot_name` has small letters, digits and `_`, found `" + slot + "`";
+    cause = "`slot_name` must contain only lowercase letters, digits and `_`, got `" + slot + "`";
     return nullptr;
   }
   std::unique_ptr<ChangeSource> source(new ChangeSource(connection_by(settings, host), PostgresConnection(address_of(settings), host.egress),
@@ -80,7 +83,7 @@ std::unique_ptr<ChangeSource> ChangeSource::open(const std::vector<Settings>& su
   source->knows_place_ = read_log_place(place.substr(0, blank), source->place_) && read_number(place.substr(std::min(blank + 1, place.size())), source->changes_taken_);
   if (source->knows_place_ && source->changes_taken_ == 0) source->safe_ = source->place_;
   if (source->knows_place_) return source;
-  cause = "the state of an earlier run holds `" + known->place + "`, which is no place in the log of a server";
+  cause = "the saved state contains `" + known->place + "`, which is not a valid PostgreSQL WAL position";
   return nullptr;
 }
 
@@ -90,8 +93,11 @@ Outcome ChangeSource::reach(const Settings& settings, const Host& host) {
   if (connection.connect({}) != PostgresConnection::End::fine) return not_now(with_remedy(connection.cause(), settings.get("user")));
   std::vector<std::vector<std::string>> rows;
   if (Outcome outcome = ask_server(connection, "SHOW wal_level", rows); outcome.result != varpulis_fine) return outcome;
-  if (rows.empty() || rows[0][0] != "logical") return not_now("the server does not keep changes for others: set `wal_level = logical` in its postgresql.conf, and start it again");
-  return {.text = "connected to " + connection.peer() + ", which tells of changes"};
+  if (rows.empty() || rows[0][0] != "logical")
+    return not_now(
+        "logical replication is not enabled. Hint: set `wal_level = logical` in "
+        "postgresql.conf and restart PostgreSQL");
+  return {.text = "connected to " + connection.peer() + "; logical replication is enabled"};
 }
 
 Outcome ChangeSource::connect(const Taker& taker) {
@@ -127,7 +133,10 @@ Outcome ChangeSource::check_place(const Taker& taker) {
   Outcome outcome = ask_server(connection_, "IDENTIFY_SYSTEM", rows);
   LogPlace end = 0;
   if (outcome.result != varpulis_fine || rows.empty() || rows[0].size() < 3 || !read_log_place(rows[0][2], end) || end >= place_) return outcome;
-  taker.tell("the log of the server ends at " + log_place_text(end) + ", and the program has read it up to " + log_place_text(place_) + ": it was put back to an older state, or is another server; the program goes on with what it has");
+  taker.tell("the server's WAL ends at " + log_place_text(end) + ", but the pipeline has already read up to " +
+             log_place_text(place_) +
+             ": the server was restored to "
+             "an older state or replaced; resuming with the available changes");
   place_ = safe_ = changes_taken_ = 0;
   return {};
 }
@@ -177,9 +186,11 @@ Outcome ChangeSource::end_of_stream() {
   PostgresConnection::Result result(PQgetResult(connection_.get()));
   std::string cause = result == nullptr || PQresultStatus(result.get()) != PGRES_FATAL_ERROR ? std::string() : PostgresConnection::cause_of(result.get());
   connection_.lose();
-  if (cause.empty()) cause = connection_.cause().empty() ? "the server has ended the connection" : connection_.cause();
+  if (cause.empty()) cause = connection_.cause().empty() ? "the server closed the connection" : connection_.cause();
   if (cause.find("publication") != std::string::npos && cause.find("does not exist") != std::string::npos) {
-    cause += " at the time of these changes: it was made later than the replication slot, which has to be dropped and made anew";
+    cause +=
+        " at the time of these changes: the publication is newer than the replication slot. Hint: drop and recreate "
+        "the slot";
   }
   return not_now(cause);
 }
@@ -282,9 +293,13 @@ void ChangeSource::tell_strays(const Taker& taker) {
   std::erase_if(wholes_, [](const auto& each) { return each.second.is_stray; });
   for (const auto& [table, count] : std::exchange(strays_, {})) {
     strays_in_all_ += count;
-    taker.tell(std::to_string(count) + (count == 1 ? " change of " + table + " is" : " changes of " + table + " are") + " passed over, " + std::to_string(strays_in_all_) +
-               " since the start: the table was dropped or detached, and may have been a part of one that is read. For later ones: ALTER PUBLICATION " + slot_.publication() +
-               " SET (publish_via_partition_root = true)");
+    taker.tell(std::to_string(count) +
+               (count == 1 ? " change to " + table + " was" : " changes to " + table + " were") + " skipped, " +
+               std::to_string(strays_in_all_) +
+               " since startup: the table was dropped or detached, and may have been a partition of a captured table. "
+               "Hint: to capture such "
+               "changes in future, run ALTER PUBLICATION " +
+               slot_.publication() + " SET (publish_via_partition_root = true)");
   }
 }
 

@@ -66,7 +66,8 @@ PostgresConnection::End PostgresConnection::connect(const std::string& settings)
 std::string PostgresConnection::find_server(std::string& hosts, std::string& numbers) const {
   static constexpr std::string_view known[] = {"application_name", "channel_binding", "connect_timeout", "options", "sslmode", "ssl_min_protocol_version", "target_session_attrs"};
   for (const auto& [name, value] : address_.parameters) {
-    if (std::ranges::find(known, name) == std::end(known) && (name != "sslrootcert" || value != "system")) return "`" + name + "` in `url` cannot be used here";
+    if (std::ranges::find(known, name) == std::end(known) && (name != "sslrootcert" || value != "system"))
+      return "`" + name + "` in `url` is not allowed on this server. Hint: remove the parameter";
   }
   std::string cause;
   const std::vector<std::string> allowed = egress_.allowed(address_.host, cause);
@@ -117,7 +118,7 @@ PostgresConnection::End PostgresConnection::failed(std::string cause) {
 }
 
 PostgresConnection::End PostgresConnection::timed_out() {
-  cause_ = peer_ + " does not answer";
+  cause_ = peer_ + " did not respond in time";
   connection_.reset();
   return End::timed_out;
 }

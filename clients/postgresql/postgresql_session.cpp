@@ -69,7 +69,11 @@ Ran PostgresSession::run(const Statement& statement, Rows* rows) {
     text += "$" + std::to_string(i + 1) + statement.pieces()[i + 1];
     texts.push_back(value_text(statement.values()[i]));
     // No text of PostgreSQL has such a byte, and the library would read the value up to there.
-    if (texts.back().find('\0') != std::string::npos) return {.how = Ran::How::refused, .cause = "PostgreSQL has no texts with a zero byte"};
+    if (texts.back().find('\0') != std::string::npos)
+      return {.how = Ran::How::refused,
+              .cause =
+                  "a string contains a NUL byte, which PostgreSQL "
+                  "cannot store. Hint: remove NUL bytes from the field"};
   }
   std::vector<const char*> values;
   for (std::size_t i = 0; i < texts.size(); ++i) values.push_back(statement.values()[i].is_null() ? nullptr : texts[i].c_str());
@@ -80,7 +84,8 @@ Ran PostgresSession::run(const Statement& statement, Rows* rows) {
   if (is_sent == 0 || !connection_.take_result(result)) {
     if (is_sent == 0) connection_.lose();
     else connection_.close();
-    return {.how = Ran::How::failed, .cause = is_sent == 0 ? connection_.cause() : connection_.peer() + " does not answer"};
+    return {.how = Ran::How::failed,
+            .cause = is_sent == 0 ? connection_.cause() : connection_.peer() + " did not respond in time"};
   }
   if (result == nullptr || PQstatus(connection_.get()) == CONNECTION_BAD) {
     connection_.lose();

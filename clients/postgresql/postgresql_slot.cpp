@@ -35,7 +35,9 @@ std::string lack_of_identity(const PostgresTables& catalog, const PostgresTables
   if (all.empty()) return {};
   std::string statements;
   for (const PostgresTables::Table* const each : all) statements += (statements.empty() ? "ALTER TABLE " : "; ALTER TABLE ") + table_identifier(each->name) + " REPLICA IDENTITY FULL";
-  return "the table " + all.front()->name + " has no primary key: as soon as its changes are published, nobody could update or delete its rows. First: " + statements;
+  return "table " + all.front()->name +
+         " has no primary key, so publishing its changes would make UPDATE and DELETE fail. Hint: first run " +
+         statements;
 }
 
 }  // namespace
@@ -47,7 +49,7 @@ Outcome ask_server(PostgresConnection& connection, const std::string& statement,
   PostgresConnection::Result result;
   if (PQsendQuery(connection.get(), statement.c_str()) == 0 || !connection.take_result(result) || result == nullptr) {
     connection.lose();
-    return not_now(connection.cause().empty() ? connection.peer() + " does not answer" : connection.cause());
+    return not_now(connection.cause().empty() ? connection.peer() + " did not respond in time" : connection.cause());
   }
   const ExecStatusType status = PQresultStatus(result.get());
   if (status != PGRES_TUPLES_OK && status != PGRES_COMMAND_OK && status != PGRES_COPY_BOTH) {
@@ -64,7 +66,10 @@ Outcome ask_server(PostgresConnection& connection, const std::string& statement,
 Outcome PostgresSlot::prepare(PostgresConnection& connection, bool knows_place, bool& is_new, LogPlace& begin) {
   Texts rows;
   if (Outcome outcome = ask_server(connection, "SHOW wal_level", rows); outcome.result != varpulis_fine) return outcome;
-  if (rows.empty() || rows[0][0] != "logical") return not_now("the server does not keep changes for others: set `wal_level = logical` in its postgresql.conf, and start it again");
+  if (rows.empty() || rows[0][0] != "logical")
+    return not_now(
+        "logical replication is not enabled. Hint: set `wal_level = logical` in "
+        "postgresql.conf and restart PostgreSQL");
   // First, because the slot looks back at the publication as it was at the time of each change.
   if (Outcome outcome = prepare_publication(connection); outcome.result != varpulis_fine) return outcome;
 
@@ -72,13 +77,22 @@ Outcome PostgresSlot::prepare(PostgresConnection& connection, bool knows_place, 
   const std::string again = "SELECT pg_create_logical_replication_slot(" + sql_literal(slot_) + ", 'pgoutput')", drop = "SELECT pg_drop_replication_slot(" + sql_literal(slot_) + ")";
   if (!rows.empty()) {
     const Json slot = Json::parse(rows[0][0], nullptr, false);
-    if (slot.value("plugin", Json()) != "pgoutput") return never("the replication slot " + slot_ + " is not one for `pgoutput`: name another one by `slot_name`");
+    if (slot.value("plugin", Json()) != "pgoutput")
+      return never("replication slot " + slot_ + " does not use `pgoutput`. Hint: set `slot_name` to another slot");
     if (slot.value("wal_status", Json()) == "lost") {
-      return never("the program was behind for so long that the server has thrown changes away (max_slot_wal_keep_size). To go on without them: " + drop + "; " + again);
+      return never(
+          "PostgreSQL discarded unread changes because the pipeline lagged by more than max_slot_wal_keep_size. Hint: "
+          "to resume without "
+          "them, run " +
+          drop + "; " + again);
     }
     return {};
   }
-  if (knows_place) return never("the replication slot " + slot_ + " is gone, and with it the changes since the program has read it. To go on without them: " + again);
+  if (knows_place)
+    return never("replication slot " + slot_ +
+                 " no longer exists, so its unread changes are lost. Hint: to resume without "
+                 "them, run " +
+                 again);
   if (Outcome outcome = ask_server(connection, "CREATE_REPLICATION_SLOT " + identifier(slot_) + " LOGICAL pgoutput NOEXPORT_SNAPSHOT", rows); outcome.result != varpulis_fine) return outcome;
   is_new = !rows.empty() && rows[0].size() > 1 && read_log_place(rows[0][1], begin);
   return {};
@@ -94,7 +108,7 @@ Outcome PostgresSlot::prepare_publication(PostgresConnection& connection) {
   has_parts_ = false;
   for (const std::string& name : tables_) {
     const PostgresTables::Table* const table = catalog.find(name);
-    if (table == nullptr) return not_now("the database has no table " + name);
+    if (table == nullptr) return not_now("the database has no table " + name + ". Hint: check `table` and `dbname`");
     if (const std::string lack = is_there ? lack_of_publication(catalog, *table) : lack_of_identity(catalog, *table); !lack.empty()) return not_now(lack);
     has_partitions = has_partitions || table->is_partitioned;
     has_parts_ = has_parts_ || table->is_partitioned || !catalog.below(*table).empty();
@@ -105,7 +119,7 @@ Outcome PostgresSlot::prepare_publication(PostgresConnection& connection) {
   // are, though, which a program needs that reads one beside the whole.
   const std::string creation = "CREATE PUBLICATION " + identifier(publication_) + " FOR TABLE " + list_of(tables_) + (has_partitions && !reads_a_part ? " WITH (publish_via_partition_root = true)" : "");
   Outcome outcome = ask_server(connection, creation, rows);
-  if (outcome.result != varpulis_fine) outcome.text += "; somebody who may do it has to: " + creation;
+  if (outcome.result != varpulis_fine) outcome.text += ". Hint: ask a database administrator to run " + creation;
   return outcome;
 }
 
@@ -114,19 +128,24 @@ std::string PostgresSlot::lack_of_publication(const PostgresTables& catalog, con
   bool is_covered = table.is_named;
   for (const PostgresTables::Table* const whole : catalog.above(table)) {
     if (whole->is_partitioned && whole->is_listed) {
-      return "the publication " + publication_ + " has the changes of " + table.name + " under the name of " + whole->name + " (publish_via_partition_root): read that table, or name another `publication`";
+      return "publication " + publication_ + " publishes the changes to " + table.name + " under the name of " +
+             whole->name +
+             " "
+             "(publish_via_partition_root). Hint: read that table, or set another `publication`";
     }
     is_covered = is_covered || whole->is_named;
   }
   // Its changes come under the names of its partitions, also of those that are made later.
   if (table.is_partitioned && is_covered) return {};
-  return "the publication " + publication_ + " has no table " + table.name + ": ALTER PUBLICATION " + identifier(publication_) + " ADD TABLE " + table_identifier(table.name);
+  return "publication " + publication_ + " does not include table " + table.name + ". Hint: run ALTER PUBLICATION " +
+         identifier(publication_) + " ADD TABLE " + table_identifier(table.name);
 }
 
 Outcome PostgresSlot::start(PostgresConnection& connection, LogPlace from) const {
   Texts rows;
   Outcome outcome = ask_server(connection, "START_REPLICATION SLOT " + identifier(slot_) + " LOGICAL " + log_place_text(from) + " (proto_version '1', publication_names " + sql_literal(identifier(publication_)) + ")", rows);
-  if (outcome.text.find("is active for") != std::string::npos) outcome.text += ": each program needs a `slot_name` of its own";
+  if (outcome.text.find("is active for") != std::string::npos)
+    outcome.text += ". Hint: give each pipeline a unique `slot_name`";
   return outcome;
 }
 

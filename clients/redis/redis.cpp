@@ -39,7 +39,9 @@ class Lookup {
     const RedisReply text = connection_.ask({"GET", name});
     if (!text) return lost(answer);
     if (text->type == REDIS_REPLY_NIL) return varpulis_missing;
-    if (text->type != REDIS_REPLY_STRING) return answer.failed(is_error(*text) ? text_of(*text) : "unexpected reply");
+    if (text->type != REDIS_REPLY_STRING)
+      return answer.failed(is_error(*text) ? text_of(*text)
+                                           : "unexpected Redis reply type for the lookup key; expected a string");
     return answer.found(text_of(*text));
   }
 

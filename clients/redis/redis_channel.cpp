@@ -30,8 +30,10 @@ class ChannelSource {
     cause = source->connection_.wrong();
     for (const Settings& each : subscriptions) {
       const std::string channel = channel_of(each);
-      if (!each.get("list").empty()) cause = "its `.from` name a list and a channel: declare a connector for each";
-      else if (channel.empty()) cause = "`channel` or `list` is missing: it names what to read";
+      if (!each.get("list").empty())
+        cause = "the `.from` clauses of this connector mix a list and a channel. Hint: declare a connector for each";
+      else if (channel.empty())
+        cause = "missing parameter `channel` or `list`. Hint: set one of them to select what to read";
       source->channels_.push_back(channel);
     }
     return cause.empty() ? std::move(source) : nullptr;

@@ -24,14 +24,18 @@ std::string own_name(const Host& host) {
 
 RedisConnection::RedisConnection(const Settings& settings, const Egress& egress) : address_(settings), egress_(egress) {
   const std::string url = settings.get("url");
-  if (url.find("://") != std::string::npos && !url.starts_with("redis://")) wrong_ = "`url` has to begin with redis://";
+  if (url.find("://") != std::string::npos && !url.starts_with("redis://"))
+    wrong_ = "`url` has an unsupported scheme. Hint: use redis://";
   if (address_.host.empty()) address_.host = "localhost";
   for (const auto& [name, value] : address_.parameters) {
     if (name == "db") address_.name = value;
-    else wrong_ = "`" + name + "=" + value + "` in `url` is not known; there is db=NUMBER";
+    else
+      wrong_ =
+          "`" + name + "=" + value + "` in `url` is not supported. Hint: the only supported parameter is db=NUMBER";
   }
   const char* const end = address_.port.data() + address_.port.size();
-  if (!address_.port.empty() && std::from_chars(address_.port.data(), end, port_).ptr != end) wrong_ = "`" + address_.port + "` in `url` is no port";
+  if (!address_.port.empty() && std::from_chars(address_.port.data(), end, port_).ptr != end)
+    wrong_ = "`" + address_.port + "` in `url` is not a valid port. Hint: use an integer from 1 to 65535";
 }
 
 std::string RedisConnection::place() const {
@@ -78,7 +82,7 @@ bool RedisConnection::is_accepted(std::initializer_list<std::string_view> words)
 void RedisConnection::fail() {
   cause_ = context_->errstr;
   has_timed_out_ = (context_->err == REDIS_ERR_IO && (errno == EAGAIN || errno == EWOULDBLOCK || errno == ETIMEDOUT)) || cause_.find("timed out") != std::string::npos;
-  if (has_timed_out_) cause_ = "no answer in time";
+  if (has_timed_out_) cause_ = "timed out waiting for a response";
   context_.reset();
 }
 

@@ -40,7 +40,10 @@ class ListSource {
     std::unique_ptr<ListSource> source(new ListSource(subscriptions.front(), host));
     cause = source->connection_.wrong();
     for (const Settings& each : subscriptions) {
-      if (list_of(each) != source->list_) cause = "its `.from` name several lists, or a list and a channel: declare a connector for each";
+      if (list_of(each) != source->list_)
+        cause =
+            "the `.from` clauses of this connector read several lists, or a list and a channel. Hint: "
+            "declare a connector for each";
     }
     return cause.empty() ? std::move(source) : nullptr;
   }
@@ -101,7 +104,7 @@ class ListSource {
       to_confirm_ -= count;
     }
     if (has < taken_ - confirmed_) {
-      taker.tell(connection_.place() + " was put back to an older state: messages may come twice");
+      taker.tell(connection_.place() + " was restored to an older state; messages may be redelivered");
       confirmed_ = taken_;
       to_confirm_ = 0;
     }
@@ -123,7 +126,9 @@ class ListSource {
 
   [[nodiscard]] Outcome refused(const redisReply& error) {
     const std::string cause = connection_.close_after(error);
-    return text_of(error).find("WRONGTYPE") != std::string_view::npos ? never(cause + ": `list` names something else than a list") : not_now(cause);
+    return text_of(error).find("WRONGTYPE") != std::string_view::npos
+               ? never(cause + ". Hint: set `list` to a key of type list")
+               : not_now(cause);
   }
 
   RedisConnection connection_;

@@ -70,10 +70,15 @@ Outcome RedisNumberedSink::refused(std::string_view error) {
   const std::string cause = connection_.place() + ": " + std::string(error);
   if (error.find(outdated) != std::string_view::npos) return superseded();
   if (error.find(ahead) != std::string_view::npos && generation_ != "0")
-    return not_now("the machine that had the program before has sent some of these rows");
-  if (error.find(ahead) != std::string_view::npos) return never("another process has sent rows of this program to `" + key_ + "`: only one may run with the same --state-dir");
-  if (error.find(behind) != std::string_view::npos) return not_now(connection_.place() + " has forgotten the last rows, or " + number_key_ + " was deleted");
-  if (error.find("WRONGTYPE") != std::string_view::npos) return never("the key `" + key_ + "` holds something else: take another key, or delete it (" + cause + ")");
+    return not_now("the node that previously ran the pipeline has already sent some of these rows");
+  if (error.find(ahead) != std::string_view::npos)
+    return never("another process has sent rows of this pipeline to `" + key_ +
+                 "`. Hint: run only one process per --state-dir");
+  if (error.find(behind) != std::string_view::npos)
+    return not_now(connection_.place() + " has lost the most recent rows, or the deduplication key " + number_key_ +
+                   " was deleted");
+  if (error.find("WRONGTYPE") != std::string_view::npos)
+    return never("the key `" + key_ + "` has the wrong type; delete it or use another key (" + cause + ")");
   return not_now(cause);
 }
 

@@ -18,7 +18,8 @@ constexpr std::chrono::seconds patience{5};
 constexpr std::string_view claim_after_ms = "300000";
 constexpr std::chrono::milliseconds claim_interval_max{30'000};
 constexpr std::chrono::seconds pause_min{1};  // between two reads, after which the place is checked
-constexpr std::string_view forgetful = "it was deleted, or Redis was killed and has lost what came last; `appendonly yes` there prevents that";
+constexpr std::string_view forgetful =
+    "it was deleted, or Redis crashed and lost recent writes. Hint: set `appendonly yes` in Redis";
 
 std::string own_consumer(const Host& host) {
   return "varpulis-" + host.connector + "-" + own_name(host);
@@ -65,8 +66,11 @@ class StreamSource {
     cause = source->connection_.wrong();
     for (const Settings& each : subscriptions) {
       const std::string key = each.get("stream_key");
-      if (key.empty()) cause = "`stream_key` is missing: it names the stream to read";
-      if (each.get("group") != source->group_) cause = "`group` differs between the `.from` of this connector: declare a connector for each group";
+      if (key.empty()) cause = "missing parameter `stream_key`. Hint: set it to the stream to read";
+      if (each.get("group") != source->group_)
+        cause =
+            "the `.from` clauses of this connector use different values of `group`. Hint: declare a "
+            "connector for each group";
       if (std::ranges::find(source->streams_, key, &Stream::key) != source->streams_.end()) continue;
       const auto place = std::ranges::find(places, key, &Place::part);
       source->streams_.push_back({.key = key, .last = place == places.end() ? "" : place->place, .begins_at_end = each.get("begin") == "end"});
@@ -157,7 +161,9 @@ class StreamSource {
       const RedisReply made = connection_.ask({"XGROUP", "CREATE", stream.key, group_, stream.begins_at_end ? "$" : "0", "MKSTREAM"});
       if (made == nullptr) return connection_.lost();
       if (is_error(*made) && !text_of(*made).starts_with("BUSYGROUP")) return refused(*made);
-      if (!is_error(*made) && was_connected_) taker.tell("the group " + group_ + " of " + stream.key + " was gone, and is made anew: " + std::string(forgetful));
+      if (!is_error(*made) && was_connected_)
+        taker.tell("consumer group " + group_ + " of " + stream.key +
+                   " was missing and has been recreated: " + std::string(forgetful));
       stream.last = ">";
       stream.taken_up = "0-0";
       stream.is_taking_up = true;
@@ -180,7 +186,8 @@ class StreamSource {
     if (newest == nullptr && text_of(*info).find("no such key") == std::string_view::npos) return true;  // this user may not ask
     if (newest == nullptr || numbers_of(text_of(*newest)) < numbers_of(last)) {
       const std::string end(newest == nullptr ? "0-0" : text_of(*newest));
-      taker.tell("the stream " + stream.key + " ends at " + end + ", and was read up to " + last + ": " + std::string(forgetful));
+      taker.tell("the stream " + stream.key + " ends at " + end + ", but was already read up to " + last + ": " +
+                 std::string(forgetful));
       // Ids that are counted by hand come again. Times do not, and the place still holds if the entries come back.
       if (!has_group() && time_of(last) == varpulis_no_time) stream.last = end;
       return true;
@@ -189,7 +196,9 @@ class StreamSource {
     const bool is_empty = oldest == nullptr || oldest->type != REDIS_REPLY_ARRAY;
     const std::string first(text_of(is_empty ? *newest : *oldest->element[0]));
     if (numbers_of(first) > numbers_of(last)) {
-      taker.tell("the stream " + stream.key + " was trimmed beyond " + last + ", up to which it was read: entries from there to " + first + ", if it had any, are lost");
+      taker.tell("the stream " + stream.key + " was trimmed beyond " + last +
+                 ", the last entry read: any entries from there to " + first +
+                 " are lost. Hint: retain more entries in the stream");
     }
     return true;
   }
@@ -215,7 +224,10 @@ class StreamSource {
       if (is_refused) {
         // New entries can be read all the same.
         if (std::exchange(has_told_of_claims_, true)) continue;
-        taker.tell("entries that other members have left in " + stream.key + " stay there, which takes XAUTOCLAIM of Redis 6.2 (or say `claim_after: 0s`): " + std::string(text_of(*reply)));
+        taker.tell("cannot claim the pending entries of other consumers in " + stream.key +
+                   "; XAUTOCLAIM requires Redis 6.2 (set `claim_after: 0s` to disable "
+                   "claiming): " +
+                   std::string(text_of(*reply)));
         continue;
       }
       if (reply->elements > 2) tell_deleted(stream, reply->element[2]->elements, taker);  // since Redis 7
@@ -223,12 +235,17 @@ class StreamSource {
       note_known(stream);
       const std::uint64_t before = taken_;
       take(stream, *reply->element[1], true, taker);
-      if (taken_ > before) taker.tell("took over " + std::to_string(taken_ - before) + " entries of " + stream.key + " that a member of the group " + group_ + " got and did not confirm");
+      if (taken_ > before)
+        taker.tell("claimed " + std::to_string(taken_ - before) + " entries of " + stream.key +
+                   " that a consumer in group " + group_ + " received but did not acknowledge");
     }
     return {};
   }
   static void tell_deleted(const Stream& stream, std::size_t count, const Taker& taker) {
-    if (count > 0) taker.tell(std::to_string(count) + " entries of " + stream.key + " were deleted before they were taken");
+    if (count > 0)
+      taker.tell(std::to_string(count) + " entries of " + stream.key +
+                 " were deleted before they were consumed. Hint: retain more "
+                 "entries in the stream");
   }
 
   void take(Stream& stream, const redisReply& entries, bool are_claimed, const Taker& taker) {
@@ -285,7 +302,8 @@ class StreamSource {
 
   [[nodiscard]] Outcome refused(const redisReply& error) {
     const std::string cause = connection_.close_after(error);
-    return text_of(error).starts_with("WRONGTYPE") ? never(cause + ": `stream_key` names something else than a stream") : not_now(cause);
+    return text_of(error).starts_with("WRONGTYPE") ? never(cause + ". Hint: set `stream_key` to a key of type stream")
+                                                   : not_now(cause);
   }
 
   RedisConnection connection_;

@@ -121,7 +121,11 @@ Ran SqliteSession::run(const Statement& statement, Rows* rows) {
   const int code = sqlite3_prepare_v2(database_.get(), text.c_str(), static_cast<int>(text.size() + 1), &made, &rest);
   const Handle<sqlite3_stmt, &sqlite3_finalize> prepared(made);
   if (code != SQLITE_OK || made == nullptr) return failed();
-  if (rest != nullptr && *rest != '\0') return {.how = Ran::How::failed, .cause = "a `query` is one statement"};
+  if (rest != nullptr && *rest != '\0')
+    return {.how = Ran::How::failed,
+            .cause =
+                "`query` contains more than one SQL statement. Hint: use a "
+                "single statement"};
   for (std::size_t i = 0; i < statement.values().size(); ++i) bind(made, static_cast<int>(i + 1), statement.values()[i]);
   std::vector<DatabaseColumn> columns;
   for (int i = 0; i < sqlite3_column_count(made); ++i) columns.push_back({.name = sqlite3_column_name(made, i), .kind = kind_of_column(sqlite3_column_decltype(made, i))});
