@@ -91,7 +91,7 @@ Result<void> back_up(api_client::Client& server, ObjectStore& store, const Invoc
 
 Result<int> run_backup(const Invocation& invocation, Session& session) {
   if (invocation.has("every") && invocation.duration_ns("every") < ns_per_s)
-    return usage_error(session, "--every is a second at least");
+    return usage_error(session, fmt::format("--every must be at least 1s, got {}", invocation.text("every")));
   VARPULIS_TRY(const Remote remote, open_remote(invocation, session));
   VARPULIS_TRY(const auto store, open_backup_store(invocation.positionals[0], invocation, session.interrupted));
   RunClock clock(session.interrupted);
@@ -108,7 +108,7 @@ Result<int> run_backup(const Invocation& invocation, Session& session) {
     const std::int64_t every = invocation.duration_ns("every"), pause = done ? every : std::min(every, ns_per_minute);
     if (!done) {
       session.error.write(
-          fmt::format("warning: no backup: {}; next attempt in {} s\n", done.error().message(), pause / ns_per_s));
+          fmt::format("warning: backup failed: {}; retrying in {} s\n", done.error().message(), pause / ns_per_s));
       session.error.flush();
     }
     if (!clock.wait_until((done ? begun : clock.now()) + pause)) return exit_fine;
@@ -121,22 +121,29 @@ Command backup_command() {
   return {.name = "backup",
           .summary = "Back up a running server or cluster to a directory or S3",
           .description =
-              "One file has its tenants with their keys, users and files, and its pipelines with their versions, "
-              "state and dead letters. It has all that was acknowledged before the command began. It takes the "
-              "key with which the server was started. S3 uses AWS_REGION, and credentials from AWS_ACCESS_KEY_ID and "
-              "AWS_SECRET_ACCESS_KEY, web identity or the shared credentials file.",
-          .examples = {{"once", "varpulis backup backups/"},
-                       {"as a service", "varpulis backup s3://vault/varpulis --every 6h --keep 30d"}},
-          .positionals = {{.name = "PLACE",
+              "The backup is a single file that contains the tenants (keys, users and files) and the pipelines "
+              "(versions, state and dead "
+              "letters). It includes all data that was acknowledged before the command started. Requires the API key "
+              "that the server was started "
+              "with. S3 uses AWS_REGION, and credentials from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, web "
+              "identity or the shared credentials "
+              "file.",
+          .examples = {{"create one backup", "varpulis backup backups/"},
+                       {"back up periodically, as a service",
+                        "varpulis backup s3://vault/varpulis --every 6h --retention 30d"}},
+          .positionals = {{.name = "LOCATION",
                            .kind = ValueKind::directory,
-                           .summary = "A folder, or s3://BUCKET/PREFIX",
+                           .summary = "Destination directory, or s3://BUCKET/PREFIX",
                            .required = true}},
           .options = with_remote_options(
-              {text_option("tenant", "TENANT", "Only this one, by name or id, with its sub-tenants"),
+              {text_option("tenant", "TENANT", "Back up only this tenant (name or id) and its sub-tenants"),
                duration_option("every",
-                               "Go on, and make one so often; one that fails is told, and tried again within a minute"),
-               duration_option(
-                   "keep", "Then remove those there, of the same tenant or the whole server, that are older than this"),
+                               "Keep running and create a backup at this interval. A failed backup is reported and "
+                               "retried within a minute"),
+               duration_option("keep",
+                               "Retention period. After each backup, older backups of the same scope (tenant or whole "
+                               "server) are deleted from the "
+                               "destination"),
                s3_option()}),
           .failure = "no backup was written",
           .run = &run_backup};

@@ -10,7 +10,8 @@
 namespace varpulis::app {
 
 Option s3_option() {
-  return text_option("s3-url", "URL", "A store that speaks S3, in place of Amazon's").or_variable("AWS_ENDPOINT_URL");
+  return text_option("s3-url", "URL", "Endpoint of an S3-compatible object store. Default: Amazon S3")
+      .or_variable("AWS_ENDPOINT_URL");
 }
 
 Result<std::unique_ptr<ObjectStore>> open_backup_store(const std::string& place, const Invocation& invocation,
@@ -31,7 +32,7 @@ Result<ChosenBackup> choose_backup(const std::string& place, const Invocation& i
   std::error_code error;
   const bool is_object = place.starts_with("s3://");
   if (!is_object && place.find("://") == std::string::npos && !std::filesystem::exists(place, error))
-    return Error(ErrorCode::not_found, fmt::format("there is no file or folder {}", place));
+    return Error(ErrorCode::not_found, fmt::format("backup file or directory {} does not exist", place));
   ChosenBackup chosen;
   if (is_object ? place.ends_with(BackupName::suffix) : std::filesystem::is_regular_file(place, error)) {
     const std::size_t slash = place.rfind('/');
@@ -57,12 +58,14 @@ Result<ChosenBackup> choose_backup(const std::string& place, const Invocation& i
     if (!chosen.name.empty()) return chosen;
   }
   if (!newest) {
-    return Error(ErrorCode::not_found,
-                 other.empty()
-                     ? fmt::format("{} has no backup", place)
-                     : fmt::format("{} has only backups of single tenants, such as {}: name one of them, or its "
-                                   "tenant with --tenant",
-                                   place, other));
+    return Error(
+        ErrorCode::not_found,
+        other.empty()
+            ? fmt::format("no backup found in {}. Hint: pass the location that `varpulis backup` wrote to", place)
+            : fmt::format("{} contains only single-tenant backups, such as {}. Hint: pass the path of one backup, or "
+                          "select its tenant "
+                          "with --tenant",
+                          place, other));
   }
   chosen.name = newest->text();
   return chosen;

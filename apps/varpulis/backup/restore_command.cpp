@@ -40,7 +40,7 @@ Result<data::Map> begin_restore(api_client::Client& server, const ChosenBackup& 
   if (answer && !answer->is_refusal()) return answer->body;
   const Error error = answer ? answer->refusal() : answer.error();
   return Error(error.code(),
-               fmt::format("{}: {}. Nothing has changed", backup.store->place_of(backup.name), error.message()));
+               fmt::format("{}: {}. Nothing was changed", backup.store->place_of(backup.name), error.message()));
 }
 
 std::string restored_table(const data::Map& report) {
@@ -59,7 +59,7 @@ std::string restored_table(const data::Map& report) {
     columns[0].cells.push_back(one_line(tenants[text_member(each, "tenant_id")]));
     columns[1].cells.push_back(one_line(text_member(each, "name")));
     columns[2].cells.push_back(one_line(text_member(each, "status")));
-    columns[3].cells.emplace_back(truth_member(each, "replaces") ? "in place of the one that was here" : "");
+    columns[3].cells.emplace_back(truth_member(each, "replaces") ? "replaces the existing pipeline" : "");
   }
   const std::size_t pipelines = columns[0].cells.size();
   return fmt::format("{} and {}.\n{}", counted(tenants.size(), "tenant"), counted(pipelines, "pipeline"),
@@ -73,11 +73,13 @@ Result<int> restore_backup(const Invocation& invocation, Session& session) {
   RunClock clock(session.interrupted);
   for (const std::string path = "/api/v1/restores/" + api_client::path_part(text_member(report, "id"));
        text_member(report, "state") == "restoring";) {
-    if (!clock.wait_until(clock.now() + 100 * ns_per_ms)) return Error(ErrorCode::cancelled, "the restore goes on");
+    if (!clock.wait_until(clock.now() + 100 * ns_per_ms))
+      return Error(ErrorCode::cancelled, "interrupted; the restore continues on the server");
     Result<data::Map> now = remote.server->ask("GET", path);
     if (!now) {
       return Error(now.error().code(),
-                   now.error().message() + "; if the server has ended meanwhile, restore again with --replace");
+                   now.error().message() +
+                       ". Hint: if the server stopped during the restore, run the restore again with --replace");
     }
     report = std::move(*now);
   }
@@ -93,28 +95,31 @@ Result<int> restore_backup(const Invocation& invocation, Session& session) {
 }  // namespace
 
 Command restore_command() {
-  return {.name = "restore",
-          .summary = "Restore tenants and pipelines into a running server or cluster",
-          .description =
-              "The server checks the whole backup first: one that is damaged, or of a newer release, changes "
-              "nothing. It adds what it lacks and removes nothing else; a key that was revoked since stays "
-              "revoked. Pipelines go on from their state of then, so the server of which the backup was made "
-              "must not run them any more. It takes the key with which the server was started.",
-          .examples = {{"the newest one, on an empty server", "varpulis restore backups/"},
-                       {"one tenant as it was", "varpulis restore s3://vault/varpulis --tenant acme --replace"}},
-          .positionals = {{.name = "BACKUP",
-                           .kind = ValueKind::file,
-                           .summary =
-                               "A file or an object of S3; or a folder or s3://BUCKET/PREFIX, for the newest one there",
-                           .required = true}},
-          .options = with_remote_options(
-              {text_option("tenant", "TENANT", "Only this one, by name or id, with its sub-tenants"),
-               text_option("pipeline", "PIPELINE", "Only this one, by name or id"),
-               {.name = "replace", .summary = "Pipelines and files that the server has go back to those of the backup"},
-               {.name = "dry-run", .summary = "Only check the backup, and tell what would be restored"},
-               s3_option()}),
-          .failure = "the backup is refused, or the restore is not complete; the message says which",
-          .run = &restore_backup};
+  return {
+      .name = "restore",
+      .summary = "Restore tenants and pipelines into a running server or cluster",
+      .description =
+          "The server validates the whole backup first, and changes nothing if the backup is corrupt or from a newer "
+          "version. A restore adds "
+          "missing objects and removes no others; keys revoked since the backup stay revoked. Pipelines resume from "
+          "the state in the backup, "
+          "so the original server must no longer run them. Requires the API key that the server was started with.",
+      .examples = {{"restore the latest backup into an empty server", "varpulis restore backups/"},
+                   {"revert one tenant to its backup", "varpulis restore s3://vault/varpulis --tenant acme --replace"}},
+      .positionals = {{.name = "BACKUP",
+                       .kind = ValueKind::file,
+                       .summary =
+                           "Backup file or S3 object. A directory or s3://BUCKET/PREFIX selects its latest backup",
+                       .required = true}},
+      .options = with_remote_options(
+          {text_option("tenant", "TENANT", "Restore only this tenant (name or id) and its sub-tenants"),
+           text_option("pipeline", "PIPELINE", "Restore only this pipeline (name or id)"),
+           {.name = "replace", .summary = "Overwrite existing pipelines and files with the versions in the backup"},
+           {.name = "dry-run",
+            .summary = "Validate the backup and show what would be restored, without changing anything"},
+           s3_option()}),
+      .failure = "the backup was rejected or the restore is incomplete; see the error message",
+      .run = &restore_backup};
 }
 
 }  // namespace varpulis::app
