@@ -50,7 +50,7 @@ Result<void> check_value(const Option& option, std::string_view value, std::stri
     case ValueKind::text: return {};
     case ValueKind::file:
     case ValueKind::directory:
-      if (value.empty()) return usage(fmt::format("{} needs a path, found nothing", origin));
+      if (value.empty()) return usage(fmt::format("{} requires a path, got an empty string", origin));
       return {};
     case ValueKind::integer: {
       std::int64_t number = 0;
@@ -59,9 +59,9 @@ Result<void> check_value(const Option& option, std::string_view value, std::stri
           number > option.maximum) {
         const bool bounded = option.maximum != std::numeric_limits<std::int64_t>::max();
         return usage(
-            bounded ? fmt::format("{} needs a whole number from {} to {}, found '{}'", origin, option.minimum,
+            bounded ? fmt::format("{} must be an integer from {} to {}, got '{}'", origin, option.minimum,
                                   option.maximum, value)
-                    : fmt::format("{} needs a whole number of {} or more, found '{}'", origin, option.minimum, value));
+                    : fmt::format("{} must be an integer of at least {}, got '{}'", origin, option.minimum, value));
       }
       return {};
     }
@@ -71,17 +71,17 @@ Result<void> check_value(const Option& option, std::string_view value, std::stri
       if (error != std::errc() || end != value.data() + value.size() ||
           !(number >= static_cast<double>(option.minimum)) || !(number <= static_cast<double>(option.maximum))) {
         return usage(
-            fmt::format("{} needs a number from {} to {}, found '{}'", origin, option.minimum, option.maximum, value));
+            fmt::format("{} must be a number from {} to {}, got '{}'", origin, option.minimum, option.maximum, value));
       }
       return {};
     }
     case ValueKind::duration:
       if (!parse_duration_ns(value))
-        return usage(fmt::format("{} needs a duration like 90s, 5m or 2h, found '{}'", origin, value));
+        return usage(fmt::format("{} must be a duration such as 90s, 5m or 2h, got '{}'", origin, value));
       return {};
     case ValueKind::choice:
       if (std::ranges::find(option.choices, value) == option.choices.end()) {
-        return usage(fmt::format("{} is one of {}, found '{}'", origin, fmt::join(option.choices, ", "), value));
+        return usage(fmt::format("{} must be one of {}, got '{}'", origin, fmt::join(option.choices, ", "), value));
       }
       return {};
   }
@@ -109,7 +109,7 @@ class Parser {
       }
     }
     if (result_.help || result_.version) return std::move(result_);
-    if (result_.command == nullptr) return usage("a command is missing");
+    if (result_.command == nullptr) return usage("no command specified");
     VARPULIS_CHECK(read_environment());
     VARPULIS_CHECK(read_config_file());
     VARPULIS_CHECK(check_complete());
@@ -137,7 +137,7 @@ class Parser {
     if (option == nullptr) return usage(unknown_option(result_.command, name));
     if (equals != std::string_view::npos) {
       if (option->kind == ValueKind::none)
-        return usage(fmt::format("--{} takes no value, found '{}'", name, argument.substr(equals + 1)));
+        return usage(fmt::format("--{} does not accept a value, got '{}'", name, argument.substr(equals + 1)));
       return store(*option, std::string(argument.substr(equals + 1)), fmt::format("--{}", name));
     }
     return take_value(*option, fmt::format("--{}", name));
@@ -162,7 +162,7 @@ class Parser {
     if (option.kind == ValueKind::none) return store(option, "", origin);
     if (!option.bare_value.empty()) return store(option, std::string(option.bare_value), origin);
     if (at_ == arguments_.size())
-      return usage(fmt::format("{} needs a value: {} {}", origin, origin, option.value_name));
+      return usage(fmt::format("missing value for {}. Usage: {} {}", origin, origin, option.value_name));
     return store(option, arguments_[at_++], origin);
   }
 
@@ -176,7 +176,7 @@ class Parser {
       return {};
     }
     if (option.kind != ValueKind::none && !option.repeated && result_.has(option.name)) {
-      return usage(fmt::format("{} was given twice", origin));
+      return usage(fmt::format("{} was specified more than once", origin));
     }
     VARPULIS_CHECK(check_value(option, value, origin));
     result_.set(option.name, std::move(value));
@@ -189,7 +189,7 @@ class Parser {
         if (option.environment.empty() || result_.has(option.name)) continue;
         std::optional<std::string> value = environment_(option.environment);
         if (!value || value->empty()) continue;
-        VARPULIS_CHECK(check_value(option, *value, fmt::format("the variable {}", option.environment)));
+        VARPULIS_CHECK(check_value(option, *value, fmt::format("environment variable {}", option.environment)));
         result_.set(option.name, std::move(*value));
       }
       return {};
@@ -205,7 +205,7 @@ class Parser {
     for (auto& [name, value] : values) {
       const Option* option = result_.command->option(name);
       if (option == nullptr || result_.has(name)) continue;
-      VARPULIS_CHECK(check_value(*option, value, fmt::format("the configuration's {}", name)));
+      VARPULIS_CHECK(check_value(*option, value, fmt::format("configuration setting {}", name)));
       result_.set_from_config(name, std::move(value));
     }
     return {};
@@ -215,7 +215,7 @@ class Parser {
     const Command& command = *result_.command;
     for (const Option& option : command.options) {
       if (option.required && !result_.has(option.name)) {
-        return usage(fmt::format("{} needs --{} {}", command.name, option.name, option.value_name));
+        return usage(fmt::format("{} requires the option --{} {}", command.name, option.name, option.value_name));
       }
     }
     std::size_t required = 0, allowed = 0;
@@ -226,16 +226,17 @@ class Parser {
       repeated = repeated || positional.repeated;
     }
     if (result_.positionals.size() < required) {
-      return usage(fmt::format("{} needs {}", command.name, command.positionals[result_.positionals.size()].name));
+      return usage(fmt::format("{} requires the argument {}", command.name,
+                               command.positionals[result_.positionals.size()].name));
     }
     if (!repeated && result_.positionals.size() > allowed) {
-      return usage(fmt::format("{} does not take the argument '{}'", command.name, result_.positionals[allowed]));
+      return usage(fmt::format("unexpected argument for {}: '{}'", command.name, result_.positionals[allowed]));
     }
     for (std::size_t i = 0; i < result_.positionals.size() && i < allowed; ++i) {
       const Positional& positional = command.positionals[i];
       if (positional.kind == ValueKind::choice &&
           std::ranges::find(positional.choices, result_.positionals[i]) == positional.choices.end()) {
-        return usage(fmt::format("{} is one of {}, found '{}'", positional.name, fmt::join(positional.choices, ", "),
+        return usage(fmt::format("{} must be one of {}, got '{}'", positional.name, fmt::join(positional.choices, ", "),
                                  result_.positionals[i]));
       }
     }

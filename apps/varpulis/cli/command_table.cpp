@@ -27,12 +27,12 @@ const Option* Command::option(std::string_view wanted) const {
 
 const std::vector<ExitCode>& exit_codes() {
   static const std::vector<ExitCode> codes = {
-      {exit_fine, "all went well"},
+      {exit_fine, "success"},
       {exit_failed,
-       "the command failed: an invalid program, a failed test, a file that cannot be read; the cause is on standard "
-       "error"},
-      {exit_usage, "wrong usage: an unknown option, a missing or impossible value"},
-      {exit_found, "compare, and detect, analyze and chaos when asked to: what they were to watch for is there"},
+       "the command failed, for example because of an invalid program, a failed test or an unreadable file; see "
+       "standard error"},
+      {exit_usage, "usage error: an unknown option, or a missing or invalid value"},
+      {exit_found, "findings were reported: by compare or, on request, by detect, analyze and chaos"},
   };
   return codes;
 }
@@ -74,7 +74,7 @@ const std::vector<Option>& global_options() {
        .kind = ValueKind::file,
        .value_name = "FILE",
        .environment = "VARPULIS_CONFIG",
-       .summary = "Configuration file, YAML or TOML, that stands in for options of run, simulate and server; see config-gen"},
+       .summary = "Configuration file (YAML or TOML) with options for run, simulate and server; see config-gen"},
       {.name = "help", .letter = 'h', .summary = "Show examples and options"},
       {.name = "version", .letter = 'V', .summary = "Show the version"},
   };

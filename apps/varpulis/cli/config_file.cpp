@@ -65,9 +65,9 @@ Result<void> check_entry(const ConfigEntry& entry) {
     return wrong(fmt::format("unknown field '{}'{}", name, near ? fmt::format(", did you mean '{}'?", *near) : ""));
   }
   if (field->kind == Kind::boolean && value != "true" && value != "false")
-    return wrong(fmt::format("{} needs true or false, found '{}'", name, value));
+    return wrong(fmt::format("{} must be true or false, got '{}'", name, value));
   if (field->kind == Kind::integer && (value.empty() || value.find_first_not_of("0123456789") != std::string::npos)) {
-    return wrong(fmt::format("{} needs a whole number of 0 or more, found '{}'", name, value));
+    return wrong(fmt::format("{} must be a non-negative integer, got '{}'", name, value));
   }
   return {};
 }
@@ -77,7 +77,8 @@ Result<std::vector<ConfigEntry>> parse_yaml(std::string_view text) {
   try {
     const YAML::Node root = YAML::Load(std::string(text));
     if (root.IsNull()) return entries;
-    if (!root.IsMap()) return wrong("expected sections with fields");
+    if (!root.IsMap())
+      return wrong("the configuration is not a mapping of sections. Hint: `varpulis config-gen` prints an example");
     for (const auto& item : root) {
       const std::string name = item.first.as<std::string>();
       if (item.second.IsScalar()) {
@@ -85,16 +86,18 @@ Result<std::vector<ConfigEntry>> parse_yaml(std::string_view text) {
       } else if (item.second.IsMap() && is_section(name)) {
         for (const auto& field : item.second) {
           if (!field.second.IsScalar())
-            return wrong(fmt::format("{}.{} needs one value", name, field.first.as<std::string>()));
+            return wrong(
+                fmt::format("{}.{} must be a single string, number or boolean", name, field.first.as<std::string>()));
           entries.emplace_back(fmt::format("{}.{}", name, field.first.as<std::string>()),
                                field.second.as<std::string>());
         }
       } else if (!item.second.IsNull()) {
-        return wrong(fmt::format("unknown section '{}'", name));
+        return wrong(
+            fmt::format("unknown section '{}'. Hint: `varpulis config-gen` prints an example configuration", name));
       }
     }
   } catch (const YAML::Exception& exception) {
-    return wrong(fmt::format("not YAML: line {}: {}", exception.mark.line + 1, exception.msg));
+    return wrong(fmt::format("invalid YAML at line {}: {}", exception.mark.line + 1, exception.msg));
   }
   return entries;
 }
@@ -115,17 +118,19 @@ Result<std::vector<ConfigEntry>> parse_toml(std::string_view text) {
       if (const toml::table* section = node.as_table(); section != nullptr && is_section(name)) {
         for (const auto& [field, value] : *section) {
           const auto text_of_value = toml_text(value);
-          if (!text_of_value) return wrong(fmt::format("{}.{} needs one value", name, field.str()));
+          if (!text_of_value)
+            return wrong(fmt::format("{}.{} must be a single string, number or boolean", name, field.str()));
           entries.emplace_back(fmt::format("{}.{}", name, field.str()), *text_of_value);
         }
       } else if (const auto value = toml_text(node)) {
         entries.emplace_back(name, *value);
       } else {
-        return wrong(fmt::format("unknown section '{}'", name));
+        return wrong(
+            fmt::format("unknown section '{}'. Hint: `varpulis config-gen` prints an example configuration", name));
       }
     }
   } catch (const toml::parse_error& error) {
-    return wrong(fmt::format("not TOML: line {}: {}", error.source().begin.line, error.description()));
+    return wrong(fmt::format("invalid TOML at line {}: {}", error.source().begin.line, error.description()));
   }
   return entries;
 }

@@ -19,7 +19,9 @@ Result<void> check_rights(const std::string& path) {
   if (error) return os::file_error("read", path, error);
   const auto rights = status.permissions & 0777;
   if ((rights & ~0600U) == 0) return {};
-  return Error(ErrorCode::permission_denied, fmt::format("others may use {}, which holds secrets (its mode is {:04o}): `chmod 600 {}`", path, rights, path));
+  return Error(ErrorCode::permission_denied,
+               fmt::format("{} contains secrets, but its permissions ({:04o}) are too open. Hint: run `chmod 600 {}`",
+                           path, rights, path));
 }
 
 /// Files with keys that a property names.
@@ -31,24 +33,36 @@ bool is_key_file(std::string_view property) {
 template <typename Use>
 Result<void> for_each_property(const YAML::Node& root, const Use& use) {
   if (root.IsNull()) return {};
-  if (!root.IsMap()) return wrong(root, "expected `version`, `require_encryption` and `profiles`");
+  if (!root.IsMap())
+    return wrong(root,
+                 "the credentials file must be a mapping with the keys `version`, `require_encryption` and `profiles`");
   for (const auto& entry : root) {
     const auto name = entry.first.as<std::string>();
-    if (name == "version" && entry.second.as<std::string>("") != "1") return wrong(entry.second, "this release reads version 1 of such files");
+    if (name == "version" && entry.second.as<std::string>("") != "1")
+      return wrong(entry.second, "unsupported credentials file version; expected `version: 1`");
     if (name == "version" || name == "require_encryption") continue;
-    if (name != "profiles") return wrong(entry.first, fmt::format("there is no `{}`; expected `version`, `require_encryption` or `profiles`", name));
+    if (name != "profiles")
+      return wrong(entry.first,
+                   fmt::format("unknown key `{}`; expected `version`, `require_encryption` or `profiles`", name));
     if (entry.second.IsNull()) continue;
-    if (!entry.second.IsMap()) return wrong(entry.second, "expected profiles by name");
+    if (!entry.second.IsMap())
+      return wrong(entry.second, "`profiles` must be a mapping from profile names to profiles");
     for (const auto& profile : entry.second) {
-      if (!profile.second.IsMap()) return wrong(profile.second, "expected `properties` and perhaps `connector_type`");
+      if (!profile.second.IsMap())
+        return wrong(profile.second, "a profile must be a mapping with `properties` and an optional `connector_type`");
       for (const auto& part : profile.second) {
         const auto field = part.first.as<std::string>();
         if (field == "connector_type") continue;
-        if (field != "properties") return wrong(part.first, fmt::format("a profile has no `{}`; expected `properties` or `connector_type`", field));
+        if (field != "properties")
+          return wrong(part.first,
+                       fmt::format("unknown profile key `{}`; expected `properties` or `connector_type`", field));
         if (part.second.IsNull()) continue;
-        if (!part.second.IsMap()) return wrong(part.second, "expected properties by name");
+        if (!part.second.IsMap())
+          return wrong(part.second, "`properties` must be a mapping from property names to values");
         for (const auto& property : part.second) {
-          if (!property.second.IsScalar()) return wrong(property.second, fmt::format("`{}` needs one value", property.first.as<std::string>()));
+          if (!property.second.IsScalar())
+            return wrong(property.second, fmt::format("property `{}` must be a single string, number or boolean",
+                                                      property.first.as<std::string>()));
           VARPULIS_CHECK(use(profile.first.as<std::string>(), property.first.as<std::string>(), property.second));
         }
       }
@@ -62,7 +76,8 @@ auto guarded(const Work& work) -> decltype(work()) {
   try {
     return work();
   } catch (const YAML::Exception& exception) {
-    return Error(ErrorCode::invalid_data, fmt::format("not YAML: line {}: {}", exception.mark.line + 1, exception.msg));
+    return Error(ErrorCode::invalid_data,
+                 fmt::format("invalid YAML at line {}: {}", exception.mark.line + 1, exception.msg));
   }
 }
 
@@ -119,7 +134,9 @@ Option credentials_option() {
           .kind = ValueKind::file,
           .value_name = "FILE",
           .environment = credentials_variable,
-          .summary = "Profiles with credentials, for connectors that say `profile: \"NAME\"`; nobody else may read the file"};
+          .summary =
+              "Credentials file for connectors that specify `profile: \"NAME\"`. The file must be accessible only to "
+              "its owner"};
 }
 
 Result<void> find_credentials(const Invocation& invocation, Session& session) {
@@ -131,26 +148,35 @@ Result<void> find_credentials(const Invocation& invocation, Session& session) {
 }
 
 Result<sema::CredentialProfile> credentials_of(const std::string& name, const Session& session) {
-  if (session.credentials.empty()) return Error(ErrorCode::not_found, "no file of credentials was named");
+  if (session.credentials.empty()) return Error(ErrorCode::not_found, "no credentials file was specified");
   // Read each time, so that a program that is read again has the credentials of today.
   VARPULIS_TRY(const CredentialsFile file, read_credentials(session.credentials));
   const auto found = file.profiles.find(name);
   if (found == file.profiles.end()) {
     std::vector<std::string_view> names;
     for (const auto& [each, profile] : file.profiles) names.push_back(each);
-    return Error(ErrorCode::not_found, fmt::format("{} has no such profile, {}", session.credentials, names.empty() ? std::string("and no other") : fmt::format("but {}", fmt::join(names, ", "))));
+    return Error(ErrorCode::not_found,
+                 fmt::format("profile not found in {} ({})", session.credentials,
+                             names.empty() ? std::string("the file defines no profiles")
+                                           : fmt::format("available profiles: {}", fmt::join(names, ", "))));
   }
   sema::CredentialProfile profile = found->second;
   for (auto& [property, value] : profile.properties) {
     if (file.requires_encryption && has_secret(property, value)) {
-      return Error(ErrorCode::invalid_data, fmt::format("its `{}` is not encrypted, and the file says `require_encryption: true`; `varpulis encrypt-credentials` does it", property));
+      return Error(
+          ErrorCode::invalid_data,
+          fmt::format("property `{}` is not encrypted, but the file sets `require_encryption: true`. Hint: run "
+                      "`varpulis encrypt-credentials`",
+                      property));
     }
     if (is_sealed(value)) {
       auto opened = [&]() -> Result<std::string> {
         VARPULIS_TRY(const MasterKey key, master_key_of(session));
         return unseal(value, key);
       }();
-      if (!opened) return Error(opened.error().code(), fmt::format("its `{}` is encrypted, and {}", property, opened.error().message()));
+      if (!opened)
+        return Error(opened.error().code(),
+                     fmt::format("cannot decrypt property `{}`: {}", property, opened.error().message()));
       value = *opened;
       zeroize(*opened);
     }
@@ -163,7 +189,10 @@ Result<MasterKey> master_key_of(const Session& session) {
   if (std::optional<std::string> key = session.environment(key_variable))
     return read_master_key(Secret(std::move(*key)).reveal());
   const std::optional<std::string> path = session.environment(key_file_variable);
-  if (!path) return Error(ErrorCode::not_found, fmt::format("there is no master key: set {}, or {} to the path of a file with it", key_variable, key_file_variable));
+  if (!path)
+    return Error(ErrorCode::not_found,
+                 fmt::format("no master key is configured. Hint: set {} to the key, or {} to the path of a key file",
+                             key_variable, key_file_variable));
   VARPULIS_CHECK(check_rights(*path));
   VARPULIS_TRY(std::string digits, os::read_file(*path));
   Result<MasterKey> key = read_master_key(Secret(std::move(digits)).reveal());
@@ -204,7 +233,11 @@ Result<std::string> encrypt_credentials(const std::string& text, const MasterKey
         const Result<std::string> opened = has_secret(property, value) ? unseal(now, key) : Result<std::string>(now);
         return opened && *opened == value;
       };
-      if (!same()) return Error(ErrorCode::unsupported, fmt::format("cannot encrypt `{}` of the profile `{}` where it stands: write each property on a line of its own, the value in quotes", property, name));
+      if (!same())
+        return Error(ErrorCode::unsupported,
+                     fmt::format("cannot encrypt property `{}` of profile `{}` in place. Hint: put each "
+                                 "property on its own line and quote its value",
+                                 property, name));
     }
   }
   return result;

@@ -15,7 +15,9 @@ Result<net::Address> listen_address(std::string_view option, std::string_view te
   }
   const auto read = std::from_chars(port.data(), port.data() + port.size(), address.port);
   if (read.ec != std::errc() || read.ptr != port.data() + port.size() || address.host.empty()) {
-    return Error(ErrorCode::invalid_argument, fmt::format("--{} takes a port, or an address of this machine with one: 9090, 0.0.0.0:9090; found `{}`", option, text));
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("--{} must be a port or a local ADDRESS:PORT, such as 9090 or 0.0.0.0:9090, got `{}`",
+                             option, text));
   }
   return address;
 }

@@ -16,17 +16,28 @@ constexpr std::size_t master_key_bytes = 32, nonce_bytes = 12, tag_bytes = 16;
 
 using Cipher = std::unique_ptr<EVP_CIPHER_CTX, decltype(&EVP_CIPHER_CTX_free)>;
 
-unsigned char* bytes_of(std::string& text, std::size_t from = 0) { return reinterpret_cast<unsigned char*>(text.data() + from); }
+unsigned char* bytes_of(std::string& text, std::size_t from = 0) {
+  return reinterpret_cast<unsigned char*>(text.data() + from);
+}
 const unsigned char* bytes_of(std::string_view text) { return reinterpret_cast<const unsigned char*>(text.data()); }
 
-Error no_chance() { return Error(ErrorCode::unavailable, "this machine gives no random numbers"); }
+Error no_chance() {
+  return Error(ErrorCode::unavailable,
+               "the secure random number generator failed. Hint: check the OpenSSL configuration of this host");
+}
 
 }  // namespace
 
 Result<MasterKey> read_master_key(std::string_view digits) {
-  while (!digits.empty() && std::string_view(" \t\r\n").find(digits.back()) != std::string_view::npos) digits.remove_suffix(1);
+  while (!digits.empty() && std::string_view(" \t\r\n").find(digits.back()) != std::string_view::npos)
+    digits.remove_suffix(1);
   std::string key(master_key_bytes, '\0');
-  const auto wrong = [&] { return Error(ErrorCode::invalid_argument, fmt::format("the master key has to be {} hexadecimal digits; `varpulis generate-master-key` makes one", 2 * key.size())); };
+  const auto wrong = [&] {
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("invalid master key: expected {} hexadecimal digits. Hint: use a "
+                             "key created by `varpulis generate-master-key`",
+                             2 * key.size()));
+  };
   if (digits.size() != 2 * key.size()) return wrong();
   for (std::size_t i = 0; i < key.size(); ++i) {
     const char* const pair = digits.data() + 2 * i;
@@ -59,17 +70,24 @@ Result<std::string> seal(std::string_view secret, const MasterKey& key) {
       EVP_EncryptFinal_ex(cipher.get(), bytes_of(bytes, nonce_bytes + secret.size()), &size) == 1 &&
       EVP_CIPHER_CTX_ctrl(cipher.get(), EVP_CTRL_GCM_GET_TAG, tag_bytes,
                           bytes_of(bytes, nonce_bytes + secret.size())) == 1;
-  if (!is_done) return Error(ErrorCode::unavailable, "OpenSSL does not encrypt with AES-256-GCM here");
+  if (!is_done)
+    return Error(ErrorCode::unavailable,
+                 "AES-256-GCM encryption failed. Hint: check that the OpenSSL configuration of this host "
+                 "enables this cipher");
   return fmt::format("{}{}{}", sealed_begin, to_base64(bytes), sealed_end);
 }
 
 Result<std::string> unseal(std::string_view value, const MasterKey& key) {
-  if (!is_sealed(value)) return Error(ErrorCode::invalid_data, "it is not encrypted");
+  if (!is_sealed(value))
+    return Error(ErrorCode::invalid_data, "the value is not encrypted: expected ENC[AES256-GCM,...]");
   value.remove_prefix(sealed_begin.size());
   value.remove_suffix(sealed_end.size());
   // The last character can have bits that stand for nothing; a changed one is refused all the same.
   std::string bytes = from_base64(value, {.strictness = Base64Form::Strictness::exact}).value_or("");
-  if (bytes.size() < nonce_bytes + tag_bytes) return Error(ErrorCode::invalid_data, "it is cut off, or no base64");
+  if (bytes.size() < nonce_bytes + tag_bytes)
+    return Error(ErrorCode::invalid_data,
+                 "the encrypted value is truncated or is not valid base64. "
+                 "Hint: re-enter the plain value and run `varpulis encrypt-credentials`");
   std::string secret(bytes.size() - nonce_bytes - tag_bytes, '\0');
   const Cipher cipher(EVP_CIPHER_CTX_new(), &EVP_CIPHER_CTX_free);
   int size = 0;
@@ -81,7 +99,10 @@ Result<std::string> unseal(std::string_view value, const MasterKey& key) {
       EVP_CIPHER_CTX_ctrl(cipher.get(), EVP_CTRL_GCM_SET_TAG, tag_bytes,
                           bytes_of(bytes, nonce_bytes + secret.size())) == 1 &&
       EVP_DecryptFinal_ex(cipher.get(), rest, &size) == 1;
-  if (!is_done) return Error(ErrorCode::invalid_data, "the master key does not open it: it was encrypted with another one, or changed since");
+  if (!is_done)
+    return Error(ErrorCode::invalid_data,
+                 "the master key is wrong, or the encrypted value was modified. Hint: use the key that the "
+                 "value was encrypted with");
   return secret;
 }
 
