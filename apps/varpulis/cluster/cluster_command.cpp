@@ -23,7 +23,10 @@ Result<data::Map> ask_cluster(api_client::Client& server, std::string_view metho
   VARPULIS_TRY(api_client::Client::Answer answer, server.call(method, fmt::format("/api/v1/cluster/{}", path), body));
   if (!answer.is_refusal()) return std::move(answer.body);
   if (answer.status == 404 && text_member(answer.body, "code") == "not_found")
-    return Error(ErrorCode::not_found, fmt::format("{} is a single server, and no machine of a cluster", server.url()));
+    return Error(
+        ErrorCode::not_found,
+        fmt::format("{} is a standalone server, not a cluster node. Hint: set --server to a coordinator or worker",
+                    server.url()));
   return answer.refusal();
 }
 
@@ -48,20 +51,23 @@ std::vector<std::string> troubles_in(const data::Map& status, bool counts_missin
   add_trouble(troubles, "the coordinator", status);
   const std::vector<data::Map> workers = objects_member(status, "workers");
   if (workers.empty())
-    troubles.emplace_back("no worker has registered: `varpulis server --coordinator URL` starts one");
+    troubles.emplace_back("no worker has registered. Hint: start one with `varpulis server --coordinator URL`");
   add_trouble(troubles, "JetStream", object_member(status, "jetstream").value_or(data::Map()));
   const std::vector<data::Map> coordinators = objects_member(status, "coordinators");
   if (const std::int64_t wanted = number_member(status, "coordinators_wanted");
       counts_missing && std::ssize(coordinators) < wanted)
-    troubles.push_back(fmt::format("{} of {} coordinators have joined: the cluster does not survive a machine yet",
-                                   coordinators.size(), wanted));
+    troubles.push_back(fmt::format(
+        "only {} of {} coordinators have joined, so the cluster cannot tolerate a node failure yet. Hint: add the "
+        "remaining coordinators",
+        coordinators.size(), wanted));
   for (const data::Map& each : coordinators)
     add_trouble(troubles, "the coordinator " + text_member(each, "name"), each);
   for (const data::Map& each : workers) {
     add_trouble(troubles, text_member(each, "id"), each);
     if (text_member(each, "status") == "unhealthy")
-      troubles.push_back(fmt::format("{0} has been silent for {1} s: start it again, or `varpulis cluster forget {0}`",
-                                     text_member(each, "id"), number_member(each, "seconds_since_heartbeat")));
+      troubles.push_back(fmt::format(
+          "{0} has sent no heartbeat for {1} s. Hint: restart the worker, or run `varpulis cluster remove-worker {0}`",
+          text_member(each, "id"), number_member(each, "seconds_since_heartbeat")));
   }
   return troubles;
 }
@@ -71,8 +77,8 @@ void add_pipeline_troubles(const data::Map& status, std::vector<std::string>& tr
     add_trouble(troubles, text_member(each, "name"), each);
   for (const data::Map& each : objects_member(status, "pipelines")) {
     if (!text_member(each, "stalled").empty())
-      troubles.push_back(fmt::format("{} is stalled and holds its timers: {}", text_member(each, "name"),
-                                     text_member(each, "stalled")));
+      troubles.push_back(fmt::format("pipeline {} is stalled and its timers are suspended: {}",
+                                     text_member(each, "name"), text_member(each, "stalled")));
   }
 }
 
@@ -83,6 +89,12 @@ std::string status_text(const data::Map& status, const std::vector<std::string>&
   const auto number = [](std::string_view name) {
     return [name](const data::Map& row) { return std::to_string(number_member(row, name)); };
   };
+  const auto durability = [](const data::Map& row) -> std::string {
+    std::string value = text_member(row, "survives");
+    if (value == "its machine") return "replicated";
+    if (value == "its process") return "local";
+    return value;
+  };
   const auto place = [](const data::Map& row) {
     return text_member(row, "worker_id") +
            (text_member(row, "moves_to").empty() ? "" : " -> " + text_member(row, "moves_to"));
@@ -92,10 +104,10 @@ std::string status_text(const data::Map& status, const std::vector<std::string>&
   const auto count = [](const std::vector<data::Map>& rows, std::string_view word) {
     return std::ranges::count_if(rows, [word](const data::Map& row) { return text_member(row, "status") == word; });
   };
-  std::string out = fmt::format("{} of {} workers are ready, {} of {} pipelines run.\n", count(workers, "ready"),
-                                workers.size(), count(pipelines, "running"), pipelines.size());
+  std::string out = fmt::format("{} of {} workers are ready, {} of {} pipelines are running.\n",
+                                count(workers, "ready"), workers.size(), count(pipelines, "running"), pipelines.size());
   if (const std::optional<data::Map> stream = object_member(status, "jetstream")) {
-    out += fmt::format("JetStream is {}, with {} of {} MB.\n", truth_member(*stream, "up") ? "up" : "down",
+    out += fmt::format("JetStream is {}, {} of {} MB used.\n", truth_member(*stream, "up") ? "up" : "down",
                        number_member(*stream, "bytes") >> 20U, number_member(*stream, "max_bytes") >> 20U);
   }
   if (const std::string mode = text_member(status, "member_tls"); !mode.empty())
@@ -112,7 +124,7 @@ std::string status_text(const data::Map& status, const std::vector<std::string>&
   return out + table_of(pipelines, {{"pipeline", text("name")},
                                     {"status", text("status")},
                                     {"worker", place},
-                                    {"survives", text("survives")},
+                                    {"durability", durability},
                                     {"events", number("events_processed")}});
 }
 
@@ -134,14 +146,16 @@ Result<int> drain_machine(api_client::Client& server, const std::string& worker,
     if (std::ranges::any_of(left, [](const data::Map& each) { return truth_member(each, "moves"); })) continue;
     if (left.empty())
       return session.out.write(fmt::format(
-                 "{} is empty: {} pipelines have moved. It gets none until it is started anew.\n", worker, moved)),
+                 "{} is drained: {} pipelines moved. No pipelines are placed on this worker until it restarts.\n",
+                 worker, moved)),
              exit_fine;
     for (const data::Map& each : left)
-      session.error.write(fmt::format("{} stays: {}\n", one_line(text_member(each, "pipeline_name")),
+      session.error.write(fmt::format("pipeline {} was not moved: {}\n", one_line(text_member(each, "pipeline_name")),
                                       one_line(text_member(each, "reason"))));
-    return Error(ErrorCode::unavailable,
-                 fmt::format("{} pipelines have moved, and {} are still on {}, which they leave as soon as they can",
-                             moved, left.size(), worker));
+    return Error(ErrorCode::unavailable, fmt::format("drain incomplete: {} pipelines moved, {} remain on {}. Hint: "
+                                                     "resolve the causes listed above; the remaining "
+                                                     "pipelines then move automatically",
+                                                     moved, left.size(), worker));
   }
 }
 
@@ -153,15 +167,16 @@ Result<int> forget_machine(api_client::Client& server, const std::string& worker
       lost.push_back(one_line(text_member(each, "name")));
   }
   if (!lost.empty() && !is_confirmed)
-    return Error(
-        ErrorCode::invalid_argument,
-        fmt::format(
-            "the state of {} is on {} alone: if that machine is off for good, --yes lets them begin anew elsewhere",
-            fmt::join(lost, ", "), worker));
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("the state of {} is stored only on {} and would be lost. Hint: if that node is "
+                             "permanently down, pass --yes to restart the pipelines "
+                             "elsewhere with empty state",
+                             fmt::join(lost, ", "), worker));
   VARPULIS_CHECK(ask_cluster(server, "DELETE", fmt::format("workers/{}", api_client::path_part(worker))));
   session.out.write(
-      fmt::format("{} is forgotten.{}\n", worker,
-                  lost.empty() ? std::string() : fmt::format(" These begin anew: {}.", fmt::join(lost, ", "))));
+      fmt::format("Worker {} removed.{}\n", worker,
+                  lost.empty() ? std::string()
+                               : fmt::format(" These pipelines restart with empty state: {}.", fmt::join(lost, ", "))));
   return exit_fine;
 }
 
@@ -175,23 +190,23 @@ Result<int> run_action(const Invocation& invocation, Session& session) {
   if (words[0] == "move") {
     VARPULIS_CHECK(ask_cluster(server, "POST", fmt::format("pipelines/-/{}/migrate", api_client::path_part(words[1])),
                                JsonObject().set("target_worker_id", words[2]).text()));
-    session.out.write(fmt::format("{} is on its way to {}.\n", words[1], words[2]));
+    session.out.write(fmt::format("Started moving {} to {}.\n", words[1], words[2]));
     return exit_fine;
   }
   VARPULIS_TRY(const data::Map answer, ask_cluster(server, "POST", "rebalance"));
   if (invocation.has("json")) return session.out.write(data::json_lines_of({answer})), exit_fine;
-  session.out.write(fmt::format("{} pipelines are on their way.\n", number_member(answer, "migrations_started")));
+  session.out.write(fmt::format("Started moving {} pipelines.\n", number_member(answer, "migrations_started")));
   for (const data::Map& each : objects_member(answer, "passed_over"))
-    session.out.write(fmt::format("{} takes none: it {}.\n", one_line(text_member(each, "worker_id")),
+    session.out.write(fmt::format("Skipped {}: the worker {}.\n", one_line(text_member(each, "worker_id")),
                                   one_line(text_member(each, "reason"))));
   return exit_fine;
 }
 
 Result<int> run_upgrade(const Invocation& invocation, Session& session) {
   if (invocation.has("run") && invocation.text("run").find("{machine}") == std::string::npos)
-    return Error(
-        ErrorCode::invalid_argument,
-        "--run has to say {machine} where the name goes, as in 'ssh {machine} sudo systemctl restart varpulis-worker'");
+    return Error(ErrorCode::invalid_argument,
+                 "--run lacks the placeholder {machine} for the node name. Example: 'ssh {machine} sudo systemctl "
+                 "restart varpulis-worker'");
   VARPULIS_TRY(const Remote remote, open_remote(invocation, session, local_coordinator));
   RunClock clock(session.interrupted);
   VARPULIS_CHECK(node::upgrade_cluster(foreground_of(session, clock), *remote.server,
@@ -205,7 +220,11 @@ Result<int> run_cluster_command(const Invocation& invocation, Session& session) 
   const std::string& action = invocation.positionals.front();
   for (const std::string_view name : {"run", "timeout"}) {
     if (invocation.gave(name) && action != "upgrade")
-      return usage_error(session, fmt::format("--{} belongs to `varpulis cluster upgrade`", name));
+      return usage_error(
+          session,
+          fmt::format(
+              "--{} is not valid for this action. Hint: omit the option, or use it with `varpulis cluster upgrade`",
+              name));
   }
   const std::string_view names = action == "move"                          ? " PIPELINE WORKER"
                                  : action == "drain" || action == "forget" ? " WORKER"
@@ -217,52 +236,54 @@ Result<int> run_cluster_command(const Invocation& invocation, Session& session) 
                                                        : "";
   const bool has_stray_option = (invocation.has("json") && !has_json) || (invocation.has("yes") && action != "forget");
   if (has_stray_option || std::ssize(invocation.positionals) != 1 + std::ranges::count(names, ' '))
-    return usage_error(session, fmt::format("it is `varpulis cluster {}{}{}`", action, names, flags));
+    return usage_error(session, fmt::format("invalid arguments. Usage: varpulis cluster {}{}{}", action, names, flags));
   return action == "upgrade" ? run_upgrade(invocation, session) : run_action(invocation, session);
 }
 
 }  // namespace
 
 Command cluster_command() {
-  return {
-      .name = "cluster",
-      .summary = "Found or join a cluster, see how it is, empty a machine, or forget one",
-      .description =
-          "`init` founds a cluster on this machine, and `join TOKEN` adds this machine to one. Both go on to run its "
-          "worker, and on the first three machines a coordinator, as `start` does later. `token` creates a join "
-          "token; `token list` and `token revoke ID` manage them. `rotate` replaces the cluster secret and the "
-          "certificate authority while the cluster runs.\n\n"
-          "`status` shows machines, pipelines and trouble. `drain WORKER` moves its pipelines away while they run, "
-          "and waits for that. `forget WORKER` takes "
-          "one out that is empty, or off for good. `move PIPELINE WORKER` and `rebalance` move pipelines, too. "
-          "`backup DIR` copies tenants, pipelines and their states while they run, and `restore DIR` brings them back. "
-          "`upgrade` starts one machine after the other anew, until all have the release of this program. "
-          "--server is any machine of the cluster; without it "
-          "the coordinator on this one.",
-      .examples = {{"on the first machine", "varpulis cluster init"},
-                   {"how it is", "varpulis cluster status"},
-                   {"before a machine is serviced", "varpulis cluster drain worker-1"}},
-      .positionals = {{.name = "ACTION",
-                       .kind = ValueKind::choice,
-                       .summary = "What to do",
-                       .required = true,
-                       .choices = {"init", "join", "start", "token", "status", "drain", "forget", "move", "rebalance",
-                                   "backup", "restore", "upgrade", "rotate"}},
-                      {.name = "NAME",
-                       .kind = ValueKind::text,
-                       .summary =
-                           "The worker; for `move` the pipeline first; for `join` the token; or the folder of a backup",
-                       .repeated = true}},
-      .options = with_remote_options(with_backup_options(with_machine_options(
-          {{.name = "json", .summary = "Print `status` or `rebalance` as JSON"},
-           {.name = "yes", .summary = "Forget, or restore, although states are lost with it"},
-           text_option("run", "COMMAND",
-                       "For `upgrade`: starts {machine} anew, where `cluster start` does not watch it"),
-           duration_option("timeout", "For `upgrade` and `rotate`: how long it waits for each step")
-               .or_default("5m")}))),
-      .failure = "the cluster cannot be asked or refuses, or pipelines stay on the machine that is drained",
-      .found = "`status` has found trouble",
-      .run = &run_cluster_command};
+  return {.name = "cluster",
+          .summary = "Create, join, inspect and maintain a cluster",
+          .description =
+              "`init` creates a cluster on this node, and `join TOKEN` adds this node to a cluster. Both then run the "
+              "node's worker and, on the first "
+              "three nodes, a coordinator. `start` runs an existing node. `token` creates a join token; `token list` "
+              "and `token revoke ID` manage "
+              "tokens. `rotate` replaces the cluster secret and the certificate authority while the cluster runs.\n\n"
+              "`status` shows nodes, pipelines and issues. `drain WORKER` migrates the running pipelines off a worker "
+              "and waits for completion. "
+              "`remove-worker WORKER` removes a worker that is drained or permanently down. `move PIPELINE WORKER` and "
+              "`rebalance` also migrate "
+              "pipelines. `backup DIR` creates an online backup of tenants, pipelines and their state, and `restore "
+              "DIR` restores it. `upgrade` "
+              "performs a rolling upgrade: it restarts one node at a time until all run the version of this "
+              "executable. --server can be any node of "
+              "the cluster, and defaults to the local coordinator.",
+          .examples = {{"create a cluster on the first node", "varpulis cluster init"},
+                       {"check the health of the cluster", "varpulis cluster status"},
+                       {"drain a node before maintenance", "varpulis cluster drain worker-1"}},
+          .positionals = {{.name = "ACTION",
+                           .kind = ValueKind::choice,
+                           .summary = "Action to perform",
+                           .required = true,
+                           .choices = {"init", "join", "start", "token", "status", "drain", "forget", "move",
+                                       "rebalance", "backup", "restore", "upgrade", "rotate"}},
+                          {.name = "NAME",
+                           .kind = ValueKind::text,
+                           .summary = "Arguments of the action: a worker, a pipeline and a worker (`move`), a token "
+                                      "(`join`) or a backup directory",
+                           .repeated = true}},
+          .options = with_remote_options(with_backup_options(with_machine_options(
+              {{.name = "json", .summary = "Print `status` or `rebalance` as JSON"},
+               {.name = "yes", .summary = "Confirm `remove-worker` or `restore` even if pipeline state is lost"},
+               text_option("run", "COMMAND",
+                           "For `upgrade`: shell command that restarts a node not supervised by `cluster start`; "
+                           "{machine} is replaced by the node name"),
+               duration_option("timeout", "For `upgrade` and `rotate`: timeout of each step").or_default("5m")}))),
+          .failure = "the cluster is unreachable or rejected the request, or pipelines remain on the drained node",
+          .found = "`status` found issues",
+          .run = &run_cluster_command};
 }
 
 }  // namespace varpulis::app

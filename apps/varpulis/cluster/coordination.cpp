@@ -52,13 +52,20 @@ server::Cluster::Options cluster_options_of(const Invocation& invocation) {
 Result<void> check_coordinator_options(const Invocation& invocation) {
   if (invocation.duration_ns("heartbeat-interval") <= 0 ||
       invocation.duration_ns("heartbeat-timeout") < 2 * invocation.duration_ns("heartbeat-interval"))
-    return misused("--heartbeat-timeout is twice --heartbeat-interval at least, so that one lost report moves nothing");
+    return misused(fmt::format(
+        "invalid --heartbeat-timeout ({}) or --heartbeat-interval ({}). Hint: use a positive interval and a timeout at "
+        "least twice as long, so that one missed heartbeat does not trigger a failover",
+        invocation.text("heartbeat-timeout"), invocation.text("heartbeat-interval")));
   VARPULIS_CHECK(check_storage_options(invocation));
   if (invocation.real("scaling-up-threshold") <= invocation.real("scaling-down-threshold") ||
       invocation.real("scaling-down-threshold") < 0)
-    return misused("--scaling-up-threshold is above --scaling-down-threshold, and that is 0 at least");
+    return misused(fmt::format(
+        "--scaling-up-threshold ({}) must be greater than --scaling-down-threshold ({}), which must be at least 0",
+        invocation.real("scaling-up-threshold"), invocation.real("scaling-down-threshold")));
   if (invocation.has("scaling-webhook-url") && invocation.integer("scaling-min-workers") == 0)
-    return misused("--scaling-webhook-url needs --scaling-min-workers, without which nothing is recommended");
+    return misused(
+        "--scaling-webhook-url is set, but scaling recommendations are disabled. Hint: set --scaling-min-workers to 1 "
+        "or more");
   for (const std::string_view name : {"scaling-webhook-url", "llm-endpoint"}) {
     if (const auto url = net::HttpUrl::parse(invocation.text(name)); invocation.has(name) && !url)
       return misused(fmt::format("--{}: {}", name, url.error().message()));
@@ -171,7 +178,7 @@ void Coordination::close() {
 
 std::string Coordination::survival() const {
   return journals_ ? journals_->survival()
-                   : "pipelines survive their process: with --checkpoint-store also their machine";
+                   : "pipeline state is locally durable; set --checkpoint-store to tolerate the loss of a node";
 }
 
 }  // namespace varpulis::app

@@ -19,57 +19,65 @@ std::vector<Option> server_options_of_coordinator() {
     if (each.name == "port") each.default_value = "9100";
     if (each.name == "rate-limit") each.environment = "VARPULIS_COORDINATOR_RATE_LIMIT";
     if (each.name == "state-dir")
-      each.summary = "Keep tenants, pipelines and where they run in this folder, and the data of JetStream";
+      each.summary = "Directory for tenants, pipelines, their placements and JetStream data";
   }
   return options;
 }
 
 std::vector<Option> leadership_options() {
-  return {text_option("advertise-address", "URL",
-                      "How the other machines reach it, where it is one of several; without it as in --raft-peers, by "
-                      "--bind, or by the name of its host")
-              .or_variable("VARPULIS_ADVERTISE_ADDRESS"),
-          duration_option("lease-time", "Another coordinator leads when the leader has been silent for so long")
-              .or_default("10s")
-              .or_variable("VARPULIS_LEASE_TIME"),
-          text_option("etcd", "URLS",
-                      "Share the directory with other coordinators by these members of etcd 3.4 or later, with commas "
-                      "between them, and run none")
-              .or_variable("VARPULIS_ETCD"),
-          text_option("etcd-prefix", "TEXT", "What its keys there begin with")
-              .or_default("varpulis/")
-              .or_variable("VARPULIS_ETCD_PREFIX")};
+  return {
+      text_option("advertise-address", "URL",
+                  "URL at which other nodes reach this coordinator in a multi-coordinator cluster. Default: derived "
+                  "from --raft-peers, --bind "
+                  "or the host name")
+          .or_variable("VARPULIS_ADVERTISE_ADDRESS"),
+      duration_option(
+          "lease-time",
+          "Duration of the leader lease. If the leader is unresponsive for this long, another coordinator takes over")
+          .or_default("10s")
+          .or_variable("VARPULIS_LEASE_TIME"),
+      text_option("etcd", "URLS",
+                  "Comma-separated endpoints of an external etcd (3.4 or later) for the shared metadata store. The "
+                  "coordinator then runs no "
+                  "etcd of its own")
+          .or_variable("VARPULIS_ETCD"),
+      text_option("etcd-prefix", "TEXT", "Key prefix in the external etcd")
+          .or_default("varpulis/")
+          .or_variable("VARPULIS_ETCD_PREFIX")};
 }
 
 std::vector<Option> history_options() {
-  return {
-      integer_option("history-size", "MB",
-                     "Room in etcd for the newest alerts, and as much for the audit log. One of several coordinators "
-                     "that has missed more gets a copy from another one")
-          .or_default("32")
-          .within(1, 512),
-      duration_option("history-wait",
-                      "A leader that needs such a copy, and is offered none for so long, goes on without what it lacks")
-          .or_default("10m")};
+  return {integer_option("history-size", "MB",
+                         "Space in etcd for recent alerts; the audit log gets the same amount. A coordinator that "
+                         "falls further behind fetches a full "
+                         "copy from a peer")
+              .or_default("32")
+              .within(1, 512),
+          duration_option("history-wait",
+                          "Maximum time that a leader waits for a peer's copy of the alerts or audit log before it "
+                          "continues without the missing entries")
+              .or_default("10m")};
 }
 
 std::vector<Option> placement_options() {
-  return {duration_option("heartbeat-interval", "Between two reports of a worker, at most")
+  return {duration_option("heartbeat-interval", "Maximum interval between worker heartbeats")
               .or_default("5s")
               .or_variable("VARPULIS_HEARTBEAT_INTERVAL"),
-          duration_option("heartbeat-timeout", "The pipelines of a worker that is silent for so long go on elsewhere")
+          duration_option("heartbeat-timeout",
+                          "Time without a heartbeat after which a worker's pipelines fail over to other workers")
               .or_default("15s")
               .or_variable("VARPULIS_HEARTBEAT_TIMEOUT"),
-          choice_option("placement", "HOW", {"round-robin", "least-loaded", "spread"},
-                        "Which worker gets a new pipeline: the next one, that with the fewest for each core, or that "
-                        "with the fewest of the tenant")
+          choice_option("placement", "STRATEGY", {"round-robin", "least-loaded", "spread"},
+                        "Placement strategy for new pipelines: the next worker in turn, the worker with the fewest "
+                        "pipelines per core, or the "
+                        "worker with the fewest pipelines of the tenant")
               .or_variable("VARPULIS_PLACEMENT")
               .or_default("round-robin"),
           integer_option("scaling-min-workers", "N",
-                         "Recommend how many workers there ought to be, so many at least; 0: do not")
+                         "Minimum number of workers in scaling recommendations; 0 disables recommendations")
               .or_default("0")
               .or_variable("VARPULIS_SCALING_MIN_WORKERS"),
-          integer_option("scaling-max-workers", "N", "And so many at most")
+          integer_option("scaling-max-workers", "N", "Maximum number of workers in scaling recommendations")
               .or_default("100")
               .within(1, INT64_MAX)
               .or_variable("VARPULIS_SCALING_MAX_WORKERS"),
@@ -78,25 +86,29 @@ std::vector<Option> placement_options() {
            .value_name = "N",
            .default_value = "5",
            .environment = "VARPULIS_SCALING_UP_THRESHOLD",
-           .summary = "More of them above so many pipelines for each"},
+           .summary = "Number of pipelines per worker above which scaling up is recommended"},
           {.name = "scaling-down-threshold",
            .kind = ValueKind::real,
            .value_name = "N",
            .default_value = "1",
            .environment = "VARPULIS_SCALING_DOWN_THRESHOLD",
-           .summary = "Fewer below so many"},
-          text_option("scaling-webhook-url", "URL", "Gets a recommendation to change it, once a minute at most")
+           .summary = "Number of pipelines per worker below which scaling down is recommended"},
+          text_option("scaling-webhook-url", "URL",
+                      "Webhook that receives recommendations to scale up or down, at most once a minute")
               .or_variable("VARPULIS_SCALING_WEBHOOK_URL")};
 }
 
 std::vector<Option> chat_options() {
   return {text_option("llm-endpoint", "URL",
-                      "A language model for questions about the cluster; it gets the texts of the pipelines of the "
-                      "tenant `default`")
+                      "Endpoint of a language model that answers questions about the cluster. The endpoint receives "
+                      "the programs of the tenant "
+                      "`default`")
               .or_variable("VARPULIS_LLM_ENDPOINT"),
-          text_option("llm-model", "NAME", "Its name there").or_default("qwen2.5:7b").or_variable("VARPULIS_LLM_MODEL"),
-          text_option("llm-api-key", "KEY", "The key for it").or_variable("VARPULIS_LLM_API_KEY"),
-          choice_option("llm-provider", "KIND", {"openai-compatible", "anthropic"}, "The protocol that it speaks")
+          text_option("llm-model", "NAME", "Name of the model at --llm-endpoint")
+              .or_default("qwen2.5:7b")
+              .or_variable("VARPULIS_LLM_MODEL"),
+          text_option("llm-api-key", "KEY", "API key for --llm-endpoint").or_variable("VARPULIS_LLM_API_KEY"),
+          choice_option("llm-provider", "KIND", {"openai-compatible", "anthropic"}, "API protocol of --llm-endpoint")
               .or_variable("VARPULIS_LLM_PROVIDER")
               .or_default("openai-compatible")};
 }
@@ -106,17 +118,19 @@ std::vector<Option> chat_options() {
 Command coordinator_command() {
   Command command{
       .name = "coordinator",
-      .summary = "Run a cluster: one address for pipelines on many machines",
+      .summary = "Run a cluster coordinator: a single API endpoint for pipelines on many nodes",
       .description =
-          "It answers all that a server does, and has the pipelines run on workers (`varpulis server --coordinator "
-          "URL`). With --checkpoint-store the "
-          "pipelines of a machine that dies go on at another one, and nothing that was acknowledged is lost.",
-      .examples = {{"to try it on this machine", "varpulis coordinator --state-dir coordinator/"},
-                   {"for pipelines that survive their machine",
+          "The coordinator serves the same API as a standalone server and places pipelines on workers (`varpulis "
+          "server --coordinator URL`). With "
+          "--checkpoint-store, the pipelines of a failed node fail over to another node, and no acknowledged data is "
+          "lost.",
+      .examples = {{"try a coordinator locally", "varpulis coordinator --state-dir coordinator/"},
+                   {"preserve pipeline state when a node fails",
                     "VARPULIS_API_KEY=... varpulis coordinator --bind 0.0.0.0 --state-dir coordinator/ "
                     "--checkpoint-store /mnt/shared/varpulis"}},
       .options = server_options_of_coordinator(),
-      .failure = "the address is taken, the folder or the store cannot be used, or nats-server cannot run",
+      .failure =
+          "the address is in use, the state directory or checkpoint store is unusable, or nats-server cannot start",
       .run = [](const Invocation& invocation, Session& session) {
         return run_as_member(invocation, session, &run_coordinator);
       }};

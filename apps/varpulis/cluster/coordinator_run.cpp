@@ -84,7 +84,8 @@ class CoordinatorRun {
         fine = code.error();
         break;
       }
-      tell(true, code ? "it does not lead any more, and stands by" : "it cannot lead: " + code.error().message());
+      tell(true, code ? "this coordinator lost leadership and is now on standby"
+                      : "this coordinator cannot become the leader: " + code.error().message());
       election_->resign();
       fine = open_fronts();
     }
@@ -135,12 +136,17 @@ class CoordinatorRun {
     VARPULIS_CHECK(check_coordinator_options(invocation_));
     VARPULIS_CHECK(check_access(invocation_));
     VARPULIS_CHECK(connection_limits_of(invocation_));
-    if (invocation_.integer("port") == 0) return misused("--port 0: the other coordinators have to know its port");
-    if (invocation_.duration_ns("lease-time") < ns_per_s) return misused("--lease-time is 1s at least");
+    if (invocation_.integer("port") == 0)
+      return misused(
+          "--port 0 is not supported with multiple coordinators. Hint: set a fixed port that the "
+          "other coordinators can connect to");
+    if (invocation_.duration_ns("lease-time") < ns_per_s)
+      return misused(fmt::format("--lease-duration must be at least 1s, got {}", invocation_.text("lease-time")));
     if (std::error_code error; std::filesystem::exists(std::filesystem::path(folder_) / node::directory_file, error))
-      return misused(fmt::format(
-          "{} is the --state-dir of a single coordinator or server, whose directory is not in etcd: take an empty one",
-          folder_));
+      return misused(
+          fmt::format("{} is the --state-dir of a single coordinator or standalone server, whose metadata store is not "
+                      "in etcd. Hint: use an empty directory",
+                      folder_));
     return {};
   }
 
@@ -159,7 +165,8 @@ class CoordinatorRun {
     if (!storage.is_replicated || storage.servers) return {};
     if (invocation_.gave("nats-port"))
       return misused(
-          "--nats-port is for a single coordinator: with peers, --engine-port says where nats-server listens");
+          "--nats-port is not valid with multiple coordinators. Hint: use --engine-port to set the ports of "
+          "nats-server");
     VARPULIS_CHECK(node::find_nats_server(storage.program));
     nats_ = std::make_unique<node::NatsMember>(context, storage, *membership_);
     return {};
@@ -209,13 +216,13 @@ class CoordinatorRun {
     for (const std::string& news : clock_news()) tell(true, news);
     if (settings_watch_->is_due()) {
       if (const Result<void> renewed = front_->renew_certificate(); !renewed)
-        tell(true, "the certificate stays as before: " + renewed.error().message());
+        tell(true, "cannot reload the TLS certificate; the previous one remains in use: " + renewed.error().message());
     }
     const node::PeerStanding now = peers_->standing();
     if (now.has_leader() && secret_read_at_ != now.transitions && find_secret(false)) secret_read_at_ = now.transitions;
-    const std::string news = now.holder                ? fmt::format("{} leads", now.holder->name)
-                             : now.own.trouble.empty() ? "no coordinator leads"
-                                                       : "no coordinator leads that this one knows of";
+    const std::string news = now.holder                ? fmt::format("{} is the leader", now.holder->name)
+                             : now.own.trouble.empty() ? "the cluster has no leader"
+                                                       : "no leader is known to this coordinator";
     if (std::exchange(told_, news) != news && election_->tenure() == 0)
       tell(!now.holder, now.own.trouble.empty() ? news : fmt::format("{}: {}", news, now.own.trouble));
   }
@@ -304,13 +311,16 @@ class CoordinatorRun {
 
 Result<int> run_coordinator(const Invocation& invocation, Session& session) {
   VARPULIS_CHECK(check_stray_membership_options(invocation));
-  if (invocation.gave("etcd-prefix") && !invocation.has("etcd")) return misused("--etcd-prefix belongs to --etcd");
+  if (invocation.gave("etcd-prefix") && !invocation.has("etcd")) return misused("--etcd-prefix requires --etcd");
   const bool is_among_several = has_peers(invocation) || invocation.has("etcd");
   VARPULIS_CHECK(check_kubernetes_options(invocation, is_among_several));
   if (!is_among_several) {
     for (const std::string_view name : {"lease-time", "history-size", "history-wait"}) {
       if (invocation.gave(name))
-        return fail(session, fmt::format("--{} is for one of several coordinators: name them by --raft-peers", name));
+        return fail(
+            session,
+            fmt::format("--{} requires multiple coordinators. Hint: list them in --raft-peers, or omit the option",
+                        name));
     }
     for (;;) {
       ServerRun run(invocation, session, &Coordination::open);

@@ -88,13 +88,14 @@ net::Tls peer_tls_of(const Invocation& invocation) {
 }
 
 std::vector<Option> machine_tls_options() {
-  return {file_option("cluster-ca-cert",
-                      "The authorities of the other machines' certificates (PEM); without it those of --tls-ca-cert, "
-                      "else the system's")
-              .or_variable("VARPULIS_CLUSTER_CA_CERT"),
-          file_option("tls-client-cert", "What it shows to other machines that ask for a certificate (PEM)")
-              .or_variable("VARPULIS_TLS_CLIENT_CERT"),
-          file_option("tls-client-key", "Its key (PEM)").or_variable("VARPULIS_TLS_CLIENT_KEY")};
+  return {
+      file_option("cluster-ca-cert",
+                  "CA certificates for verifying other nodes (PEM). Default: --tls-ca-cert if set, otherwise the "
+                  "system trust store")
+          .or_variable("VARPULIS_CLUSTER_CA_CERT"),
+      file_option("tls-client-cert", "Client certificate presented to other nodes that request one (PEM)")
+          .or_variable("VARPULIS_TLS_CLIENT_CERT"),
+      file_option("tls-client-key", "Private key for --tls-client-cert (PEM)").or_variable("VARPULIS_TLS_CLIENT_KEY")};
 }
 
 net::Tls machine_tls_of(const Invocation& invocation) {
@@ -114,7 +115,7 @@ void greet_as_member(const Invocation& invocation, Session& session, std::uint16
   const std::string url = node::url_at(invocation.has("tls-cert") ? "https" : "http", invocation.text("bind"), port);
   const std::string state = invocation.has("state-dir")
                                 ? invocation.text("state-dir")
-                                : "in a folder that is removed at the end: --state-dir keeps it";
+                                : "in a temporary directory that is deleted on exit; set --state-dir to persist it";
   session.out.write(fmt::format("varpulis {} serves at {}\n  {}\n  state:  {}\n", version(), url, role, state));
 }
 

@@ -26,7 +26,8 @@ Result<std::vector<std::string>> coordinator_urls(const Invocation& invocation, 
   std::vector<std::string> urls;
   for (const std::string& each : listed(invocation, option)) {
     VARPULIS_TRY(std::string url, coordinator_url(invocation, option, each));
-    if (std::ranges::find(urls, url) != urls.end()) return misused(fmt::format("--{} names {} twice", option, url));
+    if (std::ranges::find(urls, url) != urls.end())
+      return misused(fmt::format("--{} lists {} more than once. Hint: remove the duplicate", option, url));
     urls.push_back(std::move(url));
   }
   return urls;
@@ -34,19 +35,28 @@ Result<std::vector<std::string>> coordinator_urls(const Invocation& invocation, 
 
 Result<void> check_membership_options(const Invocation& invocation) {
   if (invocation.has("raft-peers") && invocation.has("raft-join"))
-    return misused("--raft-peers names all coordinators, so there is no use for --raft-join");
+    return misused(
+        "--raft-peers and --raft-join cannot be used together. Hint: omit --raft-join, because --raft-peers already "
+        "lists all coordinators");
   if (!invocation.has("raft-node-id") && (invocation.has("raft-peers") || invocation.has("raft-join")))
-    return misused("--raft-node-id is missing: say which of the coordinators this one is, from 1");
+    return misused(
+        "--raft-node-id is required with --raft-peers or --raft-join. Hint: pass the number of this coordinator, "
+        "starting at 1");
   if (invocation.integer("port") == 0)
-    return misused("--port 0 is no port at which the other coordinators could find this one");
+    return misused(
+        "--port 0 is not supported with multiple coordinators. Hint: set a fixed port that the other coordinators can "
+        "connect to");
   if (invocation.duration_ns("certificate-life") < certificate_life_min)
-    return misused("--certificate-life is 6s at least, so that there is time to renew one");
-  if (invocation.duration_ns("etcd-compaction") <= 0) return misused("--etcd-compaction is above 0");
+    return misused(fmt::format("--certificate-ttl must be at least 6s to leave time for renewal, got {}",
+                               invocation.text("certificate-life")));
+  if (invocation.duration_ns("etcd-compaction") <= 0)
+    return misused(fmt::format("--etcd-compaction must be positive, got {}", invocation.text("etcd-compaction")));
   VARPULIS_TRY(const bool is_local, net::is_loopback(invocation.text("bind")));
   if (!is_local && invocation.text("api-key").empty() && invocation.text("cluster-secret").empty())
     return misused(
-        fmt::format("everybody who reaches {} could write to etcd: give all coordinators the same --api-key or "
-                    "--cluster-secret",
+        fmt::format("cannot listen on {} without a secret: any client could write to etcd. Hint: set the same "
+                    "--api-key or --cluster-secret on "
+                    "all coordinators",
                     invocation.text("bind")));
   return {};
 }
@@ -70,13 +80,18 @@ Result<node::Member> own_member(const Invocation& invocation, const std::string&
 
 Result<node::ForeignEtcdSettings> foreign_etcd_settings_of(const Invocation& invocation) {
   if (has_peers(invocation))
-    return misused("with --etcd the coordinators find each other there: leave out --raft-peers and its fellows");
+    return misused(
+        "--etcd cannot be combined with the --raft options. Hint: omit --raft-peers and the related options; the "
+        "coordinators discover "
+        "each other through etcd");
   if (invocation.has("checkpoint-store") && !invocation.has("nats"))
-    return misused("with --etcd the coordinators run no JetStream: name its servers by --nats");
+    return misused(
+        "--checkpoint-store requires JetStream, which coordinators do not run with --etcd. Hint: list external NATS "
+        "servers in --nats");
   node::ForeignEtcdSettings settings{
       .own = {}, .urls = {}, .prefix = invocation.text("etcd-prefix"), .tls = machine_tls_of(invocation)};
   for (std::string& url : listed(invocation, "etcd")) settings.urls.emplace_back(std::move(url));
-  if (settings.urls.empty()) return misused("--etcd wants addresses such as https://10.0.0.1:2379");
+  if (settings.urls.empty()) return misused("--etcd lists no endpoints. Hint: pass URLs such as https://10.0.0.1:2379");
   VARPULIS_TRY(settings.own, own_member(invocation, {}));
   return settings;
 }
@@ -88,10 +103,11 @@ Result<node::MemberSettings> member_settings_of(const Invocation& invocation) {
   VARPULIS_TRY(std::vector<std::string> peers, coordinator_urls(invocation, is_listed ? "raft-peers" : "raft-join"));
   const std::size_t size = is_listed ? peers.size() : node::coordinators_wanted;
   if (node > size)
-    return misused(fmt::format("--raft-node-id is {}, and there are {} coordinators{}", node, size,
-                               is_listed ? " in --raft-peers, which names this one too" : ""));
+    return misused(fmt::format("--raft-node-id {} is out of range: expected 1 to {}, the number of coordinators{}",
+                               node, size, is_listed ? " in --raft-peers, which must also list this coordinator" : ""));
   if (node > 1 && peers.empty())
-    return misused(fmt::format("node {} has to find the others: name them by --raft-peers or --raft-join", node));
+    return misused(
+        fmt::format("node {} has no addresses of other coordinators. Hint: pass --raft-peers or --raft-join", node));
   VARPULIS_TRY(node::Member own, own_member(invocation, is_listed ? peers[node - 1] : std::string()));
   own.node = node;
   if (invocation.has("engine-port")) own.ports = static_cast<std::uint16_t>(invocation.integer("engine-port"));
@@ -123,77 +139,85 @@ Result<void> check_stray_membership_options(const Invocation& invocation) {
   for (const Option& option : membership_options()) {
     // The variable of the program may be set for the whole machine. A name also serves with --etcd.
     if (option.name == "etcd-server" || (option.name == "node-name" && invocation.has("etcd"))) continue;
-    if (invocation.gave(option.name))
-      return misused(fmt::format("--{} is for a coordinator with --raft or --raft-peers", option.name));
+    if (invocation.gave(option.name)) return misused(fmt::format("--{} requires --raft or --raft-peers", option.name));
   }
   return {};
 }
 
 std::vector<Option> membership_options() {
-  return {{.name = "raft",
-           .environment = "VARPULIS_RAFT",
-           .summary = "Be one of several coordinators, each with a member of etcd; without --raft-peers the first of "
-                      "three"},
-          integer_option("raft-node-id", "N", "Which of them this one is")
-              .within(1, 9)
-              .or_variable("VARPULIS_RAFT_NODE_ID"),
-          text_option("raft-peers", "URLS",
-                      "All of them, with this one, in the order of their numbers and with commas between them")
-              .or_variable("VARPULIS_RAFT_PEERS"),
-          text_option("raft-join", "URLS", "In place of that, some that run already").or_variable("VARPULIS_RAFT_JOIN"),
-          directory_option("raft-data-dir", "Keep the data of etcd in this folder; without it in --state-dir")
-              .or_variable("VARPULIS_RAFT_DATA_DIR"),
-          text_option("node-name", "NAME", "What it is called among them; without it by its host and port")
-              .or_variable("VARPULIS_NODE_NAME"),
-          text_option("cluster-secret", "SECRET",
-                      "What the certificates of their engines are derived from; without it the --api-key of the first "
-                      "start")
-              .or_variable("VARPULIS_CLUSTER_SECRET"),
-          duration_option("certificate-life", "For how long those hold; they are renewed after a third of it")
-              .or_default("30d")
-              .or_variable("VARPULIS_CERTIFICATE_LIFE"),
-          integer_option("engine-port", "N",
-                         "The first of four ports for its etcd and its nats-server; without it free ones above --port, "
-                         "from 9120 for 9100")
-              .within(1, 65532)
-              .or_variable("VARPULIS_ENGINE_PORT"),
-          file_option("etcd-server",
-                      "The program that it runs as etcd, 3.6 or later; without it that of the package varpulis-cluster")
-              .or_variable("VARPULIS_ETCD_SERVER"),
-          duration_option("etcd-compaction", "How often etcd drops what was overwritten, and gives room back")
-              .or_default("1m")
-              .or_variable("VARPULIS_ETCD_COMPACTION")};
+  return {
+      {.name = "raft",
+       .environment = "VARPULIS_RAFT",
+       .summary = "Run as one of multiple coordinators, each with its own etcd member. Without --raft-peers, this is "
+                  "the first of three "
+                  "coordinators"},
+      integer_option("raft-node-id", "N", "Number of this coordinator in the cluster, starting at 1")
+          .within(1, 9)
+          .or_variable("VARPULIS_RAFT_NODE_ID"),
+      text_option("raft-peers", "URLS",
+                  "Comma-separated URLs of all coordinators, including this one, ordered by --raft-node-id")
+          .or_variable("VARPULIS_RAFT_PEERS"),
+      text_option("raft-join", "URLS", "URLs of running coordinators to join, as an alternative to --raft-peers")
+          .or_variable("VARPULIS_RAFT_JOIN"),
+      directory_option("raft-data-dir", "Directory for etcd data. Default: inside --state-dir")
+          .or_variable("VARPULIS_RAFT_DATA_DIR"),
+      text_option("node-name", "NAME",
+                  "Name of this coordinator in the cluster. Default: derived from its host and port")
+          .or_variable("VARPULIS_NODE_NAME"),
+      text_option("cluster-secret", "SECRET",
+                  "Secret from which the etcd and nats-server certificates are derived. Default: the --api-key of the "
+                  "first start")
+          .or_variable("VARPULIS_CLUSTER_SECRET"),
+      duration_option("certificate-life",
+                      "Lifetime of the etcd and nats-server certificates, which are renewed after a third of this time")
+          .or_default("30d")
+          .or_variable("VARPULIS_CERTIFICATE_LIFE"),
+      integer_option("engine-port", "N",
+                     "First of four ports for this coordinator's etcd and nats-server. Default: free ports above "
+                     "--port, starting at 9120 for "
+                     "port 9100")
+          .within(1, 65532)
+          .or_variable("VARPULIS_ENGINE_PORT"),
+      file_option("etcd-server",
+                  "Path of the etcd executable (3.6 or later). Default: the one in the package varpulis-cluster")
+          .or_variable("VARPULIS_ETCD_SERVER"),
+      duration_option("etcd-compaction", "Interval at which etcd discards old revisions and reclaims their space")
+          .or_default("1m")
+          .or_variable("VARPULIS_ETCD_COMPACTION")};
 }
 
 std::vector<Option> kubernetes_options() {
   return {{.name = "ha",
            .environment = "VARPULIS_HA_ENABLED",
-           .summary = "In Kubernetes, with --raft-peers or --etcd: who leads is said by the Lease "
-                      "varpulis-coordinator-leader, of 15s unless --lease-time says otherwise"},
-          text_option("coordinator-id", "NAME",
-                      "With --ha: what this coordinator is called, also in that Lease, unless --node-name says it")
+           .summary = "Elect the leader through the Kubernetes Lease varpulis-coordinator-leader, which lasts 15s "
+                      "unless --lease-duration is set. "
+                      "Requires --raft-peers or --etcd"},
+          text_option(
+              "coordinator-id", "NAME",
+              "With --ha: name of this coordinator, also used in the Kubernetes Lease. --node-name takes precedence")
               .or_variable("POD_NAME"),
           text_option("pod-namespace", "NAME",
-                      "With --ha: the namespace of that Lease; without it that of the service account")
+                      "With --ha: namespace of the Kubernetes Lease. Default: the namespace of the service account")
               .or_variable("POD_NAMESPACE"),
-          directory_option("service-account", "With --ha: where the pod has the files token and ca.crt")
+          directory_option("service-account",
+                           "With --ha: directory that contains the service account files token and ca.crt")
               .or_default("/var/run/secrets/kubernetes.io/serviceaccount")};
 }
 
 Result<void> check_kubernetes_options(const Invocation& invocation, bool is_among_several) {
   // Many pods have the variables of the two others anyway.
-  if (invocation.gave("service-account") && !invocation.has("ha")) return misused("--service-account belongs to --ha");
+  if (invocation.gave("service-account") && !invocation.has("ha")) return misused("--service-account requires --ha");
   if (invocation.has("ha") && !is_among_several)
-    return misused("--ha says only which coordinator leads: they share what they know by --raft-peers or --etcd");
+    return misused(
+        "--ha provides only leader election and requires a shared metadata store. Hint: add --raft-peers or --etcd");
   return {};
 }
 
 Result<node::KubernetesAccess> kubernetes_access(const Invocation& invocation, const Environment& environment) {
   const auto refused = [](std::string_view cause) {
-    return misused(
-        fmt::format("--ha is for a pod of Kubernetes with a service account, and {}: leave it out, and the "
-                    "coordinators choose their leader by etcd",
-                    cause));
+    return misused(fmt::format(
+        "--ha requires a Kubernetes pod with a service account: {}. Hint: omit --ha to elect the leader through etcd",
+        cause));
   };
   const std::string host = environment("KUBERNETES_SERVICE_HOST").value_or("");
   if (host.empty()) return refused("KUBERNETES_SERVICE_HOST is not set");
@@ -212,7 +236,8 @@ Result<node::KubernetesAccess> kubernetes_access(const Invocation& invocation, c
   }
   if (access.space.empty() ||
       access.space.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") != std::string::npos)
-    return misused("--pod-namespace: a namespace has small letters, digits and `-`");
+    return misused(fmt::format(
+        "--pod-namespace: invalid namespace `{}`. Hint: use only lowercase letters, digits and `-`", access.space));
   return access;
 }
 

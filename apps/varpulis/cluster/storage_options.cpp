@@ -9,50 +9,64 @@ namespace varpulis::app {
 
 std::vector<Option> storage_options() {
   return {
-      text_option("checkpoint-store", "PLACE",
-                  "A folder that all machines have under this path, s3://BUCKET/PREFIX, or `jetstream`. With it the "
-                  "journals go to JetStream, and pipelines survive their machine")
+      text_option("checkpoint-store", "LOCATION",
+                  "Checkpoint location: a directory mounted at the same path on all nodes, s3://BUCKET/PREFIX or "
+                  "`jetstream`. Journals are then "
+                  "stored in JetStream, so pipelines keep their state when a node fails")
           .or_variable("VARPULIS_CHECKPOINT_STORE"),
-      integer_option("checkpoint-store-size", "MB",
-                     "With `jetstream`: room there for the checkpoints of all pipelines, up to three of each")
+      integer_option(
+          "checkpoint-store-size", "MB",
+          "With --checkpoint-store jetstream: total space for checkpoints, of which each pipeline stores up to three")
           .or_default("16384")
           .within(1, 100'000'000),
       s3_option(),
       integer_option("journal-size", "MB",
-                     "Room in JetStream for the journals of all pipelines; events wait from 80 % of it on")
+                     "Total space in JetStream for the journals of all pipelines. Backpressure starts at 80% usage")
           .or_default("4096")
           .within(8, 100'000'000),
       file_option("nats-server",
-                  "The program that it runs for JetStream; without it that of the package varpulis-cluster")
+                  "Path of the nats-server executable that provides JetStream. Default: the one in the package "
+                  "varpulis-cluster")
           .or_variable("VARPULIS_NATS_SERVER"),
-      integer_option("nats-port", "N", "Where that listens, at the address of --bind, for those with its certificate")
+      integer_option("nats-port", "N",
+                     "Port of the coordinator's nats-server, which listens on the --bind address and requires a client "
+                     "certificate")
           .or_default("9122")
           .within(1, 65535),
       text_option("nats", "URLS",
-                  "Use these servers, with commas between them, and run none: NATS 2.11 or later with "
-                  "`sync_interval: always`")
+                  "Comma-separated URLs of external NATS servers (2.11 or later, with `sync_interval: always`). The "
+                  "coordinator then runs no "
+                  "nats-server of its own")
           .or_variable("VARPULIS_NATS"),
-      integer_option("nats-replicas", "N", "On how many of them the journals lie").or_default("1").within(1, 5)};
+      integer_option("nats-replicas", "N", "Number of journal replicas on the --nats servers")
+          .or_default("1")
+          .within(1, 5)};
 }
 
 Result<void> check_storage_options(const Invocation& invocation) {
   for (const std::string_view name : {"nats", "nats-server", "nats-port", "nats-replicas", "journal-size"}) {
     if (invocation.gave(name) && !invocation.has("checkpoint-store"))
-      return misused(fmt::format(
-          "--{} belongs to --checkpoint-store: name a folder that all machines share, s3://BUCKET/PREFIX, or jetstream",
-          name));
+      return misused(
+          fmt::format("--{} requires --checkpoint-store. Hint: set --checkpoint-store to a directory shared by all "
+                      "nodes, s3://BUCKET/PREFIX or jetstream",
+                      name));
   }
   if (invocation.gave("checkpoint-store-size") && invocation.text("checkpoint-store") != cluster::jetstream_place)
-    return misused("--checkpoint-store-size belongs to --checkpoint-store jetstream");
+    return misused("--checkpoint-store-size requires --checkpoint-store jetstream");
   for (const std::string_view name : {"nats-server", "nats-port"}) {
     if (invocation.gave(name) && invocation.has("nats"))
-      return misused(fmt::format("--{} is for the coordinator's own nats-server, and with --nats it has none", name));
+      return misused(
+          fmt::format("--{} configures the coordinator's own nats-server, which does not run with --nats. Hint: omit "
+                      "one of the two options",
+                      name));
   }
   if (invocation.integer("nats-replicas") > 1 && !invocation.has("nats"))
-    return misused("--nats-replicas needs as many servers: name them by --nats");
+    return misused(
+        "--nats-replicas greater than 1 requires external NATS servers. Hint: list one server per replica in --nats");
   if (invocation.has("checkpoint-store") && !invocation.has("state-dir"))
     return misused(
-        "--checkpoint-store needs --state-dir: a coordinator that forgets its pipelines has no use for their states");
+        "--checkpoint-store requires --state-dir, because checkpoints are unusable if the coordinator loses its "
+        "pipelines on restart");
   return {};
 }
 

@@ -26,20 +26,22 @@ std::optional<std::string_view> option_of_coordinators(const Invocation& invocat
 std::vector<Option> worker_options() {
   std::vector<Option> options{
       text_option("coordinator", "URLS",
-                  "Be a worker of the cluster that has this coordinator, or these, with its --api-key: run what is "
-                  "placed here, and pass requests on")
+                  "Coordinator URLs of the cluster to join as a worker, using the cluster's --api-key. A worker runs "
+                  "its assigned pipelines and "
+                  "forwards API requests")
           .or_variable("VARPULIS_COORDINATOR"),
       text_option("worker-id", "NAME",
-                  "What the worker is called; without it after its host, and as before with the same --state-dir")
+                  "Name of this worker. Default: the name stored in --state-dir, or one derived from the host name")
           .or_variable("VARPULIS_WORKER_ID"),
       text_option("advertise-address", "URL",
-                  "How the other machines reach it; without it by --bind, or by the name of its host")
+                  "URL at which other nodes reach this worker. Default: derived from --bind or the host name")
           .or_variable("VARPULIS_ADVERTISE_ADDRESS"),
-      integer_option("max-pipelines", "N", "That are placed on it")
+      integer_option("max-pipelines", "N", "Maximum number of pipelines placed on this worker")
           .or_default("100")
           .within(0, 1'000'000)
           .or_variable("VARPULIS_MAX_PIPELINES"),
-      text_option("labels", "LIST", "Such as zone=a,gpu=yes, for the `worker_affinity` of pipelines")
+      text_option("labels", "LIST",
+                  "Worker labels, such as zone=a,gpu=yes, that the `worker_affinity` of a pipeline can select")
           .or_variable("VARPULIS_LABELS")};
   for (Option& each : with_member_options(machine_tls_options())) options.push_back(std::move(each));
   return options;
@@ -47,7 +49,8 @@ std::vector<Option> worker_options() {
 
 Result<int> run_worker(const Invocation& invocation, Session& session) {
   if (const std::optional<std::string_view> name = option_of_coordinators(invocation))
-    return usage_error(session, fmt::format("--{} does nothing for a worker: give it to the coordinator", *name));
+    return usage_error(session,
+                       fmt::format("--{} is not valid for a worker. Hint: set the option on the coordinator", *name));
   while (invocation.has("state-dir")) {
     WorkerRun run(invocation, session, invocation.text("state-dir"), {});
     if (const std::optional<int> code = run.go(); code || !run.is_restored()) return code.value_or(exit_failed);
@@ -66,7 +69,9 @@ Result<int> run_server(const Invocation& invocation, Session& session) {
   for (const Option& option : worker_options()) {
     // Its variable may be meant for other processes.
     if (!invocation.gave(option.name) || session.environment(option.environment)) continue;
-    return usage_error(session, fmt::format("--{} is for a worker: name its cluster by --coordinator", option.name));
+    return usage_error(
+        session,
+        fmt::format("--{} is valid only for a worker. Hint: add --coordinator URL, or omit the option", option.name));
   }
   return ServerRun(invocation, session).go();
 }

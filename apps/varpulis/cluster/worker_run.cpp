@@ -74,10 +74,11 @@ std::optional<int> WorkerRun::go() {
   while (!is_orphan_ && !is_restored_ && clock_.wait_until(clock_.now() + worker_look_interval));
   if (is_orphan_)
     tell(
-        "the coordinator has been started anew without a --state-dir, and has forgotten its pipelines: they end here, "
-        "too");
+        "stopping this worker's pipelines: the coordinator restarted without --state-dir and lost their definitions. "
+        "Hint: start the coordinator "
+        "with --state-dir and redeploy");
   if (is_restored_) {
-    tell("the cluster has been restored from a backup: the pipelines here stop, and the worker registers anew");
+    tell("the cluster was restored from a backup: stopping this worker's pipelines and registering again");
     // Their journals may be gone, for which their last checkpoints would wait.
     agent_->freeze();
     agent_->release();
@@ -90,17 +91,19 @@ Result<void> WorkerRun::open() {
   for (const std::string& each : urls_of_coordinators(invocation_)) {
     if (const Result<net::HttpUrl> url = net::HttpUrl::parse(each); !url || url->target != "/")
       return misused(
-          "--coordinator is an address without a path, such as http://10.0.0.1:9100, or several with commas "
-          "between them");
+          "invalid --coordinator URL. Hint: pass one or more comma-separated URLs without a path, such as "
+          "http://10.0.0.1:9100");
   }
   VARPULIS_TRY(telemetry_, ServerTelemetry::open(invocation_, session_, program_clock_, loop_, &fill_by_chance));
   const std::string bind = invocation_.text("bind");
   VARPULIS_TRY(const bool is_local, net::is_loopback(bind));
   if (!is_local && key_.empty() && !invocation_.has("allow-anonymous")) {
-    return Error(ErrorCode::permission_denied,
-                 fmt::format("everybody who reaches {} could deploy programs: set the --api-key of the coordinator (or "
-                             "VARPULIS_API_KEY), listen on 127.0.0.1, or say --allow-anonymous",
-                             bind));
+    return Error(
+        ErrorCode::permission_denied,
+        fmt::format(
+            "cannot listen on {} without authentication: any client could deploy programs. Hint: set --api-key (or "
+            "VARPULIS_API_KEY) to the coordinator's key, bind to 127.0.0.1, or pass --allow-anonymous",
+            bind));
   }
   VARPULIS_CHECK(prepare_state_folder(folder_, Role::worker));
   VARPULIS_CHECK(connection_limits_of(invocation_));  // lets it open enough files
@@ -124,7 +127,7 @@ void WorkerRun::follow_coordinators() {
   if (std::exchange(named_, named) == named) return;
   const Result<void> kept =
       ledger_->change([&named](cluster::Ledger::Contents& contents) { contents.coordinators = named; });
-  if (!kept) tell("the addresses of the coordinators are not kept for the next start: " + kept.error().message());
+  if (!kept) tell("cannot save the coordinator addresses for the next start: " + kept.error().message());
 }
 
 Result<void> WorkerRun::open_host(bool is_local) {
@@ -137,7 +140,7 @@ Result<void> WorkerRun::open_host(bool is_local) {
   };
   options.stopped = [this](const std::string& id, const Error& cause) {
     telemetry_->log().write(telemetry::LogLevel::warn, "programs",
-                            fmt::format("the pipeline {} has stopped here: {}", id, cause.message()),
+                            fmt::format("pipeline {} stopped on this worker: {}", id, cause.message()),
                             {{"pipeline_id", id}});
     if (cluster::Agent* const agent = started_agent_) agent->wake();
   };
@@ -171,8 +174,10 @@ Result<void> WorkerRun::open_ledger() {
   if (id_.empty() || id_ == kept.machine) return id_ = kept.machine, Result<void>();
   if (kept.cluster.empty())
     return ledger_->change([this](cluster::Ledger::Contents& contents) { contents.machine = id_; });
-  return misused(fmt::format("{} is the --state-dir of the worker {}: keep that --worker-id, or take an empty folder",
-                             folder_, kept.machine));
+  return misused(
+      fmt::format("--state-dir {} belongs to a different worker, {}. Hint: pass that name as --worker-id, or use an "
+                  "empty directory",
+                  folder_, kept.machine));
 }
 
 Result<void> WorkerRun::open_fronts() {
@@ -201,8 +206,8 @@ Result<cluster::Welcome> WorkerRun::enrol(const cluster::Registration& registrat
       return welcome;
     follow_coordinators();
     if (std::exchange(told, welcome.error().message()) != welcome.error().message())
-      tell(fmt::format("it waits for its coordinator: {}", told));
-    if (!clock_.wait_until(clock_.now() + pause)) return Error(ErrorCode::cancelled, "the worker stops");
+      tell(fmt::format("waiting for the coordinator: {}", told));
+    if (!clock_.wait_until(clock_.now() + pause)) return Error(ErrorCode::cancelled, "the worker is shutting down");
   }
 }
 
@@ -277,7 +282,8 @@ Result<void> WorkerRun::join() {
           .take_storage =
               [this](const cluster::StorageAccess& access) {
                 if (const Result<void> renewed = storage_ ? storage_->renew(access) : Result<void>(); !renewed)
-                  tell("the way to JetStream stays as before: " + renewed.error().message());
+                  tell("cannot update the JetStream connection settings; the previous ones remain in use: " +
+                       renewed.error().message());
               },
           .restored = [this] { is_restored_ = true; },
           .leader_watch = leader_watch_});
@@ -322,17 +328,17 @@ void WorkerRun::look_after() {
   for (const std::string& news : clock_news()) tell(news);
   if (!settings_watch_->is_due()) return;
   if (const Result<void> renewed = front_->renew_certificate(); !renewed)
-    tell("the certificate stays as before: " + renewed.error().message());
+    tell("cannot reload the TLS certificate; the previous one remains in use: " + renewed.error().message());
   const Result<Invocation> again = read_again(invocation_);
   if (const Result<void> changed = again ? telemetry_->change(*again) : again.error(); !changed)
-    tell("the log stays as before: " + changed.error().message());
+    tell("cannot reload the log settings; the previous ones remain in use: " + changed.error().message());
 }
 
 int WorkerRun::close() {
   front_->prepare_close();
   if (probes_) probes_->prepare_close();
   static_cast<void>(program_clock_.wait_until(program_clock_.now() + invocation_.duration_ns("drain-delay")));
-  tell("stopping: pipelines save their state; once more ends at once", telemetry::LogLevel::info);
+  tell("stopping: saving pipeline state; send the signal again to exit immediately", telemetry::LogLevel::info);
   agent_->freeze();
   worker_->prepare_close();
   const hosting::LocalWorker::Closed closed = worker_->close(invocation_.duration_ns("drain-timeout"));
@@ -341,7 +347,10 @@ int WorkerRun::close() {
   agent_->leave();
   if (!closed.is_done) {
     // Whatever is taken apart while they run would wait for them.
-    tell("some pipelines took too long: they go on from an older checkpoint, and nothing that was accepted is lost");
+    tell(
+        "shutdown timed out for some pipelines, which will recover from an older checkpoint without losing accepted "
+        "events. Hint: increase "
+        "--drain-timeout");
     telemetry_->finish();
     std::_Exit(exit_failed);
   }

@@ -34,9 +34,10 @@ Result<void> run_cluster_backup(const node::BackupContext& context, const Remote
   const std::string& place = invocation.positionals[1];
   VARPULIS_TRY(const auto store, open_backup_store(place, invocation, session.interrupted));
   VARPULIS_TRY(const tenancy::Contents saved, node::back_up_cluster(context, remote.server.get(), *store));
-  session.out.write(fmt::format("{} has {}.\n", place, counts_of(saved)));
+  session.out.write(fmt::format("Backup {} contains {}.\n", place, counts_of(saved)));
   if (const std::string names = unreplicated_in(saved); !names.empty())
-    session.out.write(fmt::format("It lacks the states of these, which are on their machines alone: {}.\n", names));
+    session.out.write(fmt::format(
+        "The backup omits the state of these pipelines, which is stored only on their nodes: {}.\n", names));
   return {};
 }
 
@@ -45,14 +46,15 @@ Result<void> run_cluster_restore(const node::BackupContext& context, const Remot
   const Result<ChosenBackup> backup = choose_backup(invocation.positionals[1], invocation, session.interrupted);
   if (!backup && backup.error().code() == ErrorCode::not_found)
     return Error(ErrorCode::not_found,
-                 backup.error().message() + ": that is no backup of a cluster, or one that was not finished");
+                 backup.error().message() + ". Hint: pass the location of a completed `varpulis cluster backup`");
   if (!backup) return backup.error();
   VARPULIS_TRY(const node::RestoredCluster restored,
                node::restore_cluster(context, *remote.server, std::bind_front(&ChosenBackup::read, &*backup),
                                      invocation.has("yes")));
   session.out.write(fmt::format("Restored: {}.\n", counts_of(restored.records)));
   if (const std::string names = unreplicated_in(restored.records); !names.empty())
-    session.out.write(fmt::format("These go on with the state that their machine has, or begin anew: {}.\n", names));
+    session.out.write(fmt::format(
+        "These pipelines resume from the local state on their node, or start with empty state: {}.\n", names));
   for (const std::string& note : restored.notes) session.error.write(fmt::format("note: {}\n", one_line(note)));
   return {};
 }
@@ -81,12 +83,11 @@ Result<void> run_cluster_transfer(bool is_backup, const Invocation& invocation, 
 }  // namespace
 
 std::vector<Option> with_backup_options(std::vector<Option> own) {
-  own.push_back(
-      text_option("tenant", "NAME", "Back up, or restore, only this one and its sub-tenants; by its name or id"));
-  own.push_back(
-      directory_option("from",
-                       "For backup: ask no cluster, and take it from the --state-dir of the last coordinator or "
-                       "machine, which is stopped"));
+  own.push_back(text_option("tenant", "NAME", "Back up or restore only this tenant (name or id) and its sub-tenants"));
+  own.push_back(directory_option("from",
+                                 "For backup: create an offline backup from this --state-dir of the last surviving "
+                                 "coordinator or node, which must be "
+                                 "stopped"));
   own.push_back(s3_option());
   return own;
 }
@@ -98,7 +99,9 @@ std::optional<int> run_backup_action(const Invocation& invocation, Session& sess
     for (const Option& each : with_backup_options({})) {
       // Variables are set for other commands, too.
       if (!invocation.gave(each.name) || !each.environment.empty()) continue;
-      return usage_error(session, fmt::format("--{} belongs to `varpulis cluster backup` and `restore`", each.name));
+      return usage_error(
+          session,
+          fmt::format("--{} is valid only for `varpulis cluster backup` and `varpulis cluster restore`", each.name));
     }
     return std::nullopt;
   }
@@ -108,8 +111,9 @@ std::optional<int> run_backup_action(const Invocation& invocation, Session& sess
     return !fits && each.environment.empty() && invocation.gave(each.name);
   };
   if (invocation.positionals.size() != 2 || std::ranges::any_of(invocation.command->options, is_stray)) {
-    return usage_error(session, fmt::format("it is `varpulis cluster {} DIR [--tenant NAME] {}`", action,
-                                            is_backup ? "[--from DIR [--checkpoint-store PLACE]]" : "[--yes]"));
+    return usage_error(session,
+                       fmt::format("invalid arguments. Usage: varpulis cluster {} DIR [--tenant NAME] {}", action,
+                                   is_backup ? "[--from DIR [--checkpoint-store LOCATION]]" : "[--yes]"));
   }
   const Result<void> done = run_cluster_transfer(is_backup, invocation, session, local);
   return done ? exit_fine : fail(session, done.error());

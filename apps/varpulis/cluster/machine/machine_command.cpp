@@ -26,11 +26,13 @@ std::string machine_misuse(const Invocation& invocation, bool is_machine_action)
                       : !is_own                  ? !is_machine_action
                       : option.name == "replace" ? action == "join"
                                                  : is_machine_action && option.name != "ttl";
-    if (!fits) return fmt::format("--{} does nothing for `varpulis cluster {}`", option.name, action);
+    if (!fits)
+      return fmt::format("--{} is not valid for `varpulis cluster {}`. Hint: omit the option", option.name, action);
   }
   if (action == "token") return token_misuse(invocation);
   if (is_machine_action && invocation.positionals.size() > (action == "join" ? 2U : 1U))
-    return fmt::format("it is `varpulis cluster {}{} [OPTIONS]`", action, action == "join" ? " TOKEN" : "");
+    return fmt::format("too many arguments. Usage: varpulis cluster {}{} [OPTIONS]", action,
+                       action == "join" ? " TOKEN" : "");
   return {};
 }
 
@@ -43,26 +45,28 @@ Option machine_port_option(std::string_view name, std::string_view default_value
 std::vector<Option> with_machine_options(std::vector<Option> own) {
   own.insert(
       own.end(),
-      {directory_option(
-           "state-dir",
-           "For init, join, start, token and rotate: the folder of this machine, which also keeps the options below; "
-           "without it ~/.local/state/varpulis/machine"),
-       text_option("name", "NAME", "What this machine is called; without it after its host"),
+      {directory_option("state-dir",
+                        "For init, join, start, token and rotate: state directory of this node, which also stores the "
+                        "options below. Default: "
+                        "~/.local/state/varpulis/machine"),
+       text_option("name", "NAME", "Name of this node. Default: derived from the host name"),
        text_option("address", "HOST",
-                   "How the others reach it; without it by the first address of its own, or "
-                   "by that in the network of the cluster"),
-       machine_port_option("port", "9100", "Of its coordinator"),
-       machine_port_option("worker-port", "9000", "Of its worker"),
+                   "Address at which other nodes reach this node. Default: its first address, or its address in the "
+                   "cluster's network"),
+       machine_port_option("port", "9100", "Port of this node's coordinator"),
+       machine_port_option("worker-port", "9000", "Port of this node's worker"),
        machine_port_option("engine-port", {},
-                           "The first of four for its etcd and its nats-server; without it free "
-                           "ones above --port, from 9120 for 9100"),
-       text_option("checkpoint-store", "PLACE",
-                   "A folder that all machines share, or s3://BUCKET/PREFIX; "
-                   "without it as in the token, or in JetStream"),
-       text_option("coordinator-options", "WORDS",
-                   "Further options of `varpulis coordinator`, with spaces "
-                   "between them"),
-       text_option("worker-options", "WORDS", "The same for its worker, `varpulis server`"),
+                           "First of four ports for this node's etcd and nats-server. Default: free ports above "
+                           "--port, starting at 9120 for port "
+                           "9100"),
+       text_option("checkpoint-store", "LOCATION",
+                   "Checkpoint location: a directory shared by all nodes, or s3://BUCKET/PREFIX. Default: the setting "
+                   "obtained with the join "
+                   "token, or JetStream"),
+       text_option("coordinator-options", "OPTIONS",
+                   "Additional space-separated options for this node's `varpulis coordinator`"),
+       text_option("worker-options", "OPTIONS",
+                   "Additional space-separated options for this node's worker (`varpulis server`)"),
        {.name = "require-tls",
         .kind = ValueKind::choice,
         .value_name = "BOOL",
@@ -71,7 +75,7 @@ std::vector<Option> with_machine_options(std::vector<Option> own) {
             "Reject HTTP on the ports of this node, and accept only HTTPS. Default for join: the leader's setting",
         .choices = {"true", "false"}},
        duration_option("ttl", "For token: time until the new join token expires").or_default("24h"),
-       text_option("replace", "NAME", "For join: take the place of this machine, which is lost for good")});
+       text_option("replace", "NAME", "For join: name of a permanently lost node that this node replaces")});
   return own;
 }
 

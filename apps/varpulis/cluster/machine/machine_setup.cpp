@@ -22,14 +22,18 @@ namespace {
 
 Error no_machine_in(const std::string& folder) {
   return misused(
-      fmt::format("{} is no machine of a cluster: `varpulis cluster init` founds one, `varpulis cluster "
-                  "join TOKEN` joins one, and --state-dir names another folder",
+      fmt::format("{} is not the state directory of a cluster node. Hint: run `varpulis cluster init` or `varpulis "
+                  "cluster join TOKEN`, or pass a "
+                  "different --state-dir",
                   folder));
 }
 
 Result<std::string> machine_folder_of(const Invocation& invocation, const Session& session) {
   const std::string home = session.environment("HOME").value_or("");
-  if (!invocation.has("state-dir") && home.empty()) return misused("HOME is not set: name a folder by --state-dir");
+  if (!invocation.has("state-dir") && home.empty())
+    return misused(
+        "cannot determine the state directory because HOME is not set. Hint: pass "
+        "--state-dir");
   std::error_code error;
   return std::filesystem::absolute(
              invocation.has("state-dir") ? invocation.text("state-dir") : home + "/.local/state/varpulis/machine",
@@ -42,7 +46,8 @@ Result<os::File> lock_machine_folder(const std::string& folder) {
   if (!error) error = directory.try_lock(os::LockMode::exclusive);
   if (!error) return std::move(directory);
   if (error != std::errc::operation_would_block) return os::file_error("lock", folder, error);
-  return misused(fmt::format("the machine of {} runs already: a second one needs another --state-dir", folder));
+  return misused(
+      fmt::format("a node is already running in {}. Hint: use a different --state-dir for a second node", folder));
 }
 
 /// Before a machine takes a seat that it could not fill.
@@ -53,7 +58,9 @@ Result<void> check_engines(const node::MachineFile& machine, const Session& sess
         node::find_engine(name, session.environment(variable).value_or("")).empty())
       return Error(
           ErrorCode::not_found,
-          fmt::format("{} is missing: install the package varpulis-cluster, or name it by {}", name, variable));
+          fmt::format(
+              "the {} executable was not found. Hint: install the package varpulis-cluster, or set {} to its path",
+              name, variable));
   }
   return {};
 }
@@ -151,13 +158,17 @@ class MachineSetup {
     const bool is_member = kept && kept->has_joined;
     if (!is_member && action_ == "start") return no_machine_in(folder_);
     if (!is_member && action_ == "join" && !token_)
-      return misused("join needs the token that `varpulis cluster init` has printed, or VARPULIS_JOIN_TOKEN");
+      return misused(
+          "missing join token. Hint: pass the token printed by `varpulis cluster init` or `varpulis cluster token`, or "
+          "set "
+          "VARPULIS_JOIN_TOKEN");
     if (is_member) VARPULIS_CHECK(load_trust(*kept));
     // A service passes its token at every start, also after it has expired.
     if (is_member && token_ && token_->cluster != trust_.cluster)
-      return misused(fmt::format(
-          "{} is a machine of another cluster: remove it, with all that it knows, or name another --state-dir",
-          folder_));
+      return misused(
+          fmt::format("{} belongs to a node of a different cluster. Hint: use another --state-dir, or delete the "
+                      "directory, which discards all of that node's state",
+                      folder_));
     VARPULIS_CHECK(node::make_private_folder(folder_));
     VARPULIS_TRY(lock_, lock_machine_folder(folder_));
     if (is_member) return machine_ = *kept, Result<void>();
@@ -177,7 +188,8 @@ class MachineSetup {
 
   Result<void> take_options() {
     if (invocation_.has("name") && machine_.has_joined && invocation_.text("name") != machine_.name)
-      return misused(fmt::format("--name: the machine of {} is called {}, and stays so", folder_, machine_.name));
+      return misused(fmt::format("--name: the node in {} joined as {} and cannot be renamed. Hint: omit --name",
+                                 folder_, machine_.name));
     for (const auto& [name, place] : {std::pair("name", &machine_.name),
                                       {"address", &machine_.address},
                                       {"checkpoint-store", &machine_.cluster.store},
@@ -198,16 +210,17 @@ class MachineSetup {
       store = std::filesystem::absolute(store, error).string();
     }
     if (machine_.name.empty() || machine_.name.find_first_not_of(name_letters) != std::string::npos)
-      return misused(
-          fmt::format("--name: `{}` will not do: a name has letters, digits, `.`, `_` and `-`", machine_.name));
+      return misused(fmt::format("--name: invalid node name `{}`. Hint: use only letters, digits, `.`, `_` and `-`",
+                                 machine_.name));
     if (machine_.address.empty())
       return misused(
-          "this machine has no address that others could reach: name one by --address, such as "
-          "127.0.0.1 for a trial");
+          "cannot find an address at which other nodes can reach this host. Hint: pass --address, for example "
+          "127.0.0.1 for a local test");
     if (machine_.address == "0.0.0.0" || machine_.address == "::" ||
         (machine_.address.find_first_not_of(name_letters) != std::string::npos &&
          !net::IpAddress::parse(machine_.address)))
-      return misused(fmt::format("--address: {} is no name or number of one machine", machine_.address));
+      return misused(
+          fmt::format("--address must be the name or IP address of a single host, got `{}`", machine_.address));
     return {};
   }
 
@@ -237,7 +250,8 @@ Result<void> run_security_action(const Invocation& invocation, Session& session)
   VARPULIS_TRY(const std::optional<node::MachineFile> machine, node::read_machine_file(folder));
   if (!machine || !machine->has_joined) return no_machine_in(folder);
   if (machine->cluster.coordinators.empty())
-    return Error(ErrorCode::unavailable, "the cluster is not founded yet: its first coordinator has to start");
+    return Error(ErrorCode::unavailable,
+                 "the cluster is not initialized yet. Hint: retry after its first coordinator has started");
   const std::atomic<bool> never = false;
   RunClock clock(never);
   const LocalNode node{.file = *machine, .directory = folder, .clock = clock, .session = session};

@@ -13,8 +13,10 @@ std::string join_instructions(const LocalNode& node, const node::JoinToken& toke
   if (!token.legacy && server.starts_with("http:"))
     server = fmt::format("https{} VARPULIS_CA_PIN={}", server.substr(server.find(':')), token.pins);
   return fmt::format(
-      "On each further machine:\n  varpulis cluster join {}\nTo use the cluster:\n  export "
-      "VARPULIS_SERVER={} VARPULIS_API_KEY={}\n",
+      "On each additional node:\n"
+      "  varpulis cluster join {}\n"
+      "To use the cluster:\n"
+      "  export VARPULIS_SERVER={} VARPULIS_API_KEY={}\n",
       node::token_text(token).reveal(), server, node.file.cluster.key.reveal());
 }
 
@@ -64,12 +66,12 @@ Result<Secret> create_invitation(const LocalNode& node, std::int64_t ttl) {
 }  // namespace
 
 Result<void> announce_cluster(const LocalNode& node) {
-  Secret text(fmt::format("`varpulis cluster token --state-dir {}` says how to join it.\n", node.directory));
+  Secret text(fmt::format("Run `varpulis cluster token --state-dir {}` for join instructions.\n", node.directory));
   // The journal of a service is read by more people than may have the key.
   if (!node.session.environment("JOURNAL_STREAM") || node.session.out.is_terminal()) {
     VARPULIS_TRY(text, create_invitation(node, node::default_token_ttl));
   }
-  node.session.out.write(fmt::format("\nThe cluster is founded. {}\n", text.reveal()));
+  node.session.out.write(fmt::format("\nThe cluster is initialized. {}\n", text.reveal()));
   node.session.out.flush();
   return {};
 }
