@@ -17,17 +17,17 @@ using namespace catalog;
 int info(const std::string& name, Session& session) {
   const ConnectorDescriptor* const type = session.catalog.connector(name);
   if (type == nullptr)
-    return fail(session,
-                fmt::format("there is no connector type {}; `{} connector list` shows all", name, program_name));
+    return fail(session, fmt::format("unknown connector type {}. Hint: `{} connector list` shows all types", name,
+                                     program_name));
   std::vector<std::string_view> uses;
   if (type->sources != nullptr) uses.emplace_back(".from");
   if (type->sinks != nullptr) uses.emplace_back(".to");
   if (type->lookups != nullptr) uses.emplace_back(".enrich");
-  session.out.write(fmt::format(
-      "{}\n\n  {}\n\nIt can be used in: {}\n\n", type->summary, type->example,
-      uses.empty() ? fmt::format("no program yet: {}", type->unavailable) : fmt::format("{}", fmt::join(uses, ", "))));
+  session.out.write(fmt::format("{}\n\n  {}\n\nSupported in: {}\n\n", type->summary, type->example,
+                                uses.empty() ? fmt::format("none (unavailable: {})", type->unavailable)
+                                             : fmt::format("{}", fmt::join(uses, ", "))));
   std::vector<TableColumn> columns{
-      {.heading = "parameter"}, {.heading = "value"}, {.heading = "stands in"}, {.heading = "meaning"}};
+      {.heading = "parameter"}, {.heading = "value"}, {.heading = "allowed in"}, {.heading = "meaning"}};
   for (const ConnectorParameter& parameter : type->parameters) {
     add_row(columns, {std::string(parameter.name), std::string(words(parameter.kind)), places(parameter),
                       fmt::format("{}{}", parameter.required ? "Required. " : "", parameter.summary)});
@@ -78,7 +78,11 @@ int test(const std::string& file, const std::string& name, Session& session) {
   std::vector<Wanted> wanted = wanted_by(*plan);
   if (!name.empty()) std::erase_if(wanted, [&](const Wanted& each) { return each.settings.connector != name; });
   if (wanted.empty()) {
-    if (!name.empty()) return fail(session, fmt::format("no stream of {} uses a connector {}", file, name));
+    if (!name.empty())
+      return fail(session,
+                  fmt::format("no stream in {} uses a connector named {}. Hint: check the name, or omit it to test all "
+                              "connectors",
+                              file, name));
     session.out.write("The program uses no connectors.\n");
     return exit_fine;
   }
@@ -103,9 +107,10 @@ Result<int> run(const Invocation& invocation, Session& session) {
     return invocation.positionals.size() > i ? invocation.positionals[i] : std::string();
   };
   if (action == "list" ? !argument(1).empty() : argument(1).empty() || (action == "info" && !argument(2).empty()))
-    return usage_error(session, action == "list"   ? "connector list takes no further argument"
-                                : action == "info" ? "connector info takes a type: connector info mqtt"
-                                                   : "connector test takes a program: connector test rules.vpl");
+    return usage_error(session, action == "list" ? "too many arguments. Usage: varpulis connector list"
+                                : action == "info"
+                                    ? "expected exactly one connector type. Example: varpulis connector info mqtt"
+                                    : "missing program file. Example: varpulis connector test rules.vpl");
   if (action == "info") return info(argument(1), session);
   if (action == "test") return test(argument(1), argument(2), session);
   Invocation all;
@@ -116,27 +121,27 @@ Result<int> run(const Invocation& invocation, Session& session) {
 }  // namespace
 
 Command connector_command() {
-  return {
-      .name = "connector",
-      .summary = "List connector types, describe one, or test the connectors of a program",
-      .description =
-          "test reaches the other side of all connectors that the program uses, as a run would, or of the one that is "
-          "named. It sends no row and takes "
-          "no event, and a program that is running keeps its connection.",
-      .examples = {{"does the program reach its broker, its files, its databases", "varpulis connector test rules.vpl"},
-                   {"the parameters of a type", "varpulis connector info mqtt"}},
-      .positionals = {{.name = "ACTION",
-                       .kind = ValueKind::choice,
-                       .summary = "What to do",
-                       .required = true,
-                       .choices = {"list", "info", "test"}},
-                      {.name = "TYPE|PROGRAM",
-                       .kind = ValueKind::file,
-                       .summary = "A type, for info; a program, for test"},
-                      {.name = "NAME", .kind = ValueKind::text, .summary = "Test only this connector"}},
-      .options = {credentials_option()},
-      .failure = "there is no such type, the program is invalid, or a connector does not reach its other side",
-      .run = &run};
+  return {.name = "connector",
+          .summary = "List connector types, describe one, or test the connectors of a program",
+          .description =
+              "`test` connects to the endpoint of every connector that the program uses, or of the named connector, as "
+              "a run would. The test sends no "
+              "rows, consumes no events and does not disconnect a running pipeline.",
+          .examples = {{"check that a program can reach its brokers, files and databases",
+                        "varpulis connector test rules.vpl"},
+                       {"show the parameters of a connector type", "varpulis connector info mqtt"}},
+          .positionals = {{.name = "ACTION",
+                           .kind = ValueKind::choice,
+                           .summary = "Action to perform",
+                           .required = true,
+                           .choices = {"list", "info", "test"}},
+                          {.name = "TYPE|PROGRAM",
+                           .kind = ValueKind::file,
+                           .summary = "Connector type (for info) or program file (for test)"},
+                          {.name = "NAME", .kind = ValueKind::text, .summary = "Test only this connector"}},
+          .options = {credentials_option()},
+          .failure = "the connector type is unknown, the program is invalid, or a connector cannot reach its endpoint",
+          .run = &run};
 }
 
 }  // namespace varpulis::app

@@ -31,7 +31,12 @@ Result<int> run_generation(const Invocation& invocation, Session& session) {
   if (!invocation.has("output")) return print_result(session, key + "\n");
   const std::string path = invocation.text("output");
   if (os::status(path).value.size > 0) {
-    return fail(session, fmt::format("{} is there already: without the key in it nothing could be read that was encrypted with it", path));
+    return fail(
+        session,
+        fmt::format(
+            "{} already exists, and overwriting a master key would make its encrypted credentials unreadable. Hint: "
+            "choose a different --output",
+            path));
   }
   const Result<void> written = write_for_owner(path, key + "\n");
   return written ? exit_fine : fail(session, written.error());
@@ -41,24 +46,45 @@ Result<int> run_generation(const Invocation& invocation, Session& session) {
 
 Command encrypt_credentials_command() {
   return {.name = "encrypt-credentials",
-          .summary = "Encrypt the secrets in a file of credentials",
-          .description = "Of each profile the properties with a password, secret, token or key, and addresses with a password in them, become ENC[AES256-GCM,...]; all "
-                         "else stays as it is, and so does what is encrypted already. The master key is in the environment: VARPULIS_MASTER_KEY, or "
-                         "VARPULIS_MASTER_KEY_FILE with the path of a file. Programs that use the profiles need it too.",
-          .examples = {{"encrypt a file in its place", "VARPULIS_MASTER_KEY_FILE=master.key varpulis encrypt-credentials -i credentials.yaml -o credentials.yaml"}},
-          .options = {{.name = "input", .letter = 'i', .kind = ValueKind::file, .value_name = "FILE", .summary = "The file; - is standard input", .required = true},
-                      {.name = "output", .letter = 'o', .kind = ValueKind::file, .value_name = "FILE", .summary = "Where to write it, for its owner alone; without it standard output"}},
-          .failure = "there is no master key, or the file cannot be read",
+          .summary = "Encrypt the secrets in a credentials file",
+          .description =
+              "Replaces the passwords, secrets, tokens, keys and URLs with a password in each profile by "
+              "ENC[AES256-GCM,...]. Other "
+              "content and values that are already encrypted stay unchanged. The master key is read from "
+              "VARPULIS_MASTER_KEY, or from "
+              "the file named by VARPULIS_MASTER_KEY_FILE. Pipelines that use the profiles need the same key.",
+          .examples = {{"encrypt a file in place",
+                        "VARPULIS_MASTER_KEY_FILE=master.key varpulis encrypt-credentials -i credentials.yaml -o "
+                        "credentials.yaml"}},
+          .options = {{.name = "input",
+                       .letter = 'i',
+                       .kind = ValueKind::file,
+                       .value_name = "FILE",
+                       .summary = "Credentials file, or - for standard input",
+                       .required = true},
+                      {.name = "output",
+                       .letter = 'o',
+                       .kind = ValueKind::file,
+                       .value_name = "FILE",
+                       .summary = "Output file, accessible only to its owner. Default: standard output"}},
+          .failure = "no master key is configured, or the file cannot be read",
           .run = &run_encryption};
 }
 
 Command generate_master_key_command() {
   return {.name = "generate-master-key",
-          .summary = "Make a master key for encrypt-credentials",
-          .description = "It is 64 hexadecimal digits, another one each time. Keep a copy: nobody can read encrypted credentials without it.",
-          .examples = {{"into a file that nobody else may read", "varpulis generate-master-key -o master.key"}},
-          .options = {{.name = "output", .letter = 'o', .kind = ValueKind::file, .value_name = "FILE", .summary = "Write it to a new file, for its owner alone"}},
-          .failure = "the file is there already, or cannot be written",
+          .summary = "Generate a master key for encrypt-credentials",
+          .description =
+              "Generates a random key of 64 hexadecimal digits. Back up the key: encrypted credentials cannot be "
+              "recovered if it is lost.",
+          .examples = {{"write the key to a file that only its owner can read",
+                        "varpulis generate-master-key -o master.key"}},
+          .options = {{.name = "output",
+                       .letter = 'o',
+                       .kind = ValueKind::file,
+                       .value_name = "FILE",
+                       .summary = "Write the key to this new file, accessible only to its owner"}},
+          .failure = "the file already exists or cannot be written",
           .run = &run_generation};
 }
 
