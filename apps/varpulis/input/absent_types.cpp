@@ -68,20 +68,27 @@ std::vector<std::string> absent_types(const data::Projection& read, const std::v
   for (const std::string& type : absent) {
     const auto near = likely_type(type, unread);
     if (!near) continue;
-    sentences.push_back(fmt::format(
-        "there was no event of type `{}`, but there were events of type `{}`, which no stream reads", type, *near));
+    sentences.push_back(
+        fmt::format("the input has no events of type `{}`, but has events of the similarly named type `{}`, which no "
+                    "stream reads; check the spelling",
+                    type, *near));
     std::erase(others, *near);
   }
   const bool nothing_is_read = !unread.empty() && unread.size() == occurred.size() && !absent.empty();
-  if (!sentences.empty() && nothing_is_read && !others.empty()) sentences.back() += fmt::format("; others that came: {}", listed(others));
+  if (!sentences.empty() && nothing_is_read && !others.empty())
+    sentences.back() += fmt::format("; other types in the input: {}", listed(others));
   if (sentences.empty() && nothing_is_read)
-    sentences.push_back(fmt::format("the program reads events of type {}, but there were only events of type {}",
-                                    listed(absent), listed(unread)));
+    sentences.push_back(fmt::format(
+        "the program reads events of type {}, but the input has only events of type {}. Hint: correct the type names, "
+        "or use --event-type for records without a type",
+        listed(absent), listed(unread)));
   // Some events of a type that is read, written in another way: without a word they would be missed.
   for (const std::string& type : others) {
     for (const std::string& other : occurred) {
       if (read.find(other) != nullptr && letters_of(other) == letters_of(type)) {
-        sentences.push_back(fmt::format("some events are of type `{}` and not of type `{}`: no stream reads them", type, other));
+        sentences.push_back(fmt::format(
+            "no stream reads the events of type `{}`. Hint: if you meant `{}`, correct the spelling in the input", type,
+            other));
       }
     }
   }

@@ -15,12 +15,12 @@ std::vector<Option> input_options(std::string_view format_name) {
        .kind = ValueKind::choice,
        .value_name = "FORMAT",
        .default_value = "guess",
-       .summary = "Format of the events; guessed from the name, else from the content",
+       .summary = "Input format; guess detects it from the file name, then from the content",
        .choices = std::move(formats)},
       {.name = "event-type",
        .kind = ValueKind::text,
        .value_name = "NAME",
-       .summary = "Type of records that name none (CSV rows, JSON objects without event_type)"},
+       .summary = "Event type for records that specify none (CSV rows, JSON objects without event_type)"},
       {.name = "type-field",
        .kind = ValueKind::choice,
        .value_name = "MODE",
@@ -32,36 +32,37 @@ std::vector<Option> input_options(std::string_view format_name) {
       {.name = "time-field",
        .kind = ValueKind::text,
        .value_name = "FIELD",
-       .summary = "What holds the event time: a field, a path (payload.ts_ms), or two fields (Date,Time); without it "
-                  "timestamp, else the field whose "
-                  "values are times in order; none looks for no such field"},
+       .summary = "Field that holds the event time: a name, a path (payload.ts_ms) or two fields (Date,Time); none "
+                  "disables detection. Default: "
+                  "timestamp, or else a field whose values are ordered times"},
       {.name = "time-format",
        .kind = ValueKind::text,
        .value_name = "FORMAT",
-       .summary = "How times are written, as for strptime: '%d/%m/%Y %H:%M:%S', %f for a fraction of a second; excel "
-                  "for the days of spreadsheets"},
+       .summary = "Timestamp format in strptime syntax, such as '%d/%m/%Y %H:%M:%S', with %f for fractional seconds; "
+                  "or excel for spreadsheet "
+                  "serial dates"},
       {.name = "time-zone",
        .kind = ValueKind::text,
        .value_name = "ZONE",
-       .summary = "Zone of times that name none, such as Europe/Copenhagen; without it UTC"},
+       .summary = "Time zone for timestamps that specify none, such as Europe/Copenhagen. Default: UTC"},
       {.name = "time-unit",
        .kind = ValueKind::choice,
        .value_name = "UNIT",
        .default_value = "auto",
-       .summary = "Unit of times given as numbers; auto goes by magnitude",
+       .summary = "Unit of numeric timestamps; auto infers it from the magnitude",
        .choices = {"auto", "s", "ms", "us", "ns"}},
       {.name = "records",
        .kind = ValueKind::text,
        .value_name = "PATH",
-       .summary = "The XML elements (channel/item) or the JSON list with the events: Records[], or "
-                  "resourceLogs[].scopeLogs[].logRecords[]; the fields "
-                  "around it are in _parent"},
+       .summary = "Path of the XML elements (channel/item) or JSON array (Records[], "
+                  "resourceLogs[].scopeLogs[].logRecords[]) with the events. "
+                  "Enclosing fields are available in _parent"},
       {.name = "columns",
        .kind = ValueKind::text,
        .value_name = "NAME:TYPE,...",
-       .summary =
-           "Types of CSV columns: int, float, str, bool or timestamp; others follow the declared event, else the "
-           "first 1,000 rows"},
+       .summary = "Types of CSV columns: int, float, str, bool or timestamp. Default: the types of the declared event, "
+                  "or else inferred from the first "
+                  "1,000 rows"},
       {.name = "column-names",
        .kind = ValueKind::text,
        .value_name = "NAME,...",
@@ -71,30 +72,30 @@ std::vector<Option> input_options(std::string_view format_name) {
        .kind = ValueKind::choice,
        .value_name = "MARK",
        .default_value = "auto",
-       .summary = "What 1,234 and 1.234 are in a CSV whose cells leave it open: comma or point is the decimal mark",
+       .summary = "Decimal separator for ambiguous CSV numbers such as 1,234 and 1.234",
        .choices = {"auto", "comma", "point"}},
       {.name = "header-line",
        .kind = ValueKind::integer,
        .value_name = "N",
-       .summary = "The line of a CSV that names the columns; found by itself where lines stand above the table",
+       .summary = "Line number of the CSV header. Default: detected automatically, skipping any lines before the table",
        .minimum = 1},
       {.name = "multiline",
        .summary = "Append log lines without a time, such as stack traces, to the record before them"},
       {.name = "encoding",
        .kind = ValueKind::text,
        .value_name = "NAME",
-       .summary =
-           "Encoding of the input, such as windows-1252 or shift_jis; without it UTF-8 and UTF-16 are told apart, and "
-           "what is neither is read as Windows-1252"},
+       .summary = "Character encoding of the input, such as windows-1252 or shift_jis. Default: detect UTF-8 or "
+                  "UTF-16, and fall back to Windows-1252"},
       {.name = "dead-letter",
        .kind = ValueKind::file,
        .value_name = "FILE",
        .default_value = "varpulis-dlq.jsonl",
-       .summary =
-           "Append bad records to this file, as JSON Lines with line, cause and text; made when the first one comes. "
-           "none: only count them"},
+       .summary = "Dead-letter file, created on first use, to which bad records are appended as JSON Lines with line, "
+                  "cause and text. With none, bad "
+                  "records are only counted"},
       {.name = "strict",
-       .summary = "Stop at the first record that is bad or misread; otherwise they are counted, and the first is told"},
+       .summary =
+           "Stop at the first bad or misread record. By default, such records are counted and the first is reported"},
   };
 }
 
@@ -103,8 +104,10 @@ Option equal_times_option() {
           .kind = ValueKind::choice,
           .value_name = "ORDER",
           .default_value = "auto",
-          .summary = "In which order sorting leaves events of equal times: that of the input, or reversed; auto reverses them where the input "
-                     "runs backwards, newest first",
+          .summary =
+              "Order of events with equal timestamps after sorting: input order or reversed. auto reverses them if the "
+              "input is ordered "
+              "newest first",
           .choices = {"auto", "keep", "reverse"}};
 }
 

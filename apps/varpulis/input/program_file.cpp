@@ -7,7 +7,8 @@
 namespace varpulis::app {
 
 Positional program_argument() {
-  return {.name = "FILE", .kind = ValueKind::file, .summary = "The program; - is standard input", .required = true};
+  return {
+      .name = "FILE", .kind = ValueKind::file, .summary = "Program file, or - for standard input", .required = true};
 }
 
 Option format_option(std::string_view summary, std::vector<std::string_view> choices) {
@@ -25,7 +26,7 @@ sema::Outside outside_of(const Session& session) {
     const std::string name(reference.substr(reference.find(':') + 1));
     if (reference.starts_with("env:")) {
       if (std::optional<std::string> value = session.environment(name)) return std::move(*value);
-      return Error(ErrorCode::not_found, fmt::format("the environment has no variable {}", name));
+      return Error(ErrorCode::not_found, fmt::format("environment variable {} is not set", name));
     }
     VARPULIS_TRY(std::string text, os::read_file(name));
     while (text.ends_with('\n') || text.ends_with('\r')) text.pop_back();

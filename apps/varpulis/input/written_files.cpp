@@ -15,9 +15,10 @@ Result<void> check_not_read(const Invocation& invocation, std::string_view optio
   }
   const auto is_same = [&](const std::string& other) { return std::filesystem::equivalent(path, other, error); };
   if (std::ranges::none_of(named, is_same)) return {};
-  return Error(ErrorCode::invalid_argument,
-               fmt::format("--{} would write over {}, a file that is read or written already: name another place",
-                           option, path));
+  return Error(
+      ErrorCode::invalid_argument,
+      fmt::format("--{} would overwrite {}, which this command already reads or writes. Hint: choose a different path",
+                  option, path));
 }
 
 Result<void> check_not_read(const Invocation& invocation, std::initializer_list<std::string_view> options) {
