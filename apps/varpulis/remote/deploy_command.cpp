@@ -21,17 +21,18 @@ Result<Deployed> deploy(const Invocation& invocation, const std::string& path, S
 
 int run(const Invocation& invocation, Session& session) {
   if (!invocation.argument_or("file"))
-    return usage_error(session, "deploy needs one program, as an argument or by --file");
+    return usage_error(session,
+                       "deploy requires exactly one program file. Hint: pass it either as an argument or with --file");
   const std::string path = *invocation.argument_or("file");
   if (path == "-" && !invocation.has("name"))
-    return usage_error(session, "a program from standard input needs a --name");
+    return usage_error(session, "--name is required when the program is read from standard input");
   const Result<Deployed> deployed = deploy(invocation, path, session);
   if (!deployed) return fail(session, fmt::format("Deploy failed: {}", deployed.error().message()));
   const Pipeline& program = deployed->program;
   session.out.write(fmt::format("Pipeline deployed successfully!\n  ID:     {}\n  Name:   {}\n  Status: {}\n",
                                 one_line(program.id), one_line(program.name),
                                 program.is_paused() ? "paused" : "running"));
-  if (deployed->is_reloaded) session.out.write("  State:  kept from the version before\n");
+  if (deployed->is_reloaded) session.out.write("  State:  preserved from the previous version\n");
   return exit_fine;
 }
 
@@ -40,19 +41,22 @@ int run(const Invocation& invocation, Session& session) {
 Command deploy_command() {
   return {
       .name = "deploy",
-      .summary = "Run a program on a server, as a pipeline",
+      .summary = "Deploy a program to a server as a pipeline",
       .description =
-          "A pipeline of that name that runs there already is replaced, and the new version goes on with all of "
-          "its state that still has a meaning. What the "
-          "program imports is sent with it.",
-      .examples = {{"deploy a program, or its next version", "varpulis deploy rules.vpl"},
-                   {"under another name", "varpulis deploy -f rules.vpl -n plant"}},
-      .positionals = {{.name = "FILE", .kind = ValueKind::file, .summary = "The program; - is standard input"}},
+          "If a pipeline with the same name exists, the new version replaces it and preserves all compatible state. "
+          "Imported files are uploaded "
+          "with the program.",
+      .examples = {{"deploy or update a program", "varpulis deploy rules.vpl"},
+                   {"deploy under a different name", "varpulis deploy -f rules.vpl -n plant"}},
+      .positionals = {{.name = "FILE", .kind = ValueKind::file, .summary = "Program file, or - for standard input"}},
       .options = with_remote_options(
-          {{.name = "file", .letter = 'f', .kind = ValueKind::file, .summary = "The program; the same as the argument"},
-           text_option("name", "NAME", "Its name there; else that of the file, without .vpl").or_letter('n'),
-           {.name = "new", .summary = "Deploy another one, whatever has this name already"}}),
-      .failure = "the program has errors, or the server does not take it",
+          {{.name = "file",
+            .letter = 'f',
+            .kind = ValueKind::file,
+            .summary = "Program file, as an alternative to the argument"},
+           text_option("name", "NAME", "Pipeline name. Default: the file name without .vpl").or_letter('n'),
+           {.name = "new", .summary = "Create a new pipeline even if one with the same name exists"}}),
+      .failure = "the program has errors, or the server rejected it",
       .run = &run};
 }
 

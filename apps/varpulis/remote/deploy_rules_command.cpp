@@ -27,9 +27,15 @@ Result<Deployed> deploy_rule(api_client::Client& server, const std::vector<Pipel
 Result<int> run(const Invocation& invocation, Session& session) {
   const std::string folder = invocation.text("dir");
   std::error_code error;
-  if (!std::filesystem::is_directory(folder, error)) return fail(session, fmt::format("there is no folder {}", folder));
+  if (!std::filesystem::is_directory(folder, error))
+    return fail(session, fmt::format("directory {} not found. Hint: set --dir to the directory "
+                                     "that contains the .vpl files",
+                                     folder));
   VARPULIS_TRY(const std::vector<std::string> files, detect::rule_files_at(folder));
-  if (files.empty()) return fail(session, fmt::format("there are no {} files in {}", detect::rule_extension, folder));
+  if (files.empty())
+    return fail(session,
+                fmt::format("no {} files found in {}. Hint: set --dir to the directory that contains the programs",
+                            detect::rule_extension, folder));
   VARPULIS_TRY(const Remote remote, open_remote(invocation, session));
   VARPULIS_TRY(const std::vector<Pipeline> existing, list_pipelines(*remote.server));
   const bool resets_state = invocation.has("undeploy-existing");
@@ -39,12 +45,12 @@ Result<int> run(const Invocation& invocation, Session& session) {
     const std::string name = name_of(path, folder);
     const Result<RemoteText> text = RemoteText::read(path, session);
     if (text && !text->has_streams()) {
-      session.out.write(fmt::format("  {}: left out, as it has no streams\n", name));
+      session.out.write(fmt::format("  {}: skipped (defines no streams)\n", name));
       continue;
     }
     const auto result = text ? deploy_rule(*remote.server, existing, name, *text, resets_state, session) : text.error();
     ++(result ? deployed : failed);
-    const std::string_view state = result && result->is_reloaded ? ", with the state of the version before" : "";
+    const std::string_view state = result && result->is_reloaded ? ", state preserved from the previous version" : "";
     if (result) session.out.write(fmt::format("  {}: deployed{}\n", name, state));
     else fail(session, fmt::format("{}: {}", name, result.error().message()));
   }
@@ -56,21 +62,20 @@ Result<int> run(const Invocation& invocation, Session& session) {
 
 Command deploy_rules_command() {
   return {.name = "deploy-rules",
-          .summary = "Run all programs of a folder on a server",
+          .summary = "Deploy all programs in a directory to a server",
           .description =
-              "Each file becomes a pipeline of its name; one that runs already gets the new version and keeps its "
-              "state. A file that fails does not keep the others from "
-              "being deployed.",
-          .examples = {{"deploy a folder of rules", "varpulis deploy-rules -d rules/"}},
-          .options =
-              with_remote_options({{.name = "dir",
-                                    .letter = 'd',
-                                    .kind = ValueKind::directory,
-                                    .value_name = "DIR",
-                                    .summary = "All .vpl files in it and below",
-                                    .required = true},
-                                   {.name = "undeploy-existing",
-                                    .summary = "Begin without the state of pipelines that have these names already"}}),
+              "Each file becomes a pipeline named after the file. An existing pipeline is updated and keeps its state. "
+              "If a file fails, the "
+              "others are still deployed.",
+          .examples = {{"deploy a directory of rules", "varpulis deploy-rules -d rules/"}},
+          .options = with_remote_options({{.name = "dir",
+                                           .letter = 'd',
+                                           .kind = ValueKind::directory,
+                                           .value_name = "DIR",
+                                           .summary = "Directory to search recursively for .vpl files",
+                                           .required = true},
+                                          {.name = "undeploy-existing",
+                                           .summary = "Discard the state of existing pipelines with the same names"}}),
           .failure = "at least one program was not deployed",
           .run = &run};
 }

@@ -22,20 +22,21 @@ Result<int> run(const Invocation& invocation, Session& session) {
 
 Command init_command() {
   return {.name = "init",
-          .summary = "Remember a server for the commands in this folder",
+          .summary = "Save the server settings for commands run in this directory",
           .description =
               "Writes .varpulis.toml, which deploy, pipelines, pause, resume, undeploy, status, logs and deploy-rules "
-              "read, also in the folders below. Nobody else may read it. With a "
-              "key in it, it does not belong into a repository.",
-          .examples = {{"the server of this machine", "varpulis init"},
-                       {"another one, in a new folder",
+              "read in this directory and "
+              "its subdirectories. Only the owner can read the file. Do not commit it to version control if it "
+              "contains an API key.",
+          .examples = {{"use the local server", "varpulis init"},
+                       {"use a remote server from a new directory",
                         "mkdir plant && cd plant && varpulis init --server https://plant:9000"}},
-          .options =
-              {text_option("server", "URL", "The server").or_default(local_server),
-               text_option("api-key", "KEY", "The key of a tenant there"),
-               text_option("ca-pin", "PINS", "The pin of the cluster authority, as printed by `varpulis cluster init`"),
-               text_option("name", "NAME", "The name that deploy gives to the pipeline of this folder").or_letter('n')},
-          .failure = "there is such a file already, or it cannot be written",
+          .options = {text_option("server", "URL", "Server URL").or_default(local_server),
+                      text_option("api-key", "KEY", "API key of a tenant on the server"),
+                      text_option("ca-pin", "PINS",
+                                  "The pin of the cluster authority, as printed by `varpulis cluster init`"),
+                      text_option("name", "NAME", "Pipeline name that deploy uses in this directory").or_letter('n')},
+          .failure = "the file already exists or cannot be written",
           .run = &run};
 }
 

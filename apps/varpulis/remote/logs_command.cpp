@@ -21,7 +21,7 @@ class Following {
       if (session_.interrupted) break;
       if (!ended && (!has_begun_ || ended.error().code() != ErrorCode::unavailable)) return ended;
       const std::string reason = ended ? fmt::format("{} has stopped", server_.url()) : ended.error().message();
-      if (!std::exchange(is_lost_, true)) note(reason + "; waiting for it to come back");
+      if (!std::exchange(is_lost_, true)) note(reason + "; waiting to reconnect");
       if (!server_.wait_for_retry()) break;
     }
     return {};
@@ -39,8 +39,11 @@ class Following {
                    is_there = !text.empty() || is_still_there(program);
                    return is_there && session_.out.is_open();
                  }));
-    if (!session_.out.is_open()) return Error(ErrorCode::cancelled, "nobody reads the results any more");
-    if (!is_there) return Error(ErrorCode::not_found, fmt::format("{} does not run on the server any more", program.name));
+    if (!session_.out.is_open()) return Error(ErrorCode::cancelled, "standard output was closed");
+    if (!is_there)
+      return Error(ErrorCode::not_found,
+                   fmt::format("pipeline {} is no longer running on the server. Hint: check `varpulis pipelines`",
+                               program.name));
     if (answer.is_refusal()) return answer.refusal();
     return {};
   }
@@ -49,8 +52,9 @@ class Following {
     VARPULIS_TRY(const std::vector<Pipeline> programs, list_pipelines(server_));
     if (!wanted_.empty()) return choose_pipeline(programs, wanted_);
     if (programs.size() != 1)
-      return Error(ErrorCode::invalid_argument,
-                   fmt::format("{} pipelines run there: name one; `varpulis pipelines` lists them", programs.size()));
+      return Error(ErrorCode::invalid_argument, fmt::format("no pipeline specified, and the server has {} pipelines. "
+                                                            "Hint: pass a name or id from `varpulis pipelines`",
+                                                            programs.size()));
     wanted_ = programs.front().name;
     return programs.front();
   }
@@ -61,11 +65,12 @@ class Following {
   }
   void greet(const Pipeline& program) {
     if (!std::exchange(has_begun_, true)) {
-      note(fmt::format("what {} gives out from now on; Ctrl-C ends this", one_line(program.name)));
+      note(fmt::format("following new output of {}; press Ctrl-C to stop", one_line(program.name)));
       if (program.is_paused())
-        note(fmt::format("it is paused: nothing comes before `varpulis resume {}`", one_line(program.name)));
+        note(fmt::format("the pipeline is paused and emits nothing until you run `varpulis resume {}`",
+                         one_line(program.name)));
     } else if (is_lost_) {
-      note("connected again; what came out meanwhile is not shown");
+      note("reconnected; output emitted while disconnected is not shown");
     }
     is_lost_ = false;
   }
@@ -91,7 +96,7 @@ Result<void> follow(const Invocation& invocation, Session& session) {
 
 int run(const Invocation& invocation, Session& session) {
   if (invocation.has("pipeline-id") && !invocation.positionals.empty())
-    return usage_error(session, "logs follows one pipeline: name it as an argument or by --pipeline-id");
+    return usage_error(session, "more than one pipeline specified. Hint: use either the argument or --pipeline-id");
   const Result<void> ended = follow(invocation, session);
   return ended || ended.error().code() == ErrorCode::cancelled ? exit_fine : fail(session, ended.error());
 }
@@ -100,16 +105,17 @@ int run(const Invocation& invocation, Session& session) {
 
 Command logs_command() {
   return {.name = "logs",
-          .summary = "Show what a pipeline on a server gives out, as it comes",
+          .summary = "Follow the live output of a pipeline on a server",
           .description =
-              "Outputs and alerts from now on, until Ctrl-C. When the server stops, this waits for it to come back.",
+              "Prints new outputs and alerts until you press Ctrl-C. If the server stops, the command waits and "
+              "reconnects.",
           .examples = {{"watch a pipeline", "varpulis logs rules"},
-                       {"its results for another program", "varpulis logs rules | jq ."}},
+                       {"pipe the results to another tool", "varpulis logs rules | jq ."}},
           .positionals = {{.name = "PIPELINE",
                            .kind = ValueKind::text,
-                           .summary = "Its name or id; not needed where there is only one"}},
+                           .summary = "Pipeline name or id; optional if there is only one pipeline"}},
           .options = with_pipeline_options({{.name = "json", .summary = "Print JSON Lines on a terminal too"}}),
-          .failure = "the server has no such pipeline, or none any more",
+          .failure = "the pipeline does not exist or was removed",
           .run = &run};
 }
 

@@ -17,25 +17,26 @@ Result<std::string> pause_or_resume(const Invocation& invocation, const std::str
 
 Command pause_command() {
   return {.name = "pause",
-          .summary = "Let a pipeline on a server take nothing, and keep its state",
+          .summary = "Pause a pipeline on a server and preserve its state",
           .description =
-              "It saves a checkpoint and closes its connectors, and stays paused when the server starts again. "
-              "Events that are sent to it are refused. The server needs a --state-dir.",
-          .examples = {{"while a database is moved", "varpulis pause rules"}},
-          .positionals = {{.name = "PIPELINE", .kind = ValueKind::text, .summary = "Its name or id"}},
+              "The pipeline saves a checkpoint, closes its connectors and stays paused across server restarts. Events "
+              "sent to a paused pipeline "
+              "are rejected. Requires a server with --state-dir.",
+          .examples = {{"pause during database maintenance", "varpulis pause rules"}},
+          .positionals = {{.name = "PIPELINE", .kind = ValueKind::text, .summary = "Pipeline name or id"}},
           .options = with_pipeline_options(),
-          .failure = "the server has no such pipeline, or cannot keep its state",
+          .failure = "the pipeline does not exist, or the server cannot persist its state",
           .run = on_named_pipeline(&pause_or_resume)};
 }
 
 Command resume_command() {
   return {.name = "resume",
-          .summary = "Let a paused pipeline go on from its state",
-          .description = "A pipeline that has stopped with an error is tried again, too.",
-          .examples = {{"after a pause", "varpulis resume rules"}},
-          .positionals = {{.name = "PIPELINE", .kind = ValueKind::text, .summary = "Its name or id"}},
+          .summary = "Resume a paused pipeline from its saved state",
+          .description = "Also restarts a pipeline that stopped with an error.",
+          .examples = {{"resume a paused pipeline", "varpulis resume rules"}},
+          .positionals = {{.name = "PIPELINE", .kind = ValueKind::text, .summary = "Pipeline name or id"}},
           .options = with_pipeline_options(),
-          .failure = "the server has no such pipeline, or cannot start it",
+          .failure = "the pipeline does not exist or cannot be started",
           .run = on_named_pipeline(&pause_or_resume)};
 }
 

@@ -15,7 +15,7 @@ std::string plain_listing(const std::vector<Pipeline>& programs) {
 }
 
 std::string table(const std::vector<Pipeline>& programs) {
-  if (programs.empty()) return "no pipelines yet: `varpulis deploy rules.vpl` brings one\n";
+  if (programs.empty()) return "no pipelines yet. Deploy one with `varpulis deploy rules.vpl`\n";
   std::vector<TableColumn> columns{
       {.heading = "name"}, {.heading = "status"}, {.heading = "deployed"}, {.heading = "id"}};
   for (const Pipeline& each : programs) {
@@ -29,7 +29,7 @@ std::string table(const std::vector<Pipeline>& programs) {
 
 Result<int> run(const Invocation& invocation, Session& session) {
   if (invocation.has("plain") && invocation.has("json"))
-    return usage_error(session, "--plain and --json exclude each other");
+    return usage_error(session, "--plain and --json cannot be used together");
   VARPULIS_TRY(const Remote remote, open_remote(invocation, session));
   VARPULIS_TRY(const std::vector<Pipeline> programs, list_pipelines(*remote.server));
   const bool is_plain = invocation.has("plain") || !session.out.is_terminal();
@@ -41,15 +41,17 @@ Result<int> run(const Invocation& invocation, Session& session) {
 }  // namespace
 
 Command pipelines_command() {
-  return {.name = "pipelines",
-          .summary = "List the pipelines on a server",
-          .examples = {{"what runs there", "varpulis pipelines"},
-                       {"for scripts", "varpulis pipelines --json | jq -r .name"}},
-          .options = with_remote_options(
-              {{.name = "plain", .summary = "A line `id | name | status` for each, as when the output is no terminal"},
-               {.name = "json", .summary = "A JSON object a line, with the text of the program"}}),
-          .failure = "the server cannot be asked",
-          .run = &run};
+  return {
+      .name = "pipelines",
+      .summary = "List the pipelines on a server",
+      .examples = {{"list the deployed pipelines", "varpulis pipelines"},
+                   {"print only the names, for scripts", "varpulis pipelines --json | jq -r .name"}},
+      .options = with_remote_options({{.name = "plain",
+                                       .summary = "Print one `id | name | status` line per pipeline, which is the "
+                                                  "default when the output is not a terminal"},
+                                      {.name = "json", .summary = "Print JSON Lines, including the program source"}}),
+      .failure = "the request to the server failed",
+      .run = &run};
 }
 
 }  // namespace varpulis::app

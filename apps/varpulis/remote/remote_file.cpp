@@ -27,10 +27,12 @@ Result<void> read_section(const toml::table& section, std::string_view name, Rem
         remote_fields, [&](const RemoteField& each) { return each.section == name && each.name == given; });
     if (member == std::end(remote_fields))
       return Error(ErrorCode::invalid_data,
-                   fmt::format("there is no `{}` in [{}]; it has {}", given, name,
+                   fmt::format("unknown key `{}` in [{}]; expected {}", given, name,
                                name == "remote" ? "url and api_key, and optionally ca_pin" : "name"));
     const auto text = node.value<std::string>();
-    if (!text) return Error(ErrorCode::invalid_data, fmt::format("`{}` in [{}] is a text: \"...\"", given, name));
+    if (!text)
+      return Error(ErrorCode::invalid_data,
+                   fmt::format("`{}` in [{}] must be a string. Hint: enclose the value in double quotes", given, name));
     if (member->place == nullptr) file.key = Secret(*text);
     else file.*member->place = *text;
   }
@@ -48,7 +50,8 @@ Result<RemoteFile> RemoteFile::parse(std::string_view text) {
     }
     return file;
   } catch (const toml::parse_error& error) {
-    return Error(ErrorCode::invalid_data, fmt::format("not TOML: line {}: {}", error.source().begin.line, error.description()));
+    return Error(ErrorCode::invalid_data,
+                 fmt::format("invalid TOML at line {}: {}", error.source().begin.line, error.description()));
   }
 }
 
@@ -70,11 +73,12 @@ Result<std::optional<RemoteFile>> find_remote_file(const std::string& folder, st
         Result<RemoteFile> file = RemoteFile::parse(text);
         if (!file) return Error(file.error().code(), fmt::format("{}: {}", path, file.error().message()));
         if (!file->key.empty() && (status.permissions & 077) != 0)
-          notes.push_back(fmt::format("others may read {}, which holds a key: `chmod 600 {}`", path, path));
+          notes.push_back(fmt::format(
+              "{} contains an API key and is accessible to other users. Hint: run `chmod 600 {}`", path, path));
         file->path = path;
         return std::optional(std::move(*file));
       }
-      notes.push_back(fmt::format("{} is passed over, as it belongs to another user", path));
+      notes.push_back(fmt::format("ignoring {} because another user owns it", path));
     }
     if (place == place.root_path()) break;
   }
@@ -84,7 +88,8 @@ Result<std::optional<RemoteFile>> find_remote_file(const std::string& folder, st
 Result<void> write_remote_file(const std::string& path, const RemoteFile& file) {
   const std::error_code error = os::create_private_file(path).error;
   if (error == std::errc::file_exists)
-    return Error(ErrorCode::already_exists, fmt::format("{} is there already: change it, or remove it first", path));
+    return Error(ErrorCode::already_exists,
+                 fmt::format("{} already exists. Hint: edit the file, or delete it and retry", path));
   if (error) return os::file_error("write", path, error);
   // It takes after the file that is there.
   return os::write_file(path, file.text());

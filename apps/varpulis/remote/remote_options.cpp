@@ -13,16 +13,19 @@ void note(Session& session, std::string_view text) { session.error.write(fmt::fo
 
 /// No server is named.
 Result<Remote> open_local(std::string_view local, std::string program, bool has_key, Session& session) {
-  const std::string ways = fmt::format("no server is named: say --server URL, set VARPULIS_SERVER, or let `varpulis init` write it to {}", remote_file_name);
+  const std::string ways = fmt::format(
+      "no server specified. Hint: pass --server URL, set VARPULIS_SERVER, or run `varpulis init` to save the URL in {}",
+      remote_file_name);
   // A key goes only to a server the user named.
   if (has_key)
-    return Error(ErrorCode::invalid_argument, fmt::format("{}; on this machine it is mostly {}", ways, local));
+    return Error(ErrorCode::invalid_argument, fmt::format("{}. A local server is usually at {}", ways, local));
   VARPULIS_TRY(std::unique_ptr<api_client::Client> server,
                api_client::Client::open({.url = std::string(local)}, session.interrupted));
   if (const Result<data::Map> answer = server->ask("GET", "/api/v1/pipelines?limit=1"); !answer) {
-    return Error(answer.error().code(), fmt::format("{}. The one of this machine cannot be taken: {}", ways, answer.error().message()));
+    return Error(answer.error().code(),
+                 fmt::format("{}. The default local server is not usable: {}", ways, answer.error().message()));
   }
-  note(session, fmt::format("no server is named, so this is about {} (`varpulis init` remembers it)", local));
+  note(session, fmt::format("no server specified, using {} (run `varpulis init` to save this setting)", local));
   return Remote{.server = std::move(server), .program = std::move(program)};
 }
 
@@ -31,9 +34,9 @@ Result<Remote> open_local(std::string_view local, std::string program, bool has_
 std::vector<Option> with_remote_options(std::vector<Option> own) {
   own.push_back(
       text_option("server", "URL",
-                  "The server, such as https://host:9000; else the one that the nearest .varpulis.toml names, see init")
+                  "Server URL, such as https://host:9000. Default: the URL in the nearest .varpulis.toml (see init)")
           .or_variable("VARPULIS_SERVER"));
-  own.push_back(text_option("api-key", "KEY", "The key of a tenant of that server").or_variable(remote_key_variable));
+  own.push_back(text_option("api-key", "KEY", "API key of a tenant on the server").or_variable(remote_key_variable));
   own.push_back(text_option("ca-pin", "PINS",
                             "Use HTTPS and trust only this cluster authority, as printed by `varpulis cluster init`")
                     .or_variable("VARPULIS_CA_PIN"));
@@ -45,7 +48,7 @@ std::vector<Option> with_pipeline_options(std::vector<Option> own) {
                            .aliases = {"id"},
                            .kind = ValueKind::text,
                            .value_name = "ID",
-                           .summary = "The same as the argument"});
+                           .summary = "Pipeline name or id, as an alternative to the argument"});
   return with_remote_options(std::move(own));
 }
 
@@ -53,7 +56,10 @@ decltype(Command::run) on_named_pipeline(PipelineAction action) {
   return [action](const Invocation& invocation, Session& session) {
     const std::optional<std::string> wanted = invocation.argument_or("pipeline-id");
     if (!wanted)
-      return usage_error(session, fmt::format("{} needs the name or id of one pipeline", invocation.command->name));
+      return usage_error(
+          session,
+          fmt::format("{} requires exactly one pipeline name or id. Hint: `varpulis pipelines` lists the pipelines",
+                      invocation.command->name));
     return print_result(session, action(invocation, *wanted, session));
   };
 }

@@ -41,9 +41,15 @@ void RemoteResults::restart() {
 
 void RemoteResults::show(const connect::ServerSentEvent& event) {
   const Result<data::Map> data = codec::read_answer(event.data);
-  if (!data) session_.error.write(fmt::format("warning: the server sends what this release does not know: {}\n", one_line(event.data)));
+  if (!data)
+    session_.error.write(fmt::format(
+        "warning: cannot parse a message from the server: {}. Hint: use the same version of varpulis as the "
+        "server\n",
+        one_line(event.data)));
   else if (event.name == "alert") show_alert(*data);
-  else if (event.name == "warning") session_.error.write(fmt::format("warning: {}: they came faster than they were taken\n", one_line(text_of(*data, "warning"))));
+  else if (event.name == "warning")
+    session_.error.write(fmt::format("warning: {}: the pipeline emits results faster than this client reads them\n",
+                                     one_line(text_of(*data, "warning"))));
   else show_row(*data);
 }
 

@@ -131,7 +131,9 @@ Result<Deployed> deploy_text(api_client::Client& server, const std::string& name
     const std::string findings = text.findings(objects_member(answer.body, "diagnostics"), session.error.is_colored());
     if (findings.empty()) return answer.refusal();
     session.error.write(findings);
-    return Error(ErrorCode::invalid_data, text.path() + " is not valid, and nothing has changed on the server");
+    return Error(
+        ErrorCode::invalid_data,
+        text.path() + " is invalid, so nothing was changed on the server. Hint: fix the errors above and deploy again");
   }
   session.error.write(text.warnings(session.error.is_colored()));
   if (former != nullptr) return Deployed{.program = *former, .is_reloaded = true};

@@ -39,7 +39,7 @@ std::string versions_table(const std::vector<data::Map>& versions) {
                                    [&](const data::Map& each) { return text_member(each, "source") == source; });
     std::vector<std::string> remarks;
     if (truth_member(*at, "current")) remarks.emplace_back("current");
-    if (same != at) remarks.push_back(fmt::format("the same as {}", number_member(*same, "version")));
+    if (same != at) remarks.push_back(fmt::format("same as version {}", number_member(*same, "version")));
     add_row(columns, {std::to_string(number_member(*at, "version")), format_time(EventTime{time - time % ns_per_s}),
                       at == versions.begin() ? "" : changed_lines(text_member(at[-1], "source"), source),
                       fmt::format("{}", fmt::join(remarks, ", "))});
@@ -57,13 +57,13 @@ Result<std::string> versions_text(const Invocation& invocation, const std::strin
     if (number_member(each, "version") == invocation.integer("show")) return text_member(each, "source");
   }
   return Error(ErrorCode::not_found,
-               fmt::format("{0} has no version {1}; `varpulis versions {0}` lists those that are kept", wanted,
-                           invocation.integer("show")));
+               fmt::format("pipeline {0} has no version {1}. Hint: `varpulis versions {0}` lists the retained versions",
+                           wanted, invocation.integer("show")));
 }
 
 Result<int> run_versions(const Invocation& invocation, Session& session) {
   if (invocation.argument_or("pipeline-id") && invocation.has("show") && invocation.has("json"))
-    return usage_error(session, "--show and --json exclude each other");
+    return usage_error(session, "--show and --json cannot be used together");
   return on_named_pipeline(&versions_text)(invocation, session);
 }
 
@@ -84,7 +84,7 @@ std::vector<plan::StreamChange> changes_in(const data::Map& answer) {
 /// Scripts are not asked.
 bool agrees_to_loss(const Invocation& invocation, Session& session) {
   if (invocation.has("yes") || !session.error.is_terminal() || !os::is_terminal(session.input)) return true;
-  session.error.write("That state is lost. Go on? [y/N] ");
+  session.error.write("The state of reset or removed streams will be lost. Continue? [y/N] ");
   session.error.flush();
   std::array<char, 64> line{};
   return session.input.read(line).value > 0 && (line[0] == 'y' || line[0] == 'Y');
@@ -99,15 +99,15 @@ Result<std::string> roll_back(const Invocation& invocation, const std::string& w
                remote.server->ask("POST", path, JsonObject().set("version", to).set("dry_run", true).text()));
   const std::int64_t version = number_member(planned, "version"), from = number_member(planned, "from_version");
   const std::vector<plan::StreamChange> changes = changes_in(planned);
-  session.out.write(
-      fmt::format("From version {} of {} back to {}:\n{}", from, wanted, version, changes_text(changes, true)));
+  session.out.write(fmt::format("Rollback from version {} of {} to version {}:\n{}", from, wanted, version,
+                                changes_text(changes, true)));
   session.out.flush();
   if (invocation.has("dry-run")) return std::string();
   const auto loses_state = [](const plan::StreamChange& change) {
     return change.fate == plan::StreamChange::Fate::begins_anew || change.fate == plan::StreamChange::Fate::is_gone;
   };
   if (std::ranges::any_of(changes, loses_state) && !agrees_to_loss(invocation, session))
-    return Error(ErrorCode::cancelled, "nothing has changed");
+    return Error(ErrorCode::cancelled, "rollback canceled; nothing was changed");
   VARPULIS_CHECK(
       remote.server->ask("POST", path, JsonObject().set("version", version).set("from_version", from).text()));
   return fmt::format("Pipeline {} rolled back to version {}.\n", wanted, version);
@@ -116,34 +116,40 @@ Result<std::string> roll_back(const Invocation& invocation, const std::string& w
 }  // namespace
 
 Command versions_command() {
-  return {.name = "versions",
-          .summary = "List the last ten versions of a pipeline on a server",
-          .examples = {{"what was deployed when", "varpulis versions rules"},
-                       {"what has changed since", "varpulis versions rules --show 1 | diff - rules.vpl"}},
-          .positionals = {{.name = "PIPELINE", .kind = ValueKind::text, .summary = "Its name or id"}},
-          .options = with_pipeline_options(
-              {{.name = "show", .kind = ValueKind::integer, .summary = "Print the text of this version", .minimum = 1},
-               {.name = "json", .summary = "A JSON object a line, with the text"}}),
-          .failure = "the server has no such pipeline or version",
-          .run = &run_versions};
+  return {
+      .name = "versions",
+      .summary = "List the last ten versions of a pipeline on a server",
+      .examples = {{"show the deployment history", "varpulis versions rules"},
+                   {"compare version 1 with a local file", "varpulis versions rules --show 1 | diff - rules.vpl"}},
+      .positionals = {{.name = "PIPELINE", .kind = ValueKind::text, .summary = "Pipeline name or id"}},
+      .options = with_pipeline_options({{.name = "show",
+                                         .kind = ValueKind::integer,
+                                         .summary = "Print the program source of this version",
+                                         .minimum = 1},
+                                        {.name = "json", .summary = "Print JSON Lines, including the program source"}}),
+      .failure = "the pipeline or version does not exist",
+      .run = &run_versions};
 }
 
 Command rollback_command() {
   return {
       .name = "rollback",
-      .summary = "Let a pipeline on a server go back to an earlier version",
+      .summary = "Roll back a pipeline on a server to an earlier version",
       .description =
-          "First it tells what becomes of the state of each stream, as `plan` does, and at a terminal it asks "
-          "before any is lost. The earlier text takes over as a new version, with the state of now: events "
-          "are not taken again, and what was sent stays sent.",
+          "Shows the effect on the state of each stream, as `plan` does, and on a terminal asks for confirmation "
+          "before discarding state. The "
+          "earlier program is deployed as a new version and uses the current state: events are not reprocessed, and "
+          "output that was already sent "
+          "is not retracted.",
       .examples = {{"undo the last deployment", "varpulis rollback rules"},
-                   {"what it would mean", "varpulis rollback rules --to 1 --dry-run"}},
-      .positionals = {{.name = "PIPELINE", .kind = ValueKind::text, .summary = "Its name or id"}},
+                   {"preview a rollback", "varpulis rollback rules --to 1 --dry-run"}},
+      .positionals = {{.name = "PIPELINE", .kind = ValueKind::text, .summary = "Pipeline name or id"}},
       .options = with_pipeline_options(
-          {integer_option("to", "N", "The version, as `versions` lists it; else the one before").within(1, INT64_MAX),
-           {.name = "dry-run", .summary = "Only tell what would become of the state"},
-           {.name = "yes", .letter = 'y', .summary = "Do not ask"}}),
-      .failure = "the server has no such pipeline or version, or that cannot run any more",
+          {integer_option("to", "N", "Version to roll back to, as listed by `versions`. Default: the previous version")
+               .within(1, INT64_MAX),
+           {.name = "dry-run", .summary = "Show the effect on the state without rolling back"},
+           {.name = "yes", .letter = 'y', .summary = "Do not ask for confirmation"}}),
+      .failure = "the pipeline or version does not exist, or that version can no longer run",
       .run = on_named_pipeline(&roll_back)};
 }
 

@@ -35,10 +35,10 @@ Result<int> run(const Invocation& invocation, Session& session) {
 
 Command status_command() {
   return {.name = "status",
-          .summary = "Say what a tenant uses of a server, and what it may",
-          .examples = {{"how much is used", "varpulis status"}},
+          .summary = "Show a tenant's usage and quota on a server",
+          .examples = {{"show the current usage", "varpulis status"}},
           .options = with_remote_options({{.name = "json", .summary = "Print one JSON object"}}),
-          .failure = "the server cannot be asked",
+          .failure = "the request to the server failed",
           .run = &run};
 }
 

@@ -20,11 +20,11 @@ Result<std::string> undeploy_report(const Invocation& invocation, const std::str
 
 Command undeploy_command() {
   return {.name = "undeploy",
-          .summary = "End a pipeline on a server, and remove all that it has kept",
-          .examples = {{"end a pipeline", "varpulis undeploy rules"}},
-          .positionals = {{.name = "PIPELINE", .kind = ValueKind::text, .summary = "Its name or id"}},
+          .summary = "Stop a pipeline on a server and delete all of its stored data",
+          .examples = {{"delete a pipeline", "varpulis undeploy rules"}},
+          .positionals = {{.name = "PIPELINE", .kind = ValueKind::text, .summary = "Pipeline name or id"}},
           .options = with_pipeline_options(),
-          .failure = "the server has no such pipeline, or does not let it go",
+          .failure = "the pipeline does not exist, or the server rejected the request",
           .run = on_named_pipeline(&undeploy_report)};
 }
 
