@@ -13,7 +13,10 @@ Result<void> AlertReport::write(report::AlertPageFacts facts, const plan::Plan& 
   if (again != nullptr) {
     add_near_misses(*again, plan, log_, facts);
   } else if (std::ranges::any_of(plan.stages, has_pattern)) {
-    facts.why_not_note = "Near misses were not looked for, because the program could not run over its input again. `varpulis whynot` tells them for events in a file.";
+    facts.why_not_note =
+        "Near-miss analysis was skipped because the input could not be processed a second time. Save the events to a "
+        "file and "
+        "run `varpulis whynot`.";
   }
   return os::write_file(path_, report::alert_page(facts, log_, collector_, report::AddedFields(plan)));
 }

@@ -18,14 +18,16 @@ Result<void> restore(live::Deployment& deployment, codec::EventReader& reader, c
   for (bool is_done = false; !is_done && !session.interrupted;) {
     const Result<bool> step = deployment.resume(reader);
     for (; damaged_told < resumed.damaged.size(); ++damaged_told) {
-      session.error.write(fmt::format("warning: the checkpoint {} is damaged and was passed over\n", resumed.damaged[damaged_told]));
+      session.error.write(fmt::format("warning: skipped the corrupt checkpoint {}\n", resumed.damaged[damaged_told]));
     }
     if (!step) return step.error();
     is_done = *step;
   }
   for (const std::string& name : resumed.inputs.other_inputs) {
-    session.error.write(fmt::format("note: {} is not the input that the checkpoint in {} has seen: all its events are taken, and the state goes on\n", name,
-                                    options.checkpoints->path()));
+    session.error.write(fmt::format(
+        "note: {} differs from the input recorded by the checkpoint in {}: processing all of its events with the "
+        "restored state\n",
+        name, options.checkpoints->path()));
   }
   if (const std::string changes = changes_text(resumed.changes, false); !changes.empty()) {
     session.error.write(fmt::format("note: the program has changed since the checkpoint:\n{}", changes));
@@ -90,7 +92,7 @@ std::string progress_text(std::uint64_t events, double seconds, std::optional<do
     out +=
         fmt::format("[{}{}] {:.0f} %  ", std::string(filled, '#'), std::string(bar_width - filled, ' '), *share * 100);
   }
-  return out + fmt::format("{} events, {} a second", grouped(events),
+  return out + fmt::format("{} events, {} per second", grouped(events),
                            grouped(static_cast<std::uint64_t>(static_cast<double>(events) / seconds)));
 }
 

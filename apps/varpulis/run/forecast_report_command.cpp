@@ -35,7 +35,8 @@ Result<int> run(const Invocation& invocation, Session& session) {
   if (!result) return fail(session, result.error());
   const engine::Statistics statistics = deployment.engine().statistics();
   const auto forecasts = [](const engine::StreamStatistics& stream) { return stream.forecasts.has_value(); };
-  if (std::ranges::none_of(statistics.streams, forecasts)) return fail(session, "no stream of the program forecasts: add `.forecast(...)` to a pattern");
+  if (std::ranges::none_of(statistics.streams, forecasts))
+    return fail(session, "the program has no forecasts. Hint: add `.forecast(...)` to a pattern");
   session.out.write(invocation.has("json") ? report_json(statistics) : forecast_report(statistics));
   session.out.flush();
   return exit_fine;
@@ -49,12 +50,12 @@ Command forecast_report_command() {
        .letter = 'p',
        .kind = ValueKind::file,
        .value_name = "FILE",
-       .summary = "The program",
+       .summary = "Program file",
        .required = true},
       {.name = "events",
        .letter = 'e',
        .kind = ValueKind::file,
-       .summary = "The events: .evt text, JSON Lines or CSV; - is standard input",
+       .summary = "Event file (.evt, JSON Lines or CSV), or - for standard input",
        .required = true},
       {.name = "json", .summary = "Print one JSON object"},
   };
@@ -63,16 +64,20 @@ Command forecast_report_command() {
     if (option.name != "dead-letter") options.push_back(std::move(option));
   }
   return {.name = "forecast-report",
-          .summary = "Run a program over a file of events and show what its forecasts were worth",
+          .summary = "Run a program over an event file and report the accuracy of its forecasts",
           .description =
-              "For every stream with .forecast: the Brier score beside that of a forecaster who always says the base rate, a reliability table "
-              "(of the forecasts of 70 to 80 %, 70 to 80 % should come true), and how many outcomes were in their conformal intervals (nine of "
-              "ten should be). All forecasts after the warm-up count whose outcome is known, whatever `confidence` says. Nothing is sent "
-              "anywhere.",
-          .examples = {{"how good are the forecasts", "varpulis forecast-report -p rules.vpl -e history.jsonl"},
-                       {"for another program", "varpulis forecast-report -p rules.vpl -e history.jsonl --json | jq .streams"}},
+              "For each stream with .forecast, reports the Brier score compared with always predicting the base rate, "
+              "a reliability table (70 to "
+              "80% of the forecasts between 70 and 80% should come true), and the coverage of the conformal intervals "
+              "(target: 90%). All "
+              "forecasts after the warm-up with a known outcome are included, regardless of `confidence`. No output is "
+              "sent to connectors.",
+          .examples = {{"evaluate forecasts on historical events",
+                        "varpulis forecast-report -p rules.vpl -e history.jsonl"},
+                       {"pipe the report to another tool",
+                        "varpulis forecast-report -p rules.vpl -e history.jsonl --json | jq .streams"}},
           .options = std::move(options),
-          .failure = "the program is invalid or forecasts nothing, or a file cannot be read",
+          .failure = "the program is invalid or has no forecasts, or a file cannot be read",
           .run = &run};
 }
 

@@ -76,7 +76,7 @@ std::string LiveStatus::counted() {
     }
   }
   for (const live::SinkStatistics& sink : instance_.sink_statistics()) {
-    if (sink.waiting > 0) counted_ += fmt::format(" · {} rows wait for {}", grouped(sink.waiting), sink.connector);
+    if (sink.waiting > 0) counted_ += fmt::format(" · {} rows pending for {}", grouped(sink.waiting), sink.connector);
   }
   std::uint64_t open_matches = 0, most = 0;
   for (const engine::StreamStatistics& stream : instance_.engine().statistics().streams) {
@@ -87,7 +87,7 @@ std::string LiveStatus::counted() {
     }
   }
   if (most > 0)
-    counted_ += fmt::format(" · {} open {}", grouped(open_matches), open_matches == 1 ? "match" : "matches");
+    counted_ += fmt::format(" · {} partial {}", grouped(open_matches), open_matches == 1 ? "match" : "matches");
   return counted_;
 }
 

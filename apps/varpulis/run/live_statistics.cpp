@@ -65,14 +65,14 @@ std::string lags_text(const live::Intake::Statistics::Connector& connector) {
   std::ranges::stable_sort(lags, std::greater(), [](const auto& each) { return each.first; });
   std::string text = fmt::format("\n  lag of {}:", connector.name);
   for (std::size_t i = 0; i < std::min(lags.size(), shown_max); ++i) text += fmt::format("{} {} {}", i == 0 ? "" : " ·", lags[i].second, grouped(lags[i].first));
-  if (lags.size() > shown_max) text += fmt::format(" · and {} with less", lags.size() - shown_max);
+  if (lags.size() > shown_max) text += fmt::format(" · and {} more with less lag", lags.size() - shown_max);
   return text + "\n";
 }
 
 std::string sinks_table(const std::vector<live::SinkStatistics>& sinks) {
   TableColumn to{.heading = "to", .cells = {}}, sent{.heading = "rows sent", .cells = {}, .is_number = true},
       waiting{.heading = "waiting", .cells = {}, .is_number = true},
-      refused{.heading = "refused", .cells = {}, .is_number = true},
+      refused{.heading = "rejected", .cells = {}, .is_number = true},
       retries{.heading = "retries", .cells = {}, .is_number = true}, state{.heading = "state", .cells = {}};
   for (const live::SinkStatistics& sink : sinks) {
     to.cells.push_back(sink.connector);
@@ -108,14 +108,14 @@ std::string live_statistics_text(const LiveStatistics& statistics) {
   if (!statistics.sinks.empty()) text += (text.empty() ? "" : "\n") + sinks_table(statistics.sinks);
   std::vector<std::string> rest;
   if (!statistics.input.connectors.empty()) {
-    rest.push_back(fmt::format("{} messages taken, {} waiting", grouped(messages(statistics.input)),
+    rest.push_back(fmt::format("{} messages consumed, {} buffered", grouped(messages(statistics.input)),
                                report::bytes_text(statistics.input.waiting_bytes)));
   }
   if (statistics.journal) {
     const journal::Journal::Statistics& journal = *statistics.journal;
     rest.push_back(fmt::format("journal: {}, {} syncs", report::bytes_text(journal.bytes), grouped(journal.syncs)));
     if (journal.syncs > 0) {
-      rest.back() += fmt::format(" of {}, the longest {}",
+      rest.back() += fmt::format(" (mean {}, max {})",
                                  human_duration(seconds(journal.all_syncs_ns) / static_cast<double>(journal.syncs)),
                                  human_duration(seconds(journal.longest_sync_ns)));
     }

@@ -83,9 +83,12 @@ void HttpMetrics::give(telemetry::ProgramNumbers numbers) {
 
 std::optional<net::HttpAnswer> HttpMetrics::check(const net::HttpRequest& request) {
   if (request.path != "/metrics" && request.path != "/health")
-    return net::HttpAnswer{.status = 404, .body = "{\"error\": \"there are /metrics and /health\"}\n", .headers = {}};
+    return net::HttpAnswer{
+        .status = 404, .body = "{\"error\": \"path not found. Hint: use /metrics or /health\"}\n", .headers = {}};
   if (request.method != "GET" && request.method != "HEAD")
-    return net::HttpAnswer{.status = 405, .body = "{\"error\": \"ask by GET\"}\n", .headers = "Allow: GET, HEAD\r\n"};
+    return net::HttpAnswer{.status = 405,
+                           .body = "{\"error\": \"method not allowed. Hint: use GET or HEAD\"}\n",
+                           .headers = "Allow: GET, HEAD\r\n"};
   return std::nullopt;
 }
 

@@ -51,13 +51,14 @@ report::NearMiss near_miss(const whynot::Run& run, const std::string& stream, co
   miss.run.time = run.deadline ? *run.deadline : miss.run.events.back().time;
   miss.run.deadline = run.deadline;
   miss.why.push_back(sentence_of(whynot::ending_text(run)));
-  for (const std::string& each : run.waited_for) miss.why.push_back("It waited for " + each);
+  for (const std::string& each : run.waited_for) miss.why.push_back("Expected " + each);
   for (std::size_t i = 0; i < run.refusals.size() && i < refusals_max; ++i) {
-    std::string text = "It did not take " + whynot::event_line(*run.refusals[i].event, {});
+    std::string text = "Rejected " + whynot::event_line(*run.refusals[i].event, {});
     for (const whynot::Reason& reason : run.refusals[i].reasons) text += " · " + whynot::reason_text(reason);
     miss.why.push_back(std::move(text));
   }
-  if (run.refused > refusals_max) miss.why.push_back(fmt::format("It did not take {} more", grouped(run.refused - refusals_max)));
+  if (run.refused > refusals_max)
+    miss.why.push_back(fmt::format("Rejected {} more", grouped(run.refused - refusals_max)));
   return miss;
 }
 
@@ -84,8 +85,10 @@ report::WhyNot told(const whynot::Answer& answer, const catalog::PatternPtr& pat
   }
   if (!answer.runs.empty() || !answer.matches.empty()) return rule;
   rule.findings = answer.unknown_names;
-  for (const whynot::Stop& stop : answer.stops) rule.findings.push_back(fmt::format("{} events stayed at `{}` of {}", grouped(stop.events), stop.by, stop.stream));
-  if (rule.findings.empty()) rule.findings.push_back(fmt::format("No event began a match of {}", answer.rule));
+  for (const whynot::Stop& stop : answer.stops)
+    rule.findings.push_back(
+        fmt::format("{} events did not pass `{}` in {}", grouped(stop.events), stop.by, stop.stream));
+  if (rule.findings.empty()) rule.findings.push_back(fmt::format("No event started a match of {}", answer.rule));
   return rule;
 }
 
@@ -101,7 +104,9 @@ void add_near_misses(const whynot::Case& of, const plan::Plan& plan, const repor
   }
   if (rules.empty() || facts.events == 0) return;
   if (facts.events > events_max / rules.size()) {
-    facts.why_not_note = "Near misses were not looked for, because there are so many events. `varpulis whynot` tells them for one rule.";
+    facts.why_not_note =
+        "Near-miss analysis was skipped because the input has too many events. Run `varpulis whynot` to analyze a "
+        "single rule.";
     return;
   }
   std::set<std::string, std::less<>> matched;
@@ -116,7 +121,7 @@ void add_near_misses(const whynot::Case& of, const plan::Plan& plan, const repor
     question.tries_changes = !matched.contains(stream) && facts.events <= events_changed_max;
     const Result<whynot::Answer> answer = whynot::investigate(of, question);
     if (!answer) {
-      facts.why_not_note = fmt::format("Near misses could not be looked for: {}", answer.error().message());
+      facts.why_not_note = fmt::format("Near-miss analysis failed: {}", answer.error().message());
       return;
     }
     for (const whynot::FoundMatch& match : answer->matches) {

@@ -12,24 +12,25 @@ Result<void> ProgramRun::take_over_changes() {
   const Result<ProgramText> next = program_of(invocation_);
   if (!next) {
     // Unless a person has asked, a file that is not there for a moment is no change.
-    if (is_asked) tell(fmt::format("the program goes on as it was: {}", next.error().message()));
+    if (is_asked)
+      tell(fmt::format("cannot reload the program; the previous version keeps running: {}", next.error().message()));
     return {};
   }
   if (watch_) watch_->watch(files_of(*next, session_));
   const Result<void> done = take_over(*next);
   VARPULIS_CHECK(instance_->check());
   if (!done) {
-    tell(fmt::format("{} has changed and was not taken over, the program goes on as it was: {}", next->name,
-                     done.error().message()));
+    tell(fmt::format("cannot reload {}; the previous version keeps running: {}", next->name, done.error().message()));
   }
   return {};
 }
 
 Result<void> ProgramRun::take_over(const ProgramText& next) {
   const auto plan = load(next, sema::Purpose::run, session_, nullptr, wants_matches(invocation_));
-  if (!plan) return Error(ErrorCode::invalid_argument, "it has mistakes");
+  if (!plan) return Error(ErrorCode::invalid_argument, "the new version has errors, which are listed above");
   if (has_sources_ && plan->sources.empty())
-    return Error(ErrorCode::unsupported, "it has no .from any more, and to read standard input takes a restart");
+    return Error(ErrorCode::unsupported,
+                 "the new version has no .from source. Hint: restart the command to read from standard input");
   const auto keep = [&]() -> Result<void> {
     if (!state_) return {};
     VARPULIS_TRY(const live::ProgramFiles version, version_of(next, session_));
@@ -41,12 +42,13 @@ Result<void> ProgramRun::take_over(const ProgramText& next) {
   sink_->use(*plan);
   if (pages_->alerts() != nullptr) pages_->alerts()->use(*plan);
   watch_crashes();
-  session_.error.write(fmt::format("note: {} has changed and was taken over after {} events\n{}", next.name,
+  session_.error.write(fmt::format("note: {} changed and was reloaded after {} events\n{}", next.name,
                                    grouped(instance_->deployment().events()), changes_text(changes, false)));
   session_.error.flush();
   if (!has_sources_ && before->sources.empty() && !plan->sources.empty())
-    tell("the events are still those of the input; to ask the connectors of .from takes a restart");
-  if (recording_) tell("the recording has the program as it was: a replay runs that to the end");
+    tell("events are still read from the original input. Hint: restart the command to read from the .from connectors");
+  if (recording_)
+    tell("the recording contains the original version of the program, which a replay uses for all events");
   return {};
 }
 

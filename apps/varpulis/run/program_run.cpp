@@ -85,8 +85,9 @@ Result<void> ProgramRun::open_input_into(live::Instance::Options& options) {
   if (invocation_.has("record")) {
     if (!has_sources_) {
       return Error(ErrorCode::invalid_argument,
-                   "--record keeps what connectors give, and the events are not from one; files and pipes can be kept "
-                   "as they are");
+                   "--record requires input from a .from connector. Hint: omit --record; to repeat a run over a file "
+                   "or pipe, save a copy of the "
+                   "input");
     }
     VARPULIS_TRY(const live::ProgramFiles files, version_of(program_, session_));
     VARPULIS_TRY(recording_, replay::Recording::begin(invocation_.text("record"), files, session_.catalog,
@@ -96,7 +97,7 @@ Result<void> ProgramRun::open_input_into(live::Instance::Options& options) {
   }
   if (has_sources_) return {};
   if (!plan_->sources.empty())
-    session_.error.write("note: the events are those of the files; the connectors of .from are not asked\n");
+    session_.error.write("note: reading events from the specified files; the .from connectors are not opened\n");
   const bool reads_ahead = can_read_ahead(invocation_, event_paths(invocation_)) && !invocation_.has("watch");
   if (reads_ahead) leave_thread_to_reader(options.engine, options.steps, *plan_);
   const auto open = [this](codec::BadRecords* to) { return open_files(invocation_, *plan_, to, session_); };

@@ -13,13 +13,13 @@ int run_program_of(const Invocation& invocation, Session& terminal) {
     terminal.error.write(fmt::format("Error: {}\n", message));
     return exit_usage;
   };
-  if (invocation.has("expr") && invocation.gave("file")) return misused("--file and --expr exclude each other");
+  if (invocation.has("expr") && invocation.gave("file")) return misused("--file and --expr cannot be used together");
   for (const std::string_view other : {"expr", "report"}) {
     if (invocation.has("watch") && invocation.has(other))
-      return misused(fmt::format("--watch and --{} exclude each other", other));
+      return misused(fmt::format("--watch and --{} cannot be used together", other));
   }
   if (invocation.gave("equal-times") && invocation.text("order") != "time")
-    return misused("--equal-times says how --order time sorts; add that");
+    return misused("--tie-order requires --order time");
   if (const std::string_view wrong = title_misuse(invocation); !wrong.empty()) return misused(wrong);
   if (invocation.has("metrics")) {
     if (const Result<void> address = MetricsServer::check_address(invocation.text("metrics")); !address)
@@ -35,7 +35,8 @@ int run_program_of(const Invocation& invocation, Session& terminal) {
     return fail(terminal, checked.error());
   const bool has_sources = !plan->sources.empty() && invocation.positionals.empty();
   const bool is_typed = is_live(invocation) && !has_sources && os::is_terminal(terminal.input);
-  if (is_typed) terminal.error.write("Reading events from the terminal, as JSON Lines or .evt text; Ctrl-D ends.\n");
+  if (is_typed)
+    terminal.error.write("Reading events from the terminal, as JSON Lines or .evt text. Press Ctrl-D to finish.\n");
   terminal.error.flush();
   std::optional<LiveScreen> screen;
   // A line below would stand in what the user types.
@@ -56,7 +57,7 @@ int run(const Invocation& invocation, Session& session) {
     return run_program_of(with_program, session);
   }
   return usage_error(
-      session, fmt::format("Either --file or --expr must be provided: {} run -f rules.vpl {}", program_name,
+      session, fmt::format("Either --file or --expr must be provided. Example: {} run -f rules.vpl {}", program_name,
                            files.empty() ? std::string("events.jsonl") : fmt::format("{}", fmt::join(files, " "))));
 }
 
@@ -64,70 +65,69 @@ int run(const Invocation& invocation, Session& session) {
 
 Command run_command() {
   std::vector<Option> options = {
-      {.name = "file", .letter = 'f', .kind = ValueKind::file, .value_name = "FILE", .summary = "The program"},
+      {.name = "file", .letter = 'f', .kind = ValueKind::file, .value_name = "FILE", .summary = "Program file"},
       {.name = "expr",
        .aliases = {"code"},
        .letter = 'e',
        .kind = ValueKind::text,
        .value_name = "TEXT",
-       .summary = "The program itself"},
+       .summary = "Inline program source"},
       {.name = "output",
        .letter = 'o',
        .kind = ValueKind::choice,
        .value_name = "STYLE",
        .default_value = "auto",
-       .summary = "How outputs are shown: JSON Lines, a row a line for people, tables, OUTPUT EVENT lines, or the "
-                  "timelines of matches; auto "
-                  "is text on a terminal and json in a pipe",
+       .summary = "Output format: JSON Lines, one readable line per row, tables, OUTPUT EVENT lines or match "
+                  "timelines. auto selects text on a "
+                  "terminal and json in a pipe",
        .choices = {"auto", "json", "text", "table", "listing", "timeline"}},
-      {.name = "json", .summary = "The same as --output json"},
+      {.name = "json", .summary = "Same as --output json"},
       {.name = "order",
        .kind = ValueKind::choice,
        .value_name = "ORDER",
        .default_value = "arrival",
-       .summary = "arrival takes events as they stand in the input; time sorts them first, which waits for the end of "
-                  "the input",
+       .summary = "Processing order: arrival uses the input order; time reads the entire input first and sorts it by "
+                  "event time",
        .choices = {"arrival", "time"}},
       equal_times_option(),
       {.name = "watch",
-       .summary =
-           "Take the program over whenever its file changes, with all of the state that still has a meaning; see plan"},
+       .summary = "Reload the program whenever its file changes, preserving all compatible state; see plan"},
   };
   options.push_back(
       {.name = "record",
        .kind = ValueKind::directory,
-       .value_name = "FOLDER",
-       .summary =
-           "Keep the program, its state and all that its connectors give from now on in this folder, for replay"});
-  options.push_back({.name = "metrics",
-                     .kind = ValueKind::text,
-                     .value_name = "ADDRESS",
-                     .summary = "Serve numbers of the run for Prometheus there: 9090 for this machine alone, "
-                                "0.0.0.0:9090 for all who reach it"});
+       .value_name = "DIR",
+       .summary = "Record the program, its state and all subsequent connector input in this directory, for replay"});
+  options.push_back(
+      {.name = "metrics",
+       .kind = ValueKind::text,
+       .value_name = "ADDRESS",
+       .summary = "Address for serving Prometheus metrics: 9090 for localhost only, 0.0.0.0:9090 for all interfaces"});
   for (Option& option : state_options()) options.push_back(std::move(option));
-  return {
-      .name = "run",
-      .summary = "Run a program over events as they arrive, from standard input or from files",
-      .description =
-          "Outputs are JSON Lines when piped and a readable listing on a terminal; a summary comes on standard error. "
-          "Events are taken in arrival order; "
-          "several files are merged by time, each in its own order. Ctrl-C is the end of the input; with "
-          "--checkpoint-dir what is "
-          "open is kept for the next run.\n\nThe connectors of .to are opened; alerts are printed.",
-      .examples = {{"filter a pipe",
-                    "cat e.jsonl | varpulis run -e 'stream Hot = Reading .where(value > 90) .emit(value: value)'"},
-                   {"a program over two files, merged by time", "varpulis run rules.vpl monday.jsonl tuesday.jsonl"},
-                   {"a CSV file, whose rows name no type",
-                    "varpulis run -f rules.vpl --event-type Reading readings.csv"},
-                   {"one program after another", "varpulis run -f clean.vpl < e.jsonl | varpulis run -f rules.vpl"}},
-      .positionals = {{.name = "EVENTS",
-                       .summary = "Files of events; without any, or for -, standard input. Without --file and --expr "
-                                  "the first one is the "
-                                  "program, if its name ends in .vpl",
-                       .repeated = true}},
-      .options = with_run_options(std::move(options)),
-      .failure = "the program is invalid, a file cannot be read or, with --strict, a record is bad",
-      .run = &run};
+  return {.name = "run",
+          .summary = "Run a program over events as they arrive, from standard input or from files",
+          .description =
+              "Outputs are JSON Lines when piped and a readable listing on a terminal; a summary is written to "
+              "standard error. Events are processed "
+              "in arrival order. Multiple files are merged by time, preserving the order within each file. Ctrl-C ends "
+              "the input; with "
+              "--checkpoint-dir, open windows and partial matches are saved for the next run.\n\n"
+              "The .to connectors are opened, and alerts are printed.",
+          .examples = {{"filter a pipe",
+                        "cat e.jsonl | varpulis run -e 'stream Hot = Reading .where(value > 90) .emit(value: value)'"},
+                       {"run a program over two files, merged by time",
+                        "varpulis run rules.vpl monday.jsonl tuesday.jsonl"},
+                       {"read a CSV file whose rows have no event type",
+                        "varpulis run -f rules.vpl --event-type Reading readings.csv"},
+                       {"chain two programs", "varpulis run -f clean.vpl < e.jsonl | varpulis run -f rules.vpl"}},
+          .positionals = {{.name = "EVENTS",
+                           .summary = "Event files, or - for standard input (the default). Without --file or --expr, "
+                                      "the first file is the program if "
+                                      "its name ends in .vpl",
+                           .repeated = true}},
+          .options = with_run_options(std::move(options)),
+          .failure = "the program is invalid, a file cannot be read or, with --strict, a record is bad",
+          .run = &run};
 }
 
 }  // namespace varpulis::app

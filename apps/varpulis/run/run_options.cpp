@@ -18,24 +18,26 @@ std::vector<Option> engine_options() {
   return {
       {.name = "batch-size",
        .kind = ValueKind::integer,
-       .summary = "Events processed together at most; unless given 8192, more in programs of many streams, fewer where "
-                  "much comes out; results do not depend on it",
+       .summary = "Maximum number of events per batch, which never affects results. Default: 8192, higher for programs "
+                  "with many streams and "
+                  "lower when there is a lot of output",
        .minimum = 1,
        .maximum = 1'000'000},
       {.name = "seed",
        .kind = ValueKind::integer,
        .default_value = "0",
-       .summary = "Seed of uuid() and random() in the program"},
+       .summary = "Seed for uuid() and random() in the program"},
       {.name = "fuel",
        .kind = ValueKind::integer,
        .default_value = "10000000",
-       .summary = "Instructions that one call of a user function may take",
+       .summary = "Maximum number of instructions per call of a user-defined function",
        .minimum = 1},
       {.name = "matches-max",
        .kind = ValueKind::integer,
        .default_value = "10000",
-       .summary = "Results of one event that completes matches of a pattern; the last one before the others is marked, "
-                  "and they are counted",
+       .summary = "Maximum number of matches of a pattern that one event can emit. Above it, the last emitted match is "
+                  "marked and the omitted "
+                  "matches are counted",
        .minimum = 1},
       {.name = "state-max",
        .kind = ValueKind::integer,
@@ -50,70 +52,70 @@ std::vector<Option> engine_options() {
       provenance_option(),
       {.name = "svg",
        .kind = ValueKind::file,
-       .summary =
-           "Draw the first 500 matches into this file, an SVG that needs nothing else: a lane for each step over time"},
+       .summary = "Draw the first 500 matches in this self-contained SVG file, with one timeline per step"},
       {.name = "html",
        .kind = ValueKind::file,
-       .summary = "Write a page for people on duty to this file, HTML that needs nothing else: alerts with the events "
-                  "that they are made of, matches that a "
-                  "condition held back, what nearly matched, other outputs"},
+       .summary = "Write an alert report for on-call staff to this self-contained HTML file: alerts with their events, "
+                  "matches suppressed by a "
+                  "condition, near misses and other outputs"},
       {.name = "stats",
        .kind = ValueKind::choice,
        .value_name = "FORMAT",
        .bare_value = "text",
-       .summary = "Close with the time taken and, for each stream, rows in and out and the state it keeps: a table for "
-                  "people, "
-                  "or one JSON object as the last line of standard error, in place of the summary",
+       .summary = "Print final statistics: elapsed time, and rows in, rows out and state per stream. text prints a "
+                  "table; json replaces the "
+                  "summary with one object on the last line of standard error",
        .choices = {"text", "json"}},
       {.name = "report",
        .kind = ValueKind::file,
-       .summary = "Write a page about the run to this file, HTML that needs nothing else: findings, the latest "
-                  "outputs, their numbers over time, "
-                  "rates, the plan with its counters"},
+       .summary = "Write a run report to this self-contained HTML file: findings, latest outputs, charts of their "
+                  "values, rates, and the plan "
+                  "with its counters"},
       {.name = "title",
        .kind = ValueKind::text,
        .value_name = "TEXT",
-       .summary = "The heading of the pages of --html and --report; without it the name of the program"},
+       .summary = "Title of the --html and --report pages. Default: the program name"},
       {.name = "times",
        .kind = ValueKind::choice,
        .value_name = "FORM",
        .default_value = "numbers",
-       .summary = "How JSON outputs show the times and durations that the program computes: nanoseconds, or texts such "
-                  "as 2026-03-02T09:00:00Z and 1m5s, "
-                  "which outputs for people always have",
+       .summary = "Format of computed times and durations in JSON output: nanoseconds, or strings such as "
+                  "2026-03-02T09:00:00Z and 1m5s. "
+                  "Human-readable output always uses strings",
        .choices = {"numbers", "text"}},
       {.name = "quiet", .letter = 'q', .summary = "Do not print outputs"},
       {.name = "checkpoint-dir",
        .kind = ValueKind::directory,
        .value_name = "DIR",
        .environment = "VARPULIS_CHECKPOINT_DIR",
-       .summary = "Save the state to this folder, and continue from the newest state in it"},
+       .summary = "Directory for checkpoints. The run resumes from the latest checkpoint in it"},
       {.name = "checkpoint-interval",
        .kind = ValueKind::duration,
        .value_name = "TIME",
        .default_value = "60s",
-       .summary = "Time between two checkpoints: 90s, 5m, or seconds"},
+       .summary = "Interval between checkpoints, such as 90s, 5m or a number of seconds"},
       {.name = "workers",
        .letter = 'w',
        .kind = ValueKind::integer,
        .default_value = "1",
-       .summary = "Threads that share the work: with two or more, files are read ahead, streams that are not connected "
-                  "run side by side, and rows where "
-                  "`varpulis explain` says they are divided; without it one, and what `.concurrent` asks for; results "
-                  "never depend on it",
+       .summary = "Number of worker threads, which never affects results. Two or more enable file read-ahead and "
+                  "parallel processing of "
+                  "independent streams and partitioned rows (see `varpulis explain`). If not set, `.concurrent` can "
+                  "request more threads",
        .minimum = 1,
        .maximum = 1024},
       {.name = "idle-timeout",
        .kind = ValueKind::duration,
        .value_name = "TIME",
        .default_value = "30s",
-       .summary =
-           "After this time without an event of its types a stream's time goes on with the others', or with the clock"},
+       .summary = "Time without events after which a stream is idle, so that its time advances with the other streams "
+                  "or the clock"},
       {.name = "partition-by",
        .kind = ValueKind::text,
        .value_name = "FIELD",
-       .summary = "The field by which workers should divide events; the program decides, and a warning tells why where "
-                  "it is another one"},
+       .summary = "Field by which worker threads should partition events. The program determines the actual key, and a "
+                  "warning explains any "
+                  "difference"},
   };
 }
 
@@ -122,9 +124,9 @@ std::vector<Option> engine_options() {
 Option provenance_option() {
   return {.name = "provenance",
           .summary =
-              "Add to every output that stems from a match the field _match: the match's id, the hash of its rule and "
-              "the positions of its "
-              "events, counted from 0 in the order in which they were taken"};
+              "Add the field _match to every output that derives from a match: the match id, the hash of its rule and "
+              "the zero-based positions of "
+              "its events in processing order"};
 }
 
 std::vector<Option> plain_engine_options() {
@@ -214,11 +216,8 @@ Result<std::unique_ptr<replay::Recording>> load_recording(const std::string& pat
 
 std::string_view title_misuse(const Invocation& invocation) {
   if (!invocation.has("title")) return {};
-  if (!invocation.has("html") && !invocation.has("report"))
-    return "--title is the heading of a page: add --html FILE or --report FILE";
-  return invocation.text("title").find_first_not_of(" \t\r\n") == std::string::npos
-             ? "--title needs a text, found nothing"
-             : "";
+  if (!invocation.has("html") && !invocation.has("report")) return "--title requires --html FILE or --report FILE";
+  return invocation.text("title").find_first_not_of(" \t\r\n") == std::string::npos ? "--title must not be empty" : "";
 }
 
 void check_division(const Invocation& invocation, const plan::Plan& plan, Session& session) {
@@ -226,7 +225,8 @@ void check_division(const Invocation& invocation, const plan::Plan& plan, Sessio
   const std::string field = invocation.text("partition-by"), why = plan::obstacle_to_division_by(plan, field);
   if (why.empty()) return;
   session.error.write(fmt::format(
-      "warning: --partition-by {} has no effect: {}; `varpulis explain` shows how rows are divided\n", field, why));
+      "warning: --partition-by {} has no effect: {}. Hint: `varpulis explain` shows how rows are partitioned\n", field,
+      why));
 }
 
 Result<void> check_drawings(const Invocation& invocation, const plan::Plan& plan, Session& session) {
@@ -241,7 +241,7 @@ Result<void> check_drawings(const Invocation& invocation, const plan::Plan& plan
   };
   if (draws && std::ranges::none_of(plan.stages, has_pattern)) {
     session.error.write(
-        "warning: there are no matches to draw, because no stream of the program has a pattern; --output json shows "
+        "warning: there are no matches to draw, because the program has no patterns. Hint: use --output json to see "
         "the outputs\n");
   }
   return {};
@@ -262,12 +262,15 @@ int finish_run(const EndedRun& run, const Result<LoopResult>& outcome, Session& 
       run.live && run.invocation.has("stats") ? std::optional(run.live()) : std::nullopt;
   const Result<live::Instance::Closed> closed = run.instance.close(result && delivered);
   if (closed && !closed->is_saved)
-    session.error.write("note: the output went nowhere, so the state is not saved: the next run gives it out again\n");
+    session.error.write(
+        "note: the state was not saved because the output could not be written; the next run emits that output "
+        "again\n");
   if (result && closed && closed->is_saved && result->interrupted) {
     session.error.write(
         result->finished
-            ? "Interrupted: the input ends here, and what was open was closed\n"
-            : "Interrupted: what is open is in the checkpoint, and the next run with its folder goes on\n");
+            ? "Interrupted: treated as the end of the input, so open windows and partial matches were closed\n"
+            : "Interrupted: open windows and partial matches are saved in the checkpoint; run again with the same "
+              "directory to resume\n");
   }
   run.findings.tell(run.instance.input(), session);
   const engine::Statistics statistics = run.instance.engine().statistics();
@@ -300,7 +303,7 @@ int finish_run(const EndedRun& run, const Result<LoopResult>& outcome, Session& 
     drawings.title = run.title;
     drawn = os::write_file(run.invocation.text("svg"), report::matches_svg(drawings));
     if (drawings.left_out > 0)
-      summary.losses.push_back(fmt::format("{} matches were not drawn: {} are enough for a page", drawings.left_out,
+      summary.losses.push_back(fmt::format("{} matches were not drawn: the limit is {} per page", drawings.left_out,
                                            drawings.matches.size()));
   }
   if (drawn && run.pages.alerts() != nullptr) {
@@ -317,7 +320,7 @@ int finish_run(const EndedRun& run, const Result<LoopResult>& outcome, Session& 
     drawn = run.pages.alerts()->write(std::move(facts), *run.instance.plan(), is_whole ? run.again : nullptr);
     const std::uint64_t alerts = run.pages.alerts()->log().alert_count();
     if (alerts > report::AlertLog::alerts_max)
-      summary.losses.push_back(fmt::format("{} of {} alerts are not on the page, which holds {}",
+      summary.losses.push_back(fmt::format("{} of {} alerts were omitted from the page: the limit is {}",
                                            alerts - report::AlertLog::alerts_max, alerts,
                                            report::AlertLog::alerts_max));
   }

@@ -24,11 +24,11 @@ void RunReport::set_outcome(const Result<LoopResult>& result, double seconds, st
   facts_.bad_records = bad_records;
   facts_.losses = std::move(losses);
   if (!result) facts_.failure = result.error().message();
-  else if (result->interrupted || !result->finished) facts_.failure = "it was interrupted";
+  else if (result->interrupted || !result->finished) facts_.failure = "interrupted";
   if (result && result->resumed_after > 0) {
     facts_.note = fmt::format(
-        "The run went on from a checkpoint after {} events: counters are since the very start, charts show what came "
-        "since.",
+        "The run resumed from a checkpoint after {} events. Counters include the earlier runs; charts show only this "
+        "run.",
         result->resumed_after);
   }
 }

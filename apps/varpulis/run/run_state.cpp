@@ -10,17 +10,18 @@ namespace varpulis::app {
 
 std::vector<Option> state_options() {
   return {
-      directory_option(
-          "state-dir",
-          "Keep checkpoints in this folder, and what connectors give, so that nothing is lost or counted twice "
-          "however the program ends. Bad records are kept there, too, in dead-letters.jsonl, unless "
-          "--dead-letter names another file")
+      directory_option("state-dir",
+                       "Directory for checkpoints and the journal of connector input, used for crash recovery. Whether "
+                       "a crash can lose or duplicate data "
+                       "depends on the source, the sink and --durability; `varpulis explain` shows the guarantee. Bad "
+                       "records are stored there in "
+                       "dead-letters.jsonl, unless --dead-letter is set")
           .or_variable("VARPULIS_STATE_DIR"),
       choice_option(
           "durability", "WHEN", {"sync", "interval", "none"},
-          "When the other side is told that a message is safe, with --state-dir: sync, once it is on the disk; "
-          "interval, the same for all messages of 10 ms together; none, when it came, so that those since the last "
-          "checkpoint are lost with the process")
+          "When to acknowledge source messages (with --state-dir). sync: after fsync; interval: after a group commit "
+          "every 10 ms; none: on "
+          "receipt, so a crash loses the messages since the last checkpoint unless the source can reread them")
           .or_default("sync"),
   };
 }
@@ -49,7 +50,8 @@ Result<std::unique_ptr<live::StateFolder>> open_state(const Invocation& invocati
   if (options.folder.empty()) return std::unique_ptr<live::StateFolder>();
   if (invocation.gave("state-dir") && invocation.gave("checkpoint-dir")) {
     return Error(ErrorCode::invalid_argument,
-                 "--state-dir and --checkpoint-dir exclude each other; the first one keeps checkpoints too");
+                 "--state-dir and --checkpoint-dir cannot be used together. Hint: use only --state-dir, which also "
+                 "stores checkpoints");
   }
   if (invocation.text("durability") == "interval") options.sync_interval = std::chrono::milliseconds(10);
   if (has_state_dir) {

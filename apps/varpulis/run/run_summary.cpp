@@ -20,29 +20,31 @@ std::string summary_text(const RunSummary& summary) {
   if (summary.seconds) out += fmt::format(" · {:.1f} s", *summary.seconds);
   out += fmt::format(" · {} dropped\n", grouped(summary.read.bad_records));
   if (summary.resumed_after > 0) {
-    out += fmt::format("  went on from a checkpoint after {}; {} of this input passed over, as seen before\n",
+    out += fmt::format("  resumed from a checkpoint after {}; skipped {} of this input (already processed)\n",
                        counted_word(summary.resumed_after, "event"), counted_word(summary.passed_over, "event"));
   }
   const auto line = [&](std::uint64_t count, std::string_view what) {
     if (count > 0) out += fmt::format("  {}: {}\n", what, grouped(count));
   };
   line(summary.read.bad_records, summary.dead_letter_file.empty()
-                                     ? std::string("bad records, not kept")
-                                     : fmt::format("bad records, kept in {}", summary.dead_letter_file));
-  line(summary.read.texts_cut, "texts longer than the limit, cut");
-  line(summary.read.arrays_cut, "arrays longer than the limit, cut");
+                                     ? std::string("bad records, discarded")
+                                     : fmt::format("bad records, saved in {}", summary.dead_letter_file));
+  line(summary.read.texts_cut, "strings truncated to the length limit");
+  line(summary.read.arrays_cut, "arrays truncated to the length limit");
   line(summary.read.fields_dropped, "fields beyond the limit, dropped");
-  line(summary.read.values_too_deep, "values nested deeper than the limit, now null");
-  line(summary.read.values_not_finite, "NaN and infinite values, now null");
-  line(summary.read.times_unread, "events whose time could not be read");
-  line(summary.read.times_ambiguous, "local times in an hour that daylight saving repeats");
-  line(summary.read.times_nonexistent, "local times in an hour that daylight saving skips");
+  line(summary.read.values_too_deep, "values nested deeper than the limit, replaced with null");
+  line(summary.read.values_not_finite, "NaN and infinite values, replaced with null");
+  line(summary.read.times_unread, "events with an invalid timestamp");
+  line(summary.read.times_ambiguous, "ambiguous local times (hour repeated by a daylight saving change)");
+  line(summary.read.times_nonexistent, "nonexistent local times (hour skipped by a daylight saving change)");
   if (summary.could_be_sorted && summary.read.times_back > 0) {
-    out += fmt::format("  {} earlier than the one before: windows and patterns take events as they come. --order time sorts them "
-                       "first; for live input there is .watermark(out_of_order: ...), with the longest delay\n",
-                       summary.read.times_back == 1 ? "1 event is" : fmt::format("{} events are", grouped(summary.read.times_back)));
+    out += fmt::format(
+        "  {} out of order, and windows and patterns process events in arrival order. Hint: sort with --order time or, "
+        "for live "
+        "input, use .watermark(out_of_order: ...) with the longest expected delay\n",
+        summary.read.times_back == 1 ? "1 event is" : fmt::format("{} events are", grouped(summary.read.times_back)));
   }
-  line(summary.read.cells_unfit, "cells that are not of the type of their column");
+  line(summary.read.cells_unfit, "cells that do not match their column type");
   for (const std::string& loss : summary.losses) out += fmt::format("  {}\n", loss);
   return out;
 }

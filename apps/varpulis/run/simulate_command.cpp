@@ -25,14 +25,14 @@ std::string mode_name(const Invocation& invocation) {
 std::optional<std::string> contradiction(const Invocation& invocation) {
   for (const std::string_view other : {"immediate", "preload", "streaming"}) {
     if (invocation.gave("timed") && invocation.gave(other))
-      return fmt::format("--timed and --{} exclude each other", other);
+      return fmt::format("--timed and --{} cannot be used together", other);
   }
   if (invocation.gave("json") && invocation.gave("output") && invocation.text("output") != "json")
-    return "--json and --output exclude each other";
+    return "--json and --output cannot be used together";
   if (invocation.gave("json") && (invocation.gave("verbose") || invocation.gave("quiet")))
-    return "--json excludes --verbose and --quiet";
+    return "--json cannot be used with --verbose or --quiet";
   if (invocation.gave("trace") && invocation.gave("checkpoint-dir"))
-    return "--trace and --checkpoint-dir exclude each other";
+    return "--trace and --checkpoint-dir cannot be used together";
   if (const std::string_view wrong = title_misuse(invocation); !wrong.empty()) return std::string(wrong);
   return std::nullopt;
 }
@@ -222,7 +222,7 @@ int watch(const Invocation& invocation, Session& session) {
   while (!session.interrupted) {
     const auto program_time = change_time(program), events_time = change_time(events);
     code = simulate(invocation, session);
-    session.error.write(fmt::format("Watching {} and {}; Ctrl-C ends\n", program, events));
+    session.error.write(fmt::format("Watching {} and {}; press Ctrl-C to stop\n", program, events));
     session.out.flush();
     session.error.flush();
     while (!session.interrupted && change_time(program) == program_time && change_time(events) == events_time) {
@@ -236,7 +236,8 @@ int run(const Invocation& invocation, Session& session) {
   if (const auto wrong = contradiction(invocation)) return usage_error(session, *wrong);
   if (!invocation.has("watch")) return simulate(invocation, session);
   if (invocation.text("program") == "-" || invocation.text("events") == "-")
-    return usage_error(session, "--watch needs files, not standard input");
+    return usage_error(session,
+                       "--watch cannot be used with standard input. Hint: pass files to --program and --events");
   return watch(invocation, session);
 }
 
@@ -244,49 +245,47 @@ int run(const Invocation& invocation, Session& session) {
 
 Command simulate_command() {
   std::vector<Option> options = {
-      {.name = "program", .letter = 'p', .kind = ValueKind::file, .summary = "The program", .required = true},
+      {.name = "program", .letter = 'p', .kind = ValueKind::file, .summary = "Program file", .required = true},
       {.name = "events",
        .letter = 'e',
        .kind = ValueKind::file,
-       .summary = "The events: .evt text, JSON Lines or CSV; - is standard input",
+       .summary = "Event file (.evt, JSON Lines or CSV), or - for standard input",
        .required = true},
       {.name = "output",
        .letter = 'o',
        .kind = ValueKind::choice,
        .value_name = "STYLE",
        .default_value = "listing",
-       .summary = "How results are shown: the outputs in a listing with a header and a summary, the outputs as JSON "
-                  "Lines alone, or the "
-                  "timelines of matches alone",
+       .summary = "Output format: a listing with a header and a summary, JSON Lines only, or match timelines only",
        .choices = {"listing", "json", "timeline"}},
-      {.name = "json",
-       .summary = "The same as --output json: print the outputs as JSON Lines and nothing else on standard output"},
-      {.name = "timed", .summary = "Replay with the delays of the events; otherwise as fast as possible"},
-      {.name = "immediate", .summary = "As fast as possible: the default, accepted for the sake of older scripts"},
-      {.name = "preload", .summary = "Like --immediate"},
-      {.name = "streaming", .summary = "Like --immediate; the mode is named in the header"},
-      {.name = "verbose", .letter = 'v', .summary = "Show events and outputs as they come"},
-      {.name = "watch", .summary = "Run again whenever one of the two files changes, until Ctrl-C"},
-      {.name = "trace", .summary = "Show for every event which streams it reaches and what their operators do with it"},
+      {.name = "json", .summary = "Same as --output json: print only the outputs, as JSON Lines, on standard output"},
+      {.name = "timed",
+       .summary = "Replay in real time, with the delays between the events. Default: as fast as possible"},
+      {.name = "immediate",
+       .summary = "Run as fast as possible. This is the default; the option exists for backward compatibility"},
+      {.name = "preload", .summary = "Same as --immediate"},
+      {.name = "streaming", .summary = "Same as --immediate, except for the mode shown in the header"},
+      {.name = "verbose", .letter = 'v', .summary = "Print events and outputs as they are processed"},
+      {.name = "watch", .summary = "Rerun whenever the program or event file changes, until you press Ctrl-C"},
+      {.name = "trace", .summary = "Show which streams each event reaches and how their operators process it"},
       equal_times_option(),
   };
-  return {
-      .name = "simulate",
-      .summary = "Run a program over a file of events, in the order of their times",
-      .description =
-          "Events are sorted by time; equal times keep their order in the file, unless it runs backwards. Time is "
-          "virtual: it moves with the "
-          "events, so that a run gives the same "
-          "results every time, in every mode.\n\nNo connectors are opened: rows for .to(...) are counted, alerts are "
-          "printed. A bad record is counted and "
-          "passed over.",
-      .examples = {{"a first look", "varpulis simulate -p rules.vpl -e events.evt"},
-                   {"outputs for another program", "varpulis simulate -p rules.vpl -e events.jsonl --json | jq .value"},
-                   {"why does nothing come out", "varpulis simulate -p rules.vpl -e events.evt --trace"},
-                   {"try it out while editing", "varpulis simulate -p rules.vpl -e events.evt --watch"}},
-      .options = with_run_options(std::move(options)),
-      .failure = "the program is invalid, a file cannot be read or, with --strict, a record is bad",
-      .run = &run};
+  return {.name = "simulate",
+          .summary = "Run a program over an event file, in event-time order",
+          .description =
+              "Events are sorted by time. Events with equal timestamps keep their file order, unless the file is "
+              "ordered newest first. Time is "
+              "virtual and advances with the events, so results are identical in every run and mode.\n\n"
+              "No connectors are opened: rows for .to(...) are counted, and alerts are printed. Bad records are "
+              "counted and skipped.",
+          .examples = {{"run a simulation", "varpulis simulate -p rules.vpl -e events.evt"},
+                       {"pipe the outputs to another tool",
+                        "varpulis simulate -p rules.vpl -e events.jsonl --json | jq .value"},
+                       {"find out why there is no output", "varpulis simulate -p rules.vpl -e events.evt --trace"},
+                       {"rerun on every edit", "varpulis simulate -p rules.vpl -e events.evt --watch"}},
+          .options = with_run_options(std::move(options)),
+          .failure = "the program is invalid, a file cannot be read or, with --strict, a record is bad",
+          .run = &run};
 }
 
 }  // namespace varpulis::app
