@@ -28,13 +28,15 @@ Result<void> read_limit(const std::string& name, const YAML::Node& value, const 
     names.reserve(known_limits.size());
     for (const Limit& each : known_limits) names.emplace_back(each.name);
     const auto near = nearest_name(name, names);
-    return wrong(place, fmt::format("there is no limit `{}`{}: use {}", name, near ? fmt::format(", did you mean `{}`", *near) : "", fmt::join(names, ", ")));
+    return wrong(place, fmt::format("unknown limit `{}`{}; expected one of {}", name,
+                                    near ? fmt::format(" (did you mean `{}`?)", *near) : "", fmt::join(names, ", ")));
   }
   const std::string text = value.IsScalar() ? value.Scalar() : std::string();
   const char* const end = text.data() + text.size();
   std::int64_t number = -1;
   const auto [behind, failure] = std::from_chars(text.data(), end, number);
-  if (failure != std::errc() || behind != end || number < 0) return wrong(place, fmt::format("`{}` needs a whole number such as 1000; 0 is no limit", name));
+  if (failure != std::errc() || behind != end || number < 0)
+    return wrong(place, fmt::format("`{}` must be a non-negative integer (0 means unlimited), got `{}`", name, text));
   quota.*(limit->of) = static_cast<std::uint64_t>(number);
   return {};
 }
@@ -42,15 +44,20 @@ Result<void> read_limit(const std::string& name, const YAML::Node& value, const 
 Result<tenancy::Tiers> tiers_in(const YAML::Node& root) {
   tenancy::Tiers tiers;
   if (root.IsNull()) return tiers;
-  if (!root.IsMap()) return wrong(root.Mark(), "expected `tiers:`, with the names of tiers below it");
+  if (!root.IsMap()) return wrong(root.Mark(), "the quota file must be a mapping with the key `tiers`");
   for (const auto& section : root) {
-    if (section.first.as<std::string>() != "tiers") return wrong(section.first.Mark(), fmt::format("there is no section `{}`: write `tiers:`", section.first.as<std::string>()));
+    if (section.first.as<std::string>() != "tiers")
+      return wrong(section.first.Mark(),
+                   fmt::format("unknown section `{}`; expected `tiers`", section.first.as<std::string>()));
     if (section.second.IsNull()) continue;
-    if (!section.second.IsMap()) return wrong(section.second.Mark(), "expected the names of tiers, such as `free:`, with their limits below them");
+    if (!section.second.IsMap())
+      return wrong(section.second.Mark(), "`tiers` must be a mapping from tier names, such as `free`, to their limits");
     for (const auto& tier : section.second) {
       const std::string name = tier.first.as<std::string>();
       tenancy::Quota quota = tiers.quota_of(name);
-      if (!tier.second.IsMap()) return wrong(tier.first.Mark(), fmt::format("`{}` needs limits below it, such as `max_pipelines: 10`", name));
+      if (!tier.second.IsMap())
+        return wrong(tier.first.Mark(),
+                     fmt::format("tier `{}` must be a mapping of limits, such as `max_pipelines: 10`", name));
       for (const auto& limit : tier.second) VARPULIS_CHECK(read_limit(limit.first.as<std::string>(), limit.second, limit.first.Mark(), quota));
       (name == "default" ? tiers.others : tiers.by_name[name]) = quota;
     }
@@ -64,7 +71,7 @@ Result<tenancy::Tiers> parse_quotas(const std::string& text) {
   try {
     return tiers_in(YAML::Load(text));
   } catch (const YAML::Exception& exception) {
-    return wrong(exception.mark, fmt::format("this is no YAML: {}", exception.msg));
+    return wrong(exception.mark, fmt::format("invalid YAML: {}", exception.msg));
   }
 }
 

@@ -10,61 +10,68 @@ namespace varpulis::app {
 Command single_server_command() {
   Command command = {
       .name = "server",
-      .summary = "Run programs as a service: deployed, fed and watched over HTTP",
+      .summary = "Run a server with an HTTP API for deploying pipelines, ingesting events and monitoring",
       .description =
-          "With --state-dir it keeps pipelines, tenants and what they know, and goes on after a crash where it was. "
-          "Ctrl-C and SIGTERM answer what was asked, "
-          "save the state of all pipelines and leave; a second one ends it at once. Certificates, quotas, limits, "
-          "origins and the level of the log are read again "
-          "when their files change, and with SIGHUP.",
-      .examples = {{"for this machine alone", "varpulis server --state-dir state/"},
-                   {"for others, with a key", "VARPULIS_API_KEY=... varpulis server --bind 0.0.0.0 --state-dir state/"},
-                   {"as a worker of a cluster",
+          "With --state-dir, the server persists tenants, pipelines and their state, and recovers after a crash. "
+          "Ctrl-C or SIGTERM starts a "
+          "graceful shutdown, which completes pending requests and saves the state of all pipelines; a second signal "
+          "exits immediately. "
+          "Certificates, quotas, limits, CORS origins and the log level are reloaded when their files change and on "
+          "SIGHUP.",
+      .examples = {{"serve local clients only", "varpulis server --state-dir state/"},
+                   {"serve remote clients, with an API key",
+                    "VARPULIS_API_KEY=... varpulis server --bind 0.0.0.0 --state-dir state/"},
+                   {"run as a cluster worker",
                     "varpulis server --coordinator http://127.0.0.1:9100 --state-dir worker/"}},
       .options =
-          {integer_option("port", "N", "0 takes any that is free").or_letter('p').or_default("9000").within(0, 65535),
-           text_option("bind", "ADDRESS", "Where it listens; 0.0.0.0 is everywhere").or_default("127.0.0.1"),
-           text_option("api-key", "KEY", "The key of the tenant `default`, and of the administration")
+          {integer_option("port", "N", "Port to listen on; 0 selects a free port")
+               .or_letter('p')
+               .or_default("9000")
+               .within(0, 65535),
+           text_option("bind", "ADDRESS", "Address to listen on; 0.0.0.0 means all interfaces").or_default("127.0.0.1"),
+           text_option("api-key", "KEY", "API key of the tenant `default` and of the administrator")
                .or_variable("VARPULIS_API_KEY"),
            {.name = "allow-anonymous",
             .environment = "VARPULIS_ALLOW_ANONYMOUS",
-            .summary = "Serve others than this machine without a key"},
+            .summary = "Allow remote clients to use the server without an API key"},
            text_option("allow-network", "LIST",
-                       "What connectors of pipelines may reach beside the public network, such as "
-                       "10.0.0.0/8,192.168.1.7; without a key also this machine"),
-           {.name = "allow-listen", .summary = "Connectors of pipelines may take events at ports of their own"},
+                       "Non-public networks that connectors may access, such as 10.0.0.0/8,192.168.1.7. A server "
+                       "without an API key also allows "
+                       "localhost"),
+           {.name = "allow-listen", .summary = "Allow connectors to listen for events on their own ports"},
            {.name = "playground",
-            .summary = "Let everybody try programs without a key: each in a process that can do nothing but compute, "
-                       "for 10 seconds at most"},
-           directory_option(
-               "workdir",
-               "The folder from which clients of the WebSocket may load programs; without it the current one, "
-               "for the tenant `default` alone"),
-           directory_option(
-               "console-dir",
-               "Serve the files of this folder to everybody as the console, as they are at the start, in place "
-               "of the one in the program"),
+            .summary = "Allow any client to try programs without an API key. Each program runs in a compute-only "
+                       "sandbox for at most 10 seconds"},
+           directory_option("workdir",
+                            "Directory from which WebSocket clients may load programs. Default: the current directory, "
+                            "for the tenant `default` only"),
+           directory_option("console-dir",
+                            "Directory to serve instead of the built-in web console. Its files are loaded at startup "
+                            "and served without authentication"),
            text_option("cors-origins", "LIST",
-                       "Web pages that may call, such as https://example.org, with commas between them; * is all; "
-                       "without it those of this machine")
+                       "Comma-separated origins allowed to call the API from a browser (CORS), such as "
+                       "https://example.org; * allows all. "
+                       "Default: localhost origins")
                .or_variable("VARPULIS_CORS_ORIGINS"),
            directory_option("state-dir",
-                            "Keep everything in this folder, so that nothing is lost however the server ends")
+                            "Directory in which tenants, pipelines and their state are persisted, for recovery after a "
+                            "restart or crash")
                .or_variable("VARPULIS_STATE_DIR"),
            file_option("quotas",
-                       "What tenants may use, by their tier (YAML); for new tenants, and those that change their tier")
+                       "YAML file with the quota of each tier. Applies to new tenants and to tenants that change tier")
                .or_variable("VARPULIS_QUOTAS"),
-           duration_option("checkpoint-interval", "Time between two checkpoints of a pipeline: 90s, 5m, or seconds")
+           duration_option("checkpoint-interval",
+                           "Interval between the checkpoints of a pipeline, such as 90s, 5m or a number of seconds")
                .or_default("60s"),
            duration_option(
                "drain-timeout",
-               "How long an orderly end may take: a third of it for requests, the rest for the state of pipelines")
+               "Timeout for graceful shutdown: one third for pending requests, the rest for saving pipeline state")
                .or_default("30s"),
-           duration_option("drain-delay",
-                           "Before it begins, serve on for so long while /ready says no, so that load balancers send "
-                           "clients elsewhere")
+           duration_option(
+               "drain-delay",
+               "Time to keep serving before shutdown while /ready fails, so that load balancers can redirect clients")
                .or_default("0s")},
-      .failure = "the address is taken, the folder cannot be used, or a pipeline could not save its state",
+      .failure = "the address is in use, the state directory is unusable, or a pipeline could not save its state",
       .run = [](const Invocation& invocation, Session& session) { return ServerRun(invocation, session).go(); }};
   for (const std::vector<Option>& options :
        {settings_options(), limit_options(), telemetry_options(), sign_in_options(), std::vector{credentials_option()}})

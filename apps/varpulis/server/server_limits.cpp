@@ -23,29 +23,31 @@ Option limit(std::string_view name, std::string_view value_name, std::string_vie
 std::vector<Option> limit_options() {
   return {
       limit("max-memory", "MB", "VARPULIS_MAX_MEMORY", 32,
-            "Of the whole server, which stops the largest pipelines before it gets there; without it what its cgroup "
-            "or the machine has"),
+            "Memory limit of the server, which stops the largest pipelines before reaching it. Default: the cgroup "
+            "limit or the host's memory"),
       limit("max-tenant-memory", "MB", "VARPULIS_MAX_TENANT_MEMORY", 1,
-            "Of the states of all pipelines of one tenant; without it half of --max-memory"),
+            "Memory limit for the state of all pipelines of one tenant. Default: half of --max-memory"),
       limit("max-program-memory", "MB", "VARPULIS_MAX_PROGRAM_MEMORY", 1,
-            "Of the state of one pipeline; without it a sixth of --max-memory, 1024 at most"),
+            "Memory limit for the state of one pipeline. Default: one sixth of --max-memory, at most 1024"),
       limit("alert-days", "DAYS", "VARPULIS_ALERT_DAYS", 0,
-            "For how long alerts are stored with their events; 0: not at all, and patterns run faster", 36'500)
+            "Retention period for alerts and their events; 0 disables alert storage, which speeds up patterns", 36'500)
           .or_default("30"),
       limit("max-alerts", "MB", "VARPULIS_MAX_ALERTS", 1,
-            "Of the stored alerts of one tenant, of which the oldest go; without --state-dir 16 at most")
+            "Storage limit for the alerts of one tenant, above which the oldest are evicted. At most 16 without "
+            "--state-dir")
           .or_default("256"),
       limit("max-recording", "MB", "VARPULIS_MAX_RECORDING", 0,
-            "Of the last events of one pipeline, which are kept in memory to try rules on; 0: none are")
+            "Memory per pipeline for recording recent events, on which rules can be tested; 0 disables recording")
           .or_default("16"),
       limit("max-connections", "N", "VARPULIS_MAX_CONNECTIONS", 16,
-            "Connections at a time, an eighth of them for probes and the administration; without it half of the files "
-            "that it may open, 16384 at most"),
-      limit(
-          "max-connections-per-key", "N", "VARPULIS_MAX_CONNECTIONS_PER_KEY", 1,
-          "Requests under way with one key, and twice as many of one tenant; without it a quarter of all connections"),
+            "Maximum number of concurrent connections, one eighth of which is reserved for probes and administrators. "
+            "Default: half of the open "
+            "file limit, at most 16384"),
+      limit("max-connections-per-key", "N", "VARPULIS_MAX_CONNECTIONS_PER_KEY", 1,
+            "Maximum number of in-flight requests per API key; the limit per tenant is twice this value. Default: one "
+            "quarter of --max-connections"),
       limit("max-connections-per-address", "N", "VARPULIS_MAX_CONNECTIONS_PER_ADDRESS", 1,
-            "Requests under way from one address; without it three quarters of all connections"),
+            "Maximum number of in-flight requests per client address. Default: three quarters of --max-connections"),
   };
 }
 
@@ -65,10 +67,10 @@ Result<server::ConnectionShares::Limits> connection_limits_of(const Invocation& 
   server::ConnectionShares::Limits limits{.all =
                                               number_or(invocation, "max-connections", std::min(possible, usual_max))};
   if (limits.all > possible) {
-    return Error(ErrorCode::invalid_argument,
-                 fmt::format("--max-connections: the system lets the server open files for {} connections: choose "
-                             "fewer, or raise `ulimit -Hn` (LimitNOFILE of a service) to {}",
-                             possible, 2 * limits.all));
+    return Error(ErrorCode::invalid_argument, fmt::format("--max-connections is too high: the open file limit allows "
+                                                          "only {} connections. Hint: lower the value, or raise "
+                                                          "`ulimit -Hn` (LimitNOFILE in systemd) to {}",
+                                                          possible, 2 * limits.all));
   }
   limits.of_key = number_or(invocation, "max-connections-per-key", limits.of_key);
   limits.of_address = number_or(invocation, "max-connections-per-address", limits.of_address);

@@ -29,11 +29,11 @@ Result<catalog::PermissionsPtr> permissions_of(const Invocation& invocation, boo
 }
 
 server::Compiler::Profiles profiles_of(const Session& session, const std::string& own_tenant) {
-  return
-      [&session, &own_tenant](const std::string& tenant, const std::string& name) -> Result<sema::CredentialProfile> {
-        if (tenant == own_tenant) return credentials_of(name, session);
-        return Error(ErrorCode::permission_denied, "the profiles of the server are for its tenant `default` alone");
-      };
+  return [&session, &own_tenant](const std::string& tenant,
+                                 const std::string& name) -> Result<sema::CredentialProfile> {
+    if (tenant == own_tenant) return credentials_of(name, session);
+    return Error(ErrorCode::permission_denied, "only the tenant `default` may use the server's credential profiles");
+  };
 }
 
 hosting::Host::Options host_options_of(const Invocation& invocation, std::string folder,
@@ -70,16 +70,16 @@ Result<void> prepare_state_folder(const std::string& folder, Role role) {
     if (before == Role::server && role == Role::coordinator && std::filesystem::exists(own_folder(role) / "id", error))
       break;
     return Error(ErrorCode::invalid_argument,
-                 fmt::format("{} is the --state-dir of {}, and {} needs one of its own", folder,
-                             names[static_cast<std::size_t>(before)], names[static_cast<std::size_t>(role)]));
+                 fmt::format("{} is the --state-dir of {} and cannot be used by {}. Hint: use a separate directory",
+                             folder, names[static_cast<std::size_t>(before)], names[static_cast<std::size_t>(role)]));
   }
   std::filesystem::create_directories(own_folder(role), error);
   // It has the keys of JetStream.
   if (!error && role != Role::server)
     std::filesystem::permissions(own_folder(role), std::filesystem::perms::owner_all, error);
   if (error)
-    return Error(ErrorCode::io, fmt::format("cannot make the folder {}: {}: choose another one for the state", folder,
-                                            error.message()));
+    return Error(ErrorCode::io, fmt::format("cannot create the directory {}: {}. Hint: choose a writable --state-dir",
+                                            folder, error.message()));
   return role == Role::server ? Result<void>()
                               : os::write_file(mark_of(role), fmt::format("This is the state of {}.\n",
                                                                           names[static_cast<std::size_t>(role)]));

@@ -28,10 +28,12 @@ Result<void> check_access(const Invocation& invocation) {
   if (is_local || !invocation.text("api-key").empty() || invocation.has("allow-anonymous") ||
       lets_people_sign_in(invocation))
     return {};
-  return Error(ErrorCode::permission_denied,
-               fmt::format("everybody who reaches {} could deploy programs: set --api-key (or VARPULIS_API_KEY) or "
-                           "--admin-password, listen on 127.0.0.1, or say --allow-anonymous",
-                           bind));
+  return Error(
+      ErrorCode::permission_denied,
+      fmt::format(
+          "cannot listen on {} without authentication: any client could deploy programs. Hint: set --api-key (or "
+          "VARPULIS_API_KEY) or --admin-password, bind to 127.0.0.1, or pass --allow-anonymous",
+          bind));
 }
 
 ServerRun::ServerRun(const Invocation& invocation, Session& session, CoordinatorRole::Open open_role)
@@ -68,7 +70,8 @@ int ServerRun::serve() {
   server_->start();
   if (probes_) probes_->start();
   if (term_) {
-    tell(fmt::format("it leads, in term {}; {}", term_->number, coordination_->survival()), telemetry::LogLevel::info);
+    tell(fmt::format("elected leader for term {}; {}", term_->number, coordination_->survival()),
+         telemetry::LogLevel::info);
   } else {
     greet();
     tell_start();
@@ -82,7 +85,7 @@ int ServerRun::serve() {
       const std::vector<hosting::Reported> programs = services_->worker.report();
       const auto stopped =
           std::ranges::count_if(programs, [](const hosting::Reported& each) { return !each.status.is_active(); });
-      tell(fmt::format("started: {} pipelines run, {} have stopped", std::ssize(programs) - stopped, stopped),
+      tell(fmt::format("started: {} pipelines running, {} stopped", std::ssize(programs) - stopped, stopped),
            telemetry::LogLevel::info);
       services_->has_started = true;
     }
@@ -133,23 +136,31 @@ void ServerRun::tell_health() {
 void ServerRun::renew_settings() {
   std::vector<std::string> troubles;
   const auto check = [&troubles](std::string_view what, const Result<void>& changed) {
-    if (!changed) troubles.push_back(fmt::format("{} as before: {}", what, changed.error().message()));
+    if (!changed)
+      troubles.push_back(fmt::format("cannot reload {}; the previous configuration remains in use: {}", what,
+                                     changed.error().message()));
   };
-  check("the certificate stays", server_->renew_certificate());
+  check("the TLS certificate", server_->renew_certificate());
   const Result<Invocation> again = read_again(invocation_);
   if (!again) {
-    troubles.push_back(fmt::format("the settings stay as before: {}", again.error().message()));
+    troubles.push_back(
+        fmt::format("cannot reload the settings; the previous ones remain in use: {}", again.error().message()));
   } else {
     if (Result<server::Server::Settings> settings = settings_of(*again)) server_->change(std::move(*settings));
-    else troubles.push_back(fmt::format("limits and origins stay as before: {}", settings.error().message()));
-    check("the log stays", telemetry_->change(*again));
+    else
+      troubles.push_back(fmt::format("cannot reload the limits and CORS origins; the previous ones remain in use: {}",
+                                     settings.error().message()));
+    check("the log settings", telemetry_->change(*again));
     Result<tenancy::Tiers> tiers = again->has("quotas") ? read_quotas(again->text("quotas")) : Result<tenancy::Tiers>(tenancy::Tiers());
     if (tiers) quotas_->tiers.change(std::move(*tiers));
-    else troubles.push_back(fmt::format("quotas stay as before: {}", tiers.error().message()));
-    if (const std::vector<std::string> later = changed_for_later(invocation_, *again); !later.empty()) troubles.push_back(fmt::format("{} will count after a restart", fmt::join(later, ", ")));
+    else
+      troubles.push_back(
+          fmt::format("cannot reload the quotas; the previous ones remain in use: {}", tiers.error().message()));
+    if (const std::vector<std::string> later = changed_for_later(invocation_, *again); !later.empty())
+      troubles.push_back(fmt::format("changes to {} take effect after a restart", fmt::join(later, ", ")));
   }
   for (const std::string& trouble : troubles) tell(trouble);
-  tell(troubles.empty() ? "the settings were read again" : "the other settings were read again", telemetry::LogLevel::info);
+  tell(troubles.empty() ? "settings reloaded" : "all other settings reloaded", telemetry::LogLevel::info);
 }
 
 Result<void> ServerRun::open() {
@@ -360,11 +371,13 @@ Result<void> ServerRun::let_people_sign_in() {
 void ServerRun::greet() {
   const std::string address = node::with_port(invocation_.text("bind"), server_->port());
   session_.out.write(fmt::format("varpulis {} serves at {}://{}\n", version(), invocation_.has("tls-cert") ? "https" : "http", address));
-  session_.out.write(services_->anonymous_tenant.empty() ? "  keys:   needed (x-api-key)\n" : "  keys:   none: whoever works on this machine may deploy programs\n");
-  session_.out.write(fmt::format("  people: {}\n", who_can_sign_in(invocation_, *directory_)));
+  session_.out.write(services_->anonymous_tenant.empty()
+                         ? "  keys:   required (x-api-key)\n"
+                         : "  keys:   none: any client that can connect may deploy programs\n");
+  session_.out.write(fmt::format("  users:  {}\n", who_can_sign_in(invocation_, *directory_)));
   session_.out.write(invocation_.has("state-dir")
                          ? fmt::format("  state:  {}\n", invocation_.text("state-dir"))
-                         : std::string("  state:  in memory: --state-dir keeps pipelines and what they know\n"));
+                         : std::string("  state:  in memory; set --state-dir to persist pipelines and their state\n"));
   if (coordination_) session_.out.write(fmt::format("  cluster: {}\n", coordination_->survival()));
   if (probes_)
     session_.out.write(fmt::format("  metrics: http://{}/metrics\n",
@@ -375,7 +388,7 @@ void ServerRun::greet() {
 void ServerRun::tell_start() {
   const hosting::MemoryLimits memory = host_ ? host_->memory().limits() : memory_limits_of(invocation_);
   const auto megabytes = [](std::uint64_t bytes) { return static_cast<std::int64_t>(bytes >> 20U); };
-  telemetry_->log().write(telemetry::LogLevel::info, "server", fmt::format("varpulis {} starts", version()),
+  telemetry_->log().write(telemetry::LogLevel::info, "server", fmt::format("varpulis {} is starting", version()),
                           {{"pid", os::process_id()},
                            {"address", node::with_port(invocation_.text("bind"), server_->port())},
                            {"state", services_->state},
@@ -385,7 +398,8 @@ void ServerRun::tell_start() {
                            {"max_connections", static_cast<std::int64_t>(services_->connections.most.load())}});
   if (const std::uint64_t cut = !host_ || host_->journal() == nullptr ? 0 : host_->journal()->opened().cut_bytes;
       cut > 0) {
-    tell(fmt::format("the last {} bytes of the journal were not written whole and are cut: none of them was acknowledged", cut));
+    tell(fmt::format(
+        "truncated an incomplete write of {} bytes at the end of the journal; no acknowledged data was lost", cut));
   }
 }
 
@@ -394,7 +408,8 @@ void ServerRun::drain() {
   services_->is_ready = false;
   const std::int64_t delay = invocation_.duration_ns("drain-delay"), end = program_clock_.now() + delay;
   if (delay <= 0) return;
-  tell("stopping soon: /ready says so, and requests are still taken; once more ends at once", telemetry::LogLevel::info);
+  tell("stopping soon: /ready now fails, but requests are still accepted; send the signal again to exit immediately",
+       telemetry::LogLevel::info);
   while (program_clock_.now() < end && program_clock_.wait_until(std::min(end, program_clock_.now() + look_interval))) look_after();
 }
 
@@ -402,7 +417,7 @@ int ServerRun::close() {
   // What waits for workers is refused at once, so that it is sent to the next leader.
   if (is_deposed()) coordination_->close();
   else
-    tell("stopping: requests are answered, and pipelines save their state; once more ends at once",
+    tell("stopping: completing requests and saving pipeline state; send the signal again to exit immediately",
          telemetry::LogLevel::info);
   const std::int64_t limit = invocation_.duration_ns("drain-timeout"), end = program_clock_.now() + limit;
   if (worker_) worker_->prepare_close();
@@ -415,9 +430,10 @@ int ServerRun::close() {
               : hosting::LocalWorker::Closed{.is_done = true};
   for (const std::string& error : closed.errors) tell(error);
   for (const std::string& rows : closed.undelivered) tell(rows);
-  if (const Result<void> saved = quotas_->save(); !saved) tell(fmt::format("what tenants have used since the last time is not saved: {}", saved.error().message()));
+  if (const Result<void> saved = quotas_->save(); !saved)
+    tell(fmt::format("cannot save the latest tenant usage counters: {}", saved.error().message()));
   if (const std::string trouble = sign_in_->look_after(true); !trouble.empty()) tell(trouble);
-  if (!are_answered) tell("some requests were not answered");
+  if (!are_answered) tell("some requests did not complete before shutdown. Hint: increase --drain-timeout");
   if (!closed.is_done) leave_programs();
   providers_->clear();
   probes_.reset();
@@ -429,7 +445,10 @@ int ServerRun::close() {
 
 /// Whatever is taken apart while they run would wait for them.
 void ServerRun::leave_programs() {
-  tell("some pipelines took too long: they go on from an older checkpoint, and nothing that was accepted is lost");
+  tell(
+      "shutdown timed out for some pipelines, which will recover from an older checkpoint without losing accepted "
+      "events. Hint: increase "
+      "--drain-timeout");
   telemetry_->finish();
   session_.out.flush();
   std::_Exit(exit_failed);
@@ -439,8 +458,10 @@ void ServerRun::tell(std::string_view text, telemetry::LogLevel level) { telemet
 
 void ServerRun::tell_stop(const std::string& id, const Error& cause) {
   const std::shared_ptr<const tenancy::Program> program = directory_->program(id);
-  telemetry_->log().write(telemetry::LogLevel::error, "programs", fmt::format("{} has stopped: {}", program ? program->name : id, cause.message()),
-                          {{"pipeline_id", id}, {"tenant_id", program ? std::string_view(program->tenant) : std::string_view()}});
+  telemetry_->log().write(
+      telemetry::LogLevel::error, "programs",
+      fmt::format("pipeline {} has stopped: {}", program ? program->name : id, cause.message()),
+      {{"pipeline_id", id}, {"tenant_id", program ? std::string_view(program->tenant) : std::string_view()}});
 }
 
 }  // namespace varpulis::app

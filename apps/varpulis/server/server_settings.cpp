@@ -28,13 +28,51 @@ std::vector<std::string> files_of_settings(const Invocation& invocation) {
 
 std::vector<Option> settings_options() {
   return {
-      {.name = "tls-cert", .kind = ValueKind::file, .value_name = "FILE", .environment = "VARPULIS_TLS_CERT", .summary = "Speak HTTPS with this certificate (PEM, with those that vouch for it)"},
-      {.name = "tls-key", .kind = ValueKind::file, .value_name = "FILE", .environment = "VARPULIS_TLS_KEY", .summary = "Its key (PEM)"},
-      {.name = "tls-ca-cert", .kind = ValueKind::file, .value_name = "FILE", .environment = "VARPULIS_TLS_CA_CERT", .summary = "Let in only clients with a certificate of one of these authorities (PEM)"},
-      {.name = "rate-limit", .kind = ValueKind::integer, .value_name = "N", .default_value = "0", .environment = "VARPULIS_RATE_LIMIT", .summary = "Requests in a second from one address, and with one key; 0 is no limit", .minimum = 0, .maximum = 1'000'000},
-      {.name = "rate-limit-burst", .kind = ValueKind::integer, .value_name = "N", .environment = "VARPULIS_RATE_LIMIT_BURST", .summary = "How many of them may come at once; without it twice as many as in a second", .minimum = 1, .maximum = 10'000'000},
-      {.name = "trusted-proxies", .kind = ValueKind::text, .value_name = "LIST", .environment = "VARPULIS_TRUSTED_PROXIES", .summary = "Networks, such as 10.1.0.0/16, whose X-Forwarded-For says who asks"},
-      {.name = "max-websockets", .kind = ValueKind::integer, .value_name = "N", .default_value = "1024", .summary = "Clients with a WebSocket at a time", .minimum = 0, .maximum = 1'000'000},
+      {.name = "tls-cert",
+       .kind = ValueKind::file,
+       .value_name = "FILE",
+       .environment = "VARPULIS_TLS_CERT",
+       .summary = "Server certificate chain (PEM); enables HTTPS"},
+      {.name = "tls-key",
+       .kind = ValueKind::file,
+       .value_name = "FILE",
+       .environment = "VARPULIS_TLS_KEY",
+       .summary = "Private key for --tls-cert (PEM)"},
+      {.name = "tls-ca-cert",
+       .kind = ValueKind::file,
+       .value_name = "FILE",
+       .environment = "VARPULIS_TLS_CA_CERT",
+       .summary = "CA certificates (PEM) for "
+                  "mutual TLS. Clients must present a certificate issued by one of these CAs"},
+      {.name = "rate-limit",
+       .kind = ValueKind::integer,
+       .value_name = "N",
+       .default_value = "0",
+       .environment = "VARPULIS_RATE_LIMIT",
+       .summary = "Maximum requests per second, "
+                  "per client address and per API key; 0 means unlimited",
+       .minimum = 0,
+       .maximum = 1'000'000},
+      {.name = "rate-limit-burst",
+       .kind = ValueKind::integer,
+       .value_name = "N",
+       .environment = "VARPULIS_RATE_LIMIT_BURST",
+       .summary = "Maximum number of requests in a burst. Default: twice --rate-limit",
+       .minimum = 1,
+       .maximum = 10'000'000},
+      {.name = "trusted-proxies",
+       .kind = ValueKind::text,
+       .value_name = "LIST",
+       .environment = "VARPULIS_TRUSTED_PROXIES",
+       .summary = "Proxy networks, such as "
+                  "10.1.0.0/16, whose X-Forwarded-For header is trusted to identify the client"},
+      {.name = "max-websockets",
+       .kind = ValueKind::integer,
+       .value_name = "N",
+       .default_value = "1024",
+       .summary = "Maximum number of concurrent WebSocket clients",
+       .minimum = 0,
+       .maximum = 1'000'000},
   };
 }
 
@@ -50,8 +88,11 @@ std::vector<std::string> listed(const Invocation& invocation, std::string_view o
 
 Result<std::optional<net::Tls>> tls_of(const Invocation& invocation) {
   const bool has_certificate = invocation.has("tls-cert"), has_key = invocation.has("tls-key");
-  if (has_certificate != has_key) return wrong("--tls-cert and --tls-key belong together: name both files");
-  if (!has_certificate && invocation.has("tls-ca-cert")) return wrong("--tls-ca-cert asks clients for certificates, which needs TLS: name --tls-cert and --tls-key too");
+  if (has_certificate != has_key) return wrong("only one of --tls-cert and --tls-key is set. Hint: pass both files");
+  if (!has_certificate && invocation.has("tls-ca-cert"))
+    return wrong(
+        "--tls-ca-cert verifies client certificates, but TLS is not enabled. Hint: "
+        "add --tls-cert and --tls-key");
   if (!has_certificate) return std::optional<net::Tls>();
   return std::optional(net::Tls{.ca_file = invocation.has("tls-ca-cert") ? invocation.text("tls-ca-cert") : std::string(), .certificate_file = invocation.text("tls-cert"), .key_file = invocation.text("tls-key")});
 }
@@ -79,7 +120,8 @@ Result<server::Server::Settings> settings_of(const Invocation& invocation) {
   server::Server::Settings settings{.origins = server::Origins(listed(invocation, "cors-origins")), .sockets_max = static_cast<std::size_t>(invocation.integer("max-websockets"))};
   const auto per_second = static_cast<double>(invocation.integer("rate-limit"));
   if (per_second > 0) settings.rate = net::RateLimit::Options{.per_second = per_second, .burst = invocation.has("rate-limit-burst") ? static_cast<double>(invocation.integer("rate-limit-burst")) : 2 * per_second};
-  else if (invocation.has("rate-limit-burst")) return wrong("--rate-limit-burst belongs to --rate-limit, which sets no limit");
+  else if (invocation.has("rate-limit-burst"))
+    return wrong("--rate-limit-burst requires a --rate-limit greater than 0");
   for (const std::string& text : listed(invocation, "trusted-proxies")) {
     const Result<net::IpNetwork> network = net::IpNetwork::parse(text);
     if (!network) return wrong(fmt::format("--trusted-proxies: {}", network.error().message()));

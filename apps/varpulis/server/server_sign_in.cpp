@@ -59,7 +59,8 @@ identity::Sessions kept_sessions(const Result<std::string>& text, const identity
   if (!text && text.error().code() == ErrorCode::not_found) return identity::Sessions(limits);
   Result<identity::Sessions> sessions = text ? identity::Sessions::read(*text, std::chrono::sys_seconds(std::chrono::seconds(clock.date() / ns_per_s)), limits) : Result<identity::Sessions>(text.error());
   if (sessions) return std::move(sessions).value();
-  session.error.write(fmt::format("note: everybody has to sign in again: {}\n", sessions.error().message()));
+  session.error.write(fmt::format("note: cannot restore the saved sessions, so all users must log in again: {}\n",
+                                  sessions.error().message()));
   return identity::Sessions(limits);
 }
 
@@ -75,12 +76,19 @@ Result<identity::RoleRules> roles_of(const Invocation& invocation, std::string_v
     const std::size_t equals = std::min(rule.rfind('='), rule.size());
     const std::string group(rule.substr(0, equals)), role(rule.substr(std::min(equals + 1, rule.size())));
     if (group.empty() || !tenancy::role_named(role)) {
-      return Error(ErrorCode::invalid_argument, fmt::format("--{}: `{}` is no rule such as operators=operator; the roles are viewer, operator and admin", option, rule));
+      return Error(ErrorCode::invalid_argument,
+                   fmt::format("--{}: invalid role mapping `{}`. Hint: use NAME=ROLE, such as operators=operator; "
+                               "the roles are viewer, operator and admin",
+                               option, rule));
     }
     if (group == "*") roles.otherwise = role;
     else roles.rules.push_back({.group = group, .role = role});
   }
-  if (roles.rules.empty() && roles.otherwise.empty()) return Error(ErrorCode::invalid_argument, fmt::format("nobody could sign in: --{} says who may, such as operators=operator,*=viewer", option));
+  if (roles.rules.empty() && roles.otherwise.empty())
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("--{} is missing or empty, so no user "
+                             "could log in. Hint: set a role mapping, such as operators=operator,*=viewer",
+                             option));
   return roles;
 }
 
@@ -97,29 +105,104 @@ Result<std::string> public_url_of(const Invocation& invocation) {
   while (url.ends_with('/')) url.pop_back();
   const std::size_t scheme = url.find("://");
   if ((url.starts_with("http://") || url.starts_with("https://")) && url.size() > scheme + 3 && url.find('/', scheme + 3) == std::string::npos) return url;
-  return Error(ErrorCode::invalid_argument, fmt::format("--public-url: `{}` is no address such as https://cep.example.org", url));
+  return Error(ErrorCode::invalid_argument,
+               fmt::format("--public-url: invalid URL `{}`. Hint: use an http or https URL without a path, such as "
+                           "https://cep.example.org",
+                           url));
 }
 
 }  // namespace
 
 std::vector<Option> sign_in_options() {
   return {
-      {.name = "admin-password", .kind = ValueKind::text, .value_name = "TEXT", .environment = "VARPULIS_ADMIN_PASSWORD", .summary = "There is a user `admin` with this password, who may do everything"},
-      {.name = "allow-registration", .environment = "VARPULIS_ALLOW_REGISTRATION", .summary = "Whoever reaches the server may become a user, with a tenant of the tier `free`"},
-      {.name = "session-idle-timeout", .kind = ValueKind::duration, .value_name = "TIME", .default_value = "30m", .summary = "Who has done nothing for so long signs in again"},
-      {.name = "session-absolute-timeout", .kind = ValueKind::duration, .value_name = "TIME", .default_value = "24h", .summary = "Everybody signs in again after this time"},
-      {.name = "max-sessions", .kind = ValueKind::integer, .value_name = "N", .default_value = "5", .summary = "Of one user at a time: the next one ends the oldest", .minimum = 1, .maximum = 1000},
-      {.name = "jwt-secret", .kind = ValueKind::text, .value_name = "TEXT", .environment = "JWT_SECRET", .summary = "Signs the tokens of those who have signed in: 32 characters or more; without it one is made, and kept in --state-dir"},
-      {.name = "public-url", .kind = ValueKind::text, .value_name = "URL", .environment = "SERVER_URL", .summary = "How browsers reach the server, such as https://cep.example.org; needed behind a proxy, and for providers"},
-      {.name = "oidc-issuer", .kind = ValueKind::text, .value_name = "URL", .environment = "OIDC_ISSUER_URL", .summary = "People may sign in with this provider of OpenID Connect, at /auth/oidc"},
-      {.name = "oidc-client-id", .kind = ValueKind::text, .value_name = "TEXT", .environment = "OIDC_CLIENT_ID", .summary = "By which it knows the server"},
-      {.name = "oidc-client-secret", .kind = ValueKind::text, .value_name = "TEXT", .environment = "OIDC_CLIENT_SECRET", .summary = "The secret for that, if there is one"},
-      {.name = "oidc-scope", .kind = ValueKind::text, .value_name = "LIST", .default_value = "openid profile email", .environment = "OIDC_SCOPE", .summary = "What the provider is asked for; some tell groups only for a scope of their own"},
-      {.name = "oidc-roles", .kind = ValueKind::text, .value_name = "LIST", .environment = "OIDC_ROLES", .summary = "Roles by groups, such as ops=operator,*=viewer: the first that fits counts, * is everybody else"},
-      {.name = "github-client-id", .kind = ValueKind::text, .value_name = "TEXT", .environment = "GITHUB_CLIENT_ID", .summary = "People may sign in with GitHub, at /auth/github, which knows the server by this"},
-      {.name = "github-client-secret", .kind = ValueKind::text, .value_name = "TEXT", .environment = "GITHUB_CLIENT_SECRET", .summary = "The secret for that"},
-      {.name = "github-url", .kind = ValueKind::text, .value_name = "URL", .summary = "A GitHub of your own (Enterprise Server)"},
-      {.name = "github-roles", .kind = ValueKind::text, .value_name = "LIST", .environment = "GITHUB_ROLES", .summary = "Roles by login, or by the number behind it, such as octocat=admin,id:583231=operator"},
+      {.name = "admin-password",
+       .kind = ValueKind::text,
+       .value_name = "TEXT",
+       .environment = "VARPULIS_ADMIN_PASSWORD",
+       .summary = "Password of the user `admin`, who is created with full privileges"},
+      {.name = "allow-registration",
+       .environment = "VARPULIS_ALLOW_REGISTRATION",
+       .summary = "Allow any client to register a user account, with "
+                  "a tenant in the `free` tier"},
+      {.name = "session-idle-timeout",
+       .kind = ValueKind::duration,
+       .value_name = "TIME",
+       .default_value = "30m",
+       .summary = "Period of inactivity after which a user must log in again"},
+      {.name = "session-absolute-timeout",
+       .kind = ValueKind::duration,
+       .value_name = "TIME",
+       .default_value = "24h",
+       .summary = "Maximum session lifetime, regardless of activity"},
+      {.name = "max-sessions",
+       .kind = ValueKind::integer,
+       .value_name = "N",
+       .default_value = "5",
+       .summary = "Maximum number of concurrent "
+                  "sessions per user. A further login ends the oldest session",
+       .minimum = 1,
+       .maximum = 1000},
+      {.name = "jwt-secret",
+       .kind = ValueKind::text,
+       .value_name = "TEXT",
+       .environment = "JWT_SECRET",
+       .summary = "Secret for signing session "
+                  "tokens, at least 32 characters. Default: a generated secret, stored in --state-dir"},
+      {.name = "public-url",
+       .kind = ValueKind::text,
+       .value_name = "URL",
+       .environment = "SERVER_URL",
+       .summary = "URL at which browsers reach "
+                  "the server, such as https://cep.example.org. Required behind a proxy and for single sign-on"},
+      {.name = "oidc-issuer",
+       .kind = ValueKind::text,
+       .value_name = "URL",
+       .environment = "OIDC_ISSUER_URL",
+       .summary = "Issuer URL of an OpenID "
+                  "Connect provider; enables single sign-on at /auth/oidc"},
+      {.name = "oidc-client-id",
+       .kind = ValueKind::text,
+       .value_name = "TEXT",
+       .environment = "OIDC_CLIENT_ID",
+       .summary = "OpenID Connect client ID of this server"},
+      {.name = "oidc-client-secret",
+       .kind = ValueKind::text,
+       .value_name = "TEXT",
+       .environment = "OIDC_CLIENT_SECRET",
+       .summary = "OpenID Connect client secret, if the provider requires one"},
+      {.name = "oidc-scope",
+       .kind = ValueKind::text,
+       .value_name = "LIST",
+       .default_value = "openid profile email",
+       .environment = "OIDC_SCOPE",
+       .summary = "OpenID Connect scopes to "
+                  "request. Some providers return groups only with an additional scope"},
+      {.name = "oidc-roles",
+       .kind = ValueKind::text,
+       .value_name = "LIST",
+       .environment = "OIDC_ROLES",
+       .summary = "Mapping from groups to roles, "
+                  "such as ops=operator,*=viewer. The first match applies; * matches all other users"},
+      {.name = "github-client-id",
+       .kind = ValueKind::text,
+       .value_name = "TEXT",
+       .environment = "GITHUB_CLIENT_ID",
+       .summary = "GitHub OAuth client ID; enables login with GitHub at /auth/github"},
+      {.name = "github-client-secret",
+       .kind = ValueKind::text,
+       .value_name = "TEXT",
+       .environment = "GITHUB_CLIENT_SECRET",
+       .summary = "GitHub OAuth client secret"},
+      {.name = "github-url",
+       .kind = ValueKind::text,
+       .value_name = "URL",
+       .summary = "URL of a GitHub Enterprise Server"},
+      {.name = "github-roles",
+       .kind = ValueKind::text,
+       .value_name = "LIST",
+       .environment = "GITHUB_ROLES",
+       .summary = "Mapping from GitHub user "
+                  "names or numeric user IDs to roles, such as octocat=admin,id:583231=operator"},
   };
 }
 
@@ -152,7 +235,7 @@ Result<std::unique_ptr<server::SignIn>> open_sign_in(const Invocation& invocatio
   VARPULIS_TRY(std::unique_ptr<server::SignIn> sign_in, server::SignIn::open(services.directory, services.clock, chance, std::move(sessions), std::move(settings)));
   if (invocation.has("admin-password")) {
     if (Result<void> kept = sign_in->keep_administrator(Secret(invocation.text("admin-password")).reveal()); !kept)
-      return std::move(kept).error().during("--admin-password is applied");
+      return std::move(kept).error().during("applying --admin-password");
   }
   return sign_in;
 }
@@ -164,7 +247,10 @@ Result<std::unique_ptr<server::SignInProviders>> open_providers(const Invocation
   auto providers = std::make_unique<server::SignInProviders>(loop);
   const bool has_oidc = invocation.has("oidc-issuer"), has_github = invocation.has("github-client-id");
   if (!has_oidc && !has_github) return providers;
-  if (services.public_url.empty()) return Error(ErrorCode::invalid_argument, "a provider has to send browsers back: --public-url says where they reach this server");
+  if (services.public_url.empty())
+    return Error(ErrorCode::invalid_argument,
+                 "single sign-on requires --public-url for the redirect after login. "
+                 "Hint: set it to the URL at which browsers reach this server");
   const identity::Surroundings surroundings{.date = [&clock = services.clock] { return std::chrono::sys_seconds(std::chrono::seconds(clock.date() / ns_per_s)); }, .random = server::random_bytes_by(chance)};
   if (has_oidc) {
     identity::OidcSettings settings{.issuer = invocation.text("oidc-issuer"),
@@ -196,8 +282,9 @@ Result<std::unique_ptr<server::SignInProviders>> open_providers(const Invocation
 }
 
 std::string who_can_sign_in(const Invocation& invocation, const tenancy::Directory& directory) {
-  if (lets_people_sign_in(invocation) || directory.user_named(server::SignIn::administrator)) return "sign in at /auth/login, or with a provider";
-  return "nobody can sign in: --admin-password makes a user `admin`";
+  if (lets_people_sign_in(invocation) || directory.user_named(server::SignIn::administrator))
+    return "log in at /auth/login or through an identity provider";
+  return "login is disabled; set --admin-password to create the user `admin`";
 }
 
 }  // namespace varpulis::app

@@ -17,7 +17,9 @@ Result<std::int64_t> metrics_interval(const Environment& environment) {
   std::int64_t milliseconds = 0;
   const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), milliseconds);
   if (failure != std::errc() || end != text.data() + text.size() || milliseconds < 1) {
-    return Error(ErrorCode::invalid_argument, fmt::format("{}: a number of milliseconds is expected, found `{}`", interval_variable, text));
+    return Error(
+        ErrorCode::invalid_argument,
+        fmt::format("{} must be a positive integer number of milliseconds, got `{}`", interval_variable, text));
   }
   return milliseconds * ns_per_ms;
 }
@@ -40,39 +42,41 @@ Result<telemetry::LogFilter> filter_of(const Invocation& invocation) {
 
 std::vector<Option> telemetry_options() {
   return {
-      {.name = "metrics", .summary = "Serve /metrics, /health and /ready also at a port of their own, without a key"},
+      {.name = "metrics",
+       .summary = "Also serve /metrics, /health and /ready on a separate port, without authentication"},
       {.name = "metrics-port",
        .kind = ValueKind::integer,
        .value_name = "N",
        .default_value = "9090",
-       .summary = "That port; 0 takes any that is free",
+       .summary = "Port for --metrics; 0 selects a free port",
        .minimum = 0,
        .maximum = 65535},
       {.name = "metrics-bind",
        .kind = ValueKind::text,
        .value_name = "ADDRESS",
        .default_value = "127.0.0.1",
-       .summary = "Where it listens: whoever reaches it sees names of tenants, pipelines and events, and all numbers"},
+       .summary = "Listen address for --metrics. Any client that can connect sees all metrics, including tenant, "
+                  "pipeline and event names"},
       {.name = "log-level",
        .kind = ValueKind::text,
        .value_name = "LEVELS",
        .default_value = "info,http=warn",
        .environment = "VARPULIS_LOG_LEVEL",
-       .summary = "What the log has: trace, debug, info, warn, error or off, and others for parts of the server; "
-                  "http=info is a line for each request"},
+       .summary = "Log level (trace, debug, info, warn, error or off), with optional overrides per component; "
+                  "http=info logs every request"},
       {.name = "log-format",
        .kind = ValueKind::choice,
        .value_name = "FORMAT",
        .default_value = "text",
        .environment = "VARPULIS_LOG_FORMAT",
-       .summary = "Lines for people, or JSON",
+       .summary = "Log format",
        .choices = {"text", "json"}},
       {.name = "otel-endpoint",
        .kind = ValueKind::text,
        .value_name = "URL",
        .environment = endpoint_variable,
-       .summary = "A collector of OpenTelemetry that gets traces, metrics and the log by OTLP/HTTP; other OTEL_* "
-                  "variables count too"},
+       .summary = "URL of an OpenTelemetry collector that receives traces, metrics and logs over OTLP/HTTP. Other "
+                  "OTEL_* variables also apply"},
   };
 }
 
@@ -83,7 +87,10 @@ Result<std::unique_ptr<ServerTelemetry>> ServerTelemetry::open(const Invocation&
   VARPULIS_TRY(const std::optional<telemetry::OtlpSettings> settings, telemetry::OtlpSettings::read(lookup));
   VARPULIS_TRY(all->metrics_interval_, metrics_interval(session.environment));
   all->writer_ = std::make_unique<LogWriter>(session.error, [own = all.get()](std::uint64_t lines) {
-    own->log_->write(telemetry::LogLevel::warn, "log", "lines are missing here: whoever reads the log does not keep up", {{"lines", static_cast<std::int64_t>(lines)}});
+    own->log_->write(telemetry::LogLevel::warn, "log",
+                     "log lines were dropped because standard error is read too slowly. Hint: check the log "
+                     "collector, or use a less verbose --log-level",
+                     {{"lines", static_cast<std::int64_t>(lines)}});
   });
   if (settings) {
     const auto tell = [own = all.get()](std::string_view trouble) { own->log_->write(telemetry::LogLevel::warn, "telemetry", trouble); };

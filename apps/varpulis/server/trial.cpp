@@ -13,7 +13,10 @@ constexpr os::SandboxLimits trial_limits{.memory_bytes = std::uint64_t{1} << 30U
 
 Result<TrialAnswer> answer_trial(const Session& session) {
   if (!os::enter_sandbox(trial_limits))
-    return Error(ErrorCode::unsupported, "this machine does not let the server isolate the program");
+    return Error(
+        ErrorCode::unsupported,
+        "cannot create a sandbox for the program on this host. Hint: check that the kernel and container runtime "
+        "allow seccomp filters");
   const std::string request = session.input.read_to_end().value;
   const std::size_t line = std::min(request.find('\n'), request.size());
   VARPULIS_TRY(const server::Body head, server::Body::parse(std::string_view(request).substr(0, line)));
@@ -28,7 +31,8 @@ Result<TrialAnswer> answer_trial(const Session& session) {
   if (kind == "test") return try_scenario(trial);
   if (kind == "plan") return try_plan(trial);
   if (kind == "playground") return try_in_playground(trial);
-  return Error(ErrorCode::invalid_argument, fmt::format("there is no trial `{}`", kind));
+  return Error(ErrorCode::invalid_argument,
+               fmt::format("internal error: unknown sandbox operation `{}`. Hint: report this as a bug", kind));
 }
 
 }  // namespace

@@ -48,11 +48,14 @@ TrialAnswer mistakes_of(const engine::Compilation& compilation) {
 Result<void> check_triable(const plan::Plan& plan) {
   if (plan.lookups.empty()) return {};
   return Error(ErrorCode::permission_denied,
-               "a trial has no connectors, and `.enrich` asks one: try the program without it, or deploy it");
+               "`.enrich` requires a connector, and connectors are not available in the sandbox. Hint: remove "
+               "`.enrich`, or deploy the program");
 }
 
 Result<std::string> refuse_file(const std::string& /*path*/) {
-  return Error(ErrorCode::permission_denied, "a server takes one text: copy into it what it names");
+  return Error(ErrorCode::permission_denied,
+               "files cannot be read in the sandbox. Hint: paste the contents of the referenced file into the "
+               "submitted text");
 }
 
 void TrialBadRecords::add(const codec::BadRecord& record) {

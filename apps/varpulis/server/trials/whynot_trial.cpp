@@ -15,16 +15,16 @@ Result<whynot::Question> question_of_trial(const Trial& trial) {
   if (const std::string around = trial.given("around"); !around.empty()) {
     question.around = whynot::Moment::parse(around);
     if (!question.around) {
-      return Error(ErrorCode::invalid_argument,
-                   fmt::format("`around` is a time such as 2026-03-02T10:02:00Z or 10:02, or a duration after the "
-                               "first event such as 90s, found `{}`",
-                               around));
+      return Error(ErrorCode::invalid_argument, fmt::format("`around` must be a time such as 2026-03-02T10:02:00Z or "
+                                                            "10:02, or a duration after the first event such as 90s, "
+                                                            "got `{}`",
+                                                            around));
     }
   }
   if (const std::string span = trial.given("span"); !span.empty()) {
     question.span = whynot::Moment::parse(span).value_or(whynot::Moment()).after_first;
     if (!question.span)
-      return Error(ErrorCode::invalid_argument, fmt::format("`span` is a duration such as 90s, found `{}`", span));
+      return Error(ErrorCode::invalid_argument, fmt::format("`span` must be a duration such as 90s, got `{}`", span));
   }
   return question;
 }
@@ -50,8 +50,8 @@ Result<TrialAnswer> try_whynot(const Trial& trial) {
   const auto furthest = std::ranges::max_element(passes, {}, &TrialBadRecords::count);
   if (furthest != passes.end() && furthest->count > 0) {
     const auto& [line, cause] = furthest->listed.front();
-    answer.notes.push_back(fmt::format("records that are no events were passed over: {}; the first is line {}: {}",
-                                       furthest->count, line, cause));
+    answer.notes.push_back(
+        fmt::format("malformed records skipped: {}; the first is at line {}: {}", furthest->count, line, cause));
   }
   JsonObject text;
   text.set("matched", answer.has_come_out()).set_json("answer", whynot::render_json(answer));
