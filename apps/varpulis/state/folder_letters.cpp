@@ -23,11 +23,23 @@ class JournalInput {
   static Result<std::unique_ptr<JournalInput>> open(const std::string& folder, const ProgramText& program, const Session& session) {
     std::unique_ptr<JournalInput> input(new JournalInput);
     VARPULIS_TRY(journal::Disk::Locked locked, input->disk_->lock(folder + "/lock"));
-    if (!locked.lock) return Error(ErrorCode::unavailable, fmt::format("{} is in use by process {}: events can be put there while the program does not run", folder, locked.holder));
+    if (!locked.lock)
+      return Error(ErrorCode::unavailable,
+                   fmt::format("{} is in use by process {}. Hint: stop the pipeline before replaying "
+                               "events into its state directory",
+                               folder, locked.holder));
     input->lock_ = std::move(locked.lock);
     VARPULIS_TRY(const std::optional<StoredJournal> stored, stored_journal(folder));
-    if (!stored || !stored->is_there) return Error(ErrorCode::unsupported, fmt::format("the program of {} does not take its events from connectors: hand it a file with the records", folder));
-    if (stored->is_broken()) return Error(ErrorCode::invalid_data, fmt::format("the journal of {} is damaged: see `varpulis state show {}`", folder, folder));
+    if (!stored || !stored->is_there)
+      return Error(ErrorCode::unsupported,
+                   fmt::format("cannot replay events into {}: its pipeline does not read "
+                               "from connectors. Hint: pass the records to `varpulis run` in an input file",
+                               folder));
+    if (stored->is_broken())
+      return Error(ErrorCode::invalid_data,
+                   fmt::format("the journal in {} is corrupt. Hint: run `varpulis state show {}` "
+                               "for details",
+                               folder, folder));
     for (const auto& [source, part] : stored->parts) input->places_.try_emplace(source.first, catalog::SourcePlace{.part = source.second, .text = part.place});
     VARPULIS_CHECK(input->agree_on_version(folder, program, stored->entries_behind > 0, session));
     VARPULIS_TRY(input->journal_,
@@ -45,7 +57,10 @@ class JournalInput {
     const std::string_view all = batch.bytes;
     VARPULIS_TRY(const std::optional<journal::Journal::Appended> appended,
                  journal_->append(live::journal_program, batch.kind, std::span(&all, 1)));
-    if (!appended) return Error(ErrorCode::limit_exceeded, "the journal has no room for it: start the program, which takes what is there");
+    if (!appended)
+      return Error(ErrorCode::limit_exceeded,
+                   "the journal is full. Hint: run the pipeline to process the pending events, then stop "
+                   "it and retry");
     return journal_->sync();
   }
 
@@ -61,7 +76,11 @@ class JournalInput {
       VARPULIS_TRY(const std::string packed, os::read_file(path));
       const Result<live::ProgramFiles> kept = live::ProgramFiles::unpacked(packed);
       if (kept && kept->is_like(version)) return {};
-      if (has_more) return Error(ErrorCode::unavailable, fmt::format("{} has changed, and what came before waits for the version of then: start it once, and stop it", program.name));
+      if (has_more)
+        return Error(ErrorCode::unavailable,
+                     fmt::format("{} has changed, but the journal has unprocessed events for the previous "
+                                 "version. Hint: start and stop the pipeline, then retry",
+                                 program.name));
     }
     return os::write_file(path, version.packed());
   }
@@ -91,11 +110,16 @@ class FolderLetters final : public LetterPlace {
 
   Result<letters::Replayed> replay(const letters::FilterTexts& which, bool all_to_input) override {
     VARPULIS_TRY(const letters::Filter filter, letters::filter_of(which));
-    if (program_.empty()) return Error(ErrorCode::invalid_argument, "the program is needed to give them away again: name its file with -f");
+    if (program_.empty())
+      return Error(ErrorCode::invalid_argument,
+                   "replaying from a state directory requires the program. Hint: pass its file with -f");
     VARPULIS_TRY(std::string text, read_program(program_));
     const ProgramText program{.name = program_, .text = std::move(text)};
     const std::shared_ptr<const plan::Plan> plan = load(program, sema::Purpose::run, session_);
-    if (!plan) return Error(ErrorCode::invalid_data, fmt::format("{} is not valid, and nothing was replayed", program_));
+    if (!plan)
+      return Error(
+          ErrorCode::invalid_data,
+          fmt::format("{} is invalid, so nothing was replayed. Hint: fix the errors above and retry", program_));
     RunClock clock(session_.interrupted);
     std::int64_t until = 0;
     const auto pause = [&] { return clock.now() < until && clock.wait_until(clock.now() + pause_time); };
@@ -132,7 +156,10 @@ class FolderLetters final : public LetterPlace {
   static Result<void> hand_over(const letters::Letter& letter, const plan::Plan& plan, const std::function<Result<JournalInput*>()>& opened) {
     VARPULIS_TRY(const std::string event, letters::event_of(letter, plan));
     VARPULIS_TRY(JournalInput* const input, opened());
-    if (plan.sources.empty()) return Error(ErrorCode::unsupported, "the program takes no events from connectors");
+    if (plan.sources.empty())
+      return Error(ErrorCode::unsupported,
+                   "cannot replay events: the program has no .from connector. Hint: pass the "
+                   "records to `varpulis run` in an input file");
     const auto same = std::ranges::find(plan.sources, letter.input, &sema::BoundSource::connector);
     const auto source = same == plan.sources.end() ? std::ranges::find(plan.sources, letter.source, &sema::BoundSource::event) : same;
     return input->put(source == plan.sources.end() ? plan.sources.front().connector : source->connector, event);
@@ -147,9 +174,14 @@ class FolderLetters final : public LetterPlace {
 
 Result<std::unique_ptr<LetterPlace>> letters_in_folder(const std::string& folder, const std::string& program, Session& session) {
   std::error_code error;
-  if (!std::filesystem::is_directory(folder, error)) return Error(ErrorCode::not_found, fmt::format("there is no folder {}: name the one of --state-dir", folder));
+  if (!std::filesystem::is_directory(folder, error))
+    return Error(ErrorCode::not_found,
+                 fmt::format("directory {} not found. Hint: pass the --state-dir of the pipeline", folder));
   if (std::filesystem::is_directory(folder + "/programs", error)) {
-    return Error(ErrorCode::invalid_argument, fmt::format("{} is the folder of a server: ask the server with --program NAME, or name a folder of {}/programs", folder, folder));
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("{} is the state directory of a server. Hint: use --program NAME to query the server, "
+                             "or pass a subdirectory of {}/programs",
+                             folder, folder));
   }
   return std::unique_ptr<LetterPlace>(std::make_unique<FolderLetters>(folder, program, session));
 }

@@ -35,7 +35,7 @@ class Copy {
                  to_.append(live::journal_program, kind, std::span(&bytes, 1)));
     if (!appended)
       return Error(ErrorCode::limit_exceeded,
-                   fmt::format("there is no room for what is left of the journal: make {} bytes free", room_));
+                   fmt::format("not enough disk space for the repaired journal. Hint: free {} bytes and retry", room_));
     ++next_;
     return {};
   }

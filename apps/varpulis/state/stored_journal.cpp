@@ -80,25 +80,25 @@ std::vector<std::string> StoredJournal::losses() const {
   std::vector<std::string> all = survey.damage;
   for (const Gap& gap : gaps) {
     if (seen > 0 && gap.first == seen && survey.next <= seen) {
-      all.push_back(fmt::format(
-          "the newest checkpoint has seen {} entries of the journal, {}: what came after the checkpoint is missing",
-          grouped(seen),
-          is_there ? fmt::format("which has {}", grouped(survey.next - 1))
-                   : fmt::format("and {} is not there", folder)));
+      all.push_back(
+          fmt::format("the newest checkpoint covers {} journal entries, {}: all input after the checkpoint is missing",
+                      grouped(seen),
+                      is_there ? fmt::format("but the journal has only {}", grouped(survey.next - 1))
+                               : fmt::format("but {} does not exist", folder)));
       continue;
     }
     if (seen == 0 && gap.first == 1) {
-      all.push_back(
-          fmt::format("no checkpoint is there, and the journal does not reach back to where the program began: what it "
-                      "had kept is missing{}",
-                      gap.before ? fmt::format(", and what came before {}", time_text(*gap.before)) : std::string()));
+      all.push_back(fmt::format(
+          "no checkpoint exists and the start of the journal is no longer available: the pipeline's earlier state is "
+          "missing{}",
+          gap.before ? fmt::format(", as is the input received before {}", time_text(*gap.before)) : std::string()));
       continue;
     }
     std::string text = fmt::format("{} missing", entries_text(gap.first, gap.last));
     if (gap.after && gap.before)
-      text += fmt::format(", which came between {} and {}", time_text(*gap.after), time_text(*gap.before));
-    else if (gap.before) text += fmt::format(", which came before {}", time_text(*gap.before));
-    else if (gap.after) text += fmt::format(", which came after {}", time_text(*gap.after));
+      text += fmt::format(" (received between {} and {})", time_text(*gap.after), time_text(*gap.before));
+    else if (gap.before) text += fmt::format(" (received before {})", time_text(*gap.before));
+    else if (gap.after) text += fmt::format(" (received after {})", time_text(*gap.after));
     all.push_back(std::move(text));
   }
   return all;
@@ -107,23 +107,23 @@ std::vector<std::string> StoredJournal::losses() const {
 std::string journal_text(const StoredJournal& stored) {
   std::string text = stored.folder + ": ";
   if (!stored.is_there) {
-    text += "it is not there\n";
+    text += "not found\n";
   } else {
     text += fmt::format("{}, {} entries with {} messages", report::bytes_text(stored.survey.bytes),
                         grouped(stored.entries), grouped(stored.messages));
     if (stored.first)
-      text += fmt::format(", which came from {} to {}", time_text(*stored.first), time_text(*stored.last));
-    text += stored.has_checkpoint ? fmt::format("\n  behind the newest checkpoint: {} entries with {} messages\n",
+      text += fmt::format(", received from {} to {}", time_text(*stored.first), time_text(*stored.last));
+    text += stored.has_checkpoint ? fmt::format("\n  after the newest checkpoint: {} entries with {} messages\n",
                                                 grouped(stored.entries_behind), grouped(stored.messages_behind))
-                                  : std::string("\n  no checkpoint has seen any of it yet\n");
+                                  : std::string("\n  no checkpoint covers these entries yet\n");
     if (stored.given_up > 0)
-      text += fmt::format("  {} entries were given up by `state repair`\n", grouped(stored.given_up));
+      text += fmt::format("  {} entries were discarded by `state repair`\n", grouped(stored.given_up));
   }
   TableColumn connectors{.heading = "connector", .cells = {}},
-      names{.heading = "part", .cells = {}, .is_optional = true},
+      names{.heading = "partition", .cells = {}, .is_optional = true},
       messages{.heading = "messages", .cells = {}, .is_number = true},
-      times{.heading = "last came", .cells = {}, .is_optional = true},
-      places{.heading = "read up to", .cells = {}, .is_optional = true};
+      times{.heading = "last received", .cells = {}, .is_optional = true},
+      places{.heading = "offset", .cells = {}, .is_optional = true};
   for (const auto& [source, part] : stored.parts) {
     connectors.cells.push_back(source.first);
     names.cells.push_back(source.second);
