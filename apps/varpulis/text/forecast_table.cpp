@@ -36,8 +36,8 @@ std::string forecast_table(const engine::Statistics& statistics) {
                                  {.heading = "known outcomes", .cells = {}, .is_number = true},
                                  {.heading = "completed", .cells = {}, .is_number = true},
                                  {.heading = "Brier score", .cells = {}, .is_number = true},
-                                 {.heading = "of the base rate", .cells = {}, .is_number = true},
-                                 {.heading = "in the interval", .cells = {}, .is_number = true}};
+                                 {.heading = "base rate score", .cells = {}, .is_number = true},
+                                 {.heading = "interval coverage", .cells = {}, .is_number = true}};
   for (const engine::StreamStatistics& stream : statistics.streams) {
     if (!stream.forecasts) continue;
     const Calibration& own = *stream.forecasts;
@@ -59,13 +59,16 @@ std::string forecast_report(const engine::Statistics& statistics) {
     const Calibration& own = *stream.forecasts;
     if (!out.empty()) out += '\n';
     if (own.forecasts() == 0) {
-      out += fmt::format("{}: no forecast whose outcome is known yet\n", stream.name);
+      out += fmt::format("{}: no forecasts with a known outcome yet\n", stream.name);
       continue;
     }
-    out += fmt::format("{}: {} forecasts whose outcome is known, {} of them completed\n", stream.name, grouped(own.forecasts()), percent(own.base_rate()));
-    out += fmt::format("  Brier score        {} (0 is best; {} for always saying the base rate)\n", fraction(own.brier_score()), fraction(own.base_rate_score()));
+    out += fmt::format("{}: {} forecasts with a known outcome, {} of them completed\n", stream.name,
+                       grouped(own.forecasts()), percent(own.base_rate()));
+    out += fmt::format("  Brier score        {} (0 is best; always predicting the base rate scores {})\n",
+                       fraction(own.brier_score()), fraction(own.base_rate_score()));
     out += fmt::format("  calibration error  {}\n", percent(own.calibration_error()));
-    out += own.coverage() ? fmt::format("  in the interval    {} of outcomes\n\n", percent(*own.coverage())) : "  no intervals were asked for\n\n";
+    out += own.coverage() ? fmt::format("  interval coverage  {} of outcomes\n\n", percent(*own.coverage()))
+                          : "  no intervals were requested\n\n";
     out += reliability(own);
   }
   return out;

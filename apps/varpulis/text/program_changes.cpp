@@ -10,10 +10,10 @@ using Fate = plan::StreamChange::Fate;
 std::string_view in_words(Fate fate) {
   switch (fate) {
     case Fate::unchanged: return "unchanged";
-    case Fate::goes_on: return "changed; goes on with its state";
-    case Fate::begins_anew: return "begins anew";
+    case Fate::goes_on: return "changed; state preserved";
+    case Fate::begins_anew: return "state reset";
     case Fate::is_new: return "new";
-    case Fate::is_gone: return "gone, with its state";
+    case Fate::is_gone: return "removed; state discarded";
   }
   return "";
 }

@@ -18,7 +18,7 @@ struct Promise {
     return {.can_lack = can_lack || other.can_lack, .can_repeat = can_repeat || other.can_repeat};
   }
   [[nodiscard]] std::string_view text() const {
-    if (can_lack) return can_repeat ? "may be missing or come twice" : "at most once";
+    if (can_lack) return can_repeat ? "best effort" : "at most once";
     return can_repeat ? "at least once" : "exactly once";
   }
 };
@@ -92,17 +92,19 @@ std::string promises_text(const plan::Plan& plan, const catalog::Catalog& catalo
       not_kept.cells.emplace_back((promise_of(recurrence, false) + promise_of(delivery, !is_written_again)).text());
     }
   }
-  std::string text = "\nresults of a program that is killed and started again with its --state-dir\n" +
+  std::string text = "\ndelivery guarantees after a crash and a restart with the same --state-dir\n" +
                      text_table({std::move(from), std::move(to), std::move(kept), std::move(not_kept)}, 2);
   if (events_repeat)
-    text += "  Messages can come twice: `.distinct(id, within: ...)`, for as long as an outage may last, drops repetitions of an `id` that they carry.\n";
-  for (const auto& [sink, id] : row_ids) {
     text +=
-        id.empty()
-            ? fmt::format(
-                  "  Rows that {} gets twice are equal; with --provenance those of matches have an id in `_match`.\n",
-                  sink)
-            : fmt::format("  Rows that {} gets twice have the same {}.\n", sink, id);
+        "  Messages can be redelivered. Deduplicate them by an `id` field with `.distinct(id, within: ...)`, using a "
+        "period that covers the "
+        "longest outage.\n";
+  for (const auto& [sink, id] : row_ids) {
+    text += id.empty() ? fmt::format(
+                             "  Duplicate rows sent to {} are identical; with --provenance, rows from matches have an "
+                             "id in `_match`.\n",
+                             sink)
+                       : fmt::format("  Duplicate rows sent to {} have the same {}.\n", sink, id);
   }
   return text;
 }

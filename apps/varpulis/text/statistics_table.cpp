@@ -26,14 +26,14 @@ const std::vector<Column>& columns() {
       {"rows out", true, [](const Stream& stream) { return grouped(stream.rows_out); }},
       {"outputs", true, [](const Stream& stream) { return grouped(stream.outputs); }},
       {"keys", true, [](const Stream& stream) { return unless_zero(stream.state.keys); }},
-      {"rows kept", true, [](const Stream& stream) { return unless_zero(stream.state.rows); }},
-      {"most kept", true, [](const Stream& stream) { return unless_zero(stream.state.most_rows); }},
+      {"state rows", true, [](const Stream& stream) { return unless_zero(stream.state.rows); }},
+      {"peak rows", true, [](const Stream& stream) { return unless_zero(stream.state.most_rows); }},
       {"state", true,
        [](const Stream& stream) {
          return stream.state.bytes == 0 ? std::string() : report::bytes_text(stream.state.bytes);
        }},
       {"time", false, [](const Stream& stream) { return stream.time ? format_time(*stream.time) : std::string(); }},
-      {"held back by", false, [](const Stream& stream) { return stream.held_back_by; }},
+      {"time blocked by", false, [](const Stream& stream) { return stream.held_back_by; }},
   };
   return table;
 }

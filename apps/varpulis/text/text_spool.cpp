@@ -24,7 +24,7 @@ Result<void> TextSpool::read(const std::function<void(std::string_view)>& take) 
   if (failed_)
     return Error(
         ErrorCode::io,
-        "the temporary file that collects outputs cannot be written: free some space in TMPDIR, or use --json or -q");
+        "cannot write the temporary file that buffers outputs. Hint: free some space in TMPDIR, or use --json or -q");
   take(memory_);
   return {};
 }
