@@ -11,36 +11,44 @@ namespace varpulis::app {
 namespace {
 
 Error left_out(std::string_view what) {
-  return {ErrorCode::unsupported, fmt::format("this program was built without {}: `./dev build --release` makes the whole one", what)};
+  return {ErrorCode::unsupported,
+          fmt::format("this executable was built without {}. Hint: create a full build with `./dev build --release`",
+                      what)};
 }
 
 Command not_in_this_build(std::string_view name, std::string_view summary) {
   return {.name = name, .summary = summary, .run = [](const Invocation&, Session& session) {
-            return fail(session, left_out("a network"));
+            return fail(session, left_out("network support"));
           }};
 }
 
 }  // namespace
 
-Command server_command() { return not_in_this_build("server", "Run programs as a service; not in this build"); }
-Command coordinator_command() { return not_in_this_build("coordinator", "Run a cluster; not in this build"); }
-Command cluster_command() { return not_in_this_build("cluster", "Operate a cluster; not in this build"); }
-Command backup_command() { return not_in_this_build("backup", "Save what a server keeps; not in this build"); }
-Command restore_command() { return not_in_this_build("restore", "Bring it back; not in this build"); }
+Command server_command() {
+  return not_in_this_build("server", "Run programs as a service (not available in this build)");
+}
+Command coordinator_command() {
+  return not_in_this_build("coordinator", "Run a cluster coordinator (not available in this build)");
+}
+Command cluster_command() { return not_in_this_build("cluster", "Manage a cluster (not available in this build)"); }
+Command backup_command() { return not_in_this_build("backup", "Back up a server (not available in this build)"); }
+Command restore_command() { return not_in_this_build("restore", "Restore a backup (not available in this build)"); }
 std::optional<int> run_snapshot_process(std::span<const std::string> /*arguments*/, Session& /*session*/) {
   return std::nullopt;
 }
-int run_trial(Session& session) { return fail(session, left_out("a network")); }
+int run_trial(Session& session) { return fail(session, left_out("network support")); }
 
 Result<int> serve_mcp_by_http(const Invocation& /*invocation*/, Session& session, mcp::McpServer& /*server*/) {
-  return fail(session, left_out("a network"));
+  return fail(session, left_out("network support"));
 }
 
-Result<std::string> routes_reference() { return left_out("a network"); }
-Result<std::string> openapi_reference() { return left_out("a network"); }
+Result<std::string> routes_reference() { return left_out("network support"); }
+Result<std::string> openapi_reference() { return left_out("network support"); }
 
-Result<void> MetricsServer::check_address(std::string_view /*address*/) { return left_out("a network"); }
-Result<std::unique_ptr<MetricsServer>> MetricsServer::open(std::string_view /*address*/) { return left_out("a network"); }
+Result<void> MetricsServer::check_address(std::string_view /*address*/) { return left_out("network support"); }
+Result<std::unique_ptr<MetricsServer>> MetricsServer::open(std::string_view /*address*/) {
+  return left_out("network support");
+}
 
 Result<MasterKey> read_master_key(std::string_view /*digits*/) { return left_out("encryption"); }
 Result<std::string> make_master_key() { return left_out("encryption"); }
