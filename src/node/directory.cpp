@@ -17,9 +17,10 @@ Result<std::optional<data::Map>> read_form(const std::string& folder, const std:
   Result<data::Map> object = codec::read_answer(*text);
   if (!object || number_member(*object, "form") < 1)
     return Error(ErrorCode::invalid_argument,
-                 fmt::format("{} is damaged: remove its folder, and let the machine join anew", path));
+                 fmt::format("{} is corrupt. Hint: remove its directory and join the node to the cluster again", path));
   if (number_member(*object, "form") > form_max)
-    return Error(ErrorCode::invalid_argument, fmt::format("{} was written by a later release: install that one", path));
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("{} was written by a newer version of Varpulis. Hint: upgrade this node", path));
   return std::optional(std::move(*object));
 }
 
@@ -28,14 +29,16 @@ Result<void> make_private_folder(const std::string& folder) {
   std::filesystem::create_directories(folder, error);
   if (!error) std::filesystem::permissions(folder, std::filesystem::perms::owner_all, error);
   if (!error) return {};
-  return Error(ErrorCode::io,
-               fmt::format("cannot make the folder {}: {}: choose another one", folder, error.message()));
+  return Error(ErrorCode::io, fmt::format("cannot create the directory {}: {}. Hint: choose a writable location",
+                                          folder, error.message()));
 }
 
 Result<void> make_empty_folder(const std::string& folder) {
   std::error_code error;
   std::filesystem::remove_all(folder, error);
-  if (error) return Error(ErrorCode::io, fmt::format("cannot make the folder {}: {}", folder, error.message()));
+  if (error)
+    return Error(ErrorCode::io, fmt::format("cannot recreate the directory {}: {}. Hint: check its permissions", folder,
+                                            error.message()));
   return make_private_folder(folder);
 }
 

@@ -46,7 +46,7 @@ std::string EngineProcess::start() {
   child_ = std::move(child);
   if (!error) return {};
   next_start_ = started_at_ + restart_pause_max;
-  return fmt::format("{} cannot be started: {}", options_.name, error.message());
+  return fmt::format("cannot start {}: {}", options_.name, error.message());
 }
 
 std::string EngineProcess::notice_end() {
@@ -59,9 +59,10 @@ std::string EngineProcess::notice_end() {
                ? 0
                : std::clamp(2 * pause_, restart_pause_min, restart_pause_max);
   next_start_ = now + pause_;
-  if (status->termination != 0) return fmt::format("{} was ended by signal {}", options_.name, status->termination);
+  if (status->termination != 0)
+    return fmt::format("{} was terminated by signal {}", options_.name, status->termination);
   const std::string words = options_.last_words ? options_.last_words() : std::string();
-  return fmt::format("{} has ended with {}{}{}", options_.name, exit_code_, words.empty() ? "" : ": ", words);
+  return fmt::format("{} exited with code {}{}{}", options_.name, exit_code_, words.empty() ? "" : ": ", words);
 }
 
 std::string EngineProcess::look_after() {

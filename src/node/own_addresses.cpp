@@ -47,10 +47,10 @@ Result<std::uint16_t> free_engine_ports(const std::string& bind, unsigned port) 
     while (free < engine_ports && can_bind(bind, first + free)) ++free;
     if (free == engine_ports) return static_cast<std::uint16_t>(first);
   }
-  return Error(
-      ErrorCode::unavailable,
-      fmt::format("there are no four free ports at {} above {}: check --bind, or name the first by --engine-port", bind,
-                  port));
+  return Error(ErrorCode::unavailable,
+               fmt::format("cannot find four free ports on {} above {} for etcd and nats-server. Hint: check --bind, "
+                           "or set the first port with --engine-port",
+                           bind, port));
 }
 
 std::string with_port(const std::string& host, unsigned port) {

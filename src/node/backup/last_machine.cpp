@@ -28,8 +28,9 @@ Result<void> copy_engine_data(const std::filesystem::path& from, const std::file
   std::filesystem::create_directories(to, error);
   if (!error) std::filesystem::copy(from, to, std::filesystem::copy_options::recursive, error);
   if (!error) return {};
-  return Error(ErrorCode::io, fmt::format("{} cannot be copied to {} (TMPDIR names another place): {}", from.string(),
-                                          to.string(), error.message()));
+  return Error(ErrorCode::io,
+               fmt::format("cannot copy {} to {}: {}. Hint: set TMPDIR to use a different temporary directory",
+                           from.string(), to.string(), error.message()));
 }
 
 }  // namespace
@@ -41,9 +42,9 @@ Result<cluster::OfferedCopy> LastMachine::open() {
     if (os::exists(each + "/etcd/member")) source_ = each;
   }
   if (source_.empty())
-    return Error(
-        ErrorCode::not_found,
-        fmt::format("--from: {} has no data of etcd: name the --state-dir of one of several coordinators", folder));
+    return Error(ErrorCode::not_found, fmt::format("--from: {} contains no etcd data. Hint: pass the --state-dir of a "
+                                                   "coordinator from a multi-coordinator cluster",
+                                                   folder));
   const auto chance = static_cast<std::uint8_t>(std::stoul(random_digits(1), nullptr, 16));
   VARPULIS_TRY(ports_, free_engine_ports(lone_host, lone_ports_first + lone_ports_step * chance));
   VARPULIS_CHECK(start_etcd());
@@ -69,7 +70,8 @@ Result<void> LastMachine::start_etcd() {
   const std::string program = find_engine("etcd", context_.etcd_program);
   if (program.empty())
     return Error(ErrorCode::not_found,
-                 "--from needs etcd: install the package varpulis-cluster, or set VARPULIS_ETCD_SERVER");
+                 "--from requires the etcd executable, which was not found. Hint: install the package "
+                 "varpulis-cluster, or set VARPULIS_ETCD_SERVER");
   const std::string& folder = scratch_;
   VARPULIS_CHECK(copy_engine_data(source_ + "/etcd", folder + "/etcd"));
   VARPULIS_CHECK(certify_for_etcd(folder, {.issuing = Secret(random_digits(32))}, lone_host, 24 * ns_per_hour));
@@ -99,7 +101,11 @@ Result<cluster::ClusterCopy> LastMachine::read_copy() {
                cluster::open_etcd_store(*keys_, threads_, {.process = random_digits(16), .goes_on = [this] {
                                                              return !context_.interrupted;
                                                            }}));
-  if (opened.term == 1) return Error(ErrorCode::not_found, fmt::format("the etcd in {} has no directory", source_));
+  if (opened.term == 1)
+    return Error(ErrorCode::not_found,
+                 fmt::format("the etcd data in {} contains no cluster metadata. Hint: set --from to the "
+                             "state directory of another coordinator",
+                             source_));
   VARPULIS_TRY(const tenancy::Contents contents, opened.store->read());
   cluster::ClusterCopy copy{.taken_at = threads_.date(),
                             .rows = cluster::rows_of(cluster::changes_that_make(contents))};
@@ -113,8 +119,9 @@ Result<cluster::ClusterCopy> LastMachine::read_copy() {
     const auto name =
         std::ranges::find_if(names, [&model](const std::string& each) { return each.ends_with(model->hash); });
     if (name == names.end())
-      return Error(ErrorCode::not_found,
-                   fmt::format("the etcd in {} lacks the file of the model {}", source_, one_line(model->name)));
+      return Error(ErrorCode::not_found, fmt::format("the etcd data in {} lacks the file of model {}. Hint: set --from "
+                                                     "to the state directory of another coordinator",
+                                                     source_, one_line(model->name)));
     VARPULIS_TRY(copy.models[model->id], read_object(*shelf, *name));
   }
   return copy;
@@ -127,15 +134,18 @@ Result<void> LastMachine::start_nats(cluster::StorageAccess& access) {
   };
   std::vector kinds{cluster::JetStream::journals};
   if (!os::exists(messages_of(source_ + "/nats", kinds.front())))
-    return Error(ErrorCode::not_found,
-                 fmt::format("{}/nats has no journals: take the folder of another coordinator", source_));
+    return Error(
+        ErrorCode::not_found,
+        fmt::format("{}/nats contains no journals. Hint: set --from to the state directory of another coordinator",
+                    source_));
   if (os::exists(messages_of(source_ + "/nats", cluster::JetStream::checkpoints))) {
     kinds.push_back(cluster::JetStream::checkpoints);
     access.checkpoints = cluster::jetstream_place;
   }
   if (access.checkpoints.empty())
-    return Error(ErrorCode::invalid_argument,
-                 "the checkpoints are not in this folder: say by --checkpoint-store where the cluster had them");
+    return Error(
+        ErrorCode::invalid_argument,
+        "the --from directory contains no checkpoints. Hint: pass the --checkpoint-store that the cluster used");
   // Only the messages: a server alone refuses a stream that has replicas, and takes them into a new one of the same name.
   for (const cluster::JetStream::Kind& kind : kinds)
     VARPULIS_CHECK(copy_engine_data(messages_of(source_ + "/nats", kind), messages_of(folder, kind)));

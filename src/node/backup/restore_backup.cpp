@@ -1,3 +1,4 @@
+#include "base/display_width.h"
 #include "cluster/backup/cluster_archive.h"
 #include "cluster/backup/restoration.h"
 #include "cluster/releases.h"
@@ -13,9 +14,12 @@ Result<transfer::ArchiveContents> index_of(const transfer::ArchiveInput& archive
   transfer::ArchiveContents index;
   const Result<void> read = transfer::read_archive(archive, std::bind_front(&transfer::ArchiveContents::add, &index));
   if (cluster::is_later_release(index.head.release, release))
-    return Error(ErrorCode::version_mismatch, "the backup was made by a later release: install that one");
+    return Error(
+        ErrorCode::version_mismatch,
+        fmt::format("the backup was created by a newer version of Varpulis. Hint: upgrade to version {} or later",
+                    one_line(index.head.release)));
   if (read) return index;
-  return Error(read.error().code(), read.error().message() + "; nothing is restored");
+  return Error(read.error().code(), read.error().message() + "; nothing was restored");
 }
 
 Result<void> write_states(const cluster::RestorePlan& plan, const transfer::ArchiveInput& archive,
@@ -41,14 +45,15 @@ Result<void> write_states(const cluster::RestorePlan& plan, const transfer::Arch
   VARPULIS_CHECK(transfer::read_archive(archive, take));
   if (complete == plan.states.size()) return {};
   return Error(ErrorCode::invalid_data,
-               fmt::format("only {} of the {} states in the backup are complete", complete, plan.states.size()));
+               fmt::format("only {} of the {} pipeline states in the backup are complete (use a different backup)",
+                           complete, plan.states.size()));
 }
 
 std::vector<std::string> omitted_files(const transfer::ArchiveContents& index, const tenancy::Contents& restored) {
   std::vector<std::string> notes;
   for (const transfer::ArchiveContents::File& file : index.files) {
     if (file.model.empty() && (file.tenant.empty() || restored.tenants.find(file.tenant)))
-      notes.push_back(fmt::format("the {} {} is omitted", file.tenant.empty() ? "audit log" : "file", file.path));
+      notes.push_back(fmt::format("the {} {} was not restored", file.tenant.empty() ? "audit log" : "file", file.path));
   }
   return notes;
 }
@@ -60,8 +65,8 @@ Error give_up_restore(const cluster::RestorePlan& plan, StateAccess& access, con
     return cluster::Takeover(access.storage(), each.second, tombstone, [] { return true; }).retire().ok();
   });
   return {cause.code(),
-          fmt::format("{}; nothing is restored{}", cause.message(),
-                      are_removed ? "" : ", and the states that were written keep their room in JetStream")};
+          fmt::format("{}; nothing was restored{}", cause.message(),
+                      are_removed ? "" : ", but the pipeline state already written still occupies space in JetStream")};
 }
 
 Result<void> check_confirmed(const std::vector<tenancy::Change>& changes, bool is_confirmed) {
@@ -75,8 +80,9 @@ Result<void> check_confirmed(const std::vector<tenancy::Change>& changes, bool i
   // A new cluster has its own tenant.
   if (is_confirmed || (replaced == 0 && tenants <= 1)) return {};
   return Error(ErrorCode::invalid_argument,
-               fmt::format("it would replace {} tenant{} and {} pipeline{}, with all that they have taken in since the "
-                           "backup: --yes does that",
+               fmt::format("the restore would replace {} tenant{} and {} pipeline{}, discarding all data they have "
+                           "received since the backup. "
+                           "Hint: pass --yes to confirm",
                            tenants, tenants == 1 ? "" : "s", replaced, replaced == 1 ? "" : "s"));
 }
 
@@ -87,11 +93,14 @@ Result<void> hand_in(api_client::Client& server, const cluster::RestorePlan& pla
     return give_up_restore(plan, access, taken.error());
   const Result<cluster::OfferedCopy> after = fetch_copy(server, false);
   if (!after)
-    return Error(ErrorCode::unavailable, fmt::format("it {} restored, and the cluster does not answer since: {}",
-                                                     taken ? "is" : "may have been", after.error().message()));
+    return Error(
+        ErrorCode::unavailable,
+        fmt::format("the backup {} restored, but the cluster has not responded since: {}. Hint: check `varpulis "
+                    "cluster status`",
+                    taken ? "is" : "may have been", after.error().message()));
   VARPULIS_TRY(const tenancy::Contents now, cluster::contents_in(after->copy));
   if (taken || now.next_program >= plan.restoration.first_number) return {};
-  return Error(ErrorCode::unavailable, taken.error().message() + ": try again");
+  return Error(ErrorCode::unavailable, taken.error().message() + ". Hint: retry the restore");
 }
 
 }  // namespace

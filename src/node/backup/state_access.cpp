@@ -10,9 +10,10 @@ Result<cluster::OfferedCopy> fetch_copy(api_client::Client& server, bool with_mo
     const auto bytes = server.fetch(with_models ? "/api/v1/cluster/backup" : "/api/v1/cluster/backup?models=false");
     if (bytes) return cluster::wire_value<cluster::OfferedCopy>(*bytes);
     if (bytes.error().code() == ErrorCode::not_found)
-      return Error(ErrorCode::not_found,
-                   fmt::format("{} is a single server, for which there are `varpulis backup` and `varpulis restore`",
-                               server.url()));
+      return Error(
+          ErrorCode::not_found,
+          fmt::format("{} is a standalone server, not a cluster. Hint: use `varpulis backup` or `varpulis restore`",
+                      server.url()));
     const bool may_pass =
         bytes.error().code() == ErrorCode::unavailable || bytes.rejection().status == api_client::status_not_leader;
     if (!may_pass || attempt == copy_fetches_max || !server.wait_for_retry()) return bytes.error();
@@ -23,7 +24,8 @@ Result<void> StateAccess::open(const cluster::OfferedCopy& offer, const std::str
   constexpr std::int64_t state_access_patience = 30 * ns_per_s;
   if (!offer.storage)
     return Error(ErrorCode::invalid_argument,
-                 "the backup has states, and this cluster has no place for them: start its coordinators with "
+                 "the backup contains pipeline state, but this cluster has no checkpoint store. Hint: start the "
+                 "coordinators with "
                  "--checkpoint-store, or use `varpulis restore`");
   VARPULIS_CHECK(check_store(*offer.storage, offer.copy.cluster, context_.open_store,
                              [this] { return context_.interrupted.load(); }));
@@ -35,11 +37,11 @@ Result<void> StateAccess::open(const cluster::OfferedCopy& offer, const std::str
         threads_.awaited<cluster::JetStream::Measures>([this](const auto& done) { storage_->stream().measure(done); });
     if (measures) return {};
     if (threads_.now() >= end || context_.interrupted)
-      return Error(
-          ErrorCode::unavailable,
-          fmt::format("JetStream does not work from here ({}): look at `varpulis cluster status`, and run this "
-                      "on a machine of the cluster, with a coordinator as --server",
-                      measures.error().message()));
+      return Error(ErrorCode::unavailable,
+                   fmt::format("cannot access JetStream from this host: {}. Hint: check `varpulis cluster status`, and "
+                               "run this command on a cluster node "
+                               "with a coordinator as --server",
+                               measures.error().message()));
   }
 }
 

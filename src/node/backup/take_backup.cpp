@@ -38,9 +38,9 @@ Result<tenancy::Contents> back_up_cluster(const BackupContext& context, api_clie
                                           journal::ObjectStore& store) {
   VARPULIS_TRY(const std::string existing, find_cluster_backup(store));
   if (!existing.empty())
-    return Error(
-        ErrorCode::already_exists,
-        fmt::format("there is a backup already ({}): name a new folder for each one", store.place_of(existing)));
+    return Error(ErrorCode::already_exists,
+                 fmt::format("a backup already exists at {}. Hint: use a new directory for each backup",
+                             store.place_of(existing)));
   LastMachine last(context);
   StateAccess access(context);
   for (int attempt = 1;; ++attempt) {
@@ -58,7 +58,7 @@ Result<tenancy::Contents> back_up_cluster(const BackupContext& context, api_clie
       if (pieces) return pieces;
       const std::string name = one_line(saved.program_of(placement)->name);
       return Error(pieces.error().code(),
-                   fmt::format("the state of {} cannot be copied: {}", name, pieces.error().message()));
+                   fmt::format("cannot back up the state of pipeline {}: {}", name, pieces.error().message()));
     };
     VARPULIS_TRY(const auto archive, cluster::archive_of(offer.copy, context.release, read));
     bool has_changed = false;
@@ -68,7 +68,8 @@ Result<tenancy::Contents> back_up_cluster(const BackupContext& context, api_clie
       VARPULIS_TRY(has_changed, has_changed_since(saved, coordinator));
       if (!has_changed) return bytes;
       return Error(ErrorCode::unavailable,
-                   "pipelines were changed or removed during each of several attempts: try again when it is quieter");
+                   "the backup failed because pipelines were changed or removed during every attempt. Hint: retry when "
+                   "no deployments are in progress");
     });
     if (written) return saved;
     if (!has_changed || attempt == backup_attempts_max) return written.error();

@@ -14,7 +14,10 @@ namespace {
 constexpr std::uint64_t audit_place_format = 1;
 
 Result<void> audit_file_error(const std::string& folder, const std::error_code& error) {
-  if (error) return Error(ErrorCode::io, fmt::format("cannot use the files of {}: {}", folder, error.message()));
+  if (error)
+    return Error(ErrorCode::io,
+                 fmt::format("cannot access the audit log files in {}: {}. Hint: check permissions and free disk space",
+                             folder, error.message()));
   return {};
 }
 
@@ -51,7 +54,9 @@ Result<void> AuditReplica::return_to(const std::string& line) {
   std::string newest;
   words >> format >> place.log >> place.number >> newest >> bytes;
   if (format > audit_place_format)
-    return Error(ErrorCode::unsupported, fmt::format("{}/place is of a later release: use that one", folder_));
+    return Error(
+        ErrorCode::unsupported,
+        fmt::format("{}/place was written by a newer version of Varpulis. Hint: upgrade this coordinator", folder_));
   std::error_code error;
   const std::string path = fmt::format("{}/{}", folder_, newest);
   // Files that are not as it says belong to no log, and are replaced.
@@ -86,7 +91,10 @@ Result<void> AuditReplica::write(const std::vector<std::string>& records, const 
   for (const std::string& record : records) {
     for (const std::string_view line : split_at(record, '\n')) {
       std::optional<tenancy::AuditEntry> entry = tenancy::audit_entry_of(line);
-      if (!entry) return Error(ErrorCode::invalid_data, "an entry of the audit log in etcd is damaged");
+      if (!entry)
+        return Error(ErrorCode::invalid_data,
+                     "an audit log entry in etcd is corrupt. Hint: if the error persists, restore a backup "
+                     "into a new cluster");
       entries.push_back(std::move(*entry));
     }
   }

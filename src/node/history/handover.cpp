@@ -16,7 +16,7 @@ constexpr std::int64_t offer_patience = 10 * ns_per_s, reply_patience = 30 * ns_
 constexpr std::int64_t filling_patience = 10 * ns_per_minute;  // for the first piece, before which all files are copied
 constexpr std::int64_t letter_interval = 60 * ns_per_ms;       // twice for each piece: 4 MB a second at most
 
-Error broken_off() { return {ErrorCode::not_found, "the other coordinator has broken off"}; }
+Error broken_off() { return {ErrorCode::not_found, "the peer coordinator aborted the transfer"}; }
 
 }  // namespace
 
@@ -85,7 +85,9 @@ Result<void> Handover::receive(Letter letter, const std::string& folder) {
       name = letter.file;
       size = 0;
       if (name.find('/') != std::string::npos)
-        return Error(ErrorCode::invalid_data, "a file of the copy has no plain name");
+        return Error(ErrorCode::invalid_data,
+                     "the copy from the peer coordinator has an invalid file name that contains `/`. Hint: report this "
+                     "as a bug");
       VARPULIS_TRY(file, disk->create(fmt::format("{}/{}", folder, name)));
     }
     VARPULIS_TRY(const std::string piece, unpacked_from_etcd(letter.piece));

@@ -68,8 +68,9 @@ Result<void> HistoryTerm::open(const ModelShelf::PathOf& path_of) {
   VARPULIS_CHECK(alert_writer_.append({}));
   VARPULIS_TRY(const std::vector<std::string> missing, models_.fetch(directory_, path_of));
   for (const std::string& name : missing)
-    history_.options_.tell(true,
-                           fmt::format("the file of the model {} is neither here nor in etcd: upload it again", name));
+    history_.options_.tell(
+        true,
+        fmt::format("the file of model {} is missing both locally and in etcd. Hint: upload the model again", name));
   return {};
 }
 
@@ -89,8 +90,9 @@ Result<void> HistoryTerm::add(const alerts::AlertChange& change) {
   const auto time_for = [](std::int64_t bytes) { return bytes * ns_per_s / alert_bytes_per_s; };
   const std::int64_t now = history_.scheduler_.now();
   if (const MutexLock lock(mutex_); !change.additions.empty() && alerts_paid_at_ > now + time_for(alert_burst_bytes)) {
-    return Error(ErrorCode::unavailable, fmt::format("several coordinators take {} MB of compressed alerts a second",
-                                                     alert_bytes_per_s >> 20U));
+    return Error(ErrorCode::unavailable,
+                 fmt::format("the alert rate exceeds the replication limit of {} MB of compressed alerts per second",
+                             alert_bytes_per_s >> 20U));
   }
   VARPULIS_TRY(const std::size_t bytes, alert_writer_.append(alerts::AlertFile::record_of(change)));
   history_.alert_mirror_.wake();
@@ -110,7 +112,7 @@ void HistoryTerm::look_after() {
   work_.add([this] {
     const Result<void> swept = models_.sweep(directory_, [this] { return add(std::vector<tenancy::AuditEntry>()); });
     if (!swept && goes_on_())
-      history_.options_.tell(true, "the files of removed models are still in etcd: " + swept.error().message());
+      history_.options_.tell(true, "cannot delete the files of removed models from etcd: " + swept.error().message());
   });
 }
 

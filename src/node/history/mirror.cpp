@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::int64_t mirror_interval = ns_per_s;
 constexpr std::string_view lacks_copy =
-    "it has missed more than etcd keeps, and waits for a copy from another coordinator";
+    "etcd no longer retains the missing entries; waiting for a full copy from another coordinator";
 
 }  // namespace
 
@@ -37,7 +37,7 @@ void Mirror::stop() {
 
 std::string Mirror::trouble() const {
   const MutexLock lock(mutex_);
-  return trouble_.empty() ? "" : fmt::format("its copy of {} is not up to date: {}", subject_.title, trouble_);
+  return trouble_.empty() ? "" : fmt::format("the local replica of {} is out of date: {}", subject_.title, trouble_);
 }
 
 void Mirror::set_trouble(std::string trouble) {
@@ -108,7 +108,7 @@ Result<Mirror::Standing> Mirror::follow(SharedLog::Head head) {
     VARPULIS_CHECK(replica_.apply({}, {.log = standing.head.log}));
   }
   const auto take = [&](const std::vector<std::string>& records, std::uint64_t number) -> Result<void> {
-    if (follower_.is_stopped()) return Error(ErrorCode::unavailable, "this coordinator stops");
+    if (follower_.is_stopped()) return Error(ErrorCode::unavailable, "this coordinator is shutting down");
     standing.number = number;
     return replica_.apply(records, {.log = standing.head.log, .number = number});
   };
@@ -122,7 +122,7 @@ Result<void> Mirror::adopt(SharedLog::Head& head, std::uint64_t number) {
   // In this order: a log that no replica belongs to could not be copied.
   VARPULIS_CHECK(replica_.apply({}, {.log = head.log, .number = number}));
   VARPULIS_TRY(const std::optional<std::int64_t> revision, log_.write(head));
-  if (!revision) return Error(ErrorCode::unavailable, "another coordinator has written to etcd meanwhile");
+  if (!revision) return Error(ErrorCode::unavailable, "another coordinator wrote to etcd concurrently");
   head.revision = *revision;
   return {};
 }
@@ -135,8 +135,9 @@ Result<void> Mirror::install(const SharedLog::Head& head, const std::string& fre
   VARPULIS_CHECK(make_empty_folder(old));
   VARPULIS_CHECK(replica_.exchange(fresh, old));
   if (!is_kept) return make_empty_folder(old);
-  options_.tell(true, fmt::format("this coordinator's files of {} are not those of the cluster: they are in {} now",
-                                  subject_.title, old));
+  options_.tell(true,
+                fmt::format("this coordinator's replica of {} diverged from the cluster's; its files were moved to {}",
+                            subject_.title, old));
   return {};
 }
 
@@ -156,7 +157,7 @@ Result<void> Mirror::fetch_copy() {
   const MutexLock lock(replica_mutex_);
   VARPULIS_TRY(const SharedLog::Head head, log_.head());
   VARPULIS_CHECK(install(head, fresh));
-  options_.tell(false, fmt::format("this coordinator has got a copy of {}", subject_.title));
+  options_.tell(false, fmt::format("this coordinator received a full copy of {}", subject_.title));
   wake();
   return {};
 }
@@ -172,9 +173,12 @@ Result<void> Mirror::give_up() {
     if (adopted) break;
     if (left == 0) return adopted;
   }
-  options_.tell(true, fmt::format("no coordinator has offered a copy of {}: the cluster goes on with that of this one, "
-                                  "which has a gap. A coordinator that comes back with more keeps its files",
-                                  subject_.title));
+  options_.tell(
+      true,
+      fmt::format(
+          "no coordinator offered a copy of {}, so the cluster continues with this coordinator's replica, which has a "
+          "gap. A coordinator that returns with more entries retains its files",
+          subject_.title));
   return {};
 }
 
@@ -210,7 +214,8 @@ void Mirror::keep_giving() {
     Result<bool> given = giver.give(*letter, folder, fill);
     if (const Result<void> emptied = make_empty_folder(folder); given && !emptied) given = emptied.error();
     if (!given && !follower_.is_stopped())
-      options_.tell(true, fmt::format("a copy of {} was not handed over: {}", subject_.title, given.error().message()));
+      options_.tell(true, fmt::format("cannot transfer a copy of {} to another coordinator: {}", subject_.title,
+                                      given.error().message()));
   }
 }
 
@@ -223,10 +228,10 @@ Result<void> Mirror::found() {
 Result<void> Mirror::catch_up() {
   constexpr std::int64_t patience = 5 * ns_per_s;  // callers have better things to do than to wait for a long way
   const Result<Standing> standing = busy_since_ < scheduler_.now() - patience
-                                        ? Error(ErrorCode::unavailable, "it reads what it has missed")
+                                        ? Error(ErrorCode::unavailable, "still catching up on missed entries")
                                         : follow();
   if (standing && !standing->needs_copy) return {};
-  return Error(ErrorCode::unavailable, fmt::format("this coordinator's copy of {} is not up to date: {}",
+  return Error(ErrorCode::unavailable, fmt::format("this coordinator's replica of {} is out of date: {}",
                                                    subject_.title, standing ? lacks_copy : standing.error().message()));
 }
 

@@ -84,7 +84,7 @@ class Mirror {
 
   Mutex replica_mutex_;
   mutable Mutex mutex_;
-  std::string trouble_ VARPULIS_GUARDED_BY(mutex_) = "it has not been compared with etcd yet";
+  std::string trouble_ VARPULIS_GUARDED_BY(mutex_) = "not yet synchronized with etcd";
   BackgroundThread follower_{scheduler_}, giver_{scheduler_};
 };
 

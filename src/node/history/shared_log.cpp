@@ -85,9 +85,9 @@ Result<SharedLog::Head> SharedLog::head() {
   if (row.revision == 0) return Head();
   VARPULIS_TRY(Head found, cluster::wire_value<Head>(row.value));
   if (found.form > format) {
-    return Error(ErrorCode::unsupported,
-                 fmt::format("{} in etcd has format {}, and this release knows {}: use a later one", prefix_,
-                             found.form, format));
+    return Error(ErrorCode::unsupported, fmt::format("{} in etcd has format version {}, but this coordinator supports "
+                                                     "only up to {}. Hint: upgrade this coordinator",
+                                                     prefix_, found.form, format));
   }
   found.revision = row.revision;
   return found;
@@ -177,7 +177,10 @@ Result<std::string> unpacked_from_etcd(std::string_view packed) {
   const std::uint64_t size = ::ZSTD_getFrameContentSize(packed.data(), packed.size());
   std::string bytes(size > bytes_max ? 0 : size, '\0');
   if (size > bytes_max || ::ZSTD_decompress(bytes.data(), bytes.size(), packed.data(), packed.size()) != size)
-    return Error(ErrorCode::invalid_data, "a record in etcd is damaged");
+    return Error(
+        ErrorCode::invalid_data,
+        "an alert or audit log record in etcd is corrupt. Hint: if the error persists, restore a backup into a "
+        "new cluster");
   return bytes;
 }
 
@@ -198,10 +201,13 @@ Result<void> LogWriter::append_part(const std::string& part, bool is_empty) {
   for (const std::int64_t end = scheduler_.now() + patience;; scheduler_.pause(retry_pause)) {
     const Result<bool> written = attempt(part, is_empty);
     if (written && *written) return {};
-    if (head_ && head_->term > term_) return Error(ErrorCode::unavailable, "another coordinator leads now");
+    if (head_ && head_->term > term_) return Error(ErrorCode::unavailable, "another coordinator has become the leader");
     if (!written && written.error().code() != ErrorCode::unavailable) return written.error();
-    if (!goes_on_()) return Error(ErrorCode::unavailable, "this coordinator does not lead any more");
-    if (scheduler_.now() > end) return written ? Error(ErrorCode::unavailable, "etcd is too busy") : written.error();
+    if (!goes_on_()) return Error(ErrorCode::unavailable, "this coordinator is no longer the leader");
+    if (scheduler_.now() > end)
+      return written
+                 ? Error(ErrorCode::unavailable, "a write to etcd timed out after repeated attempts. Hint: retry later")
+                 : written.error();
   }
 }
 

@@ -24,7 +24,7 @@ Result<std::vector<std::string>> SignInShelf::names_of_sessions() {
 Result<std::string> SignInShelf::sessions() {
   for (std::string tried;;) {
     VARPULIS_TRY(const std::vector<std::string> names, names_of_sessions());
-    if (names.empty()) return Error(ErrorCode::not_found, "nobody has signed in");
+    if (names.empty()) return Error(ErrorCode::not_found, "no login sessions are stored");
     Result<std::string> text = journal::read_object(objects_, names.back());
     // The last leader may just have replaced it.
     if (text || text.error().code() != ErrorCode::not_found || std::exchange(tried, names.back()) == names.back())
@@ -40,7 +40,8 @@ Result<void> SignInShelf::keep_sessions(std::string text) {
     // What stays is removed the next time.
     if (name < own) static_cast<void>(objects_.remove(name));
   }
-  if (!names.empty() && names.back() > own) return Error(ErrorCode::unavailable, "another coordinator leads now");
+  if (!names.empty() && names.back() > own)
+    return Error(ErrorCode::unavailable, "another coordinator has become the leader");
   return {};
 }
 

@@ -47,19 +47,22 @@ Result<std::optional<Seat>> choose_seat(NodeClient& client, const std::vector<Se
   const auto refused = [](std::string message) { return Error(ErrorCode::invalid_argument, std::move(message)); };
   if (name != replaced && std::ranges::find(seats, name, &Seat::name) != seats.end())
     return refused(
-        fmt::format("the cluster has a machine called {0}: give this one another --name, or, if that one is "
-                    "lost for good, say --replace {0}",
+        fmt::format("the cluster already has a node named {0}. Hint: choose a different --name or, if that node is "
+                    "permanently lost, pass "
+                    "--replace {0}",
                     name));
   const auto seat = std::ranges::find(seats, replaced, &Seat::name);
   if (seat == seats.end() && replaced.empty()) return std::optional<Seat>();
   if (seat == seats.end())
     return refused(
-        fmt::format("--replace: no machine with a coordinator is called {}: `varpulis cluster status` names "
-                    "them, and one with a worker alone needs no successor",
+        fmt::format("--replace: no coordinator node is named {}. Hint: `varpulis cluster status` lists the "
+                    "coordinators; to replace a worker-only "
+                    "node, join without --replace",
                     replaced));
   if (!seat->etcd_url.empty() && EtcdAdmin(client.etcd(), client.threads()).status(seat->etcd_url))
     return refused(
-        fmt::format("--replace: {} still runs, with its etcd at {}: stop it first", replaced, seat->etcd_url));
+        fmt::format("--replace: node {} is still running (its etcd responds at {}). Hint: stop that node first",
+                    replaced, seat->etcd_url));
   return std::optional(*seat);
 }
 
@@ -114,8 +117,9 @@ struct Enrollment {
       if (joined || joined.error().code() != ErrorCode::unavailable) return joined;
       if (std::exchange(told, joined.error().message()) != joined.error().message())
         note(
-            fmt::format("waiting for the cluster: {}. If the machines of this token are gone, `varpulis cluster token` "
-                        "on one that runs prints a newer one",
+            fmt::format("waiting for the cluster: {}. If the nodes listed in the token no longer exist, create a new "
+                        "token with `varpulis cluster "
+                        "token` on a running node",
                         told));
     }
     return {};
@@ -164,8 +168,8 @@ struct Enrollment {
     static_cast<void>(fetch_trust(client));  // the TrustAgent retries
     if (const Result<std::string> successor = successor_of(client, machine); successor && !successor->empty()) {
       note(
-          fmt::format("{} has taken the place of this machine among the coordinators: it goes on as a worker, and "
-                      "{}/coordinator can be removed",
+          fmt::format("{} has replaced this node as a coordinator. This node continues as a worker, and {}/coordinator "
+                      "can be deleted",
                       *successor, folder));
       machine.node = 0;
     }

@@ -9,7 +9,9 @@ namespace varpulis::node {
 Error start_anew(const std::string& folder) {
   const std::string program = own_program_path();
   const std::string cause = os::replace_process(program, {"cluster", "start", "--state-dir=" + folder}).message();
-  return {ErrorCode::io, fmt::format("{} cannot be started: {}", program, cause)};
+  return {ErrorCode::io,
+          fmt::format("cannot restart {}: {}. Hint: check the executable, then run `varpulis cluster start`", program,
+                      cause)};
 }
 
 MachineRun::MachineRun(MachineFile machine, Trust trust, std::string folder, const Foreground& process)
@@ -24,14 +26,14 @@ MachineRun::MachineRun(MachineFile machine, Trust trust, std::string folder, con
 
 Result<void> MachineRun::go(std::atomic<bool>* restarts, const Announce& announce) {
   constexpr std::int64_t machine_look_interval = 200 * ns_per_ms;
-  process_.log(false, fmt::format("{} runs {} at {}, with the folder {}", machine_.name,
+  process_.log(false, fmt::format("{} runs {} at {}, with state directory {}", machine_.name,
                                   coordinator_ ? fmt::format("coordinator {} and a worker", machine_.node) : "a worker",
                                   machine_.address, folder_));
   Result<void> fine;
   std::string told;
   while (fine && !process_.interrupted) {
     if (restarts != nullptr && restarts->exchange(false)) {
-      tell("all is started anew");
+      tell("restarting all processes of this node");
       stop_children();
       if (process_.interrupted) break;
       tell(start_anew(folder_).message());
@@ -60,8 +62,8 @@ Result<void> MachineRun::look_after(EngineProcess& child) {
   was_disk_full_ = was_disk_full_ || !check_disk_space(folder_);
   if (!news.empty() && !was_disk_full_ && child.exit_code() != 0 && child.restarts() == 0 &&
       process_.clock.now() - began_at_ < machine_start_time)
-    return Error(ErrorCode::unavailable, news + ", for the reason above");
-  if (!news.empty()) tell(news + "; it is started again");
+    return Error(ErrorCode::unavailable, news + "; see the error above");
+  if (!news.empty()) tell(news + "; restarting");
   if (const std::string more = child.look_after(); !more.empty()) tell(more);
   return {};
 }
@@ -102,9 +104,10 @@ void MachineRun::stop_children() {
 Result<void> request_restart(bool is_dry_run) {
   const os::ProcessId parent = os::parent_process_id();
   if (std::ranges::count(os::environment(), fmt::format("VARPULIS_WATCHED_BY={}", parent)) == 0)
-    return Error(ErrorCode::unsupported, "`varpulis cluster start` does not watch it, so it would not come back");
+    return Error(ErrorCode::unsupported,
+                 "the process is not supervised by `varpulis cluster start`, so it cannot restart automatically");
   if (const std::error_code error = is_dry_run ? std::error_code() : os::send_signal(parent, os::Signal::reload))
-    return Error(ErrorCode::io, "`varpulis cluster start` cannot be sent a signal: " + error.message());
+    return Error(ErrorCode::io, "cannot signal the `varpulis cluster start` process: " + error.message());
   return {};
 }
 

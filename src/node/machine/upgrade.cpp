@@ -70,7 +70,8 @@ Result<void> run_for_machine(std::string command, const std::string& machine) {
   };
   if (machine.starts_with('-') || !std::ranges::all_of(machine, is_plain))
     return Error(ErrorCode::invalid_argument,
-                 fmt::format("the name `{}` is not given to a shell: upgrade that machine by hand", one_line(machine)));
+                 fmt::format("node name `{}` is not safe to pass to a shell. Hint: upgrade that node manually",
+                             one_line(machine)));
   constexpr std::string_view mark = "{machine}";
   for (std::size_t at = command.find(mark); at != std::string::npos; at = command.find(mark, at + machine.size()))
     command.replace(at, mark.size(), machine);
@@ -79,11 +80,10 @@ Result<void> run_for_machine(std::string command, const std::string& machine) {
   shell.environment = environment;
   shell.resets_signals = true;
   auto [child, error] = os::Process::spawn(shell);
-  if (error)
-    return Error(ErrorCode::io, fmt::format("--run: {} cannot be started: {}", shell.program, error.message()));
+  if (error) return Error(ErrorCode::io, fmt::format("--run: cannot start {}: {}", shell.program, error.message()));
   const auto [code, signal] = child.wait();
   if (code == 0 && signal == 0) return {};
-  return Error(ErrorCode::io, fmt::format("--run: `{}` has ended with {} {}", command, signal == 0 ? "code" : "signal",
+  return Error(ErrorCode::io, fmt::format("--run: `{}` failed with {} {}", command, signal == 0 ? "code" : "signal",
                                           signal == 0 ? code : signal));
 }
 
@@ -112,7 +112,8 @@ class Upgrade {
       for (const std::string& release : machine.releases) {
         if (cluster::is_later_release(release, process_.release))
           return Error(ErrorCode::invalid_argument,
-                       fmt::format("{} has {}, and this program is {}: run the command with the newest release",
+                       fmt::format("{} runs version {}, which is newer than this executable ({}). Hint: run the "
+                                   "command with the newest version",
                                    one_line(machine.name), one_line(release), process_.release));
       }
     }
@@ -121,7 +122,7 @@ class Upgrade {
       if (!settings_.command.empty() || machine.has(process_.release)) continue;
       if (const Result<void> could = ask_for_restart(machine, true); !could)
         return Error(could.error().code(),
-                     fmt::format("{} cannot be asked to start anew ({}): name a command that does that by --run",
+                     fmt::format("cannot restart {} remotely: {}. Hint: pass a restart command with --run",
                                  one_line(machine.name), could.error().message()));
     }
     return {};
@@ -137,11 +138,11 @@ class Upgrade {
       const UpgradeMachine machine = *next;
       if (const Result<void> done = upgrade(machine); !done)
         return Error(done.error().code(),
-                     fmt::format("the upgrade has stopped at {}: {}. The same command goes on from there",
+                     fmt::format("the upgrade stopped at node {}: {}. Run the same command again to resume",
                                  one_line(machine.name), done.error().message()));
     }
     VARPULIS_CHECK(rebalance());
-    say(fmt::format("All {} machines have {}, and the pipelines are spread over them.", machines_.size(),
+    say(fmt::format("All {} nodes run version {}, and the pipelines are rebalanced.", machines_.size(),
                     process_.release));
     return {};
   }
@@ -159,12 +160,12 @@ class Upgrade {
       const std::string what = one_line(lack ? *lack : lack.error().message());
       if (what.empty()) return {};
       const auto now = process_.clock.now();
-      if (now - begun >= settings_.timeout) return Error(ErrorCode::unavailable, what + " (--timeout has passed)");
+      if (now - begun >= settings_.timeout) return Error(ErrorCode::unavailable, what + " (--timeout expired)");
       if (now - told < upgrade_silence_max) continue;
       told = now;
       process_.log(true, "waiting: " + what);
     }
-    return Error(ErrorCode::cancelled, "it was interrupted");
+    return Error(ErrorCode::cancelled, "interrupted");
   }
 
   /// Errors: `unavailable` where asking again may help; that goes to the next coordinator.
@@ -216,12 +217,12 @@ class Upgrade {
       VARPULIS_CHECK(look());
       if (std::string what = trouble(); !what.empty()) return what;
       in_a_row = before + 1;
-      return std::string(in_a_row < healthy_looks ? "the cluster has only just become healthy" : "");
+      return std::string(in_a_row < healthy_looks ? "confirming that the cluster stays healthy" : "");
     });
   }
 
   [[nodiscard]] Result<void> ask_for_restart(const UpgradeMachine& machine, bool is_dry_run) {
-    if (!machine.has_worker) return Error(ErrorCode::invalid_argument, "it has no worker");
+    if (!machine.has_worker) return Error(ErrorCode::invalid_argument, "the node has no worker");
     VARPULIS_CHECK(ask("POST", fmt::format("/api/v1/cluster/workers/{}/restart", api_client::path_part(machine.name)),
                        JsonObject().set("dry_run", is_dry_run).text()));
     return {};
@@ -237,14 +238,15 @@ class Upgrade {
         const std::string name = text_member(each, "pipeline_name"), reason = text_member(each, "reason");
         // A leader of release 11c6489b sends no code.
         if (cause_code_of(each) != "local_files" && reason != "it uses local files")
-          return fmt::format("{} has not left: {}", name, reason);
+          return fmt::format("pipeline {} has not moved: {}", name, reason);
         with_files.insert(name);
       }
       return std::string();
     }));
     say(with_files.empty()
-            ? fmt::format("{} is empty.", worker)
-            : fmt::format("{} keeps these, which use local files and pause: {}.", worker, fmt::join(with_files, ", ")));
+            ? fmt::format("{} is drained.", worker)
+            : fmt::format("These pipelines use local files, so they stay on {} and pause during its restart: {}.",
+                          worker, fmt::join(with_files, ", ")));
     return {};
   }
 
@@ -256,9 +258,10 @@ class Upgrade {
       if (now == machines_.end() || now->has(process_.release)) return std::string();
       // Only a new process is drained no more.
       if (is_drained && now->is_ready && now->releases.front() != process_.release)
-        return Error(ErrorCode::invalid_argument, fmt::format("it has come back as {}: install {} there",
-                                                              one_line(now->releases.front()), process_.release));
-      return fmt::format("{} has not come back as {}", machine.name, process_.release);
+        return Error(ErrorCode::invalid_argument,
+                     fmt::format("the node restarted with version {}. Hint: install version {} on that node",
+                                 one_line(now->releases.front()), process_.release));
+      return fmt::format("{} has not rejoined with version {}", machine.name, process_.release);
     });
   }
 
@@ -268,7 +271,7 @@ class Upgrade {
       VARPULIS_CHECK(drain(machine.name));
       VARPULIS_CHECK(await_health());
     } else if (machine.has_worker) {
-      say(fmt::format("{} is the only worker, so its pipelines pause.", machine.name));
+      say(fmt::format("{} is the only worker, so its pipelines pause during the restart.", machine.name));
     }
     if (settings_.command.empty()) {
       // Without an answer it may be ending already; whether it comes back decides.
@@ -279,7 +282,7 @@ class Upgrade {
     }
     VARPULIS_CHECK(await_return(machine, is_drained));
     VARPULIS_CHECK(await_health());
-    say(fmt::format("{} is back as {}.", machine.name, process_.release));
+    say(fmt::format("{} rejoined with version {}.", machine.name, process_.release));
     return {};
   }
 
@@ -313,7 +316,7 @@ class Upgrade {
 Result<void> upgrade_cluster(const Foreground& process, api_client::Client& server, const UpgradeSettings& settings) {
   Upgrade upgrade(process, server, settings);
   if (const Result<void> may_begin = upgrade.check(); !may_begin)
-    return Error(may_begin.error().code(), "the upgrade has not begun: " + may_begin.error().message());
+    return Error(may_begin.error().code(), "cannot start the upgrade: " + may_begin.error().message());
   return upgrade.carry_out();
 }
 

@@ -16,7 +16,7 @@ Result<data::Map> Admission::ask_card(const std::string& url) {
   Result<data::Map> card = codec::read_answer(answer.body);
   if (answer.status != 200 || !card || number_member(*card, "node") == 0)
     return Error(ErrorCode::unavailable,
-                 fmt::format("{} is no coordinator with --raft: it answers {}", url, answer.status));
+                 fmt::format("{} is not a coordinator started with --raft (HTTP status {})", url, answer.status));
   return card;
 }
 
@@ -39,10 +39,12 @@ Result<std::vector<Member>> Admission::find_cluster(const MemberFile& file) {
   std::erase_if(known, [this](const Member& each) { return each.node == settings_.own.node; });
   if (!known.empty() || (!exists && settings_.witnesses && without.size() >= *settings_.witnesses)) return known;
   const std::string_view cause =
-      exists ? "this coordinator has lost the data of etcd, and no other one has them: bring them back, or empty the "
-               "folders of all coordinators and restore a backup"
-      : settings_.witnesses ? "node 1 founds the cluster once most coordinators have said that there is none yet"
-                            : "no other coordinator is in a cluster yet; node 1 founds it";
+      exists ? "this coordinator has lost its etcd data, and no other coordinator has a copy. Hint: recover the data, "
+               "or empty the state "
+               "directories of all coordinators and restore a backup"
+      : settings_.witnesses
+          ? "node 1 initializes the cluster after a majority of the coordinators confirm that none exists yet"
+          : "waiting for node 1 to initialize the cluster: no other coordinator has joined one yet";
   failures.insert(failures.begin(), std::string(cause));
   return Error(ErrorCode::unavailable, fmt::format("{}", fmt::join(failures, "; ")));
 }
@@ -60,10 +62,10 @@ Result<bool> Admission::remove_predecessors(const std::vector<EtcdAdmin::Peer>& 
     if (peer.name != etcd_name_of(own.node) && !is_unnamed_own) continue;
     if (!peer.client_url.empty()) {
       if (const Result<EtcdAdmin::Status> status = admin_.status(peer.client_url); status && status->id == peer.id)
-        return Error(ErrorCode::invalid_argument,
-                     fmt::format("node {} runs already, with its etcd at {}: give this coordinator another "
-                                 "--raft-node-id, or stop that one",
-                                 own.node, peer.client_url));
+        return Error(ErrorCode::invalid_argument, fmt::format("node {} is already running (its etcd responds at {}). "
+                                                              "Hint: use a different --raft-node-id, or stop the other "
+                                                              "coordinator",
+                                                              own.node, peer.client_url));
     }
     VARPULIS_CHECK(admin_.remove(peer.id));
     has_removed = has_removed || !peer.name.empty();
@@ -78,10 +80,10 @@ Result<Admission::Seat> Admission::enter(const std::vector<Member>& others) {
   Result<std::vector<EtcdAdmin::Peer>> peers = admin_.peers();
   for (std::size_t attempt = 1; !peers && attempt < others.size(); ++attempt) peers = admin_.peers();
   if (!peers)
-    return Error(ErrorCode::unavailable,
-                 fmt::format("to join, it needs a majority of the members of etcd, and their --api-key or "
-                             "--cluster-secret: {}",
-                             peers.error().message()));
+    return Error(ErrorCode::unavailable, fmt::format("cannot join etcd: {}. Hint: check that a majority of the "
+                                                     "coordinators is running with the same --api-key or "
+                                                     "--cluster-secret",
+                                                     peers.error().message()));
   // Its etcd has given up before it took anything in, as it does when another learner was added meanwhile.
   if (const auto own = std::ranges::find(*peers, added_, &EtcdAdmin::Peer::id);
       own != peers->end() && own->name.empty())

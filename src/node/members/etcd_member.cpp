@@ -22,11 +22,14 @@ constexpr std::int64_t trouble_told_after = 3 * ns_per_s;
 
 Result<std::string> find_etcd(const std::string& given) {
   if (std::string found = find_engine("etcd", given); !found.empty()) return found;
-  return Error(ErrorCode::not_found,
-               given.empty()
-                   ? std::string("several coordinators need etcd: install the package varpulis-cluster, name an "
-                                 "etcd 3.6 or later by --etcd-server, or one that runs by --etcd")
-                   : fmt::format("--etcd-server: {} is no program", given));
+  return Error(
+      ErrorCode::not_found,
+      given.empty()
+          ? std::string("multiple coordinators require etcd, which was not found. Hint: install the package "
+                        "varpulis-cluster, set "
+                        "--etcd-server to an etcd executable (3.6 or later), or use an external etcd with --etcd")
+          : fmt::format("--etcd-server: {} is not an executable file. Hint: pass the path of etcd 3.6 or later",
+                        given));
 }
 
 /// The one that it has joined with stays, so that --api-key can change.
@@ -35,7 +38,8 @@ Result<AuthorityKeys> find_authority_key(const MemberSettings& settings, const M
   VARPULIS_TRY(Secret key, authority_key_of(settings.secret.value_or(settings.api_key)));
   if (file.has_cluster() && key != file.authority_key)
     return Error(ErrorCode::invalid_argument,
-                 "--cluster-secret is not the one with which this coordinator has joined: give that one, or none");
+                 "--cluster-secret differs from the secret that this coordinator joined with. Hint: pass the original "
+                 "secret, or omit the option");
   return AuthorityKeys{.issuing = std::move(key)};
 }
 
@@ -121,7 +125,7 @@ class EtcdMember final : public Membership {
     EtcdUpkeep upkeep(shared_, scheduler_, settings_.compaction_interval, context_.tell);
     while (upkeep_thread_.pause(upkeep.tick_interval())) {
       if (const Result<void> done = upkeep.tick(settings_.leads()); !done && !upkeep_thread_.is_stopped())
-        context_.tell(true, "etcd could not be compacted, which is tried again: " + done.error().message());
+        context_.tell(true, "etcd compaction failed and will be retried: " + done.error().message());
     }
   }
 
@@ -164,7 +168,7 @@ class EtcdMember final : public Membership {
     if (const Result<void> made =
             certify_for_etcd(context_.folder, keys(), settings_.own.host, settings_.certificate_life);
         !made)
-      return Error(made.error().code(), "the certificate of etcd cannot be renewed: " + made.error().message());
+      return Error(made.error().code(), "cannot renew the etcd certificate: " + made.error().message());
     certified_at_ = date;
     return {};
   }
@@ -173,16 +177,16 @@ class EtcdMember final : public Membership {
     EngineProcess& process = etcd_.process();
     if (std::string news = process.notice_end(); !news.empty()) {
       // One that joins gives up when another one has joined meanwhile.
-      if (etcd_.has_data() && news != last_end_) context_.tell(true, news + "; it is started again");
+      if (etcd_.has_data() && news != last_end_) context_.tell(true, news + "; restarting");
       last_end_ = std::move(news);
     }
     if (file().is_replaced && etcd_.has_data()) {
       process.stop();
-      return Error(
-          ErrorCode::invalid_argument,
-          fmt::format("another coordinator has taken the place of this one as node {}: stop this one. Without {} "
-                      "it would join again, once the other one is gone",
-                      settings_.own.node, etcd_.data_folder()));
+      return Error(ErrorCode::invalid_argument,
+                   fmt::format("another coordinator has replaced this one as node {}. Hint: stop this coordinator. To "
+                               "rejoin after the replacement is shut "
+                               "down, delete {}",
+                               settings_.own.node, etcd_.data_folder()));
     }
     if (process.pid() != 0) return {};
     if (etcd_.has_data()) {
@@ -201,8 +205,9 @@ class EtcdMember final : public Membership {
     if (others.empty()) return etcd_.join({}), Result<void>();
     VARPULIS_TRY(const Admission::Seat seat, admission_.enter(others));
     if (seat.replaces)
-      context_.tell(true, fmt::format("{} has no data: node {} joins anew, and gets them from the others",
-                                      etcd_.data_folder(), settings_.own.node));
+      context_.tell(true,
+                    fmt::format("{} contains no data: node {} is rejoining and will replicate the data from its peers",
+                                etcd_.data_folder(), settings_.own.node));
     next.authority_key = keys().issuing;
     next.etcd_id = seat.id;
     next.is_replaced = false;
@@ -218,8 +223,9 @@ class EtcdMember final : public Membership {
   [[nodiscard]] Result<void> look_at_own() {
     const Result<EtcdAdmin::Status> status = admin_.status(etcd_client_url(settings_.own));
     if (!status)
-      return Error(ErrorCode::unavailable,
-                   last_end_.empty() ? "its own member does not answer: " + status.error().message() : last_end_);
+      return Error(ErrorCode::unavailable, last_end_.empty()
+                                               ? "the local etcd member is not responding: " + status.error().message()
+                                               : last_end_);
     last_end_.clear();
     {
       const MutexLock lock(mutex_);
@@ -228,8 +234,9 @@ class EtcdMember final : public Membership {
       condition_.applied_index = status->applied_index;
     }
     if (!status->has_leader)
-      return Error(ErrorCode::unavailable,
-                   "etcd has no leader: most of its members have to run, and to reach each other");
+      return Error(
+          ErrorCode::unavailable,
+          "etcd has no leader. Hint: check that a majority of the coordinators are running and can reach each other");
     MemberFile next = file();
     if (!next.etcd_id.empty()) return {};
     // Before anything is written to it: from now on this coordinator founds no other cluster.
@@ -252,7 +259,7 @@ class EtcdMember final : public Membership {
     if (peer->peer_url != etcd_peer_url(own)) VARPULIS_CHECK(admin_.move(peer->id, etcd_peer_url(own)));
     // Refused until it has caught up, which the condition shows.
     if (peer->is_learner && !peer->name.empty() && admin_.promote(peer->id))
-      context_.tell(false, fmt::format("node {} is a member of etcd, with a vote", own.node));
+      context_.tell(false, fmt::format("node {} is now a voting member of etcd", own.node));
     VARPULIS_TRY(const std::vector<Member> members, read_members(client_, scheduler_));
     next.members = members_with(members, own);
     if (next.members != members) VARPULIS_CHECK(write_member(client_, scheduler_, own));
@@ -297,7 +304,7 @@ class EtcdMember final : public Membership {
     if (!outcome && !told_.empty() && now - told_at_ < trouble_told_after) return;
     told_ = trouble;
     told_at_ = now;
-    context_.tell(!outcome, outcome ? "etcd works" : trouble);
+    context_.tell(!outcome, outcome ? "etcd is healthy" : trouble);
   }
 
   [[nodiscard]] MemberFile file() const {
@@ -340,9 +347,9 @@ Result<std::unique_ptr<Membership>> open_membership(Context context, MemberSetti
   VARPULIS_CHECK(make_private_folder(data_folder));
   VARPULIS_TRY(MemberFile file, read_member_file(context.folder));
   if (file.has_cluster() && file.node != own.node)
-    return Error(ErrorCode::invalid_argument,
-                 fmt::format("{} belongs to node {}, and --raft-node-id is {}: each node needs a folder of its own",
-                             context.folder, file.node, own.node));
+    return Error(ErrorCode::invalid_argument, fmt::format("{} belongs to node {}, but --raft-node-id is {}. Hint: "
+                                                          "correct the id, or use a separate directory for each node",
+                                                          context.folder, file.node, own.node));
   VARPULIS_TRY(const std::optional<Trust> trust, read_trust_file(settings.trust_directory));
   VARPULIS_TRY(AuthorityKeys keys, trust ? trust->keys() : find_authority_key(settings, file));
   if (file.has_cluster()) file.authority_key = keys.issuing;

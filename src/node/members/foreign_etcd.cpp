@@ -72,7 +72,8 @@ class ForeignEtcd final : public Membership {
   }
   [[nodiscard]] std::string card() const override { return member_json(own()).text(); }
   [[nodiscard]] Result<Certificates> nats_certificates() const override {
-    return Error(ErrorCode::unsupported, "with --etcd the coordinators run no JetStream: name its servers by --nats");
+    return Error(ErrorCode::unsupported,
+                 "coordinators do not run JetStream with --etcd. Hint: list external NATS servers in --nats");
   }
 
  private:
@@ -108,7 +109,7 @@ class ForeignEtcd final : public Membership {
   mutable Mutex mutex_;
   Member own_ VARPULIS_GUARDED_BY(mutex_);
   std::vector<Member> members_ VARPULIS_GUARDED_BY(mutex_);
-  std::string trouble_ VARPULIS_GUARDED_BY(mutex_) = "etcd has not answered yet";
+  std::string trouble_ VARPULIS_GUARDED_BY(mutex_) = "etcd has not responded yet";
   BackgroundThread thread_{scheduler_};
 };
 

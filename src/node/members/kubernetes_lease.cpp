@@ -113,17 +113,18 @@ class KubernetesLease final : public cluster::Lease {
                                                                                 .body = std::move(body),
                                                                                 .timeout = kubernetes_patience});
     if (answer) return answer;
-    return Error(ErrorCode::unavailable,
-                 fmt::format("the API server of Kubernetes at {}: {}", access_.url, answer.error().message()));
+    return Error(ErrorCode::unavailable, fmt::format("cannot reach the Kubernetes API server at {}: {}", access_.url,
+                                                     answer.error().message()));
   }
 
   [[nodiscard]] Error refused(const cluster::HttpPool::Answer& answer) const {
     const bool is_denied = answer.status == 401 || answer.status == 403;
     return {
         is_denied ? ErrorCode::permission_denied : ErrorCode::unavailable,
-        fmt::format("Kubernetes answers {} for the Lease {}/{}: {}{}", answer.status, access_.space,
-                    kubernetes_lease_name, lease_field<std::string>(kubernetes_json(answer.body), "message"),
-                    is_denied ? "; the pod's service account needs a Role with get, create and update on leases" : "")};
+        fmt::format(
+            "Kubernetes returned HTTP status {} for the Lease {}/{}: {}{}", answer.status, access_.space,
+            kubernetes_lease_name, lease_field<std::string>(kubernetes_json(answer.body), "message"),
+            is_denied ? ". Hint: grant the pod's service account a Role with get, create and update on leases" : "")};
   }
 
   cluster::Scheduler& scheduler_;

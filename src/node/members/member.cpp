@@ -43,8 +43,9 @@ Result<std::vector<Member>> read_members(cluster::KeyValues& keys, cluster::Sche
   for (const cluster::KeyValues::Row& row : page.rows) {
     const Result<data::Map> object = codec::read_answer(row.value);
     if (!object)
-      return Error(ErrorCode::invalid_argument, fmt::format("the key {} of etcd is no coordinator: {}: remove it",
-                                                            row.key, object.error().message()));
+      return Error(ErrorCode::invalid_argument,
+                   fmt::format("etcd key {} is not a valid coordinator record: {}. Hint: delete the key", row.key,
+                               object.error().message()));
     members.push_back(member_from(*object));
   }
   std::ranges::sort(members, {}, &Member::node);

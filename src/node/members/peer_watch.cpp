@@ -17,12 +17,11 @@ std::optional<CoordinatorView> peer_in_raft_metrics(const std::string& json) {
   const auto* const state = std::ranges::find(raft_states, text_member(*body, "state"));
   if (state == raft_states.end()) return std::nullopt;
   const std::string reason(text_member(*body, "reason"));
-  return CoordinatorView{
-      .role = static_cast<CoordinatorView::Role>(state - raft_states.begin()),
-      .trouble = truth_member(*body, "healthy") ? ""
-                 : !reason.empty()
-                     ? reason + ". Hint: see its log"
-                     : "it has trouble with etcd, the lease or its copy of alerts and audit log: see its log"};
+  return CoordinatorView{.role = static_cast<CoordinatorView::Role>(state - raft_states.begin()),
+                         .trouble = truth_member(*body, "healthy") ? ""
+                                    : !reason.empty()              ? reason + ". Hint: see its log"
+                                                      : "unhealthy because of etcd, the leader lease, or its replica "
+                                                        "of the alerts and audit log. Hint: see the coordinator's log"};
 }
 
 CoordinatorView view_of_member(const Member& member, PeerRole role, std::string trouble) {
@@ -45,7 +44,8 @@ CoordinatorView PeerWatch::own_view(const Membership::Condition& condition, cons
   PeerRole role = condition.is_learner ? PeerRole::learner : PeerRole::follower;
   if (election_.tenure() != 0) role = serves_ ? PeerRole::leader : PeerRole::candidate;
   std::string trouble = condition.trouble;
-  if (trouble.empty()) trouble = condition.is_learner ? "its member of etcd has no vote yet" : lease_trouble;
+  if (trouble.empty())
+    trouble = condition.is_learner ? "the coordinator's etcd member is not a voting member yet" : lease_trouble;
   return view_of_member(membership_.own(), role, trouble.empty() ? history_.trouble() : trouble);
 }
 
@@ -103,9 +103,12 @@ void PeerWatch::ask(const std::string& url, std::int64_t interval) {
                const MutexLock lock(mutex_);
                heard_[url].is_asked = false;
                heard_[url].is_closed = !answer && clock_.now() - heard_[url].asked_at < ns_per_s;
-               heard_[url].peer = said.value_or(CoordinatorView{
-                   .trouble = answer ? fmt::format("what answers at {} is no coordinator ({})", url, answer->status)
-                                     : answer.error().message()});
+               heard_[url].peer = said.value_or(
+                   CoordinatorView{.trouble = answer ? fmt::format("{} did not respond like a coordinator (HTTP status "
+                                                                   "{}). Hint: check which process listens at "
+                                                                   "that address",
+                                                                   url, answer->status)
+                                                     : answer.error().message()});
              });
 }
 

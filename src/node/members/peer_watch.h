@@ -64,7 +64,7 @@ class PeerWatch {
 
  private:
   struct Heard {
-    CoordinatorView peer = {.trouble = "it has not answered yet"};
+    CoordinatorView peer = {.trouble = "no response yet"};
     std::int64_t asked_at = INT64_MIN;
     bool is_asked = false, is_closed = false;
   };

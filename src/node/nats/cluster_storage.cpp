@@ -16,10 +16,12 @@ Result<void> check_store(const cluster::StorageAccess& access, const std::string
   const Result<std::string> owner = read_object(*store, std::string(store_marker));
   if (owner && *owner == cluster_id) return {};
   if (!owner && owner.error().code() == ErrorCode::cancelled) return owner.error();
-  return Error(ErrorCode::unavailable,
-               fmt::format("{} is not the coordinator's --checkpoint-store on this machine ({}): mount the shared "
-                           "folder there, or give this worker the credentials of S3",
-                           access.checkpoints, owner ? "it belongs to another cluster" : owner.error().message()));
+  return Error(
+      ErrorCode::unavailable,
+      fmt::format("this node cannot use the coordinator's --checkpoint-store {}: {}. Hint: mount the shared directory "
+                  "at that path, or "
+                  "configure S3 credentials for this worker",
+                  access.checkpoints, owner ? "the store belongs to another cluster" : owner.error().message()));
 }
 
 Result<std::vector<cluster::NatsServer>> servers_of(const cluster::StorageAccess& access, const std::string& folder,
@@ -39,7 +41,8 @@ Result<std::vector<cluster::NatsServer>> servers_of(const cluster::StorageAccess
     }
     servers.push_back(std::move(server));
   }
-  if (servers.empty()) return Error(ErrorCode::invalid_argument, "no server of NATS is named");
+  if (servers.empty())
+    return Error(ErrorCode::invalid_argument, "no NATS server is configured. Hint: list at least one URL in --nats");
   return servers;
 }
 

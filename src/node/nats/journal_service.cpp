@@ -27,8 +27,9 @@ Result<std::unique_ptr<JournalService>> JournalService::open(Context context, St
     VARPULIS_TRY(const bool had_stream, has_object(parts.marks, journals_mark));
     if (!had_stream) return std::unique_ptr<JournalService>();
     return wrong_storage(
-        "the states of this cluster's pipelines are in JetStream and a store of checkpoints: name that by "
-        "--checkpoint-store, as before");
+        "--checkpoint-store is missing, but this cluster's pipeline state is in JetStream and a checkpoint store. "
+        "Hint: pass the same "
+        "--checkpoint-store as before");
   }
   std::unique_ptr<JournalService> own(new JournalService(std::move(context), std::move(settings), parts));
   VARPULIS_CHECK(own->find_store(cluster_id));
@@ -50,21 +51,25 @@ Result<void> JournalService::find_store(const std::string& cluster_id) {
   VARPULIS_TRY(const bool had_stream, has_object(parts_.marks, journals_mark));
   VARPULIS_TRY(const bool were_in_stream, has_object(parts_.marks, checkpoints_mark));
   if ((had_stream || were_in_stream) && were_in_stream != (place == cluster::jetstream_place))
-    return wrong_storage(fmt::format("--checkpoint-store: this cluster has its checkpoints {}: name that, as before",
-                                     were_in_stream ? "in `jetstream`" : "in a folder or in S3"));
+    return wrong_storage(
+        fmt::format("--checkpoint-store cannot be changed: this cluster stores its checkpoints {}. Hint: pass the same "
+                    "value as before",
+                    were_in_stream ? "in `jetstream`" : "in a directory or in S3"));
   if (place == cluster::jetstream_place) return {};
   if (!place.starts_with("s3://")) place = std::filesystem::absolute(place).lexically_normal();
   place.erase(place.find_last_not_of('/') + 1);
   VARPULIS_TRY(const std::unique_ptr<journal::ObjectStore> store, settings_.open_store(place, access_.s3_url, {}));
   const Result<std::string> owner = read_object(*store, std::string(store_marker));
   if (owner && *owner != cluster_id)
-    return wrong_storage(fmt::format("--checkpoint-store: {} belongs to another cluster: name another place", place));
+    return wrong_storage(fmt::format(
+        "--checkpoint-store: {} belongs to another cluster. Hint: use a separate location for each cluster", place));
   if (owner) return {};
   if (owner.error().code() != ErrorCode::not_found) return owner.error();
   if (had_stream)
-    return wrong_storage(fmt::format(
-        "--checkpoint-store: {} is not where this cluster has its checkpoints, or is not mounted: it lacks the file {}",
-        place, store_marker));
+    return wrong_storage(
+        fmt::format("--checkpoint-store: {} lacks the marker file {}. Hint: check that this is the cluster's "
+                    "checkpoint store and that it is mounted",
+                    place, store_marker));
   return write_object(*store, std::string(store_marker), cluster_id);
 }
 
@@ -142,12 +147,12 @@ Result<JournalService::Measures> JournalService::look_at(cluster::JetStream& str
   // In an empty stream all pipelines would begin anew, without a word.
   VARPULIS_TRY(const bool was_made, has_object(parts_.marks, mark));
   if (!measures && was_made) {
-    const std::string remedy = parts_.member != nullptr
-                                   ? "restore a backup into a new cluster"
-                                   : fmt::format("remove {} to let all pipelines that start from now on begin anew",
-                                                 parts_.marks.place_of(mark));
+    const std::string remedy =
+        parts_.member != nullptr ? "restore a backup into a new cluster"
+                                 : fmt::format("delete {} so that pipelines started from now on begin with empty state",
+                                               parts_.marks.place_of(mark));
     return Error(ErrorCode::not_found,
-                 fmt::format("it has lost the stream with the {}: bring its data back, or {}",
+                 fmt::format("the stream that stores the {} is missing. Hint: recover the JetStream data, or {}",
                              &stream == &storage_->stream() ? "journals" : "checkpoints", remedy));
   }
   const cluster::JetStream::Settings settings{.bytes_max = bytes_max, .replicas = replicas()};
@@ -168,8 +173,9 @@ Result<JournalService::Measures> JournalService::look_at_streams(std::string& tr
     trouble = static_cast<double>(measures.bytes) < stream_full_from * static_cast<double>(most)
                   ? checkpoint_replicas_.trouble(measures.followers, replicas())
                   : fmt::format(
-                        "checkpoints take {} of {} MB, and a pipeline whose next one does not fit stops: "
-                        "--checkpoint-store-size gives more",
+                        "checkpoints use {} of {} MB, and a pipeline stops if its next checkpoint does not fit. Hint: "
+                        "increase "
+                        "--checkpoint-store-size",
                         measures.bytes >> 20U, most >> 20U);
   }
   VARPULIS_TRY(Measures journals,
@@ -210,9 +216,9 @@ void JournalService::watch(cluster::Coordinator& coordinator) {
     const Result<Measures> fill = look_at_streams(trouble);
     if (is_closed_) return;
     if (std::exchange(has_told, !fill) != !fill)
-      context_.tell(
-          !fill, fill ? "JetStream answers again"
-                      : "JetStream does not work, and the pipelines in it take no events: " + fill.error().message());
+      context_.tell(!fill, fill ? "JetStream is available again"
+                                : "JetStream is unavailable, so the pipelines that use it cannot accept events: " +
+                                      fill.error().message());
     status.is_up = fill.ok();
     if (status.trouble.empty()) status.trouble = fill ? trouble : fill.error().message();
     status.replicas = replicas();
@@ -224,11 +230,13 @@ void JournalService::watch(cluster::Coordinator& coordinator) {
     const bool is_full = static_cast<double>(status.bytes) >=
                          (was_full ? stream_free_from : stream_full_from) * static_cast<double>(status.bytes_max);
     if (is_full && fill)
-      status.trouble = "it is nearly full: events wait until checkpoints have made room; --journal-size gives more";
+      status.trouble =
+          "journal storage is nearly full, so ingestion is paused until checkpoints free space. Hint: increase "
+          "--journal-size";
     if (is_full != was_full) {
       workloads.set_stream_full(is_full);
       coordinator.wake();
-      context_.tell(is_full, is_full ? "JetStream: " + status.trouble : "JetStream has room again");
+      context_.tell(is_full, is_full ? "JetStream: " + status.trouble : "JetStream has free space again");
     }
     const MutexLock lock(mutex_);
     status_ = status;
@@ -237,7 +245,7 @@ void JournalService::watch(cluster::Coordinator& coordinator) {
 
 void JournalService::look_after() {
   if (!nats_) return;
-  if (const std::string news = nats_->notice_end(); !news.empty()) context_.tell(true, news + "; it is started again");
+  if (const std::string news = nats_->notice_end(); !news.empty()) context_.tell(true, news + "; restarting");
   if (const std::string failure = nats_->look_after(); !failure.empty()) context_.tell(true, failure);
   if (const std::string message = nats_->kill_if_stuck(*system_); !message.empty()) context_.tell(true, message);
   nats_pid_ = nats_->pid();
@@ -253,10 +261,10 @@ void JournalService::close() {
 }
 
 std::string JournalService::survival() const {
-  return fmt::format("pipelines survive their machine: JetStream {}, checkpoints in {}",
-                     nats_                      ? "at port " + std::to_string(settings_.port)
-                     : parts_.member != nullptr ? "of all coordinators"
-                                                : "of --nats",
+  return fmt::format("pipeline state is replicated: JetStream {}, checkpoints in {}",
+                     nats_                      ? "on port " + std::to_string(settings_.port)
+                     : parts_.member != nullptr ? "on all coordinators"
+                                                : "on the --nats servers",
                      settings_.checkpoints);
 }
 

@@ -9,7 +9,7 @@ namespace varpulis::node {
 /// The NATS server that has the journals, as the coordinator has last seen it.
 struct EngineStatus {
   bool is_up = false;
-  std::string trouble = "it has not answered yet";
+  std::string trouble = "no response yet";
   std::uint64_t bytes = 0, bytes_max = 0;
   std::int64_t pid = 0;  // 0: the coordinator does not run it
   std::uint64_t restarts = 0;

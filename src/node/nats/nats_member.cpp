@@ -74,7 +74,7 @@ void NatsMember::keep_running() {
     condition_.restarts = process_ ? process_->restarts() : 0;
     if (process_) condition_.replica_error = process_->replica_error();
     lock.unlock();
-    if (is_news) context_.tell(true, "nats-server cannot be set up: " + trouble);
+    if (is_news) context_.tell(true, "cannot configure nats-server: " + trouble);
   } while (thread_.pause(nats_look_interval));
   system_.reset();
   process_.reset();
@@ -89,12 +89,12 @@ Result<void> NatsMember::look_after() {
   {
     const MutexLock lock(mutex_);
     condition_.lack = !waits ? std::string()
-                             : fmt::format("it starts when {} coordinators have joined, and there {} {}", size,
+                             : fmt::format("waiting for {} coordinators to join; there {} {} so far", size,
                                            members.size() == 1 ? "is" : "are", members.size());
   }
   if (waits) return {};
   if (const std::string news = process_ ? process_->notice_end() : std::string(); !news.empty())
-    context_.tell(true, news + "; it is started again");
+    context_.tell(true, news + "; restarting");
   // With settings that cannot be renewed, one that runs goes on.
   Result<void> configured = configure(members);
   if (configured && process_->pid() == 0) {
@@ -194,8 +194,10 @@ void NatsMember::remove_replaced_server() {
   if (now - replaced_since_ < nats_replaced_after) return;
   // All coordinators do this; it fails for those who come late.
   if (context_.scheduler.awaited<void>([&](const auto& done) { system_->remove_server(silent->id, done); }))
-    context_.tell(false, fmt::format("the nats-server {} has been replaced by one with a new folder, and is taken out",
-                                     silent->name));
+    context_.tell(
+        false,
+        fmt::format("removed nats-server {} from the cluster: a server with a new data directory has replaced it",
+                    silent->name));
   replaced_.clear();
 }
 

@@ -10,10 +10,15 @@ namespace varpulis::node {
 
 Result<std::string> find_nats_server(const std::string& given) {
   if (std::string found = find_engine("nats-server", given); !found.empty()) return found;
-  if (!given.empty()) return Error(ErrorCode::not_found, fmt::format("--nats-server: {} is no program", given));
+  if (!given.empty())
+    return Error(ErrorCode::not_found,
+                 fmt::format("--nats-server: {} is not an executable file. Hint: pass the path of "
+                             "nats-server 2.11 or later",
+                             given));
   return Error(ErrorCode::not_found,
-               "--checkpoint-store needs JetStream: install the package varpulis-cluster, name a nats-server 2.11 or "
-               "later by --nats-server, or one that runs by --nats");
+               "--checkpoint-store requires JetStream, but nats-server was not found. Hint: install the package "
+               "varpulis-cluster, set "
+               "--nats-server to an executable (2.11 or later), or use external servers with --nats");
 }
 
 NatsProcess::NatsProcess(Clock& clock, Options options)

@@ -105,7 +105,8 @@ Result<Secret> authority_key_of(const Secret& secret) {
   if (EVP_PBE_scrypt(secret.reveal().data(), secret.reveal().size(), salt.data(), salt.size(), rounds, block_size, 1,
                      memory_max, key.data(), key.size()) != 1)
     return Error(ErrorCode::unavailable,
-                 "the key of the cluster's authority cannot be derived: 32 MB of memory are missing");
+                 "cannot derive the key of the cluster's certificate authority. Hint: make sure that at least 32 MB of "
+                 "memory are free");
   Secret digits(fmt::format("{:02x}", fmt::join(key, "")));
   OPENSSL_cleanse(key.data(), key.size());
   return digits;
@@ -113,7 +114,9 @@ Result<Secret> authority_key_of(const Secret& secret) {
 
 Result<std::string> authority_pin(const Secret& key) {
   if (Certified made; make_authority(made, "etcd", key)) return net::certificate_pin(made.certificate.get());
-  return Error(ErrorCode::internal, "OpenSSL cannot create the cluster authority");
+  return Error(
+      ErrorCode::internal,
+      "OpenSSL cannot create the cluster's certificate authority. Hint: check the OpenSSL configuration of this host");
 }
 
 std::string with_private_key(const std::string& certificate, const Secret& key) {
@@ -132,7 +135,11 @@ Result<Certificates> issue_certificates(const AuthorityKeys& keys, std::string_v
                         make_holder(server, issuer, life, "Varpulis engine",
                                     {{NID_subject_alt_name, names}, {NID_ext_key_usage, "serverAuth,clientAuth"}}) &&
                         make_holder(client, issuer, life, "Varpulis machine", {{NID_ext_key_usage, "clientAuth"}});
-  if (!are_made) return Error(ErrorCode::internal, fmt::format("OpenSSL cannot make the certificates for {}", engine));
+  if (!are_made)
+    return Error(ErrorCode::internal,
+                 fmt::format("OpenSSL cannot create the certificates for {}. Hint: check the node's address and "
+                             "the OpenSSL configuration of this host",
+                             engine));
   return Certificates{.authority = certificate_text(issuer) + (other.key ? certificate_text(other) : std::string()),
                       .server = certificate_text(server),
                       .server_key = key_text(server),

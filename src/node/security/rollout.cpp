@@ -48,10 +48,10 @@ Result<void> check_all_applied(const data::Map& status, const SecurityStore::Nod
     }
   }
   if (pending.empty()) return {};
-  return Error(ErrorCode::unavailable,
-               fmt::format("waiting for {}. Hint: every node has to run this release under `varpulis cluster start`; "
-                           "remove a lost worker with `varpulis cluster forget`",
-                           fmt::join(pending, ", ")));
+  return Error(ErrorCode::unavailable, fmt::format("waiting for {}. Hint: every node has to run this release under "
+                                                   "`varpulis cluster start`; remove a lost worker with "
+                                                   "`varpulis cluster remove-worker`",
+                                                   fmt::join(pending, ", ")));
 }
 
 }  // namespace varpulis::node
