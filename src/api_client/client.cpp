@@ -17,8 +17,9 @@ namespace {
 
 constexpr std::chrono::seconds answer_limit{60};  // a program may have connectors that take a while to open
 constexpr std::size_t answer_bytes_max = std::size_t{256} << 20U;
-constexpr std::size_t unread_bytes_max = std::size_t{4} << 20U;  // of an answer that goes on; the server waits meanwhile
-constexpr std::chrono::milliseconds look_interval{50};           // at whether this program is to end
+constexpr std::size_t unread_bytes_max = std::size_t{4}
+                                         << 20U;        // of an answer that goes on; the server waits meanwhile
+constexpr std::chrono::milliseconds look_interval{50};  // at whether this program is to end
 constexpr std::chrono::milliseconds retry_first{250}, retry_last{15'000};
 constexpr int fine = 200, redirects = 300, refusals = 400, unauthorized = 401;
 constexpr std::chrono::seconds election_patience{30};
@@ -27,15 +28,21 @@ bool can_be_key(std::string_view text) {
   return std::ranges::all_of(text, [](char c) { return c > 0x20 && c < 0x7f; });
 }
 
-Error ended() { return {ErrorCode::cancelled, "ended before the answer came"}; }
+Error ended() { return {ErrorCode::cancelled, "interrupted before the server responded"}; }
 
 /// The server wants a key, or another one. Says where the one that it got is from, and never what it is.
 Error wrong_key(const Endpoint& place) {
   if (place.key.empty()) {
     return {ErrorCode::permission_denied,
-            fmt::format("API error ({}): {} wants a key: set VARPULIS_API_KEY, say --api-key, or let `varpulis init` write it to a file", unauthorized, place.url)};
+            fmt::format("API error ({}): {} requires an API key. Hint: set VARPULIS_API_KEY, pass --api-key, or save "
+                        "the key with `varpulis init "
+                        "--api-key KEY`",
+                        unauthorized, place.url)};
   }
-  return {ErrorCode::permission_denied, fmt::format("API error ({}): {} does not accept the key of {}: check it, and that it is for this server", unauthorized, place.url, place.origin)};
+  return {ErrorCode::permission_denied,
+          fmt::format("API error ({}): {} rejected the API key from {}. Hint: check that the key is correct and was "
+                      "issued by this server",
+                      unauthorized, place.url, place.origin)};
 }
 
 }  // namespace
@@ -80,19 +87,22 @@ struct Client::Work final : net::HttpClient::Events {
   /// Waits until there is an answer or more of it, for `limit` at most. False: this program is to end.
   bool wait(MutexLock& lock, std::chrono::milliseconds limit) VARPULIS_REQUIRES(mutex) {
     const auto end = std::chrono::steady_clock::now() + limit;
-    while (!reply && stream.empty() && !interrupted && std::chrono::steady_clock::now() < end) came.wait_for(lock, look_interval);
+    while (!reply && stream.empty() && !interrupted && std::chrono::steady_clock::now() < end)
+      came.wait_for(lock, look_interval);
     return !interrupted;
   }
 
   [[nodiscard]] Error stranger(std::string_view detail) const {
-    return {ErrorCode::invalid_data, fmt::format("what answers at {} is no server of Varpulis{}: check the address", place.url, detail.empty() ? std::string() : fmt::format(" ({})", detail))};
+    return {ErrorCode::invalid_data,
+            fmt::format("{} did not respond like a Varpulis server{}. Hint: check the URL and port", place.url,
+                        detail.empty() ? std::string() : fmt::format(" ({})", detail))};
   }
   /// `reply`, if it is one of a server of programs.
   [[nodiscard]] ApiResult<Answer> understood() const VARPULIS_REQUIRES(mutex) {
     if (reply->status == 0) return Error(ErrorCode::unavailable, reply->failure);
     const std::string line = one_line(fmt::format("{} {}", reply->status, reply->reason));
     if (reply->status >= redirects && reply->status < refusals)
-      return {stranger(fmt::format("{}; it leads to {}", line, one_line(reply->location))), {reply->status}};
+      return {stranger(fmt::format("{}; redirects to {}", line, one_line(reply->location))), {reply->status}};
     Result<data::Map> body = codec::read_answer(reply->body);
     if (!body) return {stranger(line), {reply->status}};
     if (reply->status >= refusals) {
@@ -111,13 +121,20 @@ struct Client::Work final : net::HttpClient::Events {
       if (stream.size() > unread_bytes_max) client->set_reading(false);
       came.notify_one();
     } else if (body.size() > answer_bytes_max) {
-      client->give_up(fmt::format("{} answers with more than {} MiB", url.server.text(), answer_bytes_max >> 20U));
+      client->give_up(
+          fmt::format("the response from {} exceeds the limit of {} MiB", url.server.text(), answer_bytes_max >> 20U));
     }
   }
   void answered(const net::HttpResponse& response) override {
-    tell({.status = response.status, .reason = std::string(response.reason), .location = std::string(response.headers["Location"]), .body = std::string(response.body), .failure = {}});
+    tell({.status = response.status,
+          .reason = std::string(response.reason),
+          .location = std::string(response.headers["Location"]),
+          .body = std::string(response.body),
+          .failure = {}});
   }
-  void failed(const std::string& cause) override { tell({.status = 0, .reason = {}, .location = {}, .body = {}, .failure = cause}); }
+  void failed(const std::string& cause) override {
+    tell({.status = 0, .reason = {}, .location = {}, .body = {}, .failure = cause});
+  }
   void tell(Reply what) {
     const MutexLock lock(mutex);
     reply = std::move(what);
@@ -142,10 +159,15 @@ struct Client::Work final : net::HttpClient::Events {
 Result<std::unique_ptr<Client>> Client::open(Endpoint place, const std::atomic<bool>& interrupted) {
   while (place.url.ends_with('/')) place.url.pop_back();
   // Before anything quotes it.
-  if (place.url.find('@') != std::string::npos) return Error(ErrorCode::invalid_argument, "the address of a server holds no user and no password: it wants a key (--api-key)");
+  if (place.url.find('@') != std::string::npos)
+    return Error(ErrorCode::invalid_argument,
+                 "the server URL must not contain a user name or "
+                 "password. Hint: authenticate with --api-key");
   VARPULIS_TRY(net::HttpUrl url, net::HttpUrl::parse(place.url));
   if (url.target.find('?') != std::string::npos || place.url.find('#') != std::string::npos) {
-    return Error(ErrorCode::invalid_argument, fmt::format("`{}` is no address of a server: leave out what follows the `{}`", place.url, url.target.find('?') == std::string::npos ? '#' : '?'));
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("invalid server URL `{}`. Hint: remove the `{}` and everything after it", place.url,
+                             url.target.find('?') == std::string::npos ? '#' : '?'));
   }
   if (url.target == "/") url.target.clear();
   if (!place.pins.empty()) {
@@ -157,11 +179,10 @@ Result<std::unique_ptr<Client>> Client::open(Endpoint place, const std::atomic<b
     url.server.use({.ca_file = {}, .certificate_file = {}, .key_file = {}, .expects_member = true, .pins = place.pins});
   }
   if (!can_be_key(place.key.reveal()))
-    return Error(
-        ErrorCode::invalid_argument,
-        fmt::format(
-            "the key of {} cannot be one: it has a space, a line end or another character that keys do not have",
-            place.origin));
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("the API key from {} contains a space, a line break or another invalid character. Hint: "
+                             "check that the key was copied correctly",
+                             place.origin));
   return std::unique_ptr<Client>(new Client(std::make_unique<Work>(std::move(place), std::move(url), interrupted)));
 }
 

@@ -9,11 +9,14 @@ struct Client::Work {
 
 // NOLINTNEXTLINE(performance-unnecessary-value-param): the real definition moves it
 Result<std::unique_ptr<Client>> Client::open(Endpoint, const std::atomic<bool>&) {
-  return Error(ErrorCode::unsupported,
-               "this program was built without a network: `./dev build --release` makes the whole one");
+  return Error(
+      ErrorCode::unsupported,
+      "this executable was built without network support. Hint: create a full build with `./dev build --release`");
 }
 Client::~Client() = default;
-Error Client::stranger(std::string_view) const { return {ErrorCode::unsupported, "no network"}; }
+Error Client::stranger(std::string_view) const {
+  return {ErrorCode::unsupported, "this executable was built without network support"};
+}
 ApiResult<Client::Answer> Client::call(std::string_view, std::string_view, std::string_view) { return stranger(); }
 ApiResult<data::Map> Client::ask(std::string_view, std::string_view, std::string_view) { return stranger(); }
 ApiResult<Client::Answer> Client::follow(std::string_view, std::chrono::milliseconds,

@@ -51,10 +51,11 @@ Result<Pipeline> choose_pipeline(const std::vector<Pipeline>& programs, const st
   }
   if (ids.size() == 1) return *found;
   if (!ids.empty())
-    return Error(ErrorCode::invalid_argument, fmt::format("{} pipelines are called {}: name one by its id, {}",
+    return Error(ErrorCode::invalid_argument, fmt::format("{} pipelines are named {}. Hint: pass an id instead: {}",
                                                           ids.size(), wanted, fmt::join(ids, " or ")));
-  return Error(ErrorCode::not_found,
-               fmt::format("no pipeline has the name or id {}; `varpulis pipelines` lists them", wanted));
+  return Error(
+      ErrorCode::not_found,
+      fmt::format("no pipeline has the name or id {}. Hint: `varpulis pipelines` lists the pipelines", wanted));
 }
 
 Result<Pipeline> find_pipeline(Client& server, const std::string& wanted) {
