@@ -62,7 +62,8 @@ Result<std::size_t> apply_fixes(const std::string& path, engine::Compilation& co
 
 Result<int> run(const Invocation& invocation, Session& session) {
   const std::string path = invocation.positionals[0];
-  if (path == "-" && invocation.has("fix")) return usage_error(session, "--fix needs a file, not standard input");
+  if (path == "-" && invocation.has("fix"))
+    return usage_error(session, "--fix cannot modify standard input. Hint: pass the path of the program file");
   VARPULIS_TRY(const std::string text, read_program(path));
   engine::Compilation compilation = compile({.name = path, .text = text}, sema::Purpose::check, session);
   if (invocation.has("fix")) {
@@ -87,20 +88,21 @@ Result<int> run(const Invocation& invocation, Session& session) {
 
 Command check_command() {
   return {.name = "check",
-          .summary = "Say what is wrong with a program, and what may be",
+          .summary = "Check a program for errors and warnings",
           .description =
-              "Lists what the operators keep in memory, and everything that may be wrong: each finding has a code, a place and a "
-              "remedy; `varpulis explain CODE` tells more. Where a program gives another result than under an earlier release, a line "
-              "`Changed:` says so. What this release "
-              "cannot run yet is a warning here and an error "
-              "in run and simulate.",
+              "Reports errors, warnings and the state that each operator holds in memory. Each diagnostic has a code, "
+              "a location and a hint; "
+              "`varpulis explain CODE` shows details. A `Changed:` line marks results that differ from an earlier "
+              "release. Features that this "
+              "release cannot run are warnings here, and errors in run and simulate.",
           .examples = {{"check a program", "varpulis check rules.vpl"},
-                       {"take over the suggestions that are certain", "varpulis check --fix rules.vpl"},
-                       {"findings for a code host", "varpulis check --format sarif rules.vpl > findings.sarif"}},
+                       {"apply safe fixes", "varpulis check --fix rules.vpl"},
+                       {"write diagnostics for a code scanning service",
+                        "varpulis check --format sarif rules.vpl > findings.sarif"}},
           .positionals = {program_argument()},
-          .options = {format_option("How findings are printed", {"text", "json", "sarif"}),
-                      {.name = "short", .summary = "One line for each finding, without the excerpt"},
-                      {.name = "fix", .summary = "Change the file where a finding has a certain remedy"}},
+          .options = {format_option("Output format", {"text", "json", "sarif"}),
+                      {.name = "short", .summary = "Print one line per diagnostic, without the source excerpt"},
+                      {.name = "fix", .summary = "Apply safe fixes to the file in place"}},
           .failure = "the program has errors, or cannot be read",
           .run = &run};
 }

@@ -19,7 +19,11 @@ Result<int> run(const Invocation& invocation, Session& session) {
     std::string code = what;
     code[0] = code[0] >= 'a' ? static_cast<char>(code[0] - 'a' + 'A') : code[0];
     const std::optional<std::string> explanation = sema::explain_code(code);
-    if (!explanation) return fail(session, fmt::format("there is no finding with the code {}", code));
+    if (!explanation)
+      return fail(
+          session,
+          fmt::format("unknown diagnostic code {}. Hint: use a code that `varpulis check` reports, such as E030",
+                      code));
     session.out.write(*explanation);
     if (!explanation->ends_with('\n')) session.out.write("\n");
     return exit_fine;
@@ -34,17 +38,18 @@ Result<int> run(const Invocation& invocation, Session& session) {
 
 Command explain_command() {
   return {.name = "explain",
-          .summary = "Show the plan of a program, or what the code of a finding means",
+          .summary = "Show the execution plan of a program, or explain a diagnostic code",
           .description =
-              "The plan lists the streams in the order in which they run, with their operators, the fields that they "
-              "read and the state that they keep. Of live programs it also says what a crash can do to their results.",
-          .examples = {{"the plan of a program", "varpulis explain rules.vpl"},
-                       {"what a finding means", "varpulis explain E030"}},
+              "The plan lists the streams in execution order, with their operators, input fields and state. For a "
+              "program with connectors, it "
+              "also shows the delivery guarantees after a crash.",
+          .examples = {{"show the execution plan", "varpulis explain rules.vpl"},
+                       {"explain a diagnostic code", "varpulis explain E030"}},
           .positionals = {{.name = "FILE|CODE",
                            .kind = ValueKind::file,
-                           .summary = "A program, or a code like E030",
+                           .summary = "Program file, or a diagnostic code such as E030",
                            .required = true}},
-          .failure = "the program is invalid or cannot be read, or there is no such code",
+          .failure = "the program is invalid or cannot be read, or the code is unknown",
           .run = &run};
 }
 

@@ -24,7 +24,8 @@ Outcome format_file(const std::string& path, bool to_output, bool only_check, Se
   if (!formatted) {
     diagnostics.sort();
     session.error.write(diagnostic_text(diagnostics, sources, session.error.is_colored()));
-    fail(session, fmt::format("{} cannot be formatted: it has syntax errors", path));
+    fail(session,
+         fmt::format("cannot format {}: the program has syntax errors. Hint: fix the errors above first", path));
     return Outcome::failed;
   }
   if (to_output) session.out.write(*formatted);
@@ -43,7 +44,8 @@ Outcome format_file(const std::string& path, bool to_output, bool only_check, Se
 
 int run(const Invocation& invocation, Session& session) {
   const bool only_check = invocation.has("check");
-  if (only_check && invocation.has("stdout")) return usage_error(session, "--check and --stdout exclude each other");
+  if (only_check && invocation.has("stdout"))
+    return usage_error(session, "--check and --stdout cannot be used together");
   bool failed = false, changed = false;
   for (const std::string& path : invocation.positionals) {
     const Outcome outcome =
@@ -57,20 +59,21 @@ int run(const Invocation& invocation, Session& session) {
 }  // namespace
 
 Command fmt_command() {
-  return {.name = "fmt",
-          .summary = "Bring programs into the canonical layout",
-          .description = "Comments and compile-time loops stay. A program with syntax errors is left alone.",
-          .examples = {{"format in place", "varpulis fmt rules.vpl"},
-                       {"refuse unformatted programs, in a build", "varpulis fmt --check rules/*.vpl"},
-                       {"as a filter, in an editor", "varpulis fmt - < rules.vpl"}},
-          .positionals = {{.name = "FILE",
-                           .summary = "Programs; - is standard input, formatted to standard output",
-                           .required = true,
-                           .repeated = true}},
-          .options = {{.name = "check", .summary = "Change nothing; name the files that would change"},
-                      {.name = "stdout", .summary = "Print the result instead of writing the file"}},
-          .failure = "a program has syntax errors, a file cannot be read or written or, with --check, would change",
-          .run = &run};
+  return {
+      .name = "fmt",
+      .summary = "Format programs in the canonical style",
+      .description = "Comments and compile-time loops are preserved. Files with syntax errors are not modified.",
+      .examples = {{"format in place", "varpulis fmt rules.vpl"},
+                   {"in CI: fail if a program is not formatted", "varpulis fmt --check rules/*.vpl"},
+                   {"run as an editor filter", "varpulis fmt - < rules.vpl"}},
+      .positionals = {{.name = "FILE",
+                       .summary = "Program files; - reads standard input and writes to standard output",
+                       .required = true,
+                       .repeated = true}},
+      .options = {{.name = "check", .summary = "List the files that would change, without modifying them"},
+                  {.name = "stdout", .summary = "Print the result instead of writing the file"}},
+      .failure = "a program has syntax errors, a file cannot be read or written, or --check found an unformatted file",
+      .run = &run};
 }
 
 }  // namespace varpulis::app

@@ -26,7 +26,7 @@ bool is_function(const OperatorDescriptor& descriptor) { return descriptor.name.
 int run(const Invocation& invocation, Session& session) {
   const std::string& what = invocation.positionals[0];
   TableColumn names{.heading = what == "connectors" ? "type" : what.substr(0, what.size() - 1), .cells = {}};
-  TableColumn summaries{.heading = "what it does", .cells = {}};
+  TableColumn summaries{.heading = "description", .cells = {}};
   const auto add = [&](std::string name, std::string summary) {
     names.cells.push_back(std::move(name));
     summaries.cells.push_back(std::move(summary));
@@ -56,13 +56,15 @@ int run(const Invocation& invocation, Session& session) {
 Command list_command() {
   return {.name = "list",
           .summary = "List the functions, aggregates, operators or connectors of the language",
-          .description = "`?` marks arguments that may be left out, `:` those that are written with their name. `varpulis manual --format operators` "
-                         "shows each operator at work, `--format language` everything else.",
-          .examples = {{"which functions are there", "varpulis list functions"},
-                       {"what may stand in .aggregate(...)", "varpulis list aggregates"}},
+          .description =
+              "`?` marks optional arguments and `:` marks named arguments. `varpulis manual --format operators` shows "
+              "an example of "
+              "each operator, and `--format language` describes the rest of the language.",
+          .examples = {{"list the built-in functions", "varpulis list functions"},
+                       {"list the functions available in .aggregate(...)", "varpulis list aggregates"}},
           .positionals = {{.name = "WHAT",
                            .kind = ValueKind::choice,
-                           .summary = "What to list",
+                           .summary = "Category to list",
                            .required = true,
                            .choices = {"functions", "aggregates", "operators", "connectors"}}},
           .run = &run};

@@ -46,14 +46,22 @@ Result<int> run(const Invocation& /*invocation*/, Session& session) {
 }  // namespace
 
 Command lsp_command() {
-  return {.name = "lsp",
-          .summary = "Help an editor with programs, by the Language Server Protocol",
-          .description = "Editors start it and speak to it by standard input and output: findings while you write, with their remedies, completion, what a name means and "
-                         "where it is used, renaming, layout. The manual's page about editors says how to set up Neovim, Helix and Emacs.",
-          .examples = {{"what an editor starts", "varpulis lsp"}},
-          .options = {{.name = "stdio", .summary = "What editors say that can speak otherwise; it is the only way here"}},
-          .failure = "the other side does not speak the protocol",
-          .run = &run};
+  return {
+      .name = "lsp",
+      .summary = "Run the language server (LSP) for editors",
+      .description =
+          "An editor starts this command and communicates with it over standard input and output, using the Language "
+          "Server "
+          "Protocol. The server provides live diagnostics, quick fixes, completion, hover help, references, renaming "
+          "and "
+          "formatting. See docs/guide/editors.md to set up Neovim, Helix and Emacs.",
+      .examples = {{"the command to configure in an editor", "varpulis lsp"}},
+      .options = {{.name = "stdio",
+                   .summary =
+                       "Use standard input and output, the only supported transport. Accepted for compatibility with "
+                       "editors"}},
+      .failure = "the client violated the protocol",
+      .run = &run};
 }
 
 }  // namespace varpulis::app

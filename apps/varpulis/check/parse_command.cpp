@@ -29,11 +29,11 @@ Result<int> run(const Invocation& invocation, Session& session) {
 Command parse_command() {
   return {.name = "parse",
           .summary = "Print the syntax tree of a program",
-          .examples = {{"look at the tree", "varpulis parse rules.vpl"},
-                       {"the tree for another program", "varpulis parse --format json rules.vpl | jq ."}},
+          .examples = {{"print the syntax tree", "varpulis parse rules.vpl"},
+                       {"print the syntax tree as JSON", "varpulis parse --format json rules.vpl | jq ."}},
           .positionals = {program_argument()},
-          .options = {format_option("How the tree is printed", {"text", "json"})},
-          .failure = "the program has syntax errors; what could be understood is printed",
+          .options = {format_option("Output format", {"text", "json"})},
+          .failure = "the program has syntax errors; a partial tree is printed",
           .run = &run};
 }
 

@@ -11,12 +11,18 @@ namespace {
 Result<std::vector<state::BlobName>> parts_of_state(const std::string& folder) {
   VARPULIS_TRY(const std::vector<live::StoredState> states, live::stored_states(folder));
   if (states.size() > 1) {
-    return Error(ErrorCode::invalid_argument, fmt::format("{} has the states of several commands; name one of their folders, such as {}", folder, states[0].folder));
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("{} contains state from several commands. Hint: pass one of its subdirectories to "
+                             "--state, such as {}",
+                             folder, states[0].folder));
   }
   if (states[0].is_of_release_0_1) {
-    return Error(ErrorCode::unsupported, fmt::format("{} was stored by release 0.1, which did not name the parts: it goes on with the same program only, and has "
-                                                     "names after that",
-                                                     states[0].path));
+    return Error(
+        ErrorCode::unsupported,
+        fmt::format("cannot compare with {}: release 0.1 stored this state without stream names, so only the "
+                    "same program can resume from it. Hint: run the unchanged program once with this release to "
+                    "upgrade the state",
+                    states[0].path));
   }
   std::vector<state::BlobName> names;
   for (const live::StoredState::Part& part : states[0].parts) names.push_back(part.name);
@@ -33,16 +39,21 @@ Result<int> run(const Invocation& invocation, Session& session) {
   const bool is_third_program =
       std::ranges::any_of(events, [](const std::string& each) { return each.ends_with(".vpl"); });
   if (!events.empty() && std::ranges::count(files, "-") > 0)
-    return fail(session, "with events the programs are read twice: name their files");
+    return fail(session,
+                "cannot read a program from standard input when events are specified, because programs are read twice. "
+                "Hint: pass both "
+                "programs as files");
   if (is_third_program || (files.size() == 1 && (!has_state || !events.empty())))
-    return usage_error(
-        session,
-        "plan compares two versions of a program, `varpulis plan old.vpl new.vpl [EVENTS...]`, or one with a "
-        "state, `varpulis plan new.vpl --state FOLDER`");
+    return usage_error(session,
+                       "wrong number of programs. Hint: compare two versions with `varpulis plan old.vpl new.vpl "
+                       "[EVENTS...]`, or one version and stored state "
+                       "with `varpulis plan new.vpl --state DIR`");
   for (const Option& option : events.empty() ? with_options_of_compare({}) : std::vector<Option>()) {
     if (!invocation.gave(option.name)) continue;
-    return usage_error(session,
-                       fmt::format("--{} needs events: `varpulis plan old.vpl new.vpl EVENTS...`", option.name));
+    return usage_error(
+        session,
+        fmt::format("--{} requires events, but none were specified. Usage: varpulis plan old.vpl new.vpl EVENTS...",
+                    option.name));
   }
   std::vector<std::shared_ptr<const plan::Plan>> plans;
   for (const std::string& file : files) {
@@ -69,37 +80,36 @@ Result<int> run(const Invocation& invocation, Session& session) {
 }  // namespace
 
 Command plan_command() {
-  return {
-      .name = "plan",
-      .summary = "Tell what a changed program goes on with, before it takes the place of another",
-      .description =
-          "For each stream: whether it goes on as it is, goes on with its state under another definition, or begins "
-          "anew, and why. "
-          "Other conditions, numbers and outputs keep the state; other keys, windows, steps and sources do not. `run` "
-          "does the same "
-          "when it goes on from a checkpoint of another version, and with --watch when the file changes.\n\n"
-          "With events it also tells which alerts would have been gained, lost and changed, as `compare` does.",
-      .examples = {{"what a change means", "varpulis plan rules.vpl new-rules.vpl"},
-                   {"and what it would have done to the alerts of a day",
-                    "varpulis plan rules.vpl new-rules.vpl day.jsonl"},
-                   {"against what a run has stored", "varpulis plan new-rules.vpl --state state/"}},
-      .positionals = {{.name = "FILES",
-                       .summary = "The program as it is, as it is to be, and perhaps files of events or a recording",
-                       .required = true,
-                       .repeated = true}},
-      .options = with_options_of_compare(
-          {{.name = "state",
-            .kind = ValueKind::file,
-            .value_name = "FOLDER",
-            .summary = "The --checkpoint-dir of a run: compare the last program with what is stored there"},
-           {.name = "events",
-            .letter = 'e',
-            .kind = ValueKind::file,
-            .summary = "Events, in place of naming them behind the programs",
-            .repeated = true},
-           format_option("text or json", {"text", "json"})}),
-      .failure = "a program is invalid or cannot be read, or there is no state",
-      .run = &run};
+  return {.name = "plan",
+          .summary = "Preview which state a program update preserves or resets",
+          .description =
+              "Reports for each stream whether it is unchanged, changed with its state preserved, or reset, and why. "
+              "Changing conditions, numeric "
+              "values or outputs preserves state; changing keys, windows, steps or sources resets it. `run` applies "
+              "the same rules when it resumes "
+              "from the checkpoint of another version and when --watch reloads the file.\n\n"
+              "If events are specified, the command also reports which alerts would be gained, lost or changed, as "
+              "`compare` does.",
+          .examples = {{"preview an update", "varpulis plan rules.vpl new-rules.vpl"},
+                       {"include the effect on one day of alerts", "varpulis plan rules.vpl new-rules.vpl day.jsonl"},
+                       {"compare with the stored state of a pipeline", "varpulis plan new-rules.vpl --state state/"}},
+          .positionals = {{.name = "FILES",
+                           .summary = "Old program, new program, and optionally event files or a recording",
+                           .required = true,
+                           .repeated = true}},
+          .options = with_options_of_compare(
+              {{.name = "state",
+                .kind = ValueKind::file,
+                .value_name = "DIR",
+                .summary = "Checkpoint directory (--checkpoint-dir of `run`) to compare the new program with"},
+               {.name = "events",
+                .letter = 'e',
+                .kind = ValueKind::file,
+                .summary = "Event file, as an alternative to listing event files after the programs",
+                .repeated = true},
+               format_option("Output format", {"text", "json"})}),
+          .failure = "a program is invalid or cannot be read, or no stored state was found",
+          .run = &run};
 }
 
 }  // namespace varpulis::app

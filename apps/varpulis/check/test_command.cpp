@@ -40,9 +40,9 @@ Result<std::vector<std::string>> find_tests(const std::vector<std::string>& path
     std::error_code error;
     if (!std::filesystem::is_directory(path, error)) {
       if (!std::filesystem::exists(path, error))
-        return Error(ErrorCode::not_found, fmt::format("there is no {}", path));
+        return Error(ErrorCode::not_found, fmt::format("test file or directory {} does not exist", path));
       if (!is_test(path))
-        return Error(ErrorCode::invalid_argument, fmt::format("{} is no test: expected a name that ends with {} or {}",
+        return Error(ErrorCode::invalid_argument, fmt::format("{} is not a test file: the name must end with {} or {}",
                                                               path, scenario_extension, fixture_extension));
       tests.push_back(path);
       continue;
@@ -164,29 +164,29 @@ Result<int> run(const Invocation& invocation, Session& session) {
 }  // namespace
 
 Command test_command() {
-  return {.name = "test",
-          .summary = "Run scenario files: programs with their input and what they must give",
-          .description =
-              "Runs every .scn and .vpl.test file at and below the paths. The format is described in "
-              "docs/guide/testing.md.",
-          .examples = {{"run the tests of your rules", "varpulis test rules/"},
-                       {"take over what comes out, and review the difference as code",
-                        "varpulis test --rewrite rules/ && git diff"},
-                       {"results for a build server", "varpulis test --junit report.xml rules/"},
-                       {"what in your rules no test reaches", "varpulis test --coverage rules/"},
-                       {"mistakes in your rules that no test would notice", "varpulis test --mutate rules/"}},
-          .positionals =
-              {{.name = "PATH", .summary = "Test files, or folders with them", .required = true, .repeated = true}},
-          .options = with_quality_options(
-              {{.name = "rewrite", .summary = "Write what came out into the files of the scenarios that failed"},
-               {.name = "junit", .kind = ValueKind::file, .summary = "Also write the results as JUnit XML"},
-               file_option("config",
-                           "How scenarios are run: JSON like {\"batch_size\": 7} or {\"restart\": \"every event\"}"),
-               {.name = "verbose", .letter = 'v', .summary = "Name the tests that passed, too"},
-               format_option("How the results are printed", {"text", "json"})}),
-          .failure = "a test failed, or there is none",
-          .found = "coverage or noticed mutations are below --fail-under",
-          .run = &run};
+  return {
+      .name = "test",
+      .summary = "Run scenario tests that check a program's output for a given input",
+      .description =
+          "Searches the paths recursively and runs every .scn and .vpl.test file. The format is described in "
+          "docs/guide/testing.md.",
+      .examples = {{"run the tests of your rules", "varpulis test rules/"},
+                   {"update the expected output and review the changes", "varpulis test --rewrite rules/ && git diff"},
+                   {"write results for a CI server", "varpulis test --junit report.xml rules/"},
+                   {"find parts of your rules that no test covers", "varpulis test --coverage rules/"},
+                   {"find mistakes that your tests would miss", "varpulis test --mutate rules/"}},
+      .positionals = {{.name = "PATH", .summary = "Test files or directories", .required = true, .repeated = true}},
+      .options = with_quality_options(
+          {{.name = "rewrite", .summary = "Replace the expected output of failed scenarios with the actual output"},
+           {.name = "junit", .kind = ValueKind::file, .summary = "Also write the results as JUnit XML"},
+           file_option("config",
+                       "File with execution settings for scenarios, in JSON, such as {\"batch_size\": 7} or "
+                       "{\"restart\": \"every event\"}"),
+           {.name = "verbose", .letter = 'v', .summary = "Also list the tests that passed"},
+           format_option("Output format", {"text", "json"})}),
+      .failure = "a test failed, or no tests were found",
+      .found = "coverage or the mutation score is below --fail-under",
+      .run = &run};
 }
 
 }  // namespace varpulis::app
