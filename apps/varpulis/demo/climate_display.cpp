@@ -68,7 +68,8 @@ void ClimateDisplay::alerted(const data::Map& alert, EventTime time) {
                        .worst = value,
                        .from = time.ns,
                        .to = time.ns});
-  if (!draws_) output_.write(fmt::format("{:>5}s  ALERT {}: {} began, {:.2f}\n", seconds(time.ns), zone, kind, value));
+  if (!draws_)
+    output_.write(fmt::format("{:>5}s  ALERT {}: {} started, {:.2f}\n", seconds(time.ns), zone, kind, value));
 }
 
 bool ClimateDisplay::goes_on(const Episode& episode) const {
@@ -134,8 +135,9 @@ void ClimateDisplay::draw(std::uint64_t tick) {
       continue;
     }
     const Episode& each = episodes_[i];
-    const std::string told = fmt::format("{:>5}s  ALERT {}: {}, worst {:.2f} ({}), {}", seconds(each.from), each.zone, each.kind, each.worst, each.severity,
-                                         goes_on(each) ? std::string("going on") : fmt::format("over after {}", length(each)));
+    const std::string told =
+        fmt::format("{:>5}s  ALERT {}: {}, worst {:.2f} ({}), {}", seconds(each.from), each.zone, each.kind, each.worst,
+                    each.severity, goes_on(each) ? std::string("active") : fmt::format("ended after {}", length(each)));
     line(goes_on(each) ? told : colored(told, dim));
   }
   if (!warning_.empty()) line(std::string_view(warning_).substr(0, columns_max));
@@ -148,7 +150,8 @@ void ClimateDisplay::close() {
   if (draws_) return;
   for (const Episode& each : episodes_) {
     if (each.is_over) continue;
-    output_.write(goes_on(each) ? fmt::format("{:>5}s  {}: {} is still going on, worst {:.2f} ({})\n", seconds(now_), each.zone, each.kind, each.worst, each.severity)
+    output_.write(goes_on(each) ? fmt::format("{:>5}s  {}: {} is still active, worst {:.2f} ({})\n", seconds(now_),
+                                              each.zone, each.kind, each.worst, each.severity)
                                 : fmt::format("{:>5}s  {}", seconds(now_), outcome(each)));
   }
 }

@@ -18,7 +18,9 @@ Result<int> run(const Invocation& invocation, Session& session) {
   if (invocation.has("write")) {
     const std::string folder = invocation.text("write");
     VARPULIS_CHECK(write_story(folder));
-    session.out.write(fmt::format("A rule and its events are in {}. Now run it, and ask why the other room gave no alert:\n{}", folder, next_steps(folder)));
+    session.out.write(fmt::format(
+        "Wrote a sample rule and events to {}. Run the rule, then find out why the other room raised no alert:\n{}",
+        folder, next_steps(folder)));
     return exit_fine;
   }
   const auto plan =
@@ -48,8 +50,9 @@ Result<int> run(const Invocation& invocation, Session& session) {
   const engine::Statistics statistics = engine.statistics();
   display.close();
   VARPULIS_CHECK(show_story(session));
-  session.out.write(fmt::format("\nTry next, in any folder:\n  {} demo --write try\n{}\n", program_name, next_steps("try")));
-  session.out.write(fmt::format("Demo Complete! {} events, {} alerts in {:.1f} s of building time.\n",
+  session.out.write(
+      fmt::format("\nTry next, in any directory:\n  {} demo --write try\n{}\n", program_name, next_steps("try")));
+  session.out.write(fmt::format("Demo Complete! {} events, {} alerts in {:.1f} s of simulated time.\n",
                                 statistics.events, display.alerts(),
                                 static_cast<double>(building.ticks()) / workloads::climate_ticks_per_second));
   return exit_fine;
@@ -60,26 +63,30 @@ Result<int> run(const Invocation& invocation, Session& session) {
 Command demo_command() {
   return {
       .name = "demo",
-      .summary = "Watch the climate of a building with anomalies, without any data of your own",
+      .summary = "Run a demo that detects anomalies in a simulated building",
       .description =
-          "Three zones are simulated, ten readings a second each; a built-in program looks for zones that run hot "
-          "or cold and for a unit under strain. On a "
-          "terminal the readings are drawn as they come, with the alerts marked; piped, a line is printed every "
-          "second, and when an alert begins and ends. Then comes a rule that finds what no limit can, and how to go "
-          "on.",
-      .examples = {{"ten seconds of a building", "varpulis demo"},
-                   {"more trouble, at once", "varpulis demo --anomalies --degradation --fast"},
-                   {"the program behind it", "varpulis demo --program"},
-                   {"a rule and its events to play with", "varpulis demo --write try"}},
-      .options = {duration_option("duration", "How long: 30s, 2m, or seconds").or_letter('d').or_default("10s"),
-                  {.name = "anomalies", .summary = "More anomalies"},
-                  {.name = "degradation", .summary = "The heating and cooling unit wears out quickly"},
-                  {.name = "seed", .kind = ValueKind::integer, .default_value = "1", .summary = "Seed of the weather"},
-                  {.name = "fast", .summary = "Do not wait for the clock"},
-                  {.name = "program", .summary = "Print the built-in program instead"},
-                  directory_option(
-                      "write",
-                      "Write the rule that the demonstration ends with and its events into this folder instead")},
+          "Simulates three zones, each with ten readings per second. A built-in program detects zones that are too hot "
+          "or too cold, and an HVAC "
+          "unit under strain. On a terminal, readings and alerts are charted live. Piped output has one line per "
+          "second, plus a line when an "
+          "alert starts or ends. The demo ends with a pattern that thresholds cannot detect and suggests next steps. "
+          "No input data is required.",
+      .examples = {{"run the demo for ten seconds", "varpulis demo"},
+                   {"simulate more faults, at full speed", "varpulis demo --anomalies --degradation --fast"},
+                   {"print the demo program", "varpulis demo --program"},
+                   {"write a sample rule and events to experiment with", "varpulis demo --write try"}},
+      .options = {duration_option("duration", "Duration of the simulation, such as 30s, 2m or a number of seconds")
+                      .or_letter('d')
+                      .or_default("10s"),
+                  {.name = "anomalies", .summary = "Generate more anomalies"},
+                  {.name = "degradation", .summary = "Simulate rapid wear of the HVAC unit"},
+                  {.name = "seed",
+                   .kind = ValueKind::integer,
+                   .default_value = "1",
+                   .summary = "Random seed for the simulation"},
+                  {.name = "fast", .summary = "Run as fast as possible instead of in real time"},
+                  {.name = "program", .summary = "Print the built-in program and exit"},
+                  directory_option("write", "Write the demo's final rule and its events to this directory and exit")},
       .run = &run};
 }
 

@@ -17,7 +17,7 @@ constexpr std::size_t columns_max = 80;
 constexpr std::string_view program_file = "leak.vpl", events_file = "day.jsonl";
 
 constexpr std::string_view program = R"(# A room's heating is off, and yet each of four readings is warmer than the one
-# before it: a valve leaks. No reading is out of the good range.
+# before it: a valve leaks. Every reading is within the normal range.
 stream Leak = HeatingOff as off
     -> Reading{4}.increasing(celsius) as warmer
     .partition_by(room)
@@ -66,7 +66,9 @@ class StorySink final : public engine::SilentSink {
 }  // namespace
 
 Result<void> show_story(Session& session) {
-  session.out.write(fmt::format("\nLimits find all of that. This rule finds what no limit can:\n\n{}\n", program));
+  session.out.write(fmt::format(
+      "\nSimple thresholds detect all of those alerts. This rule detects a fault that no threshold can:\n\n{}\n",
+      program));
   const auto plan = compile({.name = std::string(program_file), .text = std::string(program)}, sema::Purpose::simulate, session, true).plan;
   VARPULIS_ASSERT(plan != nullptr);
   StorySink sink(session.out);
@@ -84,12 +86,15 @@ Result<void> show_story(Session& session) {
 Result<void> write_story(const std::string& folder) {
   std::error_code error;
   std::filesystem::create_directories(folder, error);
-  if (error) return Error(ErrorCode::io, fmt::format("cannot make the folder {}: {}", folder, error.message()));
+  if (error) return Error(ErrorCode::io, fmt::format("cannot create directory {}: {}", folder, error.message()));
   const std::pair<std::string, std::string_view> files[] = {{folder + "/" + std::string(program_file), program}, {folder + "/" + std::string(events_file), events}};
   for (const auto& [path, text] : files) {
     if (!std::filesystem::exists(path, error)) continue;
     const Result<std::string> there = os::read_file(path);
-    if (!there || *there != text) return Error(ErrorCode::already_exists, fmt::format("{} is there already and says something else: name another folder", path));
+    if (!there || *there != text)
+      return Error(ErrorCode::already_exists, fmt::format("{} already exists with different content. Hint: pass "
+                                                          "another directory to --write",
+                                                          path));
   }
   for (const auto& [path, text] : files) VARPULIS_CHECK(os::write_file(path, text));
   return {};

@@ -25,7 +25,8 @@ Result<std::vector<workloads::EventSchema>> declared_events(const std::string& p
       text, {.file = 0, .is_operator = [&](std::string_view name) { return catalog.find_operator(name) != nullptr; }},
       diagnostics);
   if (diagnostics.has_errors()) {
-    return Error(ErrorCode::invalid_argument, fmt::format("{} has syntax errors: see varpulis check {}", path, path));
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("{} has syntax errors. Hint: run `varpulis check {}` for details", path, path));
   }
   std::vector<workloads::EventSchema> schemas;
   for (const vpl::Statement& statement : program.statements) {
@@ -40,7 +41,11 @@ Result<std::vector<workloads::EventSchema>> declared_events(const std::string& p
     for (const vpl::Field& field : event->fields) schema.fields.emplace_back(field.name.text, type_text(field.type));
     schemas.push_back(std::move(schema));
   }
-  if (schemas.empty()) return Error(ErrorCode::invalid_argument, fmt::format("{} declares no events", path));
+  if (schemas.empty())
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("{} declares no events. Hint: add an `event` declaration, or use "
+                             "--schema instead of --program",
+                             path));
   return schemas;
 }
 
@@ -64,7 +69,8 @@ workloads::EventFormat format_of(std::string_view name) {
 Result<int> run(const Invocation& invocation, Session& session) {
   const int sources =
       (invocation.has("schema") ? 1 : 0) + (invocation.has("workload") ? 1 : 0) + (invocation.has("program") ? 1 : 0);
-  if (sources > 1) return usage_error(session, "--schema, --workload and --program exclude each other");
+  if (sources > 1)
+    return usage_error(session, "--schema, --workload and --program cannot be used together. Hint: specify only one");
   VARPULIS_TRY(std::unique_ptr<workloads::Workload> chosen, choose_workload(invocation, session));
   workloads::Workload& workload = *chosen;
 
@@ -74,7 +80,7 @@ Result<int> run(const Invocation& invocation, Session& session) {
                                                       : static_cast<std::uint64_t>(duration_ns * rate / ns_per_s);
   const workloads::EventFormat format = format_of(invocation.text("format"));
   const bool paced = invocation.has("paced");
-  session.error.write(fmt::format("Generating {} events at {} a second ...\n", count, rate));
+  session.error.write(fmt::format("Generating {} events at {} per second ...\n", count, rate));
   session.error.flush();
 
   const auto start = std::chrono::steady_clock::now();
@@ -110,41 +116,39 @@ Result<int> run(const Invocation& invocation, Session& session) {
 Command gen_command() {
   return {.name = "gen",
           .aliases = {"generate"},
-          .summary = "Make events: of a schema, of a benchmark workload, or of the events that a program declares",
+          .summary = "Generate events from a schema, a benchmark workload or a program's declarations",
           .description =
-              "The same seed gives the same events. Their times begin at the epoch (1970) and follow the rate exactly; "
-              "--paced writes each event "
-              "when its time has come.\n\nSchemas: climate (a building with three zones), fraud (payments and logins), "
-              "iot (sensors of a plant), "
-              "sysmon (process and network records), trading (prices). Workload W1 is a stock ticker whose "
-              "price "
-              "cycles from 40 to 139.",
-          .examples = {{"payments, one in a hundred fraudulent, through a program",
+              "The same seed produces the same events. Timestamps start at the Unix epoch (1970) and follow the rate "
+              "exactly; --realtime also "
+              "writes the events at that rate.\n\n"
+              "Schemas: climate (a building with three zones), fraud (payments and logins), iot (factory sensors), "
+              "sysmon (process and network "
+              "records), trading (prices). Workload W1 is a stock ticker whose price cycles from 40 to 139.",
+          .examples = {{"run a program on payments, 1% of them fraudulent",
                         "varpulis gen --schema fraud --anomaly-rate 0.01 --count 10000 | varpulis run -f rules.vpl"},
-                       {"a million events of the benchmark workload",
-                        "varpulis gen --workload W1 --count 1000000 > w1.jsonl"},
-                       {"ten events a second, as they would arrive",
-                        "varpulis gen --schema iot --rate 10 --duration 1m --paced"}},
+                       {"generate a million benchmark events", "varpulis gen --workload W1 --count 1000000 > w1.jsonl"},
+                       {"generate ten events per second in real time",
+                        "varpulis gen --schema iot --rate 10 --duration 1m --realtime"}},
           .options = {{.name = "schema",
                        .kind = ValueKind::choice,
                        .value_name = "NAME",
                        .default_value = "iot",
-                       .summary = "What the events are about",
+                       .summary = "Built-in event schema",
                        .choices = workloads::schema_names()},
                       {.name = "workload",
                        .kind = ValueKind::choice,
                        .value_name = "NAME",
-                       .summary = "A benchmark workload instead of a schema",
+                       .summary = "Benchmark workload to generate instead of a schema",
                        .choices = workloads::workload_names()},
                       {.name = "program",
                        .letter = 'p',
                        .kind = ValueKind::file,
-                       .summary = "Events of the types that this program declares, with random fields"},
+                       .summary = "Program whose declared event types are generated, with random field values"},
                       {.name = "rate",
                        .letter = 'r',
                        .kind = ValueKind::integer,
                        .default_value = "1000",
-                       .summary = "Events a second, in event time",
+                       .summary = "Events per second of event time",
                        .minimum = 1,
                        .maximum = 1'000'000'000},
                       {.name = "duration",
@@ -152,7 +156,7 @@ Command gen_command() {
                        .kind = ValueKind::duration,
                        .value_name = "TIME",
                        .default_value = "60s",
-                       .summary = "Event time to cover: 90s, 5m, 2h, or seconds"},
+                       .summary = "Span of event time to generate, such as 90s, 5m, 2h or a number of seconds"},
                       {.name = "count",
                        .letter = 'n',
                        .kind = ValueKind::integer,
@@ -160,23 +164,20 @@ Command gen_command() {
                       {.name = "anomaly-rate",
                        .aliases = {"inject"},
                        .kind = ValueKind::real,
-                       .value_name = "SHARE",
+                       .value_name = "FRACTION",
                        .default_value = "0.05",
-                       .summary = "Share of anomalies, from 0 to 1",
+                       .summary = "Fraction of events that are anomalies, from 0 to 1",
                        .minimum = 0,
                        .maximum = 1},
-                      {.name = "seed",
-                       .kind = ValueKind::integer,
-                       .default_value = "1",
-                       .summary = "Seed of the random numbers"},
+                      {.name = "seed", .kind = ValueKind::integer, .default_value = "1", .summary = "Random seed"},
                       {.name = "format",
                        .kind = ValueKind::choice,
                        .value_name = "FORMAT",
                        .default_value = "jsonl",
-                       .summary = "How events are written",
+                       .summary = "Output format",
                        .choices = {"jsonl", "json", "evt"}},
-                      {.name = "paced", .summary = "Write each event when its time has come"}},
-          .failure = "the program with the declarations cannot be read",
+                      {.name = "paced", .summary = "Write events in real time, at the pace of their timestamps"}},
+          .failure = "the --program file cannot be read",
           .run = &run};
 }
 
