@@ -92,7 +92,7 @@ Result<std::unique_ptr<DetectionPass>> pass_over(std::string_view option, const 
                                                  const Detection::AlertUse& use, const Invocation& invocation,
                                                  Session& session) {
   const auto failed = [&](const Error& error) {
-    return Error(error.code(), fmt::format("{}: {} (--{} takes files of events, or - for standard input)", option,
+    return Error(error.code(), fmt::format("{}: {} (--{} accepts event files, or - for standard input)", option,
                                            error.message(), option));
   };
   Result<std::unique_ptr<DetectionPass>> pass = DetectionPass::open(rules, invocation.all(option), invocation, session);
@@ -107,7 +107,7 @@ Result<std::unique_ptr<DetectionPass>> pass_over(std::string_view option, const 
 Result<int> run(const Invocation& invocation, Session& session) {
   const std::vector<std::string> before = invocation.all("baseline"), after = invocation.all("variant");
   if (std::ranges::count(before, "-") + std::ranges::count(after, "-") > 1)
-    return usage_error(session, "standard input can be read once only");
+    return usage_error(session, "standard input (-) is specified more than once. Hint: use files for the other inputs");
   VARPULIS_TRY(const RuleFiles rules, rules_of(invocation, session));
   Comparisons collected;
   VARPULIS_TRY(const auto baseline,
@@ -132,14 +132,14 @@ Command analyze_command() {
       {.name = "baseline",
        .letter = 'b',
        .kind = ValueKind::file,
-       .summary = "Events in which the rules should find something; may be repeated",
+       .summary = "Event file that should trigger the rules; may be repeated",
        .required = true,
        .repeated = true},
       {.name = "variant",
        .aliases = {"evasion"},
        .letter = 'e',
        .kind = ValueKind::file,
-       .summary = "The same events, changed so that rules might miss them; may be repeated",
+       .summary = "Event file with the same events, modified to evade the rules; may be repeated",
        .required = true,
        .repeated = true},
       {.name = "format",
@@ -147,27 +147,33 @@ Command analyze_command() {
        .kind = ValueKind::choice,
        .value_name = "FORMAT",
        .default_value = "table",
-       .summary = "How the verdicts are shown",
+       .summary = "Output format",
        .choices = {"table", "json", "markdown"}},
       {.name = "fail-on",
        .kind = ValueKind::choice,
        .value_name = "VERDICT",
-       .summary = "Exit with 3 when a rule has this verdict; may be repeated",
+       .summary = "Exit with status 3 if any rule has this verdict; may be repeated",
        .choices = {std::begin(verdicts), std::end(verdicts)},
        .repeated = true},
   };
-  return {.name = "analyze",
-          .summary = "Compare what rules find in events and in a variant of them",
-          .description =
-              "Runs all rules over the baseline and over the variant, each in one pass, and gives every rule a verdict: RESILIENT, alerts in both; EVADABLE, in the "
-              "baseline only; BROKEN, in the variant only; SILENT, in neither. A rule that gives its alerts several names has a verdict for each of them. "
-              "Rules and events are as for detect.",
-          .examples = {{"does an attack that takes its time get through", "varpulis analyze -r rules/ -b attack.jsonl -e slow.jsonl"},
-                       {"in a build: no rule may be evaded", "varpulis analyze -r rules/ -b attack.jsonl -e slow.jsonl --fail-on evadable --fail-on broken"}},
-          .options = with_detection_options(std::move(options)),
-          .failure = "a rule file is invalid, there are no rules, a file cannot be read or, with --strict, a record is bad",
-          .found = "with --fail-on, a rule has such a verdict",
-          .run = &run};
+  return {
+      .name = "analyze",
+      .summary = "Test whether rules still detect a modified version of the same events",
+      .description =
+          "Runs all rules on the baseline and on the variant, in one pass each, and assigns every rule a verdict: "
+          "RESILIENT (alerts in both), "
+          "EVADABLE (baseline only), BROKEN (variant only) or SILENT (neither). A rule that emits alerts under several "
+          "names gets one verdict "
+          "per name. Rules and events are read as in `detect`.",
+      .examples = {{"check whether a slow attack evades the rules",
+                    "varpulis analyze -r rules/ -b attack.jsonl -e slow.jsonl"},
+                   {"in CI: fail if a rule can be evaded",
+                    "varpulis analyze -r rules/ -b attack.jsonl -e slow.jsonl --fail-on evadable --fail-on broken"}},
+      .options = with_detection_options(std::move(options)),
+      .failure =
+          "a rule file is invalid, no rules were found, a file cannot be read, or --strict found a malformed record",
+      .found = "a rule has a verdict listed in --fail-on",
+      .run = &run};
 }
 
 }  // namespace varpulis::app

@@ -17,7 +17,7 @@ std::string details(const detect::Alert& alert) {
     if (!out.empty()) out += ", ";
     out += fmt::format("{}: {}", name, data::display(value));
   }
-  if ((alert.marks & data::Keys::truncated) != 0) out += out.empty() ? "(more were left out)" : " (more were left out)";
+  if ((alert.marks & data::Keys::truncated) != 0) out += out.empty() ? "(truncated)" : " (truncated)";
   return out;
 }
 
@@ -67,8 +67,12 @@ std::string counts_table(const RuleFiles& rules, const Detection& detection) {
 Result<int> run(const Invocation& invocation, Session& session) {
   std::vector<std::string> paths = invocation.all("events");
   paths.insert(paths.end(), invocation.positionals.begin(), invocation.positionals.end());
-  if (paths.empty()) return usage_error(session, "detect needs events: name their files, or - for standard input");
-  if (std::ranges::count(paths, "-") > 1) return usage_error(session, "standard input can be read once only");
+  if (paths.empty())
+    return usage_error(session, "no events specified. Hint: pass one or more event files, or - for standard input");
+  if (std::ranges::count(paths, "-") > 1)
+    return usage_error(session,
+                       "standard input (-) is specified more than once. Hint: use files for the "
+                       "other inputs");
   VARPULIS_TRY(const RuleFiles rules, rules_of(invocation, session));
   VARPULIS_TRY(const std::unique_ptr<DetectionPass> pass, DetectionPass::open(rules, paths, invocation, session));
 
@@ -85,7 +89,8 @@ Result<int> run(const Invocation& invocation, Session& session) {
   session.out.write(text);
   session.out.flush();
   std::vector<std::string> losses;
-  if (writer->non_finite() > 0) losses.push_back(fmt::format("{} values were written as null: NaN or infinite", writer->non_finite()));
+  if (writer->non_finite() > 0)
+    losses.push_back(fmt::format("{} NaN or infinite values were written as null", writer->non_finite()));
   pass->write_summary(std::move(losses), session);
   if (invocation.has("verbose")) session.error.write("\n" + counts_table(rules, pass->detection()));
   if (!done) return fail(session, done.error());
@@ -99,37 +104,39 @@ Command detect_command() {
       {.name = "events",
        .letter = 'e',
        .kind = ValueKind::file,
-       .summary = "Events, like the arguments; may be repeated",
+       .summary = "Event file, as an alternative to the EVENTS arguments; may be repeated",
        .repeated = true},
       choice_option("format", "FORMAT", {"table", "json", "cef", "markdown"},
-                    "How alerts are shown; json and cef are a line for each")
+                    "Output format; json and cef print one line per alert")
           .or_letter('f')
           .or_default("table"),
-      {.name = "fail-on-alert", .summary = "Exit with 3 when there are alerts"},
+      {.name = "fail-on-alert", .summary = "Exit with status 3 if any alert is raised"},
       provenance_option(),
       {.name = "verbose",
        .letter = 'v',
-       .summary = "Also tell which rule of which file an alert is from, and the number of alerts of each rule"},
+       .summary = "Also show the rule and file of each alert, and the number of alerts per rule"},
   };
   return {
       .name = "detect",
-      .summary = "Look for what many rules describe, in one pass over files of events",
+      .summary = "Run a set of detection rules on event files in one pass",
       .description =
-          "Every output of a rule is an alert. Its fields rule, severity, mitre and summary have a place of their own; "
-          "without them an alert has the "
-          "name of its stream and the severity medium. The severity argument of .alert overrides the field. Rule files "
-          "do not see each other: their streams may be called alike. A file of events is "
-          "taken in the order of its times; several are merged by time, each in its own order. No connectors are "
-          "opened.",
-      .examples = {{"all rules of a folder over a day", "varpulis detect -r rules/ monday.jsonl"},
-                   {"alerts for another program",
+          "Every output of a rule is an alert. The fields rule, severity, mitre and summary are shown separately. By "
+          "default, an alert is named "
+          "after its stream and has medium severity. The severity argument of .alert overrides the field. Rule files "
+          "are independent, so they can "
+          "use the same stream names. A single event file is sorted by timestamp; multiple files are merged by "
+          "timestamp, preserving the order "
+          "within each file. No connectors are opened.",
+      .examples = {{"run all rules in a directory on one day of events", "varpulis detect -r rules/ monday.jsonl"},
+                   {"process the alerts as JSON",
                     "varpulis detect -r rules/ -f json monday.jsonl | jq 'select(.severity == \"high\")'"},
-                   {"in a build: these events must raise no alert",
+                   {"in CI: fail if these events raise an alert",
                     "varpulis detect -r rules/ --fail-on-alert harmless.jsonl"}},
-      .positionals = {{.name = "EVENTS", .summary = "Files of events; - is standard input", .repeated = true}},
+      .positionals = {{.name = "EVENTS", .summary = "Event files, or - for standard input", .repeated = true}},
       .options = with_detection_options(std::move(options)),
-      .failure = "a rule file is invalid, there are no rules, a file cannot be read or, with --strict, a record is bad",
-      .found = "with --fail-on-alert, there are alerts",
+      .failure =
+          "a rule file is invalid, no rules were found, a file cannot be read, or --strict found a malformed record",
+      .found = "an alert was raised and --fail-on-alert is set",
       .run = &run};
 }
 

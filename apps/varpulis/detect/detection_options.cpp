@@ -30,14 +30,15 @@ Result<std::unique_ptr<codec::EventReader>> open_events(const RuleFiles& rules, 
 }  // namespace
 
 std::vector<Option> with_detection_options(std::vector<Option> own) {
-  std::vector<Option> options = {{.name = "rules",
-                                  .letter = 'r',
-                                  .kind = ValueKind::file,
-                                  .value_name = "PATH",
-                                  .summary = "A program, or a folder: every file that ends with .vpl at and below it; may be repeated",
-                                  .required = true,
-                                  .repeated = true}};
-  const Option skip = {.name = "skip-invalid", .summary = "Leave out rule files with errors, with a warning; otherwise they end the command"};
+  std::vector<Option> options = {
+      {.name = "rules",
+       .letter = 'r',
+       .kind = ValueKind::file,
+       .value_name = "PATH",
+       .summary = "Rule file, or a directory to search recursively for .vpl files; may be repeated",
+       .required = true,
+       .repeated = true}};
+  const Option skip = {.name = "skip-invalid", .summary = "Skip invalid rule files with a warning instead of failing"};
   own.push_back(skip);
   own.push_back(credentials_option());
   own.push_back(equal_times_option());
@@ -45,7 +46,10 @@ std::vector<Option> with_detection_options(std::vector<Option> own) {
     options.insert(options.end(), std::make_move_iterator(more.begin()), std::make_move_iterator(more.end()));
   }
   for (Option& option : options) {
-    if (option.name == "workers") option.summary = "Threads to use at most: rule files are divided among them; alerts never depend on it";
+    if (option.name == "workers")
+      option.summary =
+          "Maximum number of threads. Rule files are distributed across threads, which does not affect "
+          "the alerts";
   }
   return options;
 }
@@ -57,7 +61,7 @@ Result<RuleFiles> rules_of(const Invocation& invocation, Session& session) {
   settings.compiled = [&](const std::string& path, const engine::Compilation& compilation) {
     session.error.write(diagnostic_text(compilation.diagnostics, compilation.sources, session.error.is_colored()));
     if (compilation.plan) return;
-    session.error.write(fmt::format("{}: {} in {}\n", settings.skips_invalid ? "warning: left out" : "Error",
+    session.error.write(fmt::format("{}: {} in {}\n", settings.skips_invalid ? "warning: skipped" : "Error",
                                     counted(compilation.diagnostics.count(Severity::error), "error"), path));
   };
   VARPULIS_TRY(RuleFiles rules, load_rule_files(invocation.all("rules"), session.catalog, settings));
@@ -99,7 +103,9 @@ Result<void> DetectionPass::run(const Detection::AlertUse& use, Session& session
   const Result<void> closed = dead_letters_ ? dead_letters_->close() : Result<void>();
   if (!pass) return pass.error();
   events_ = pass->events;
-  if (pass->interrupted) session.error.write("Interrupted: the input ends here, and what was open was closed\n");
+  if (pass->interrupted)
+    session.error.write(
+        "Interrupted: the remaining input was skipped, and open windows and partial matches were closed\n");
   return closed;
 }
 
