@@ -97,13 +97,19 @@ int run(const Invocation& invocation, Session& session) {
 
 Command interactive_command() {
   return {.name = "interactive",
-          .summary = "Write a program while its events come",
-          .description = "Type statements of VPL and events, and see at once what comes of them. A statement with a name that is there already takes its place, and streams "
-                         "keep what they have seen as far as it still has a meaning. `:help` shows what else can be typed; `:save` writes the program, with its events and "
-                         "results as a scenario beside it.\n\nOn a terminal the program does this when it is started without a command. `--json` is for other programs: a command on "
-                         "each line, and what comes of it as JSON Lines.",
-          .examples = {{"try the language", "varpulis interactive"}, {"from another program", "varpulis interactive --json"}},
-          .options = {{.name = "json", .summary = "Commands and answers are JSON Lines"}},
+          .summary = "Develop a program in an interactive shell",
+          .description =
+              "Enter VPL statements and events to see their results immediately. A statement replaces an earlier one "
+              "with the same "
+              "name, and stream state is preserved where it is compatible. `:help` lists the shell commands. `:save` "
+              "writes the "
+              "program and a scenario file with the session's events and results.\n\n"
+              "On a terminal, running varpulis without a command also starts this shell. For scripts, `--json` reads "
+              "one command per "
+              "line and writes responses as JSON Lines.",
+          .examples = {{"try the language", "varpulis interactive"},
+                       {"control a session from a script", "varpulis interactive --json"}},
+          .options = {{.name = "json", .summary = "Read commands and write responses as JSON Lines"}},
           .run = &run};
 }
 

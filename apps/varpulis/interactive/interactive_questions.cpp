@@ -34,7 +34,8 @@ Result<std::string> timelines_text(const ProgramText& program, const interactive
                                    const Session& session) {
   const engine::Compilation compilation = compile(program, sema::Purpose::simulate, session, true);
   if (compilation.plan == nullptr) {
-    return Error(ErrorCode::invalid_argument, "a file that the program needs has changed: `:load` it again");
+    return Error(ErrorCode::invalid_argument,
+                 "a file that the program depends on has changed. Hint: reload the program with `:load FILE`");
   }
   TimelineSpectator timelines;
   timelines.style = {.columns = session.out.columns(), .has_colour = session.out.is_colored()};

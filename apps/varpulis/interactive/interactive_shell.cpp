@@ -51,29 +51,51 @@ struct InteractiveShell::Command {
 const std::vector<InteractiveShell::Command>& InteractiveShell::commands() {
   using Self = InteractiveShell;
   static const std::vector<Command> all = {
-      {":explain", "", "how the program runs, and what it keeps",
-       [](Self& self, const std::string&) { self.say(self.work_.plan() == nullptr ? "there is no program yet" : plan::explain(*self.work_.plan())); }},
-      {":file", "FILE", "take the events of a file", [](Self& self, const std::string& path) { self.take_file(path); }},
-      {":gen", "SCHEMA", "make up events: of a declared event, or fraud, climate ...", [](Self& self, const std::string& schema) { self.work_.take({{"cmd", "generate"}, {"schema", schema}, {"rate", 10}}); }},
-      {":help", "", "this list",
+      {":explain", "", "show the execution plan and operator state",
        [](Self& self, const std::string&) {
-         self.say("Type statements of VPL (an empty line ends one of several lines), events such as `Reading {celsius: 31}`, or:");
-         for (const Command& each : commands()) self.say(fmt::format("  {:<18} {}", fmt::format("{} {}", each.name, each.argument), each.summary));
+         self.say(self.work_.plan() == nullptr ? "no program is loaded. Hint: enter a stream, or use `:load FILE`"
+                                               : plan::explain(*self.work_.plan()));
        }},
-      {":later", "TIME", "go on as if this time had passed, such as 5m: windows close, deadlines fall due", [](Self& self, const std::string& time) { self.let_time_pass(time); }},
-      {":load", "FILE", "take the program of a file in place of this one", [](Self& self, const std::string& path) { self.work_.take({{"cmd", "load_file"}, {"path", path}}); }},
-      {":metrics", "", "events so far", [](Self& self, const std::string&) { self.work_.take({{"cmd", "get_metrics"}}); }},
-      {":quit", "", "leave", [](Self& self, const std::string&) { self.work_.take({{"cmd", "quit"}}); }},
-      {":reset", "", "begin with an empty program", [](Self& self, const std::string&) { self.work_.take({{"cmd", "load_vpl"}, {"vpl", ""}}); }},
-      {":save", "FILE", "write the program, and its events with their results as a scenario beside it", [](Self& self, const std::string& path) { self.save(path); }},
-      {":source", "", "the program so far", [](Self& self, const std::string&) { self.work_.take({{"cmd", "get_source"}}); }},
-      {":stop", "", "make up no more events", [](Self& self, const std::string&) { self.work_.take({{"cmd", "stop_generate"}}); }},
-      {":streams", "", "the streams and what they read", [](Self& self, const std::string&) { self.work_.take({{"cmd", "get_streams"}}); }},
-      {":timeline", "", "the matches of the events so far, drawn over time", [](Self& self, const std::string&) { self.draw_matches(); }},
-      {":topology", "", "who reads whom", [](Self& self, const std::string&) { self.work_.take({{"cmd", "get_topology"}}); }},
-      {":trace", "on|off", "show the way of each event", [](Self& self, const std::string& wanted) { self.work_.take({{"cmd", "set_trace"}, {"enabled", wanted != "off"}}); }},
-      {":why", "STREAM", "why the events so far gave no result of a stream", [](Self& self, const std::string& stream) { self.tell_why(stream); }},
-      {":whynot", "STREAM", "the same as :why", [](Self& self, const std::string& stream) { self.tell_why(stream); }},
+      {":file", "FILE", "read events from a file", [](Self& self, const std::string& path) { self.take_file(path); }},
+      {":gen", "SCHEMA", "generate events of a declared type or a built-in schema (fraud, climate, ...)",
+       [](Self& self, const std::string& schema) {
+         self.work_.take({{"cmd", "generate"}, {"schema", schema}, {"rate", 10}});
+       }},
+      {":help", "", "show this list",
+       [](Self& self, const std::string&) {
+         self.say(
+             "Enter VPL statements (finish with an empty line), events such as `Reading {celsius: 31}`, or a command:");
+         for (const Command& each : commands())
+           self.say(fmt::format("  {:<18} {}", fmt::format("{} {}", each.name, each.argument), each.summary));
+       }},
+      {":later", "TIME", "advance time by a duration such as 5m, closing windows and triggering timeouts",
+       [](Self& self, const std::string& time) { self.let_time_pass(time); }},
+      {":load", "FILE", "replace the program with the contents of a file",
+       [](Self& self, const std::string& path) { self.work_.take({{"cmd", "load_file"}, {"path", path}}); }},
+      {":metrics", "", "show event and result counts",
+       [](Self& self, const std::string&) { self.work_.take({{"cmd", "get_metrics"}}); }},
+      {":quit", "", "exit the shell", [](Self& self, const std::string&) { self.work_.take({{"cmd", "quit"}}); }},
+      {":reset", "", "start over with an empty program",
+       [](Self& self, const std::string&) { self.work_.take({{"cmd", "load_vpl"}, {"vpl", ""}}); }},
+      {":save", "FILE", "save the program, and a scenario with the session's events and results",
+       [](Self& self, const std::string& path) { self.save(path); }},
+      {":source", "", "show the current program",
+       [](Self& self, const std::string&) { self.work_.take({{"cmd", "get_source"}}); }},
+      {":stop", "", "stop generating events",
+       [](Self& self, const std::string&) { self.work_.take({{"cmd", "stop_generate"}}); }},
+      {":streams", "", "list the streams and their sources",
+       [](Self& self, const std::string&) { self.work_.take({{"cmd", "get_streams"}}); }},
+      {":timeline", "", "draw a timeline of the matches so far",
+       [](Self& self, const std::string&) { self.draw_matches(); }},
+      {":topology", "", "show how the streams are connected",
+       [](Self& self, const std::string&) { self.work_.take({{"cmd", "get_topology"}}); }},
+      {":trace", "on|off", "trace each event through the operators",
+       [](Self& self, const std::string& wanted) {
+         self.work_.take({{"cmd", "set_trace"}, {"enabled", wanted != "off"}});
+       }},
+      {":why", "STREAM", "explain why a stream has produced no result",
+       [](Self& self, const std::string& stream) { self.tell_why(stream); }},
+      {":whynot", "STREAM", "alias for :why", [](Self& self, const std::string& stream) { self.tell_why(stream); }},
   };
   return all;
 }
@@ -117,8 +139,9 @@ void InteractiveShell::run_command(std::string_view line) {
   const std::string_view name = line.substr(0, end);
   const std::string argument(trimmed(line.substr(end)));
   const auto known = std::ranges::find(commands(), name, &Command::name);
-  if (known == commands().end()) return say(fmt::format("there is no command {}: `:help` shows them all", name));
-  if (!known->argument.empty() && argument.empty()) return say(fmt::format("write `{} {}`", known->name, known->argument));
+  if (known == commands().end()) return say(fmt::format("unknown command {}. Hint: `:help` lists the commands", name));
+  if (!known->argument.empty() && argument.empty())
+    return say(fmt::format("missing argument. Usage: {} {}", known->name, known->argument));
   known->run(*this, argument);
 }
 
@@ -132,12 +155,14 @@ void InteractiveShell::add_event(std::string_view line) {
     line = trimmed(line);
   }
   const std::size_t length = plain_name_length(line);
-  if (length == 0) return say("this is no statement, event or command: `:help` tells more");
+  if (length == 0) return say("the input is not a statement, event or command. Hint: `:help` shows what you can enter");
   event.type = line.substr(0, length);
   line = trimmed(line.substr(length));
   if (!line.empty()) {
     Result<data::Map> fields = scenario::parse_fields(line);
-    if (!fields || !trimmed(line).empty()) return say(fmt::format("an event is written `{} {{field: value}}`{}", event.type, fields ? "" : fmt::format(": {}", fields.error().message())));
+    if (!fields || !trimmed(line).empty())
+      return say(fmt::format("invalid event, expected `{} {{field: value}}`{}", event.type,
+                             fields ? "" : fmt::format(": {}", fields.error().message())));
     event.fields = std::move(*fields);
   }
   work_.inject(std::move(event));
@@ -148,13 +173,20 @@ void InteractiveShell::take_file(const std::string& path) {
   const Result<InteractiveSession::FileRead> read = work_.inject_file(path);
   is_recording_ = false;
   if (!read) return say(read.error().message());
-  say(fmt::format("{}, {}{}", counted(read->events, "event"), counted(read->results, "result"), work_.wakes_at() ? "; some streams wait for time to pass: `:later 5m`" : ""));
+  say(fmt::format("{}, {}{}", counted(read->events, "event"), counted(read->results, "result"),
+                  work_.wakes_at() ? "; some streams are waiting "
+                                     "for a deadline. Hint: advance time with `:later 5m`"
+                                   : ""));
 }
 
 void InteractiveShell::let_time_pass(const std::string& time) {
   const std::optional<std::int64_t> passed = parse_duration_ns(time);
   constexpr std::int64_t passed_max = 24 * 60 * 60 * ns_per_s;
-  if (!passed || *passed <= 0 || *passed > passed_max) return say("write a time up to a day, such as `:later 90s` or `:later 5m`");
+  if (!passed || *passed <= 0 || *passed > passed_max)
+    return say(
+        fmt::format("invalid duration `{}`. Hint: use a positive duration of at most one day, such "
+                    "as `:later 90s` or `:later 5m`",
+                    time));
   is_recording_ = true;
   work_.pass(*passed);
   is_recording_ = false;
@@ -163,13 +195,14 @@ void InteractiveShell::let_time_pass(const std::string& time) {
 bool InteractiveShell::can_look_back() {
   const interactive::EventHistory& history = work_.history();
   if (history.events() == 0) {
-    say("there are no events yet: type some, or take those of a file with `:file FILE`");
+    say("the session has no events yet. Hint: enter an event, or read a file with `:file FILE`");
     return false;
   }
   if (history.left_out() > 0) {
     say(
-        fmt::format("(this is about the first {} of {} events, as a session remembers {} MB; `varpulis whynot` and "
-                    "`varpulis run -o timeline` take files of any size)",
+        fmt::format("(only the first {} of {} events are included, because session history is limited to {} MB; "
+                    "`varpulis whynot` and `varpulis "
+                    "run -o timeline` accept files of any size)",
                     history.events(), history.events() + history.left_out(), interactive::EventHistory::megabytes_max));
   }
   return true;
@@ -194,7 +227,8 @@ void InteractiveShell::save(const std::string& path) {
   const std::string text = fmt::format("# typed in a session\n--- program\n{}{}{}--- expect\n", work_.source(), work_.source().ends_with('\n') ? "" : "\n", work_.history().scenario_input());
   if (const Result<void> written = os::write_file(scenario, text); !written) return say(written.error().message());
   static_cast<void>(print_of({"test", "--rewrite", scenario}, session_));
-  say(fmt::format("{}: its events and what comes of them; `varpulis test {}` runs them", scenario, scenario));
+  say(fmt::format("{}: saved the events and their results; run the scenario with `varpulis test {}`", scenario,
+                  scenario));
 }
 
 void InteractiveShell::show(const Json& response) {
@@ -207,8 +241,12 @@ void InteractiveShell::show(const Json& response) {
   if (type == "source") return say(response["vpl"].get<std::string>());
   if (type == "saved") return say(fmt::format("{}: {} lines", response["path"].get<std::string>(), response["lines"].get<std::size_t>()));
   if (type == "metrics") return say(fmt::format("{} events, {} results, {} streams", response["events_processed"].dump(), response["output_events"].dump(), response["streams_count"].dump()));
-  if (type == "generator_status") return say(fmt::format("{} events made up{}", response["generated"].dump(), response["running"].get<bool>() ? ", and more to come: `:stop` ends them" : ""));
-  if (type == "ready") return say(fmt::format("varpulis {}: type a stream and an empty line, then an event; `:help` tells more", response["version"].get<std::string>()));
+  if (type == "generator_status")
+    return say(fmt::format("{} events generated{}", response["generated"].dump(),
+                           response["running"].get<bool>() ? ", still running (use `:stop` to stop)" : ""));
+  if (type == "ready")
+    return say(fmt::format("varpulis {}: enter a stream and an empty line, then an event. Type `:help` for help",
+                           response["version"].get<std::string>()));
   if (type == "loaded") return show_loaded(response);
   if (type == "streams") {
     for (const Json& each : response["streams"]) say(fmt::format("{} reads {}, {} operators", each["name"].get<std::string>(), each["source"].get<std::string>(), each["ops_count"].dump()));
@@ -226,7 +264,7 @@ void InteractiveShell::show(const Json& response) {
 }
 
 void InteractiveShell::show_loaded(const Json& response) {
-  for (const auto& [name, words] : {std::pair("added", "runs"), std::pair("removed", "is gone")}) {
+  for (const auto& [name, words] : {std::pair("added", "is running"), std::pair("removed", "was removed")}) {
     for (const Json& stream : response[name]) {
       const bool is_both = name == std::string_view("removed") && std::ranges::find(response["added"], stream) != response["added"].end();
       if (!is_both) say(fmt::format("{} {}", stream.get<std::string>(), words));
@@ -234,7 +272,8 @@ void InteractiveShell::show_loaded(const Json& response) {
   }
   for (const Json& stream : response["preserved"]) {
     const std::string name = stream.get<std::string>();
-    if (added_.find(fmt::format("stream {} ", name)) != std::string::npos) say(fmt::format("{} runs, and goes on from what it has seen", name));
+    if (added_.find(fmt::format("stream {} ", name)) != std::string::npos)
+      say(fmt::format("{} is running, state preserved", name));
   }
   added_.clear();
 }
