@@ -15,12 +15,12 @@ int run(const Invocation& invocation, Session& session) {
 Command completions_command() {
   return {.name = "completions",
           .summary = "Print a completion script for a shell",
-          .examples = {{"complete in this bash session", "source <(varpulis completions bash)"},
-                       {"complete in every fish session",
+          .examples = {{"enable completion in the current bash session", "source <(varpulis completions bash)"},
+                       {"enable completion in all fish sessions",
                         "varpulis completions fish > ~/.config/fish/completions/varpulis.fish"}},
           .positionals = {{.name = "SHELL",
                            .kind = ValueKind::choice,
-                           .summary = "The shell",
+                           .summary = "Target shell",
                            .required = true,
                            .choices = completion_formats()}},
           .run = &run};

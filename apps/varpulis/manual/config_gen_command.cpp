@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::string_view sample_yaml = R"(# Varpulis configuration. Every section and every field is optional.
 
-# The program that `run` and `simulate` load when none is named.
+# The program that `run` and `simulate` load when none is specified.
 query_file: /app/queries/queries.vql
 
 server:
@@ -60,7 +60,7 @@ auth:
 
 constexpr std::string_view sample_toml = R"(# Varpulis configuration. Every section and every field is optional.
 
-# The program that `run` and `simulate` load when none is named.
+# The program that `run` and `simulate` load when none is specified.
 query_file = "/app/queries/queries.vql"
 
 [server]
@@ -123,15 +123,18 @@ Command config_gen_command() {
   return {.name = "config-gen",
           .summary = "Print a sample configuration file",
           .examples = {{"start from the sample", "varpulis config-gen -o varpulis.yaml"},
-                       {"the same in TOML", "varpulis config-gen --format toml"}},
+                       {"print the sample as TOML", "varpulis config-gen --format toml"}},
           .options = {{.name = "format",
                        .letter = 'f',
                        .kind = ValueKind::choice,
                        .value_name = "FORMAT",
                        .default_value = "yaml",
-                       .summary = "Format of the file",
+                       .summary = "Configuration file format",
                        .choices = {"yaml", "toml"}},
-                      {.name = "output", .letter = 'o', .kind = ValueKind::file, .summary = "Write to this file"}},
+                      {.name = "output",
+                       .letter = 'o',
+                       .kind = ValueKind::file,
+                       .summary = "Output file. Default: standard output"}},
           .failure = "the file cannot be written",
           .run = &run};
 }

@@ -71,26 +71,32 @@ void append_ways(std::string& out, std::string_view operation, const std::vector
 /// What comes out of the type and goes into it, with how often.
 void append_promises(std::string& out, const ConnectorDescriptor& type) {
   if (type.sources == nullptr && type.sinks == nullptr) return;
-  out += "\n## What is promised\n\n```text\n";
+  out += "\n## Delivery guarantees\n\n```text\n";
   if (type.sources != nullptr) {
-    out += fmt::format("{} ──▶ program\n", type.name);
+    out += fmt::format("{} ──▶ pipeline\n", type.name);
     append_ways(out, ".from", ways(type, [&](const ConnectorSettings& settings) {
                   return promise_text(type.sources->recurrence == nullptr ? Recurrence::never : type.sources->recurrence(settings));
                 }));
   }
   if (type.sinks != nullptr) {
-    out += fmt::format("{}program ──▶ {}\n", type.sources != nullptr ? "\n" : "", type.name);
+    out += fmt::format("{}pipeline ──▶ {}\n", type.sources != nullptr ? "\n" : "", type.name);
     append_ways(out, ".to", ways(type, [&](const ConnectorSettings& settings) {
                   return promise_text(type.sinks->delivery == nullptr ? Delivery::confirmed : type.sinks->delivery(settings));
                 }));
   }
-  out += "```\n\nThat holds when the program is killed, or the other side, and the program runs with `--state-dir`. A row comes as often as both sides promise together: `varpulis explain "
-         "rules.vpl`\nsays it for a program, and [What can be lost](../../guide/connectors.md#what-can-be-lost) what else counts.\n";
+  out +=
+      "```\n\n"
+      "With `--state-dir`, these guarantees hold across a crash of the pipeline or the external system. The end-to-end "
+      "guarantee depends on "
+      "both the source and the sink:\n"
+      "`varpulis explain rules.vpl` shows it for a program. See [Delivery "
+      "guarantees](../../guide/delivery-guarantees.md) for the other "
+      "conditions.\n";
 }
 
 void append_parameters(std::string& out, const ConnectorDescriptor& type) {
   if (type.parameters.empty()) return;
-  out += "\n## Parameters\n\n| parameter | value | stands in | |\n|---|---|---|---|\n";
+  out += "\n## Parameters\n\n| parameter | type | allowed in | description |\n|---|---|---|---|\n";
   for (const ConnectorParameter& each : type.parameters)
     out += fmt::format("| `{}` | {} | {} | {}{} |\n", each.name, words(each.kind), places(each), each.required ? "Required. " : "", each.summary);
 }
@@ -100,7 +106,8 @@ Result<std::string> take_block(std::string_view& text, std::string_view language
   const std::string begin = fmt::format("```{}\n", language);
   const std::size_t at = text.find(begin);
   const std::size_t end = at == std::string_view::npos ? at : text.find("```\n", at + begin.size());
-  if (end == std::string_view::npos) return Error(ErrorCode::invalid_data, fmt::format("has no block that begins with ```{}", language));
+  if (end == std::string_view::npos)
+    return Error(ErrorCode::invalid_data, fmt::format("is missing a ```{} code block", language));
   const std::string block(text.substr(at + begin.size(), end - at - begin.size()));
   text.remove_prefix(end + 4);
   return block;
@@ -129,7 +136,11 @@ std::string places(const ConnectorParameter& parameter) {
 Result<std::string> connector_reference(const ConnectorDescriptor& type, const Catalog& catalog) {
   std::string out = fmt::format("# {}\n\n{}\n", type.name, type.summary);
   if (!type.unavailable.empty()) {
-    out += fmt::format("\nPrograms with it can be checked and simulated, but not run: {}. Other ways in and out: [a pipe](../../guide/running.md#live-data-in).\n", type.unavailable);
+    out += fmt::format(
+        "\n"
+        "Programs that use this connector can be checked and simulated, but not run: {}. As an alternative, [use a "
+        "pipe](../../guide/running.md#live-data-in).\n",
+        type.unavailable);
     append_parameters(out, type);
     return out;
   }
@@ -143,13 +154,18 @@ Result<std::string> connector_reference(const ConnectorDescriptor& type, const C
   VARPULIS_TRY(const std::string program, block("vpl"));
   VARPULIS_TRY(const std::string events, block("text"));
   VARPULIS_TRY(const std::string run, example_text(program, events, catalog));
-  out += fmt::format("\n```vpl\n{}```\n\nWhat comes out, behind `→`, of these events:\n\n```text\n{}```\n", program, run);
+  out += fmt::format("\n```vpl\n{}```\n\nSample events, with the resulting output marked by `→`:\n\n```text\n{}```\n",
+                     program, run);
   const std::size_t messages = std::min(rest.find("\n| message |"), rest.size());
   out += rest.substr(0, messages);
   append_promises(out, type);
-  if (type.lookups != nullptr) out += "\nIt also answers `.enrich`: see [lookups](../../guide/enrich.md).\n";
+  if (type.lookups != nullptr)
+    out += "\nThis connector also supports `.enrich`: see [lookups](../../guide/enrich.md).\n";
   append_parameters(out, type);
-  out += "\n## When it does not work\n\n`varpulis connector test rules.vpl` tries the connection, sends nothing and takes nothing.\n" + std::string(rest.substr(messages));
+  out +=
+      "\n## Troubleshooting\n\n`varpulis connector test rules.vpl` tests the connection without sending or consuming "
+      "any data.\n" +
+      std::string(rest.substr(messages));
   return out;
 }
 

@@ -31,7 +31,7 @@ constexpr LanguageForm forms[] = {
     {in_functions, "while, break, continue", "fn f(n: int) -> int:\n    var i = 0\n    while true:\n        i := i + 1\n        if i < 3:\n            continue\n        if i > n:\n            break\n    return i\nstream S = T .emit(y: f(3))", ""},
     {in_functions, "return", "fn f(x: int):\n    return x\nstream S = T .emit(y: f(x))", ""},
     {in_functions, "emit", "fn f():\n    emit Part(n: 1)\nstream S = T .process(f())", ""},
-    {in_functions, "a call by itself", "fn g():\n    emit Part(n: 1)\nfn f():\n    g()\nstream S = T .process(f())", ""},
+    {in_functions, "call statement", "fn g():\n    emit Part(n: 1)\nfn f():\n    g()\nstream S = T .process(f())", ""},
 
     {sources, "an event type or a stream", "stream A = T .where(x > 1)\nstream S = A .emit()", ""},
     {sources, "T as t", "stream S = T as t .where(t.x > 1) .emit()", ""},

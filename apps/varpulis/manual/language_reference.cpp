@@ -40,7 +40,9 @@ std::string program(std::string_view text) {
   return out;
 }
 
-std::string status(std::string_view refused) { return refused.empty() ? "runs" : fmt::format("refused: {}", refused); }
+std::string status(std::string_view refused) {
+  return refused.empty() ? "supported" : fmt::format("rejected: {}", refused);
+}
 
 std::string names(std::string_view name, const std::vector<std::string_view>& aliases) {
   std::string out = code(name);
@@ -62,15 +64,22 @@ std::string parameters(const std::vector<Parameter>& all) {
 void append_forms(std::string& out) {
   std::string_view group;
   for (const LanguageForm& each : language_forms()) {
-    if (each.group != group) out += fmt::format("\n## {}\n\n| form | example | |\n|---|---|---|\n", each.group);
+    if (each.group != group)
+      out += fmt::format("\n## {}\n\n| syntax | example | status |\n|---|---|---|\n", each.group);
     group = each.group;
     out += fmt::format("| {} | {} | {} |\n", code(each.form), program(each.example), status(each.refused));
   }
 }
 
 void append_operators(std::string& out, const Catalog& catalog) {
-  out += "\n## Operators of streams\n\n[operators.md](operators.md) shows each at work. A setting says something about the whole pipeline or pattern, wherever "
-         "it stands.\n`?` marks arguments that may be left out.\n\n| operator | arguments | what it does | |\n|---|---|---|---|\n";
+  out +=
+      "\n"
+      "## Operators of streams\n\n"
+      "[Operators](operators.md) has an example of each. A setting applies to the whole stream or pattern, regardless "
+      "of its position.\n"
+      "`?` marks optional arguments.\n\n"
+      "| operator | arguments | description | status |\n"
+      "|---|---|---|---|\n";
   for (const OperatorDescriptor* each : catalog.operators()) {
     std::string known = link_to(*each);
     for (const std::string_view alias : each->aliases) known += ", " + code(alias);
@@ -80,7 +89,12 @@ void append_operators(std::string& out, const Catalog& catalog) {
 }
 
 void append_functions(std::string& out, const Catalog& catalog) {
-  out += "\n## Functions\n\nAll run, in streams and in functions of the program.\n\n| function | arguments | what it gives | example |\n|---|---|---|---|\n";
+  out +=
+      "\n"
+      "## Functions\n\n"
+      "All functions are available in streams and in user-defined functions.\n\n"
+      "| function | arguments | returns | example |\n"
+      "|---|---|---|---|\n";
   for (const FunctionDescriptor* each : catalog.functions()) {
     out += fmt::format("| {} | {} | {} | {} is {} |\n", names(each->name, each->aliases), parameters(each->parameters), cell(each->summary),
                        code(each->example), code(each->example_result));
@@ -108,8 +122,17 @@ std::string result(const AggregateDescriptor& aggregate, const Catalog& catalog)
 }
 
 void append_aggregates(std::string& out, const Catalog& catalog) {
-  out += fmt::format("\n## Aggregates\n\nAll run, with and without windows. x may be any expression: `sum(price * quantity)`. The results are those of `.window(4) .aggregate(...)` over these events:\n\n"
-                     "```text\n{}```\n\n| aggregate | arguments | what it gives | example | result |\n|---|---|---|---|---|\n", requests);
+  out += fmt::format(
+      "\n"
+      "## Aggregates\n\n"
+      "All aggregates work with or without a window. x can be any expression, as in `sum(price * quantity)`. The table "
+      "shows the "
+      "results of `.window(4) .aggregate(...)` for these events:\n\n"
+      "```text\n"
+      "{}```\n\n"
+      "| aggregate | arguments | returns | example | result |\n"
+      "|---|---|---|---|---|\n",
+      requests);
   for (const AggregateDescriptor* each : catalog.aggregates()) {
     out += fmt::format("| {} | {} | {} | {} | {} |\n", names(each->name, each->aliases), parameters(each->parameters), cell(each->summary),
                        code(each->example), code(result(*each, catalog)));
@@ -118,10 +141,13 @@ void append_aggregates(std::string& out, const Catalog& catalog) {
 
 void append_connectors(std::string& out, const Catalog& catalog) {
   out +=
-      "\n## Connectors\n\n`simulate` opens no connector for `.from` and `.to`, and so refuses none of a known type.\n"
-      "Beside these parameters every type with `.from` has those that say [how messages are "
-      "written](../guide/connectors.md#message-decoding).\n\n"
-      "| type | parameters | `.from` | `.to` | `.enrich` |\n|---|---|---|---|---|\n";
+      "\n"
+      "## Connectors\n\n"
+      "`simulate` does not open connectors for `.from` and `.to`, so it accepts every known type.\n"
+      "Every type that supports `.from` also accepts the [message decoding "
+      "parameters](../guide/connectors.md#message-decoding).\n\n"
+      "| type | parameters | `.from` | `.to` | `.enrich` |\n"
+      "|---|---|---|---|---|\n";
   for (const ConnectorDescriptor* each : catalog.connectors()) {
     const std::string_view opened = each->unavailable.empty() ? "" : "E150";
     std::string known;
@@ -140,10 +166,16 @@ void append_connectors(std::string& out, const Catalog& catalog) {
 
 std::string language_reference(const Catalog& catalog) {
   std::string out =
-      "# What the language has, and what runs\n\nThis page is printed by `varpulis manual --format language` from the engine's catalog. Tests compile "
-      "every example, run what \"runs\",\nand see that what is \"refused\" is refused by `run` with that code. `varpulis explain CODE` tells more about a "
-      "code; `check` warns\nwhere `run` refuses what this version does not run (E090, E150). Lookups and models need parts that may not be installed "
-      "(E181).\nOptions of the commands are in the [reference of the command line](../guide/cli.md).\n";
+      "# Language reference\n\n"
+      "This page is generated from the engine's catalog by `varpulis manual --format language`. Tests compile every "
+      "example, run the "
+      "\"supported\" ones,\n"
+      "and verify that `run` fails with the listed code for the \"rejected\" ones. `varpulis explain CODE` describes a "
+      "code. Features that this "
+      "version\n"
+      "cannot run (E090, E150) are warnings in `check` and errors in `run`. Lookups and models require plugins that "
+      "may not be installed (E181).\n"
+      "For command options, see the [command-line reference](../guide/cli.md).\n";
   append_forms(out);
   append_operators(out, catalog);
   append_functions(out, catalog);

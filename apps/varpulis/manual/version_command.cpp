@@ -20,8 +20,8 @@ std::string version_line() { return fmt::format("{} {}\n", program_name, version
 
 Command version_command() {
   return {.name = "version",
-          .summary = "Show the version, and that of the time zones in use",
-          .examples = {{"which version is this", "varpulis version"}},
+          .summary = "Show the versions of Varpulis and the time zone database",
+          .examples = {{"show the installed version", "varpulis version"}},
           .run = &run};
 }
 
