@@ -33,7 +33,10 @@ int serve_by_lines(Session& session, mcp::McpServer& server) {
       begin = end + 1;
     }
     bytes.erase(0, begin);
-    if (bytes.size() > message_bytes_max) return fail(session, fmt::format("a message has more than {} MiB, or the other side does not end its messages with a line feed", message_bytes_max >> 20U));
+    if (bytes.size() > message_bytes_max)
+      return fail(session, fmt::format("an MCP message exceeds the limit of {} MiB. Hint: send smaller "
+                                       "messages, and check that the client ends each message with a newline",
+                                       message_bytes_max >> 20U));
     session.out.flush();
   }
   return exit_fine;
@@ -62,26 +65,44 @@ Result<int> run(const Invocation& invocation, Session& session) {
 }  // namespace
 
 Command mcp_command() {
-  return {.name = "mcp",
-          .summary = "Help an assistant with programs, by the Model Context Protocol",
-          .description = "Assistants start it and speak to it by standard input and output. They can check and explain programs, try them on events, find out why a rule did not match, and, "
-                         "where a server is named, look after the programs there. Programs that they try compute and do nothing else.\n\nWith --http it serves assistants that are elsewhere: they "
-                         "need the key, and no tool reads files of this machine. The manual's page about assistants says how to set up some of them.",
-          .examples = {{"what an assistant starts", "varpulis mcp"},
-                       {"one that may look at a server, and change nothing there", "varpulis mcp --read-only --server https://rules.example.org"},
-                       {"for assistants that speak HTTP", "varpulis mcp --http"}},
-          .options = with_remote_options({{.name = "read-only", .summary = "Offer no tool that deploys programs on the server or sends them events"},
-                                          {.name = "no-files", .summary = "Offer no tool that reads files of this machine"},
-                                          {.name = "http",
-                                           .kind = ValueKind::text,
-                                           .value_name = "ADDRESS",
-                                           .bare_value = "9010",
-                                           .summary = "Serve by HTTP, at /mcp of this port of 127.0.0.1, or of another address such as 0.0.0.0:9010"},
-                                          {.name = "key", .kind = ValueKind::text, .value_name = "KEY", .environment = "VARPULIS_MCP_KEY", .summary = "What assistants have to show with --http; without it one is made up"},
-                                          {.name = "tls-cert", .kind = ValueKind::file, .value_name = "FILE", .summary = "With --http: speak HTTPS with this certificate (PEM, with those that vouch for it)"},
-                                          {.name = "tls-key", .kind = ValueKind::file, .value_name = "FILE", .summary = "Its key (PEM)"}}),
-          .failure = "the other side does not speak the protocol, or the address is taken",
-          .run = &run};
+  return {
+      .name = "mcp",
+      .summary = "Run a Model Context Protocol (MCP) server for AI assistants",
+      .description =
+          "An assistant starts this command and communicates with it over standard input and output. The assistant can "
+          "check and "
+          "explain programs, test them on events, find out why a rule did not match and, if a server is specified, "
+          "manage its "
+          "pipelines. Programs under test run in a sandbox, without side effects.\n\n"
+          "--http serves remote assistants. They must authenticate with the key, and no tool reads local files. See "
+          "docs/guide/assistants.md for setup instructions.",
+      .examples = {{"the command to configure in an assistant", "varpulis mcp"},
+                   {"allow read-only access to a server",
+                    "varpulis mcp --read-only --server https://rules.example.org"},
+                   {"serve assistants over HTTP", "varpulis mcp --http"}},
+      .options = with_remote_options(
+          {{.name = "read-only", .summary = "Disable the tools that deploy pipelines or send events to the server"},
+           {.name = "no-files", .summary = "Prevent tools from reading local files"},
+           {.name = "http",
+            .kind = ValueKind::text,
+            .value_name = "ADDRESS",
+            .bare_value = "9010",
+            .summary = "Port on 127.0.0.1, or address such as 0.0.0.0:9010, on which to serve MCP over HTTP at /mcp"},
+           {.name = "key",
+            .kind = ValueKind::text,
+            .value_name = "KEY",
+            .environment = "VARPULIS_MCP_KEY",
+            .summary = "Bearer token that clients must send with --http. Default: a random key"},
+           {.name = "tls-cert",
+            .kind = ValueKind::file,
+            .value_name = "FILE",
+            .summary = "TLS certificate chain (PEM), which enables HTTPS for --http"},
+           {.name = "tls-key",
+            .kind = ValueKind::file,
+            .value_name = "FILE",
+            .summary = "Private key for --tls-cert (PEM)"}}),
+      .failure = "the client violated the protocol, or the address is already in use",
+      .run = &run};
 }
 
 }  // namespace varpulis::app

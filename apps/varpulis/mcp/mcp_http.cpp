@@ -54,17 +54,32 @@ class Requests final : public net::HttpHandler {
  private:
   std::optional<net::HttpAnswer> check(const net::HttpRequest& request) override {
     // A page that the user opens could call us under a name of its own that leads to this machine.
-    if (is_for_this_machine_ && !server::is_local_host(request.headers["Host"])) return refusal(403, "this server is for its own machine: call it by 127.0.0.1 or localhost");
+    if (is_for_this_machine_ && !server::is_local_host(request.headers["Host"]))
+      return refusal(403,
+                     "the Host header is not a local address, and "
+                     "this server accepts only local requests. Hint: connect to 127.0.0.1 or localhost");
     const std::string_view origin = request.headers["Origin"];
-    if (!origins_.allows(origin)) return refusal(403, "pages of other machines may not call this server");
-    if (request.path != mcp_path) return refusal(404, "the protocol is spoken at /mcp");
+    if (!origins_.allows(origin))
+      return refusal(403,
+                     "cross-origin request denied: the Origin header is not a local address. Hint: use a page "
+                     "served from localhost, or a client that is not a browser");
+    if (request.path != mcp_path) return refusal(404, "path not found. Hint: send MCP requests to /mcp");
     if (request.method == "OPTIONS") {
       return net::HttpAnswer{.status = 204, .body = {}, .headers = origins_.headers(origin) + "Access-Control-Allow-Methods: POST\r\nAccess-Control-Allow-Headers: authorization, content-type, mcp-method, mcp-name, mcp-protocol-version, mcp-session-id\r\n"};
     }
-    if (request.method != "POST") return refusal(405, "messages are sent by POST; there is no stream of events, and no session to end", "Allow: POST\r\n" + origins_.headers(origin));
-    if (!has_key(request.headers["Authorization"])) return refusal(401, "the key is missing or wrong: send the header `Authorization: Bearer KEY`", "WWW-Authenticate: Bearer\r\n" + origins_.headers(origin));
+    if (request.method != "POST")
+      return refusal(405,
+                     "method not allowed: event streams and session termination are not supported. Hint: send "
+                     "messages with POST",
+                     "Allow: POST\r\n" + origins_.headers(origin));
+    if (!has_key(request.headers["Authorization"]))
+      return refusal(401, "missing or invalid key. Hint: send the header `Authorization: Bearer KEY`",
+                     "WWW-Authenticate: Bearer\r\n" + origins_.headers(origin));
     const MutexLock lock(mutex_);
-    if (waiting_.size() >= waiting_max) return refusal(503, fmt::format("{} requests wait already", waiting_max), "Retry-After: 1\r\n");
+    if (waiting_.size() >= waiting_max)
+      return refusal(
+          503, fmt::format("the server is busy: {} requests are already queued. Hint: retry in a second", waiting_max),
+          "Retry-After: 1\r\n");
     return std::nullopt;
   }
   void handle(std::uint64_t number, net::HttpRequest&& request) override {
@@ -98,7 +113,8 @@ Result<int> serve_mcp_by_http(const Invocation& invocation, Session& session, mc
   const Secret given(invocation.text("key")), key = given.empty() ? Secret(random_text()) : given;
   if (session.secrets != nullptr) session.secrets->add(key.reveal());
   if (!is_local && !address.tls)
-    session.error.write("note: without --tls-cert the key, and all that is said, can be read on its way\n");
+    session.error.write(
+        "note: the key and all traffic are sent unencrypted. Hint: enable HTTPS with --tls-cert and --tls-key\n");
 
   net::Loop loop;
   Requests requests(key, is_local);
@@ -108,10 +124,11 @@ Result<int> serve_mcp_by_http(const Invocation& invocation, Session& session, mc
   net::HttpServer& http = *opened;
   address.port = http.port();
   http.start();
-  session.out.write(fmt::format("varpulis {} speaks the Model Context Protocol at {}://{}{}\n", version(),
+  session.out.write(fmt::format("varpulis {} is serving the Model Context Protocol at {}://{}{}\n", version(),
                                 address.tls ? "https" : "http", address.text(), mcp_path));
-  session.out.write(given.empty() ? fmt::format("  key: {}   (made up for this time; --key sets one)\n", key.reveal())
-                                  : std::string("  key: the one that was given\n"));
+  session.out.write(given.empty()
+                        ? fmt::format("  key: {}   (generated for this run; use --key to set your own)\n", key.reveal())
+                        : std::string("  key: as configured\n"));
   session.out.flush();
   while (!session.interrupted) {
     const std::optional<Request> request = requests.next();
