@@ -32,7 +32,9 @@ bool read_time(const Invocation& invocation, std::string_view option, std::optio
   if (!invocation.has(option)) return true;
   const std::optional<EventTime> time = parse_time(invocation.text(option));
   if (time) to = time->ns;
-  else session.error.write(fmt::format("Error: --{} needs a time such as 2026-03-02T09:00:00Z, found {}\n", option, invocation.text(option)));
+  else
+    session.error.write(fmt::format("Error: --{} must be a timestamp such as 2026-03-02T09:00:00Z, got {}\n", option,
+                                    invocation.text(option)));
   return time.has_value();
 }
 
@@ -52,22 +54,34 @@ Result<int> export_to_file(replay::Recording& recording, replay::IncidentOptions
       .instance_options = [&](const plan::Plan& plan) { return instance_options_of(invocation, plan); },
       .tell = teller_of(session)};
   VARPULIS_TRY(const std::uint64_t messages, export_incident(recording, options, context));
-  session.error.write(fmt::format(
-      "{0}: {1} messages, with the program and the state in which it began; `varpulis replay {0}` runs it\n",
-      options.path, grouped(messages)));
+  session.error.write(
+      fmt::format("{0}: exported {1} messages, the program and its initial state; replay with `varpulis replay {0}`\n",
+                  options.path, grouped(messages)));
   return exit_fine;
 }
 
 /// What does not go together.
 std::string_view misuse(const Invocation& invocation) {
   const bool exports = invocation.has("export"), until_match = invocation.text("until") == "match";
-  if (!exports && (invocation.has("from") || invocation.has("mask"))) return "--from and --mask belong to --export";
-  if (exports && (invocation.has("events") || invocation.has("step") || until_match)) return "--export writes a file and goes with --from, --until TIME and --mask alone";
-  if (invocation.has("events") && (invocation.has("step") || until_match)) return "--events does not run the program, so there is no match and no step";
-  if (invocation.has("step") && until_match) return "--step and --until match exclude each other: `m` goes up to the next result";
+  if (!exports && (invocation.has("from") || invocation.has("mask")))
+    return "--from and --mask cannot be used without --export. Hint: add "
+           "--export FILE";
+  if (exports && (invocation.has("events") || invocation.has("step") || until_match))
+    return "--export cannot be used with --events, --step or "
+           "--until match. Hint: select what to export with --from, --until TIME and --mask";
+  if (invocation.has("events") && (invocation.has("step") || until_match))
+    return "--events cannot be used with --step or --until match, because "
+           "--events does not run the program";
+  if (invocation.has("step") && until_match)
+    return "--step and --until match cannot be used together. Hint: use --step, then enter `m` to "
+           "continue to the next result";
   const bool is_whole_run = !exports && !invocation.has("events") && !invocation.has("step") && !until_match;
-  if (invocation.has("html") && !is_whole_run) return "--html is about a whole run";
-  if (invocation.has("report") && !is_whole_run) return "--report is about a whole run";
+  if (invocation.has("html") && !is_whole_run)
+    return "--html requires a complete run and cannot be used with --export, --events, --step or "
+           "--until match";
+  if (invocation.has("report") && !is_whole_run)
+    return "--report requires a complete run and cannot be used with --export, --events, --step or "
+           "--until match";
   return title_misuse(invocation);
 }
 
@@ -117,7 +131,7 @@ Result<int> run_replay(const Invocation& given, Session& session) {
     options.engine.stage_observer = &trace;
     options.steps.before_epoch = [&](const data::Epoch& epoch) {
       if (epoch.ticks == 0) trace.event(epoch);
-      else session.out.write(fmt::format("CLOCK {}, while nothing came\n", format_time(EventTime{epoch.clock[0]})));
+      else session.out.write(fmt::format("CLOCK {}, input idle\n", format_time(EventTime{epoch.clock[0]})));
     };
   }
   const live::Instance::Surroundings surroundings{.results = steps || until_match ? results : pages.sink(),
@@ -139,7 +153,7 @@ Result<int> run_replay(const Invocation& given, Session& session) {
   if (until_match && result) {
     session.error.write(reader.has_stopped() ? fmt::format("note: stopped at {}, the first event with a result\n",
                                                            format_time(instance.engine().clock()))
-                                             : std::string("note: there is no result in the recording\n"));
+                                             : std::string("note: the recording produced no results\n"));
   }
   InputFindings findings;
   const whynot::Case again = case_of(recording->program_without_state(), open_intake, session);
@@ -160,51 +174,53 @@ Result<int> run_replay(const Invocation& given, Session& session) {
 Command replay_command() {
   std::vector<Option> options = {
       text_option("until", "TIME|match",
-                  "Stop before the first message that came after this time; match: stop at the first event with a "
-                  "result, and draw the match"),
+                  "Stop before the first message received after TIME. With match, stop at the first event that "
+                  "produces a result and draw the "
+                  "match"),
       {.name = "step",
-       .summary = "Show event by event what each sets off. A line of standard input is the next event, a number so "
-                  "many, m up to the next result, q the end"},
+       .summary = "Step through the events and show the effects of each. Commands on standard input: Enter (next "
+                  "event), a number (that many "
+                  "events), m (next result), q (quit)"},
       file_option("export",
-                  "Write the recording to one file, for somebody else: `varpulis replay incident.tar.gz`. Secrets of "
-                  "the program are not in it"),
+                  "Export the recording to an archive that others can run with `varpulis replay incident.tar.gz`. The "
+                  "program's secrets are not "
+                  "included"),
       text_option("from", "TIME",
-                  "With --export: leave out what came before, but for the state that the program had then"),
+                  "Start time for --export. Earlier messages are replaced by the pipeline's state at that time"),
       {.name = "mask",
        .kind = ValueKind::text,
        .value_name = "FIELDS",
-       .summary = "With --export: other values for these fields, as in user,card, the same one for equal values",
+       .summary = "Fields to pseudonymize with --export, such as user,card. Equal values get the same pseudonym",
        .repeated = true},
       {.name = "events",
        .summary =
-           "Print the recorded events as JSON Lines, for simulate and other commands, and do not run the program"},
+           "Print the recorded events as JSON Lines, for simulate and other commands, without running the program"},
       {.name = "output",
        .letter = 'o',
        .kind = ValueKind::choice,
        .value_name = "STYLE",
        .default_value = "json",
-       .summary = "How outputs are shown: JSON Lines, a row a line for people, or the timelines of matches",
+       .summary = "Output style: JSON Lines, human-readable text with one line per row, or match timelines",
        .choices = {"json", "text", "timeline"}},
   };
   std::vector<Option> all = with_run_options(std::move(options));
   std::erase_if(all, [](const Option& option) { return option.name == "credentials"; });  // nothing is opened
   return {.name = "replay",
-          .summary = "Run a recorded live program again, with the same results",
+          .summary = "Replay a recorded pipeline and reproduce its results",
           .description =
-              "`run --record FOLDER` keeps the program, the state in which it began, and all that its connectors gave. "
-              "A replay needs none of them: "
-              "it can be made on another machine, and gives the same outputs. Nothing is sent anywhere.",
-          .examples = {{"what the program found, with the events that each match is made of",
-                        "varpulis replay recording -o timeline"},
-                       {"ten minutes for a colleague, without names",
+              "`run --record DIR` records the program, its initial state and all input from its connectors. A replay "
+              "needs no connectors, so it "
+              "can run on another host and produces the same output. Nothing is sent to external systems.",
+          .examples = {{"show each match with its events", "varpulis replay recording -o timeline"},
+                       {"export ten minutes with pseudonymized fields",
                         "varpulis replay recording --export incident.tar.gz --from 2026-03-02T09:00:00Z --until "
                         "2026-03-02T09:10:00Z --mask user,card"},
-                       {"why a rule did not find anything", "varpulis whynot recording --rule Guessed"}},
+                       {"find out why a rule did not match", "varpulis whynot recording --rule Guessed"}},
           .positionals = {{.name = "RECORDING",
-                           .summary = "The folder of the recording, or a file that --export wrote",
+                           .summary = "Recording directory, or an archive written by --export",
                            .required = true}},
           .options = std::move(all),
-          .failure = "there is no recording, or it is damaged",
+          .failure = "the recording is missing or corrupt",
           .run = &run_replay};
 }
 

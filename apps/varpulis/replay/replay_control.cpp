@@ -37,7 +37,8 @@ bool StepQuestions::goes_on(bool has_result) {
   session_.out.flush();
   for (;;) {
     if (session_.error.is_terminal()) {
-      if (!std::exchange(has_explained_, true)) session_.error.write("Enter: the next event; a number: so many; m: up to the next result; q: end\n");
+      if (!std::exchange(has_explained_, true))
+        session_.error.write("Enter: next event; a number: that many events; m: next result; q: quit\n");
       session_.error.write("> ");
       session_.error.flush();
     }
@@ -51,7 +52,10 @@ bool StepQuestions::goes_on(bool has_result) {
       return true;
     }
     left_ = 0;
-    session_.error.write(fmt::format("`{}` is no answer: an empty line is the next event, a number so many, m goes up to the next result, q ends\n", *line));
+    session_.error.write(fmt::format(
+        "unknown command `{}`. Hint: press Enter for the next event, or type a number of events, m for the next "
+        "result or q to quit\n",
+        *line));
   }
 }
 

@@ -23,8 +23,9 @@ class PassedOver final : public codec::BadRecords {
   /// Empty: there were none.
   [[nodiscard]] std::string text() const {
     if (count_max_ == 0) return {};
-    return count_max_ == 1 ? fmt::format("a record of the input is no event and was passed over: {}", first_)
-                           : fmt::format("{} records of the input are no events and were passed over; the first is {}", grouped(count_max_), first_);
+    return count_max_ == 1
+               ? fmt::format("skipped a malformed input record at {}", first_)
+               : fmt::format("skipped {} malformed input records; the first is at {}", grouped(count_max_), first_);
   }
 
  private:
@@ -39,18 +40,23 @@ Result<int> run(const Invocation& given, Session& session) {
   if (invocation.has("around")) {
     question.around = whynot::Moment::parse(invocation.text("around"));
     if (!question.around)
-      return usage_error(session, fmt::format("--around takes a time such as 2026-03-02T10:02:00Z or 10:02, or a "
-                                              "duration after the first event such as 90s, found `{}`",
-                                              invocation.text("around")));
+      return usage_error(
+          session,
+          fmt::format(
+              "--around must be a time such as 2026-03-02T10:02:00Z or 10:02, or a duration after the first event "
+              "such as 90s, got `{}`",
+              invocation.text("around")));
   }
   if (invocation.has("span")) question.span = invocation.duration_ns("span");
   const std::string path = invocation.text("events");
   const bool is_recorded = replay::names_recording(invocation.positionals[0]);
   if (path.empty() != is_recorded || path == "-")
-    return usage_error(session, is_recorded ? "a recording has its own events: leave --events out"
-                                : path.empty()
-                                    ? "whynot needs the events: --events FILE, or a recording in place of the program"
-                                    : "--events needs a file: the input is read several times");
+    return usage_error(
+        session,
+        is_recorded    ? "--events cannot be used with a recording, which contains its own events. Hint: omit --events"
+        : path.empty() ? "no events specified. Hint: add --events FILE, or pass a recording instead of the program"
+                       : "--events cannot be standard input, because the events are read several times. Hint: save "
+                         "them to a file first");
   std::unique_ptr<replay::Recording> recording;
   ProgramText program{.name = invocation.positionals[0], .text = {}};
   if (is_recorded) {
@@ -77,7 +83,8 @@ Result<int> run(const Invocation& given, Session& session) {
   if (std::string note = passed_over.text(); !note.empty()) answer.notes.push_back(std::move(note));
   if (recording && recording->first_position() > 0) {
     answer.notes.emplace_back(
-        "the recording begins with a state, and here the program begins anew: what earlier events had opened is "
+        "the recording starts from saved state, but this analysis starts with empty state, so windows and partial "
+        "matches from earlier events are "
         "missing");
   }
   session.out.write(invocation.has("json") ? whynot::render_json(answer) + "\n" : whynot::render_text(answer));
@@ -97,38 +104,47 @@ Command whynot_command() {
       {.name = "events",
        .letter = 'e',
        .kind = ValueKind::file,
-       .summary = "The events: .evt text, JSON Lines or CSV; a recording has its own"},
-      text_option("where", "CONDITION",
-                  "Which events the question is about, in the words of a program; without it all are"),
+       .summary = "Event file (.evt, JSON Lines or CSV). Omit for a recording"},
+      text_option("where", "CONDITION", "VPL condition that selects the events to investigate. Default: all events"),
       text_option("around", "TIME",
-                  "When: a time such as 2026-03-02T10:02:00Z, a time of the day such as 10:02, or a duration after the "
-                  "first event such as 90s; "
-                  "without it the whole input"),
+                  "Time to investigate: a timestamp such as 2026-03-02T10:02:00Z, a time of day such as 10:02, or a "
+                  "duration after the first "
+                  "event such as 90s. Default: the whole input"),
       duration_option("span",
-                      "How long before and after --around: 90s, 5m; without it the rule's `within`, or ten minutes"),
-      integer_option("runs", "N",
-                     "Runs that are told in full, the nearest first; of the others only what became of them")
+                      "Time range before and after --around, such as 90s or 5m. Default: the rule's `within`, or 10m"),
+      integer_option(
+          "runs", "N",
+          "Number of partial matches to show in detail, closest first. For the rest, only the outcome is shown")
           .or_default("3")
           .within(1, INT64_MAX),
-      {.name = "json", .summary = "Print the answer as one JSON object"},
+      {.name = "json", .summary = "Print the result as one JSON object"},
   };
   options.push_back(equal_times_option());
   for (Option& each : input_options()) {
     if (each.name != "dead-letter" && each.name != "strict") options.push_back(std::move(each));
   }
   return {.name = "whynot",
-          .summary = "Tell why a rule did not match",
+          .summary = "Explain why a rule did not match",
           .description =
-              "The program runs over the events again, in the order of their times, while somebody looks on: which runs of the rule began with the events "
-              "in question, how far each came, which events it did not take and why, with the values, and what ended it. Then single changes of the rule are "
-              "tried, by running the changed program over the same events: a longer bound, a condition that does not hold, one event fewer. Those that would have given a "
-              "match are listed, the nearest first.\n\nFor a stream without a pattern it tells which operator stopped the events.",
-          .examples = {{"why there was no alert for one user", "varpulis whynot rules.vpl --rule Guessed --events day.jsonl --where 'user == \"u42\"' --around 10:02"},
-                       {"why a rule never matches", "varpulis whynot rules.vpl --rule Guessed --events day.jsonl"},
-                       {"in a recorded live run", "varpulis whynot recording --rule Guessed"}},
-          .positionals = {{.name = "PROGRAM", .kind = ValueKind::file, .summary = "The program, or a recording, which has program and events", .required = true}},
+              "Runs the program on the events in timestamp order and traces the partial matches that the selected "
+              "events started: how far each "
+              "advanced, which events it rejected and why, with their values, and what ended it. The command then "
+              "reruns the program with one "
+              "change to the rule at a time, such as a longer timeout, a relaxed condition or one event fewer. Changes "
+              "that would produce a match "
+              "are listed, closest first.\n\n"
+              "For a stream without a pattern, the command reports which operator dropped the events.",
+          .examples =
+              {{"find out why one user raised no alert",
+                "varpulis whynot rules.vpl --rule Guessed --events day.jsonl --where 'user == \"u42\"' --around 10:02"},
+               {"find out why a rule never matches", "varpulis whynot rules.vpl --rule Guessed --events day.jsonl"},
+               {"investigate a recorded pipeline", "varpulis whynot recording --rule Guessed"}},
+          .positionals = {{.name = "PROGRAM",
+                           .kind = ValueKind::file,
+                           .summary = "Program file, or a recording (which contains the program and events)",
+                           .required = true}},
           .options = std::move(options),
-          .failure = "the program is invalid, it has no such stream, the condition is wrong, or a file cannot be read",
+          .failure = "the program or condition is invalid, the stream does not exist, or a file cannot be read",
           .run = &run};
 }
 
