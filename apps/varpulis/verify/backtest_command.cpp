@@ -34,7 +34,7 @@ constexpr std::size_t bar_columns = 12;
 /// Of a combination; none: of the program as written.
 void add_row(std::vector<TableColumn>& columns, const Outcome& outcome, std::optional<std::size_t> combination) {
   auto column = columns.begin();
-  (column++)->cells.emplace_back(!combination ? "as written" : combination == outcome.chosen() ? "chosen" : "");
+  (column++)->cells.emplace_back(!combination ? "baseline" : combination == outcome.chosen() ? "chosen" : "");
   for (std::size_t p = 0; p < outcome.grid.parameters().size(); ++p) {
     const data::Value& value = combination ? outcome.grid.value(*combination, p) : outcome.grid.parameters()[p].written;
     (column++)->cells.push_back(one_line(backtest::literal_text(value)));
@@ -50,15 +50,15 @@ std::string table_of(const Outcome& outcome, std::size_t top) {
     columns.push_back({.heading = one_line(heading), .is_number = true});
   };
   for (const backtest::Parameter& parameter : outcome.grid.parameters()) add_column(parameter.name);
-  add_column("earlier: F1");
-  add_column("later: alerts");
+  add_column("training: F1");
+  add_column("test: alerts");
   for (std::size_t i = 1; i < backtest::score_headings.size(); ++i) add_column(backtest::score_headings[i]);
   const std::size_t shown = std::min(top, outcome.ranking.size());
   for (std::size_t i = 0; i < shown; ++i) add_row(columns, outcome, outcome.ranking[i]);
   add_row(columns, outcome, std::nullopt);
   std::string table = text_table(columns);
   if (shown == outcome.ranking.size()) return table;
-  return fmt::format("{}the best {} of {} on the earlier half; --top shows more\n", table, grouped(shown),
+  return fmt::format("{}top {} of {} on the training set; use --top to show more\n", table, grouped(shown),
                      grouped(outcome.ranking.size()));
 }
 
@@ -89,7 +89,7 @@ std::string chart_of(const Outcome& outcome, std::size_t parameter) {
                       bar(score.recall(), backtest::percent_text(score.recall())),
                       bar(wait, backtest::wait_text(score.time_to_alert))});
   }
-  return fmt::format("later half {}{}\n{}", one_line(backtest::neighbours_text(outcome, parameter)),
+  return fmt::format("test set {}{}\n{}", one_line(backtest::neighbours_text(outcome, parameter)),
                      step == 1 ? "" : fmt::format(" (one value in {}; --html shows all)", step), text_table(columns));
 }
 
@@ -139,7 +139,7 @@ void tell_losses(const codec::EventReader& reader, const codec::DeadLetterFile* 
   const std::string text = summary_text(summary);
   const std::string_view losses = std::string_view(text).substr(text.find('\n') + 1);
   if (!losses.empty())
-    session.error.write(fmt::format("warning: not all of the input was read as it is written\n{}", losses));
+    session.error.write(fmt::format("warning: some input was skipped or altered while reading\n{}", losses));
 }
 
 Result<backtest::Outcome> outcome_of(backtest::Question question, const Invocation& invocation, Session& session) {
@@ -193,7 +193,10 @@ Result<int> run_backtest(const Invocation& invocation, Session& session) {
   std::vector<std::string> read = history_paths(invocation);
   read.insert(read.end(), {invocation.positionals.front(), invocation.text("incidents")});
   if (std::ranges::count(read, "-") > 1)
-    return usage_error(session, "only one of program, events and incidents can come from standard input");
+    return usage_error(session,
+                       "more than one of the program, events and incidents would be read from standard input. Hint: "
+                       "pass at least two of "
+                       "them as files");
   if (const Result<void> is_free = check_not_read(invocation, {"html"}); !is_free)
     return usage_error(session, is_free.error().message());
   if (invocation.has("html")) VARPULIS_CHECK(os::check_writable(invocation.text("html")));
@@ -233,30 +236,29 @@ std::vector<Option> backtest_options() {
   std::vector<Option> options = {
       {.name = "incidents",
        .kind = ValueKind::file,
-       .summary = "What really happened: CSV with the columns start and end; further columns are fields that an alert "
-                  "has to agree in",
+       .summary = "CSV file of known incidents, with the columns start and end. Additional columns are fields that an "
+                  "alert must match",
        .required = true},
       {.name = "vary",
        .kind = ValueKind::text,
        .value_name = "NAME=VALUES",
-       .summary =
-           "A constant of the program and the values to try: a list such as 1m,5m,10m or a range with its step such as "
-           "70..110:5, both ends included; may be repeated",
+       .summary = "Program constant and the values to try: a list such as 1m,5m,10m or an inclusive range with a step "
+                  "such as 70..110:5; may be repeated",
        .repeated = true},
       {.name = "rule",
        .letter = 'r',
        .kind = ValueKind::text,
        .value_name = "STREAM",
-       .summary = "Only the outputs of this stream are alerts; may be repeated; without it all outputs are",
+       .summary = "Stream whose outputs count as alerts; may be repeated. Default: all outputs",
        .repeated = true},
       text_option("split", "TIME",
-                  "Where the later half begins, such as 2026-03-02, read like the times of the events; default: midway "
-                  "between the first event and the last"),
-      integer_option("top", "N", "Combinations in the table of the text; JSON and the page have all")
+                  "Start of the test set, such as 2026-03-02, parsed like the event timestamps. Default: midway "
+                  "between the first and last event"),
+      integer_option("top", "N", "Number of combinations in the text output. JSON and HTML include all")
           .or_default("10")
           .within(1, INT64_MAX),
-      format_option("How the result is printed", {"text", "json"}),
-      {.name = "html", .kind = ValueKind::file, .summary = "Also write the result as a page with charts"},
+      format_option("Output format", {"text", "json"}),
+      {.name = "html", .kind = ValueKind::file, .summary = "Also write an HTML report with charts"},
       credentials_option(),
       equal_times_option(),
   };
@@ -269,29 +271,31 @@ std::vector<Option> backtest_options() {
 Command backtest_command() {
   return {
       .name = "backtest",
-      .summary = "Find the limits of a rule from recorded events and known incidents",
+      .summary = "Tune a rule's thresholds against historical events and known incidents",
       .description =
-          "The program runs over the events, in the order of their times, with all combinations of the values of "
-          "--vary at "
-          "once. An alert inside an incident is a hit, any other a false one. Precision is the share of alerts that "
-          "are "
-          "hits, recall the share of incidents that got one, and the time to alert runs from the start of an "
-          "incident until its first hit is raised, which for a window is when it closes.\n\nThe best combination is "
-          "chosen on the earlier half of the time and reported on the later "
-          "one, "
-          "beside the program as it is written. Nothing is sent to connectors.",
-      .examples = {{"the best limit and hold time",
+          "Runs the program on the events in timestamp order, evaluating all combinations of the --vary values in one "
+          "pass. An alert during an "
+          "incident is a hit; any other alert is a false positive. Precision is the fraction of alerts that are hits, "
+          "and recall is the fraction "
+          "of incidents with a hit. Time to alert is measured from the start of an incident to its first hit; a window "
+          "raises its alert when it "
+          "closes.\n\n"
+          "The best combination is chosen on the earlier half of the time range (the training set) and scored on the "
+          "later half (the test set), "
+          "next to the unmodified program (the baseline). Nothing is sent to connectors.",
+      .examples = {{"find the best threshold and hold time",
                     "varpulis backtest hot.vpl history.jsonl --incidents incidents.csv --vary 'limit=70..110:5' --vary "
                     "'hold=1m,5m,10m'"},
-                   {"how a rule does as it is", "varpulis backtest hot.vpl history.jsonl --incidents incidents.csv"}},
+                   {"score a rule without changing it",
+                    "varpulis backtest hot.vpl history.jsonl --incidents incidents.csv"}},
       .positionals = {{.name = "PROGRAM",
-                       .summary = "The program; what is varied is declared with let, const or var",
+                       .summary = "Program file. Declare the values to vary with let, const or var",
                        .required = true},
-                      {.name = "EVENTS", .summary = "Files of events; without any, standard input", .repeated = true}},
+                      {.name = "EVENTS", .summary = "Event files. Default: standard input", .repeated = true}},
       .options = backtest_options(),
       .failure =
-          "the program is invalid, also with one of the values; a file cannot be read; no incident lies in the time of "
-          "the events",
+          "the program or one of its variants is invalid, a file cannot be read, or no incident overlaps the time "
+          "range of the events",
       .run = &run_backtest};
 }
 

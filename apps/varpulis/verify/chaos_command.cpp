@@ -16,17 +16,24 @@ namespace {
 constexpr std::int64_t chaos_delay_max = ns_per_minute * 60 * 24 * 365;
 
 /// Empty: they go together.
-std::string_view misuse_of_chaos(const Invocation& invocation) {
+std::string misuse_of_chaos(const Invocation& invocation) {
   const std::vector<std::string>& files = invocation.positionals;
-  if (replay::names_recording(files[0]) && files.size() > 1) return "a recording has its own events: name no others";
+  if (replay::names_recording(files[0]) && files.size() > 1)
+    return "event files cannot be used with a recording, which contains its own events. "
+           "Hint: pass only the recording";
   if (!replay::names_recording(files[0]) && files.size() == 1)
-    return "chaos needs events: `varpulis chaos rules.vpl events.jsonl`; - is standard input";
-  if (std::ranges::count(files, "-") > 1) return "standard input can be only one of the program and the events";
+    return "no events specified. Hint: pass an event file, or - for standard input: `varpulis chaos rules.vpl "
+           "events.jsonl`";
+  if (std::ranges::count(files, "-") > 1)
+    return "standard input (-) is specified more than once. Hint: use files for the other inputs";
   const double share = invocation.real("share");
   if (std::isnan(share) || share <= 0 || share > 1)
-    return "--share is above 0 and at most 1: 0.1 hits every tenth event";
+    return fmt::format("--fraction must be greater than 0 and at most 1, got {}. Hint: 0.1 affects one event in ten",
+                       share);
   const std::int64_t delay = invocation.has("delay") ? invocation.duration_ns("delay") : 1;
-  return delay <= 0 || delay > chaos_delay_max ? "--delay is above 0 and at most 365d" : "";
+  return delay <= 0 || delay > chaos_delay_max
+             ? fmt::format("--delay must be greater than 0 and at most 365d, got {}", invocation.text("delay"))
+             : "";
 }
 
 chaos::Options chaos_options_of(const Invocation& invocation) {
@@ -93,7 +100,7 @@ Result<void> save_faults(const std::string& folder, const whynot::Case& program,
 }
 
 Result<int> run_chaos(const Invocation& invocation, Session& session) {
-  if (const std::string_view wrong = misuse_of_chaos(invocation); !wrong.empty()) return usage_error(session, wrong);
+  if (const std::string wrong = misuse_of_chaos(invocation); !wrong.empty()) return usage_error(session, wrong);
   if (const Result<void> is_free = check_saved_files(invocation); !is_free)
     return usage_error(session, is_free.error().message());
   const std::vector<std::string>& files = invocation.positionals;
@@ -102,7 +109,7 @@ Result<int> run_chaos(const Invocation& invocation, Session& session) {
   VARPULIS_TRY(const whynot::Case program, events->program(files[0]));
   const std::string folder = invocation.text("save");
   if (std::error_code error; !folder.empty() && !std::filesystem::create_directories(folder, error) && error)
-    return Error(ErrorCode::invalid_argument, fmt::format("cannot make the folder {}: {}", folder, error.message()));
+    return Error(ErrorCode::invalid_argument, fmt::format("cannot create directory {}: {}", folder, error.message()));
   VARPULIS_TRY(const chaos::Experiment found,
                chaos::experiment(program, events->setup(), chaos_options_of(invocation), events->teller()));
   for (const std::string& line : found.calm.losses)
@@ -126,60 +133,63 @@ std::vector<Option> own_options_of_chaos() {
       {.name = "fault",
        .kind = ValueKind::choice,
        .value_name = "FAULT",
-       .summary = "Which to try; without it all",
+       .summary = "Fault to inject. Default: all faults",
        .choices = {chaos::fault_names.begin(), chaos::fault_names.end()},
        .repeated = true},
-      duration_option("delay",
-                      "How late events come at most, and how far clocks differ; without it three times the usual gap "
-                      "between events"),
+      duration_option(
+          "delay", "Maximum event delay, and the clock skew. Default: three times the typical interval between events"),
       {.name = "share",
        .kind = ValueKind::real,
-       .value_name = "SHARE",
+       .value_name = "FRACTION",
        .default_value = "0.1",
-       .summary = "Of the events that a round hits"},
-      integer_option(
-          "rounds", "N",
-          "Runs with each fault, each of which hits other events; default: 10, or above 10,000 events as few "
-          "as hit all that contributed to alerts")
+       .summary = "Fraction of events affected in each round"},
+      integer_option("rounds", "N",
+                     "Number of runs per fault, each affecting different events. Default: 10; above 10,000 events, the "
+                     "fewest that cover all events that "
+                     "contributed to alerts")
           .within(1, chaos::rounds_option_max),
       text_option("clock-per", "FIELD",
-                  "Events with the same value of this field share a clock; without it those of a type do"),
-      integer_option("seed", "N", "Seed of which events are hit, and of uuid() and random() in the program")
+                  "Field whose value identifies the clock of an event. Default: one clock per event type"),
+      integer_option("seed", "N",
+                     "Random seed for selecting the affected events, and for uuid() and random() in the program")
           .or_default("0"),
-      format_option("text or json", {"text", "json"}),
-      integer_option("limit", "N", "Alerts that the text lists of each fault; JSON has all").or_default("3"),
+      format_option("Output format", {"text", "json"}),
+      integer_option("limit", "N", "Maximum number of alerts per fault in the text output. JSON includes all")
+          .or_default("3"),
       {.name = "save",
        .kind = ValueKind::directory,
-       .value_name = "FOLDER",
-       .summary = "Write the events with each fault as FAULT.jsonl, and the program with the advice as FAULT.vpl"},
-      {.name = "fail", .summary = "Exit with 3 if alerts depend on a fault"},
+       .value_name = "DIR",
+       .summary = "Directory in which to save the modified events (FAULT.jsonl) and the program with the suggested fix "
+                  "(FAULT.vpl)"},
+      {.name = "fail", .summary = "Exit with status 3 if a fault affects any alert"},
   };
 }
 
 }  // namespace
 
 Command chaos_command() {
-  return {.name = "chaos",
-          .summary = "Tell which alerts depend on late, doubled or lost events, on clocks and on restarts",
-          .description =
-              "The program runs over the events as they are, and with one fault after the other. Faults are aimed at "
-              "the events that contributed to alerts, and the report says how much was tried. Where alerts differ, "
-              "operators "
-              "that may help are put into the program, and it runs with the same fault again: what is advised has been "
-              "run. Nothing is sent anywhere.",
-          .examples = {{"all faults", "varpulis chaos rules.vpl day.jsonl"},
-                       {"in CI: no alert may depend on events that are up to 300 ms late",
-                        "varpulis chaos rules.vpl day.jsonl --fault late --delay 300ms --fail"}},
-          .positionals = {{.name = "PROGRAM",
-                           .summary = "The program, or a recording, which has program and events",
-                           .required = true},
-                          {.name = "EVENTS",
-                           .summary = "Files of events, merged by time, or a recording; - is standard input",
-                           .repeated = true}},
-          .options = with_comparison_options(own_options_of_chaos()),
-          .failure = "the program is invalid, or a file cannot be read or written",
-          .found = "with --fail: alerts depend on a fault",
-          .run = &run_chaos};
+  return {
+      .name = "chaos",
+      .summary = "Test how late, duplicate or lost events, clock skew and restarts affect alerts",
+      .description =
+          "Runs the program on the original events, then with one injected fault at a time. Faults target the events "
+          "that contributed to "
+          "alerts, and the report shows how many were covered. If alerts differ, the command adds operators that may "
+          "help and reruns the "
+          "program with the same fault, so every suggested fix has been tested. Nothing is sent to external systems.",
+      .examples = {{"inject all faults", "varpulis chaos rules.vpl day.jsonl"},
+                   {"in CI: fail if delays of up to 300 ms affect an alert",
+                    "varpulis chaos rules.vpl day.jsonl --fault late --delay 300ms --fail"}},
+      .positionals = {{.name = "PROGRAM",
+                       .summary = "Program file, or a recording (which contains the program and events)",
+                       .required = true},
+                      {.name = "EVENTS",
+                       .summary = "Event files (merged by timestamp), a recording, or - for standard input",
+                       .repeated = true}},
+      .options = with_comparison_options(own_options_of_chaos()),
+      .failure = "the program is invalid, or a file cannot be read or written",
+      .found = "a fault affects alerts and --fail is set",
+      .run = &run_chaos};
 }
 
 }  // namespace varpulis::app

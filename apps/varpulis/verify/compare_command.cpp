@@ -11,11 +11,14 @@ namespace {
 /// Empty: they go together.
 std::string_view misuse_of_compare(const std::vector<std::string>& files) {
   if (replay::names_recording(files[1]))
-    return "NEW is a program; a recording stands in place of OLD, or of the events";
+    return "NEW must be a program file, got a recording. Hint: pass the recording as OLD or as EVENTS";
   if (replay::names_recording(files[0]))
-    return files.size() > 2 ? "a recording has its own events: name no others" : "";
+    return files.size() > 2 ? "event files cannot be used with a recording, which contains its own events. Hint: omit "
+                              "the event files"
+                            : "";
   if (files.size() > 2) return {};
-  return "compare needs events: `varpulis compare old.vpl new.vpl events.jsonl`; - is standard input";
+  return "no events specified. Hint: pass an event file, or - for standard input: `varpulis compare old.vpl new.vpl "
+         "events.jsonl`";
 }
 
 bool fails_on(const Invocation& invocation, compare::Fate fate) {
@@ -53,36 +56,36 @@ Result<int> run_compare(const Invocation& invocation, Session& session) {
 
 Command compare_command() {
   std::vector<Option> options = {
-      format_option("text or json", {"text", "json"}),
-      {.name = "html", .kind = ValueKind::file, .summary = "Also write a page, which needs no other file"},
+      format_option("Output format", {"text", "json"}),
+      {.name = "html", .kind = ValueKind::file, .summary = "Also write a self-contained HTML report"},
       {.name = "fail-on",
        .kind = ValueKind::choice,
        .value_name = "WHICH",
        .default_value = "any",
-       .summary = "Which alerts make the exit code 3",
+       .summary = "Kind of difference that causes exit status 3",
        .choices = {"any", "gained", "lost", "changed", "never"},
        .repeated = true},
   };
   return {
       .name = "compare",
-      .summary = "Tell which alerts a changed program would have gained, lost and changed",
+      .summary = "Compare the alerts of two program versions on the same events",
       .description =
-          "Both versions run over the same events. Their outputs, the alerts of .alert and the rows for each sink are "
-          "compared; a removed or redirected .alert or .to counts as lost. "
-          "Each alert that differs comes with its events, the change of the "
-          "program that made the difference, and the condition that kept it from coming in the other version. "
-          "Nothing is sent anywhere.",
+          "Runs both versions on the same events and compares their outputs, .alert messages and the rows for each "
+          "sink. A removed or redirected "
+          ".alert or .to counts as lost. For each gained, lost or changed alert, the report shows its events, the "
+          "program change responsible, and "
+          "the condition that prevented the alert in the other version. Nothing is sent to external systems.",
       .examples =
-          {{"what a change would have done yesterday", "varpulis compare rules.vpl new-rules.vpl day.jsonl"},
-           {"in CI: no alert may be lost, and a page for the review",
+          {{"show the effect of a change on one day of alerts", "varpulis compare rules.vpl new-rules.vpl day.jsonl"},
+           {"in CI: fail if an alert is lost, and write a report for review",
             "varpulis compare rules.vpl new-rules.vpl monday.jsonl tuesday.jsonl --fail-on lost --html changes.html"},
-           {"against a recorded live run", "varpulis compare recording new-rules.vpl --fail-on never"}},
+           {"compare with a recorded pipeline", "varpulis compare recording new-rules.vpl --fail-on never"}},
       .positionals = {{.name = "OLD",
-                       .summary = "The program as it is, or a recording, which has program and events",
+                       .summary = "Old program, or a recording (which contains the program and events)",
                        .required = true},
-                      {.name = "NEW", .summary = "The program as it is to be", .required = true},
+                      {.name = "NEW", .summary = "New program", .required = true},
                       {.name = "EVENTS",
-                       .summary = "Files of events, merged by time, or a recording; - is standard input",
+                       .summary = "Event files (merged by timestamp), a recording, or - for standard input",
                        .repeated = true}},
       .options = with_options_of_compare(std::move(options)),
       .failure = "a program is invalid, or a file cannot be read or written",

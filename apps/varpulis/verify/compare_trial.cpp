@@ -32,14 +32,17 @@ Result<TrialAnswer> try_comparison(const Trial& trial) {
   constexpr std::int64_t listed_default = 100, listed_max = 1'000;
   VARPULIS_TRY(const std::optional<std::int64_t> limit, trial.body.number_if_given("limit"));
   if (limit.value_or(0) > listed_max)
-    return Error(ErrorCode::invalid_argument, fmt::format("`limit` may be {} at most", listed_max));
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("`limit` must be at most {}, got {}", listed_max, limit.value_or(0)));
   VARPULIS_TRY(const std::string old_source, trial.body.text("old_source"));
   const Trial earlier{
       .catalog = trial.catalog, .head = trial.head, .body = trial.body, .source = old_source, .files = trial.files};
   for (const Trial* const each : {&trial, &earlier}) {
     const engine::Compilation compilation = each->compile_to_run();
     if (!compilation.plan && each == &earlier)
-      return Error(ErrorCode::invalid_argument, "`old_source` has mistakes: a trial of it alone shows them");
+      return Error(
+          ErrorCode::invalid_argument,
+          "the program in `old_source` has errors. Hint: check that program on its own to see the diagnostics");
     if (!compilation.plan) return mistakes_of(compilation);
     VARPULIS_CHECK(check_triable(*compilation.plan));
   }
@@ -53,8 +56,8 @@ Result<TrialAnswer> try_comparison(const Trial& trial) {
                                          {}, count_bad));
   if (!bad_records.listed.empty()) {
     const auto& [line, cause] = bad_records.listed.front();
-    found.notes.push_back(fmt::format("records that are no events were passed over: {}; the first is line {}: {}",
-                                      bad_count, line, cause));
+    found.notes.push_back(
+        fmt::format("malformed records skipped: {}; the first is at line {}: {}", bad_count, line, cause));
   }
   return TrialAnswer{.rest = comparison_answer(found, static_cast<std::size_t>(limit.value_or(listed_default)))};
 }

@@ -18,16 +18,15 @@ constexpr std::string_view compared_format = "input-format";
 }  // namespace
 
 std::vector<Option> with_comparison_options(std::vector<Option> own) {
-  own.push_back(
-      {.name = "ignore",
-       .kind = ValueKind::text,
-       .value_name = "FIELDS",
-       .summary = "Fields of alerts that may differ, as in id,score; message and severity include those of .alert",
-       .repeated = true});
-  own.push_back(
-      choice_option("order", "ORDER", {"arrival", "time"},
-                    "arrival takes the events of files as they stand there, as run does; time sorts them first")
-          .or_default("arrival"));
+  own.push_back({.name = "ignore",
+                 .kind = ValueKind::text,
+                 .value_name = "FIELDS",
+                 .summary = "Alert fields to ignore when comparing, such as id,score. message and severity also cover "
+                            "the arguments of .alert",
+                 .repeated = true});
+  own.push_back(choice_option("order", "ORDER", {"arrival", "time"},
+                              "Processing order of events. arrival: file order, as in run; time: sorted by timestamp")
+                    .or_default("arrival"));
   own.push_back(equal_times_option());
   for (std::vector<Option> more : {input_options(compared_format), plain_engine_options()}) {
     for (Option& each : more) {
@@ -45,13 +44,16 @@ Result<std::unique_ptr<ComparedEvents>> ComparedEvents::open(const std::vector<s
                                                              const Invocation& invocation, Session& session) {
   auto events = std::make_unique<ComparedEvents>(invocation, session);
   if (invocation.gave("equal-times") && invocation.text("order") != "time")
-    return Error(ErrorCode::invalid_argument, "--equal-times says how --order time sorts; add that");
+    return Error(ErrorCode::invalid_argument,
+                 "--tie-order has no effect unless events are sorted. Hint: add --order time");
   for (const std::string& path : paths) {
     if (!replay::names_recording(path)) VARPULIS_CHECK(events->add_file(path));
     else if (paths.size() == 1) VARPULIS_CHECK(events->open_recording(path));
     else
-      return Error(ErrorCode::invalid_argument,
-                   fmt::format("{} is taken for a recording, which has its own events: name no others", path));
+      return Error(ErrorCode::invalid_argument, fmt::format("{} is treated as a recording and cannot be combined with "
+                                                            "other event inputs. Hint: pass either one recording or "
+                                                            "event files",
+                                                            path));
   }
   // One thread: programs are looked at while they run.
   events->invocation_.set("workers", "1");
@@ -74,8 +76,9 @@ Result<void> ComparedEvents::add_file(const std::string& path) {
 
 Result<void> ComparedEvents::open_recording(const std::string& path) {
   if (invocation_.text("order") == "time")
-    return Error(ErrorCode::invalid_argument,
-                 "a recording is run in the order in which its events came: leave --order out");
+    return Error(
+        ErrorCode::invalid_argument,
+        "--order time cannot be used with a recording, which is replayed in arrival order. Hint: omit --order");
   // What the recorded run called `--format` is about its events.
   invocation_.set("format", invocation_.text(compared_format));
   VARPULIS_TRY(recording_, load_recording(path, invocation_, session_));
@@ -83,12 +86,17 @@ Result<void> ComparedEvents::open_recording(const std::string& path) {
   inputs_.back().bad_records = this;
   recorded_plan_ = compile(recording_->program(), sema::Purpose::simulate, session_).plan;
   if (!recorded_plan_)
-    return Error(ErrorCode::invalid_argument,
-                 fmt::format("the program of {} has errors: `varpulis replay` shows them", path));
+    return Error(
+        ErrorCode::invalid_argument,
+        fmt::format("the program recorded in {} has errors. Hint: run `varpulis replay` on the recording to see them",
+                    path));
   std::vector<std::string> damaged;
   VARPULIS_TRY(std::optional<live::Checkpoint> start, recording_->start().latest(damaged));
   if (!damaged.empty())
-    return Error(ErrorCode::invalid_argument, fmt::format("the state with which {} begins is damaged", path));
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("the initial state of recording {} is corrupt. Hint: use an intact copy, or record "
+                             "again with `varpulis run --record DIR`",
+                             path));
   if (start && recording_->first_position() > 0) setup_.state = std::move(start->engine);
   setup_.has_ended = [](const codec::EventReader& of) { return static_cast<const live::Intake&>(of).has_seen_end(); };
   return {};
@@ -103,9 +111,9 @@ Result<whynot::Case> ComparedEvents::program(const std::string& path) {
     if (recording_) text.answers = recording_->answers();
   }
   const std::shared_ptr<const plan::Plan> plan = load(text, sema::Purpose::simulate, session_);
-  if (!plan) return Error(ErrorCode::invalid_argument, fmt::format("{} was not run", path));
+  if (!plan) return Error(ErrorCode::invalid_argument, fmt::format("cannot run {}. Hint: fix the errors above", path));
   if (recording_ && !replay::names_recording(path) && !plan->lookups.empty())
-    tell("note", "`.enrich` gets the answers that were recorded; a lookup that the recorded run did not make fails");
+    tell("note", "`.enrich` uses the recorded lookup results; lookups that were not recorded fail");
   return case_of(text, [this](const plan::Plan& of) { return reader(of); }, session_, outside_of(session_));
 }
 
@@ -132,10 +140,11 @@ compare::RunWatcher ComparedEvents::teller() {
     for (const codec::Finding& finding : run.reader().findings())
       tell(finding.severity == Severity::note ? "note" : "warning", finding.text);
     if (const std::uint64_t bad = run.reader().counts().bad_records; bad > 0)
-      tell("warning", fmt::format("records that are no events were passed over: {}; the first is {}", grouped(bad),
-                                  first_bad_record_));
+      tell("warning", fmt::format("malformed records skipped: {}; the first is {}", grouped(bad), first_bad_record_));
     for (const std::string& line : absent_types(plan.projection, run.types_occurred())) tell("warning", line);
-    if (run.events() == 0) tell("warning", "there are no events, so nothing can differ");
+    if (run.events() == 0)
+      tell("warning",
+           "the input contains no events, so nothing was compared. Hint: check the event files and their format");
   };
 }
 

@@ -7,10 +7,9 @@
 namespace varpulis::app {
 
 std::vector<Option> with_options_of_compare(std::vector<Option> own) {
-  own.push_back(
-      integer_option("limit", "N",
-                     "Alerts that are listed of those gained, lost and changed; without it 10 in text, 200 on "
-                     "the page, all in JSON"));
+  own.push_back(integer_option("limit", "N",
+                               "Maximum number of gained, lost and changed alerts to list, each. Default: 10 in text, "
+                               "200 in HTML, all in JSON"));
   return with_comparison_options(std::move(own));
 }
 
@@ -18,7 +17,8 @@ Result<compare::Comparison> compare_files(const std::string& before, const std::
                                           const std::vector<std::string>& events, const Invocation& invocation,
                                           Session& session) {
   if (std::ranges::count(events, "-") + (before == "-" ? 1 : 0) + (after == "-" ? 1 : 0) > 1)
-    return Error(ErrorCode::invalid_argument, "standard input can be only one of the programs and events");
+    return Error(ErrorCode::invalid_argument,
+                 "standard input (-) is specified more than once. Hint: use files for the other inputs");
   VARPULIS_TRY(const std::unique_ptr<ComparedEvents> input, ComparedEvents::open(events, invocation, session));
   VARPULIS_TRY(const whynot::Case earlier, input->program(before));
   VARPULIS_TRY(const whynot::Case later, input->program(after));
@@ -42,8 +42,8 @@ std::string comparison_json(JsonObject json, const compare::Comparison& comparis
   const auto listed = invocation.has("limit") ? static_cast<std::size_t>(invocation.integer("limit")) : SIZE_MAX;
   if (std::ranges::any_of(compare::fates,
                           [&](compare::Fate fate) { return comparison.difference.count(fate) > listed; }))
-    session.error.write(
-        fmt::format("note: --limit leaves some out of {}\n", compare::fates_text(comparison.difference)));
+    session.error.write(fmt::format("note: the list is truncated by --limit; in total, {}\n",
+                                    compare::fates_text(comparison.difference)));
   compare::add_differences(json, comparison, listed);
   return json.text() + '\n';
 }

@@ -30,14 +30,14 @@ std::string coverage_table(const coverage::Coverage& measured, const coverage::S
 }
 
 std::string coverage_text(const coverage::Coverage& measured, const coverage::Suite& suite) {
-  if (measured.points.empty()) return "\nthere are no rules whose coverage could be measured\n";
+  if (measured.points.empty()) return "\nno rules found to measure coverage for\n";
   std::string text;
   for (const coverage::Gap& gap : measured.gaps(suite)) {
     if (suite.has_tests(gap.at.file)) text += finding_line(suite, gap.at, gap.message);
   }
   for (const std::string& test : measured.disturbed) {
-    text +=
-        fmt::format("{}: measuring changes its results, so that what it reaches may be a little off\n", one_line(test));
+    text += fmt::format("{}: instrumentation changes the results of this test, so its coverage may be inaccurate\n",
+                        one_line(test));
   }
   return fmt::format("{}{}\n{}", text.empty() ? "" : "\n", text, coverage_table(measured, suite));
 }
@@ -48,15 +48,15 @@ std::string mutations_text(const mutate::Verdicts& verdicts, const coverage::Sui
   for (const mutate::Mutation& mutation : verdicts.unnoticed) {
     if (std::exchange(heading, mutation.mistake) != mutation.mistake) {
       const mutate::MistakeText about = mutate::text_of(mutation.mistake);
-      text += fmt::format("\n{} goes unnoticed; {}:\n", about.title, about.remedy);
+      text += fmt::format("\nSurvived: {}. Hint: {}:\n", about.title, about.remedy);
     }
     text += finding_line(suite, mutation.at, mutation.describe(suite));
   }
   const coverage::Share share = verdicts.share();
-  if (share.all == 0) return "\nthere is nothing to mutate in rules that have tests\n";
-  text += fmt::format("\n{} of {} mutations noticed ({}%)", share.reached, share.all, share.percent());
+  if (share.all == 0) return "\nthe tested rules contain nothing to mutate\n";
+  text += fmt::format("\n{} of {} mutations killed ({}%)", share.reached, share.all, share.percent());
   if (verdicts.refused > 0) text += fmt::format("; {} more did not compile", verdicts.refused);
-  if (verdicts.not_tried > 0) text += fmt::format("; {} more were not tried", verdicts.not_tried);
+  if (verdicts.not_tried > 0) text += fmt::format("; {} more were skipped", verdicts.not_tried);
   return text + "\n";
 }
 
@@ -64,10 +64,11 @@ std::string untested_text(const coverage::Suite& suite) {
   std::string text;
   for (std::uint32_t each = 0; each < suite.texts().size(); ++each) {
     if (!suite.has_tests(each) && suite.is_asked_about(each))
-      text += fmt::format("{}: no test runs it\n", one_line(suite.texts().name(each)));
+      text += fmt::format("{}: not run by any test\n", one_line(suite.texts().name(each)));
   }
   for (const std::string& path : suite.refused())
-    text += fmt::format("{}: not counted, since it does not compile: see varpulis check\n", one_line(path));
+    text += fmt::format("{}: excluded because the program does not compile. Hint: run `varpulis check` on the file\n",
+                        one_line(path));
   return text.empty() ? text : "\n" + text;
 }
 

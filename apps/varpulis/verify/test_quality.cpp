@@ -40,14 +40,16 @@ mutate::Verdicts tried_mutations(const coverage::Suite& suite, const Invocation&
 std::vector<Option> with_quality_options(std::vector<Option> options) {
   options.insert(
       options.end(),
-      {{.name = "coverage",
-        .summary = "Tell which steps, conditions, branches and timeouts of the rules no test reaches"},
+      {{.name = "coverage", .summary = "Report the steps, conditions, branches and timeouts that no test covers"},
        {.name = "lcov", .kind = ValueKind::file, .value_name = "FILE", .summary = "Also write the coverage as LCOV"},
-       {.name = "mutate", .summary = "Tell which small changes of the rules no test notices, likely mistakes first"},
-       integer_option("sample", "N", "Try only so many mutations, chosen at random").within(1, INT64_MAX),
-       integer_option("seed", "N", "Decides which mutations --sample chooses").or_default("0"),
-       file_option("only", "Coverage and mutations of this file of rules alone, by the tests that run it"),
-       integer_option("fail-under", "PERCENT", "Exit with 3 if less is reached, or fewer mutations are noticed")
+       {.name = "mutate",
+        .summary = "Run mutation testing: report small rule changes that no test detects, most likely mistakes first"},
+       integer_option("sample", "N", "Number of randomly chosen mutations to test. Default: all").within(1, INT64_MAX),
+       integer_option("seed", "N", "Random seed for --sample").or_default("0"),
+       file_option("only",
+                   "Rule file to which coverage and mutation testing are restricted, using the tests that run it"),
+       integer_option("fail-under", "PERCENT",
+                      "Minimum coverage and mutation score. Exit with status 3 if either is lower")
            .within(0, 100)});
   return options;
 }
@@ -58,7 +60,7 @@ bool asks_for_quality(const Invocation& invocation) {
 
 Result<void> check_quality_options(const Invocation& invocation) {
   const auto needs = [](std::string_view option, std::string_view other) {
-    return Error(ErrorCode::invalid_argument, fmt::format("--{} needs {}", option, other));
+    return Error(ErrorCode::invalid_argument, fmt::format("--{} cannot be used without {}", option, other));
   };
   if (invocation.gave("sample") && !invocation.has("mutate")) return needs("sample", "--mutate");
   if (invocation.gave("seed") && !invocation.has("sample")) return needs("seed", "--sample");
@@ -77,7 +79,7 @@ Result<TestFindings> find_quality(const coverage::Suite& suite, bool all_passed,
   if (invocation.has("mutate") && all_passed) findings.mutations = tried_mutations(suite, invocation, session);
   if (session.interrupted) return Error(ErrorCode::invalid_argument, "interrupted");
   if (invocation.has("mutate") && !all_passed)
-    session.error.write("No mutations were tried: a test that fails already cannot notice one.\n");
+    session.error.write("Mutation testing was skipped because tests are failing. Hint: fix the failing tests first.\n");
   if (invocation.has("lcov"))
     VARPULIS_CHECK(os::write_file(invocation.text("lcov"), coverage::lcov_text(*findings.coverage, suite)));
   return findings;
@@ -90,13 +92,14 @@ bool falls_short(const TestFindings& findings, const Invocation& invocation, Ses
     // Tests that run no rule at all have not earned a hundred percent.
     const std::size_t percent = share.all == 0 ? 0 : share.percent();
     if (percent < least)
-      session.error.write(fmt::format("{}% {}, and --fail-under asks for {}%\n", percent, what, least));
+      session.error.write(fmt::format("{}% {}, but --fail-under requires {}%. Hint: add tests for the reported gaps\n",
+                                      percent, what, least));
     return percent < least;
   };
   const bool reaches_little =
-      findings.coverage && is_short(findings.coverage->totals().all, "of the rules are reached");
+      findings.coverage && is_short(findings.coverage->totals().all, "of the rules are covered");
   const bool notices_little =
-      findings.mutations && is_short(findings.mutations->share(), "of the mutations are noticed");
+      findings.mutations && is_short(findings.mutations->share(), "of the mutations were killed");
   return reaches_little || notices_little;
 }
 
