@@ -81,7 +81,7 @@ void AddedFields::follow(const plan::Stage& stage) {
       if (op.name == "trend_aggregate" && !op.spec->describe().starts_with("trend_aggregate(stream:"))
         added.try_emplace("stream");
     } else if (op.name == "throttle") {
-      added["_suppressed"] = "held back before it";
+      added["_suppressed"] = "previously suppressed";
     } else if (op.name == "enrich") {
       added[std::string(lookup_status)] = "lookup";
       added.try_emplace("enrich_latency_ms");

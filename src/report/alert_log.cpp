@@ -106,7 +106,8 @@ void AlertLog::end_epoch(const engine::HandedOut& so_far) {
   for (const auto& [root, stop] : stops_) {
     const auto [begin, end] = by_root_.equal_range(root);
     for (auto each = begin; each != end; ++each) {
-      if (each->second->match) each->second->held_back_by = fmt::format("`{}` of {}", stop.by->describe(), program_name(stop.stream));
+      if (each->second->match)
+        each->second->held_back_by = fmt::format("`{}` in {}", stop.by->describe(), program_name(stop.stream));
     }
   }
   stops_.clear();

@@ -61,7 +61,10 @@ std::string_view absent_type(const catalog::PatternDescription& pattern) {
 
 std::string words_of(const catalog::MatchRecord& match) {
   const EventTime last = match.events.back().time;
-  if (match.timed_out) return fmt::format("not complete {} after {}", length_text(static_cast<std::uint64_t>(match.time.ns - match.events.front().time.ns)), clock_markup(match.events.front().time));
+  if (match.timed_out)
+    return fmt::format("still incomplete {} after {}",
+                       length_text(static_cast<std::uint64_t>(match.time.ns - match.events.front().time.ns)),
+                       clock_markup(match.events.front().time));
   if (!match.deadline || match.time <= last) return {};
   const std::string_view absent = absent_type(*match.pattern);
   const std::string length = length_text(static_cast<std::uint64_t>(match.time.ns - last.ns));
@@ -136,7 +139,7 @@ Card card_of(const Finding& finding, const AlertPageFacts& facts) {
     card.mark = fmt::format(" <span class=\"badge\">{}</span>", finding.level.name());
   }
   if (!finding.held_back_by.empty() && !finding.is_alert()) {
-    card.body += fmt::format("<p>It gave no output: held back by {}.</p>\n", escaped(finding.held_back_by));
+    card.body += fmt::format("<p>No output: suppressed by {}.</p>\n", escaped(finding.held_back_by));
     const auto reasons = finding.match ? facts.stop_reasons.find(finding.match->id) : facts.stop_reasons.end();
     if (reasons != facts.stop_reasons.end()) card.body += list_markup(reasons->second, "reasons");
   }
@@ -145,7 +148,9 @@ Card card_of(const Finding& finding, const AlertPageFacts& facts) {
     if (finding.outputs.size() > 1) card.body += fmt::format("<h4>{}</h4>", escaped(output.type));
     card.body += fields_markup(output.fields);
   }
-  if (finding.more > 0) card.body += fmt::format("<p class=\"note\">{} of it are not shown.</p>\n", plural(finding.more, "further output or message", "further outputs or messages"));
+  if (finding.more > 0)
+    card.body += fmt::format("<p class=\"note\">{} not shown.</p>\n",
+                             plural(finding.more, "more output or message", "more outputs or messages"));
   if (finding.match) {
     card.body += match_part(*finding.match);
     card.body += fmt::format("<p class=\"note ids\">match <code>{}</code></p>\n", escaped(finding.match->id));
@@ -172,20 +177,24 @@ std::string cards(const std::vector<FindingPtr>& findings, const AlertPageFacts&
 
 std::string alerts(const AlertPageFacts& facts, const AlertLog& found, const AddedFields& added) {
   const std::vector<FindingPtr> shown = found.alerts();
-  if (shown.empty()) return found.tables().empty() ? "<p>There is no alert: nothing came out.</p>\n" : "<p>There is no alert; other outputs stand below.</p>\n";
+  if (shown.empty())
+    return found.tables().empty() ? "<p>No alerts or other outputs.</p>\n"
+                                  : "<p>No alerts. Other outputs are listed below.</p>\n";
   const bool has_levels = std::ranges::any_of(shown, [&](const FindingPtr& each) { return each->severity() != shown.front()->severity(); });
-  const std::string_view order = has_levels ? "The most severe first, then the latest." : "The latest first.";
+  const std::string_view order = has_levels ? "Sorted by severity, then newest first." : "Newest first.";
   std::string note = std::string(shown.size() > 1 ? order : "");
   if (found.alert_count() > shown.size()) {
-    note += fmt::format(" Shown are {} of {}; the outputs of the run have them all.", grouped(shown.size()), grouped(found.alert_count()));
+    note += fmt::format(" Showing {} of {}; the run's output contains all alerts.", grouped(shown.size()),
+                        grouped(found.alert_count()));
   }
   return (note.empty() ? std::string() : fmt::format("<p class=\"note\">{}</p>\n", note)) + cards(shown, facts, added, open_max);
 }
 
 std::string held_back(const AlertPageFacts& facts, const AlertLog& found, const AddedFields& added) {
   const std::vector<FindingPtr> shown = found.held_back();
-  std::string out = "<p class=\"note\">The pattern matched, and a later condition stopped what came of it.";
-  if (found.held_back_count() > shown.size()) out += fmt::format(" Shown are the latest {} of {}.", grouped(shown.size()), grouped(found.held_back_count()));
+  std::string out = "<p class=\"note\">The pattern matched, but a downstream operator suppressed the result.";
+  if (found.held_back_count() > shown.size())
+    out += fmt::format(" Showing the latest {} of {}.", grouped(shown.size()), grouped(found.held_back_count()));
   return out + "</p>\n" + cards(shown, facts, added, found.alerts().empty() ? 3 : 0);
 }
 
@@ -196,12 +205,20 @@ std::string nearly(const AlertPageFacts& facts, std::size_t open) {
     for (const std::string& change : rule.changes) out += fmt::format("<p class=\"advice\"><b>{}</b> would have matched with {}</p>\n", escaped(rule.stream), sentence_markup(change));
     for (const NearMiss& miss : rule.runs) {
       const std::string fields = words_of(told_fields(miss.run.events.back()));
-      Card card{.style = "near", .time = date_markup(miss.run.events.front().time), .mark = {}, .title = fmt::format("{} came as far as {}{}{}", escaped(rule.stream), escaped(miss.reached), fields.empty() ? "" : ": ", fields), .body = list_markup(miss.why, "reasons"), .is_open = open > 0};
+      Card card{.style = "near",
+                .time = date_markup(miss.run.events.front().time),
+                .mark = {},
+                .title = fmt::format("{} reached {}{}{}", escaped(rule.stream), escaped(miss.reached),
+                                     fields.empty() ? "" : ": ", fields),
+                .body = list_markup(miss.why, "reasons"),
+                .is_open = open > 0};
       if (open > 0) --open;
       card.body += match_part(miss.run);
       out += markup(card);
     }
-    if (!rule.others.empty()) out += fmt::format("<p class=\"note\">Of the other runs of {}, {}.</p>\n", escaped(rule.stream), escaped(rule.others));
+    if (!rule.others.empty())
+      out += fmt::format("<p class=\"note\">Other partial matches of {}: {}.</p>\n", escaped(rule.stream),
+                         escaped(rule.others));
     out += list_markup(rule.findings, "reasons");
   }
   return out;
@@ -227,15 +244,15 @@ std::string alert_page(const AlertPageFacts& facts, const AlertLog& found, const
   out += "<div class=\"tiles\">";
   if (found.can_have_alerts()) out += tile(found.alert_count(), "alert", "alerts", found.alert_count() > 0 ? "loss" : "");
   if (rows > 0 || !found.can_have_alerts()) out += tile(rows, found.can_have_alerts() ? "other output" : "output", found.can_have_alerts() ? "other outputs" : "outputs");
-  if (found.held_back_count() > 0) out += tile(found.held_back_count(), "match held back", "matches held back");
+  if (found.held_back_count() > 0) out += tile(found.held_back_count(), "suppressed match", "suppressed matches");
   if (found.absorbed_count() > 0) out += tile(found.absorbed_count(), "match without output of its own", "matches without output of their own");
   out += tile(facts.events, "event", "events") + "</div>\n";
 
   if (found.can_have_alerts()) out += section("alerts", "Alerts", alerts(facts, found, added));
-  if (found.held_back_count() > 0) out += section("held-back", "Held back", held_back(facts, found, added));
+  if (found.held_back_count() > 0) out += section("held-back", "Suppressed matches", held_back(facts, found, added));
   if (const std::string misses = nearly(facts, found.alerts().empty() ? 1 : 0); !misses.empty()) {
     const bool came_near = std::ranges::any_of(facts.why_not, [](const WhyNot& rule) { return !rule.runs.empty(); });
-    out += section("nearly", came_near || !facts.why_not_note.empty() ? "Nearly" : "Why nothing matched", misses);
+    out += section("nearly", came_near || !facts.why_not_note.empty() ? "Near misses" : "Why nothing matched", misses);
   }
   if (!found.tables().empty() || !found.can_have_alerts()) out += section("outputs", found.can_have_alerts() ? "Other outputs" : "Outputs", found.tables().markup(added));
   HoverTexts hover;

@@ -41,7 +41,7 @@ std::string group_field(const data::Rows& rows, std::size_t i, const AddedFields
 std::string group_of(const OutputStream& stream, const data::Rows& rows, std::size_t i) {
   const data::Column* column = rows.batch->find(stream.group_field);
   const data::Value value = column == nullptr ? data::Value() : column->value(rows.row(i));
-  return value.is_missing() ? std::string("without value") : data::display(value);
+  return value.is_missing() ? std::string("no value") : data::display(value);
 }
 
 }  // namespace

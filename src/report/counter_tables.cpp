@@ -48,7 +48,7 @@ std::string stream_table(const engine::Statistics& statistics) {
   constexpr auto counters = static_cast<std::size_t>(catalog::Counter::count_);
   std::vector<std::string> headings = {"stream", "rows in", "rows out", "outputs"};
   for (std::size_t i = 0; i < counters; ++i) headings.emplace_back(catalog::describe(static_cast<catalog::Counter>(i)));
-  for (const char* heading : {"keys", "rows kept", "most kept", "state", "stream time", "held back by", "taps"})
+  for (const char* heading : {"keys", "rows retained", "peak rows", "state", "stream time", "time blocked by", "taps"})
     headings.emplace_back(heading);
   std::vector<std::vector<Cell>> rows;
   for (const engine::StreamStatistics& stream : statistics.streams) {
@@ -74,7 +74,7 @@ std::string stream_table(const engine::Statistics& statistics) {
 std::string operator_table(const plan::Plan& plan, const engine::Statistics& statistics) {
   constexpr std::size_t always = 4;
   const std::vector<std::string> headings = {"stream", "operator",  "rows in", "rows out",
-                                             "keys",   "rows kept", "state",   "keeps at most"};
+                                             "keys",   "rows retained", "state",   "state limit"};
   std::vector<std::vector<Cell>> rows;
   for (const plan::Stage& stage : plan.stages) {
     const engine::StreamStatistics& stream = statistics.streams[stage.declaration];

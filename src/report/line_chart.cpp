@@ -108,15 +108,14 @@ std::string drawn(const ChartFrame& frame, const ChartMarks& marks, std::size_t 
 std::string note_on(const LineChart& chart, bool is_grouped) {
   const Series& all = chart.field.all;
   std::string note = counted(all.count(), "value");
-  if (is_grouped) note += fmt::format(", a line for each {}", chart.stream.group_label);
+  if (is_grouped) note += fmt::format(", one line per {}", chart.stream.group_label);
   if (chart.stream.has_too_many_groups) {
-    note += fmt::format(", all in one line: {} has more than {} different texts", chart.stream.group_label,
+    note += fmt::format(", combined in one line: {} has more than {} distinct values", chart.stream.group_label,
                         Collector::groups_max);
   }
   if (all.is_merged()) {
     note += fmt::format(
-        "; points closer than {} are put together: the line is the last value, the band goes from the least to the "
-        "greatest",
+        "; points closer than {} are merged: the line shows the last value, and the band shows the minimum and maximum",
         width_text(all.buckets().width()));
   }
   if (chart.field.not_finite > 0)

@@ -38,7 +38,7 @@ std::string position_text(std::uint64_t position) { return position == catalog::
 std::string count_text(const MatchDrawings& drawings) {
   const std::size_t count = drawings.matches.size();
   std::string text = fmt::format("{} match{}", count, count == 1 ? "" : "es");
-  if (drawings.left_out > 0) text += fmt::format("; {} further ones are not drawn", drawings.left_out);
+  if (drawings.left_out > 0) text += fmt::format("; {} more not shown", drawings.left_out);
   return text;
 }
 
@@ -73,8 +73,8 @@ void draw_lanes(const catalog::MatchRecord& match, double& y, std::string& out) 
   }
   if (match.deadline) {
     const double x = scale(static_cast<double>(match.time.ns)), middle = bottom - lane_height / 2;
-    out += fmt::format("<path class=\"end\" d=\"M{} {}l6 6l-6 6l-6 -6z\"><title>{}</title></path>\n", px(x), px(middle - 6),
-                       escaped(fmt::format("{}: the time was over", format_time(match.time))));
+    out += fmt::format("<path class=\"end\" d=\"M{} {}l6 6l-6 6l-6 -6z\"><title>{}</title></path>\n", px(x),
+                       px(middle - 6), escaped(fmt::format("{}: deadline reached", format_time(match.time))));
   }
   y = bottom + axis_height;
 }

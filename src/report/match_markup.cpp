@@ -80,11 +80,13 @@ class Lanes {
       if (events.size() == 1) {
         out += mark_markup(color, at, fmt::format("{} {}", clock_markup(first.time), event_fields_markup(first)), "");
       } else {
-        out += mark_markup("many " + color, at, fmt::format("{} events from {} on", events.size(), clock_markup(first.time)), events.size() > 99 ? "99+" : fmt::format("{}", events.size()));
+        out += mark_markup("many " + color, at,
+                           fmt::format("{} events starting at {}", events.size(), clock_markup(first.time)),
+                           events.size() > 99 ? "99+" : fmt::format("{}", events.size()));
       }
     }
     const bool ends_here = match_.deadline && number + 1 == drawn_.lanes.size();
-    if (ends_here) out += mark_markup("end", place(match_.time), clock_markup(match_.time) + ": the time was over", "");
+    if (ends_here) out += mark_markup("end", place(match_.time), clock_markup(match_.time) + ": deadline reached", "");
     return out + "</span></div>\n";
   }
 
@@ -97,7 +99,9 @@ class Lanes {
 std::string lanes_markup(const catalog::MatchRecord& match) { return Lanes(match).markup(); }
 
 std::string events_markup(const catalog::MatchRecord& match) {
-  std::string out = "<table class=\"events\"><thead><tr><th>time</th><th>later</th><th>step</th><th>event</th><th class=\"number\">position</th></tr></thead><tbody>\n";
+  std::string out =
+      "<table class=\"events\"><thead><tr><th>time</th><th>gap</th><th>step</th><th>event</th><th "
+      "class=\"number\">position</th></tr></thead><tbody>\n";
   const std::size_t count = match.events.size();
   for (std::size_t i = 0; i < count; ++i) {
     if (count > listed_max && i == listed_max / 2) {
@@ -110,7 +114,8 @@ std::string events_markup(const catalog::MatchRecord& match) {
                        event.position == catalog::unknown_position ? "" : fmt::format("{}", event.position));
   }
   if (match.deadline && match.time > match.events.back().time) {
-    out += fmt::format("<tr><td>{}</td><td></td><td colspan=\"3\">the time was over</td></tr>\n", clock_markup(match.time));
+    out +=
+        fmt::format("<tr><td>{}</td><td></td><td colspan=\"3\">deadline reached</td></tr>\n", clock_markup(match.time));
   }
   return out + "</tbody></table>\n";
 }

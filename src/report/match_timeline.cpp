@@ -107,7 +107,8 @@ class Timeline {
       const std::string line = fmt::format("  {}  {:>{}}  {}  {}", time_of_day(event.time), gap_text(match_, i), gaps, step_name(match_, event.step), fields_text(*event.fields));
       out_ += without_end_spaces(in_columns(line, columns_)) + "\n";
     }
-    if (match_.deadline && match_.time > match_.events.back().time) out_ += fmt::format("  {}  the time was over\n", time_of_day(match_.time));
+    if (match_.deadline && match_.time > match_.events.back().time)
+      out_ += fmt::format("  {}  deadline reached\n", time_of_day(match_.time));
   }
 
   const catalog::MatchRecord& match_;

@@ -66,19 +66,18 @@ std::uint64_t OutputTables::rows() const {
 }
 
 std::string OutputTables::markup(const AddedFields& added) const {
-  if (tables_.empty()) return "<p>Nothing came out.</p>\n";
+  if (tables_.empty()) return "<p>No outputs.</p>\n";
   std::string out;
   for (const auto& [type, table] : tables_) {
     std::vector<FoundOutput> shown(table.last.begin(), table.last.end());
     for (FoundOutput& row : shown) row.fields = added.shown(type, row.fields);
     out += fmt::format("<h3>{} <span class=\"note\">{}{}</span></h3>\n<div class=\"scroll\" tabindex=\"0\">{}</div>\n",
                        escaped(type), counted(table.rows, "output"),
-                       table.rows > shown.size() ? fmt::format(", the latest {}", shown.size()) : std::string(),
+                       table.rows > shown.size() ? fmt::format(", showing the latest {}", shown.size()) : std::string(),
                        rows_markup(shown));
   }
   if (untabled_rows_ > 0) {
-    out +=
-        fmt::format("<p class=\"note\">{} of further streams are not shown.</p>\n", counted(untabled_rows_, "output"));
+    out += fmt::format("<p class=\"note\">{} from other streams not shown.</p>\n", counted(untabled_rows_, "output"));
   }
   return out;
 }

@@ -27,7 +27,7 @@ std::string rate_charts(const Collector& collector, HoverTexts& hover) {
   constexpr std::size_t bars_worth_it = 3;
   if (wall.buckets().size() >= bars_worth_it) {
     const TimeRange taken = {.from = 0, .to = wall.buckets().rbegin()->first + wall.width()};
-    out += rate_chart({.title = "Events and outputs by the clock",
+    out += rate_chart({.title = "Events and outputs by wall-clock time",
                        .rates = collector.wall_rates(),
                        .range = taken,
                        .is_wall_time = true,
@@ -53,13 +53,13 @@ std::string line_charts(const Collector& collector, HoverTexts& hover) {
     }
   }
   if (streams.size() > marked_streams_max + 1) {
-    out += fmt::format("<p class=\"note\">Marks of the first {} other streams are shown.</p>\n", marked_streams_max);
+    out += fmt::format("<p class=\"note\">Markers are shown for the first {} other streams.</p>\n", marked_streams_max);
   }
   if (!collector.fields_left_out().empty()) {
-    out += fmt::format("<p class=\"note\">Not drawn, as there are more than {} numeric fields: {}.</p>\n",
+    out += fmt::format("<p class=\"note\">Charts are limited to {} numeric fields. Omitted: {}.</p>\n",
                        Collector::fields_max, escaped(fmt::format("{}", fmt::join(collector.fields_left_out(), ", "))));
   }
-  return out.empty() ? "<p>No output has a field that is a number.</p>\n" : out;
+  return out.empty() ? "<p>No output has a numeric field.</p>\n" : out;
 }
 
 }  // namespace varpulis::report

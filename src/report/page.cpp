@@ -49,7 +49,7 @@ std::string tiles(const RunFacts& facts, const engine::Statistics& statistics, c
     append_tile(out, span_text(static_cast<std::int64_t>(*facts.seconds * static_cast<double>(ns_per_s))), "taken");
     if (*facts.seconds > 0)
       append_tile(out, short_number(std::floor(static_cast<double>(statistics.events) / *facts.seconds)),
-                  "events a second");
+                  "events per second");
   }
   return out + "</div>\n";
 }
@@ -65,16 +65,15 @@ std::string findings(const RunFacts& facts, const Collector& collector) {
   if (!facts.note.empty()) out += fmt::format("<p class=\"note\">{}</p>\n", escaped(facts.note));
   if (!facts.failure.empty())
     out += fmt::format("<p class=\"failure\">The run ended early: {}</p>\n", escaped(facts.failure));
-  if (!facts.losses.empty()) out += "<h3>What did not come through</h3>" + list(facts.losses);
-  if (!collector.findings().empty()) out += "<h3>Warnings of the run</h3>" + list(collector.findings());
+  if (!facts.losses.empty()) out += "<h3>Dropped or altered data</h3>" + list(facts.losses);
+  if (!collector.findings().empty()) out += "<h3>Runtime warnings</h3>" + list(collector.findings());
   if (collector.findings_left_out() > 0)
     out += fmt::format("<p>And {} more.</p>\n", grouped(collector.findings_left_out()));
   if (!facts.diagnostics.empty())
-    out +=
-        fmt::format("<h3>Findings about the program</h3><pre class=\"program\">{}</pre>\n", escaped(facts.diagnostics));
+    out += fmt::format("<h3>Program diagnostics</h3><pre class=\"program\">{}</pre>\n", escaped(facts.diagnostics));
   const bool is_fine =
       facts.failure.empty() && facts.losses.empty() && collector.findings().empty() && facts.diagnostics.empty();
-  return is_fine ? out + "<p class=\"fine\">Nothing was lost, and nothing to warn of.</p>\n" : out;
+  return is_fine ? out + "<p class=\"fine\">No data loss and no warnings.</p>\n" : out;
 }
 
 }  // namespace
@@ -87,14 +86,14 @@ std::string page(const RunFacts& facts, const plan::Plan& plan, const engine::St
   std::string out = page_begin({.title = facts.title,
                                 .program_name = facts.program_name,
                                 .kind = facts.command,
-                                .in_short = "report of a run",
+                                .in_short = "run report",
                                 .inputs = facts.inputs,
                                 .times = range,
                                 .style = {}});
   out += tiles(facts, statistics, collector, range);
-  out += section("findings", "Findings", findings(facts, collector));
+  out += section("findings", "Diagnostics", findings(facts, collector));
   out += section("outputs", "Outputs", outputs.markup(collector.added_fields()));
-  if (!outputs.empty()) out += section("lines", "Emitted numbers over event time", line_charts(collector, hover));
+  if (!outputs.empty()) out += section("lines", "Numeric outputs over event time", line_charts(collector, hover));
   out += section("rates", "Rates over event time", range ? rate_charts(collector, hover) : "<p>There were no events.</p>\n");
   out += section("plan", "Plan", plan_graph(plan, statistics, collector));
   out += section("counters", "Counters",

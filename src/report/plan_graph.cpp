@@ -87,7 +87,7 @@ Box stream_box(const plan::Stage& stage, const engine::StreamStatistics& statist
     box.facts.emplace_back(std::move(text), "fact");
   }
   if (!statistics.held_back_by.empty())
-    box.facts.emplace_back(fmt::format("time held back by {}", statistics.held_back_by), "fact loss");
+    box.facts.emplace_back(fmt::format("time blocked by {}", statistics.held_back_by), "fact loss");
   const auto& streams = collector.streams();
   const auto output = std::ranges::find(streams, stage.name, &OutputStream::name);
   if (output != streams.end())

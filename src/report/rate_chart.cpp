@@ -37,7 +37,7 @@ std::string draw(const RateChart& chart, bool is_narrow, HoverTexts& hover) {
     frame.left = narrow_left;
     frame.right = narrow_right;
   }
-  frame.note = fmt::format("in each {}{}", width_text(width), chart.is_wall_time ? " of the run" : "");
+  frame.note = fmt::format("per {}{}", width_text(width), chart.is_wall_time ? " of the run" : "");
   const std::vector<std::string> names = chart.rates.categories.names();
   for (std::size_t c = 0; c < names.size(); ++c) frame.legend.push_back({.name = names[c], .color = c});
   frame.height = height;
