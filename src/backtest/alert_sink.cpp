@@ -28,12 +28,13 @@ Result<std::vector<Alerts>> alerts_of(const plan::Plan& plan, const std::vector<
     alerts.push_back(rules.empty() || std::ranges::find(rules, stage.name) != rules.end() ? given : Alerts::none);
   }
   if (alerting.empty()) {
-    return Error(ErrorCode::invalid_argument, "the program gives no alerts; end a stream with `.emit(...)`");
+    return Error(ErrorCode::invalid_argument, "the program emits no alerts. Hint: end a stream with `.emit(...)`");
   }
   for (const std::string& rule : rules) {
     if (std::ranges::find(alerting, rule) != alerting.end()) continue;
-    return Error(ErrorCode::not_found, fmt::format("--rule {}: no stream of this name gives alerts; these do: {}", rule,
-                                                   fmt::join(alerting, ", ")));
+    return Error(ErrorCode::not_found,
+                 fmt::format("--rule {}: no stream with this name emits alerts. Hint: use one of {}", rule,
+                             fmt::join(alerting, ", ")));
   }
   return alerts;
 }

@@ -40,9 +40,10 @@ void remove_remarks(Question& question, const Dependence& dependence, const std:
     };
     if (std::ranges::any_of(question.written->stages, gives)) continue;
     question.incidents.remove_column(column);
-    outcome.warnings.push_back(fmt::format(
-        "the column `{}` of the incidents is passed over: no alert has such a field; if it is a key, add it to `.emit`",
-        name));
+    outcome.warnings.push_back(
+        fmt::format("incident column `{}` is ignored because no alert has a field with that name. Hint: if the column "
+                    "is a key, add the field to `.emit`",
+                    name));
   }
 }
 
@@ -61,14 +62,16 @@ Result<void> divide_time(Question& question, const TimeNotation& notation, Outco
   const codec::TimeSpan& span = notation.span;
   const std::string times = fmt::format("from {} to {}", format_time(span.first), format_time(span.last));
   if (span.first == span.last) {
-    return Error(ErrorCode::invalid_data, fmt::format("all events are of {}, so there are no halves; --time-field says "
-                                                      "where their times are",
-                                                      format_time(span.first)));
+    return Error(ErrorCode::invalid_data,
+                 fmt::format("cannot split the events into training and test sets: all have the timestamp {}. Hint: "
+                             "specify the timestamp field with --time-field",
+                             format_time(span.first)));
   }
   VARPULIS_TRY(const EventTime split, parse_question_times(question, notation, outcome));
   if (split <= span.first || split > span.last) {
-    return Error(ErrorCode::invalid_argument,
-                 fmt::format("--split has to lie among the events, which are {}; it is {}", times, format_time(split)));
+    return Error(
+        ErrorCode::invalid_argument,
+        fmt::format("--split must be within the time range of the events ({}), got {}", times, format_time(split)));
   }
   outcome.halves = {Half{.from = span.first, .to = split}, Half{.from = split, .to = span.last}};
   std::size_t outside = 0, across = 0;
@@ -79,18 +82,19 @@ Result<void> divide_time(Question& question, const TimeNotation& notation, Outco
     if (incident.start < split && incident.end >= split) ++across;
   }
   if (outside == question.incidents.all.size()) {
-    return Error(ErrorCode::invalid_data,
-                 fmt::format("no incident lies in the time of the events, {}; the first one starts at {}", times,
-                             format_time(question.incidents.all.front().start)));
+    return Error(ErrorCode::invalid_data, fmt::format("no incident overlaps the time range of the events ({}); the "
+                                                      "first incident starts at {}. Hint: check the dates and "
+                                                      "time zones in the --incidents file",
+                                                      times, format_time(question.incidents.all.front().start)));
   }
   if (outside > 0) {
     outcome.notes.push_back(
-        fmt::format("left out, as outside the time of the events: {}", report::counted(outside, "incident")));
+        fmt::format("ignored {} outside the time range of the events", report::counted(outside, "incident")));
   }
   if (across > 0) {
-    outcome.notes.push_back(
-        fmt::format("counted in the earlier half, and found only by an alert there: {} across the split",
-                    report::counted(across, "incident")));
+    outcome.notes.push_back(fmt::format(
+        "{} spanning the split: counted in the training set, and detected only by an alert before the split",
+        report::counted(across, "incident")));
   }
   return {};
 }
@@ -135,7 +139,9 @@ Result<void> read_events(Question& question, const History& history, const Pass&
   for (bool is_first = true;;) {
     if (!history.goes_on()) return Error(ErrorCode::cancelled, "interrupted before the end of the events");
     VARPULIS_TRY(const bool more, history.reader.read(builder, events_max));
-    if (!more && is_first) return Error(ErrorCode::invalid_data, "there are no events to try the program on");
+    if (!more && is_first)
+      return Error(ErrorCode::invalid_data,
+                   "the input contains no events. Hint: check the event files and their format");
     if (!more) break;
     if (builder.positions() == 0) continue;
     const data::Epoch epoch = builder.finish();
@@ -163,8 +169,10 @@ void add_warnings(const Question& question, const Pass& pass, Mask used, Outcome
   }
   for (std::size_t p = 0; p < outcome.grid.parameters().size(); ++p) {
     if ((used >> p & 1U) != 0) continue;
-    outcome.warnings.push_back(fmt::format("no stream whose alerts count uses `{}`, so its values change nothing",
-                                           outcome.grid.parameters()[p].name));
+    outcome.warnings.push_back(fmt::format(
+        "varying `{}` has no effect: no scored stream uses this constant. Hint: use it in the rule, or remove "
+        "it from --vary",
+        outcome.grid.parameters()[p].name));
   }
   const bool has_alerts = std::ranges::any_of(
       outcome.scores, [](const Scores& each) { return each[earlier].alerts + each[later].alerts > 0; });
@@ -175,27 +183,29 @@ void add_warnings(const Question& question, const Pass& pass, Mask used, Outcome
     const std::optional<std::string>& value = question.incidents.all[unmet.front()].key[column];
     if (value) key.push_back(fmt::format("{} = {}", question.incidents.columns[column], vpl::quoted(*value)));
   }
-  outcome.warnings.push_back(fmt::format(
-      "no alert of any combination has the key of {}, the first with {}; check its spelling, and that each further "
-      "column is a key",
-      report::counted(unmet.size(), "incident"), fmt::join(key, ", ")));
+  outcome.warnings.push_back(
+      fmt::format("no alert in any combination matches the key of {}, the first with {}. Hint: check the spelling, and "
+                  "that every incident column other than "
+                  "start and end is a key",
+                  report::counted(unmet.size(), "incident"), fmt::join(key, ", ")));
 }
 
 }  // namespace
 
 std::string unreadable_split(std::string_view text) {
   return fmt::format(
-      "--split takes a time written like those of the events, or such as 2026-03-02 or "
-      "2026-03-02T10:00:00Z, found `{}`",
+      "invalid --split time `{}`. Hint: use the format of the event timestamps, or a time such as 2026-03-02 or "
+      "2026-03-02T10:00:00Z",
       text);
 }
 
 Result<Outcome> run_backtest(Question question, const History& history) {
   const Grid& grid = question.grid;
   if (grid.size() * question.incidents.all.size() > first_hits_max) {
-    return Error(ErrorCode::limit_exceeded,
-                 fmt::format("{} combinations times {} incidents are more than {}; try fewer values",
-                             grouped(grid.size()), grouped(question.incidents.all.size()), grouped(first_hits_max)));
+    return Error(
+        ErrorCode::limit_exceeded,
+        fmt::format("{} combinations times {} incidents exceeds the limit of {}. Hint: pass fewer values to --vary",
+                    grouped(grid.size()), grouped(question.incidents.all.size()), grouped(first_hits_max)));
   }
   Outcome outcome{.grid = grid};
   VARPULIS_TRY(const std::vector<Alerts> alerts, alerts_of(*question.written, question.rules));
@@ -213,7 +223,7 @@ Result<Outcome> run_backtest(Question question, const History& history) {
                                                  .alerts = alerts,
                                                  .scorer = scorer}));
   if (!made.obstacle.empty() && grid.variants(made.used) >= runs_told_min) {
-    history.note(fmt::format("{}, so the {} variants share only the reading of the events", made.obstacle,
+    history.note(fmt::format("{}, so the {} variants run separately and share only input decoding", made.obstacle,
                              grouped(grid.variants(made.used))));
   }
   data::Projection projection = question.written->projection;

@@ -37,9 +37,11 @@ Result<std::string> take_column(const codec::ReaderOptions& options, std::vector
     return std::ranges::equal(column, name, {}, [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
   });
   if (found == columns.end()) {
-    return bad_table(options.path, fmt::format("there is no column `{}`; the first line names the columns, as in "
-                                               "`start,end` or `start,end,machine`",
-                                               name));
+    return bad_table(
+        options.path,
+        fmt::format(
+            "missing column `{}`. Hint: start the file with a header such as `start,end` or `start,end,machine`",
+            name));
   }
   std::string taken = std::move(*found);
   columns.erase(found);
@@ -80,7 +82,8 @@ Result<Incidents> read_incidents(codec::ReaderOptions options) {
   if (records.empty()) {
     VARPULIS_CHECK(records_of(options));
     return bad_table(options.path,
-                     "there are no incidents; below the line `start,end` each has a line with its two times");
+                     "no incidents found. Hint: after the header `start,end`, add one line per incident with its start "
+                     "and end times");
   }
   Incidents incidents{.columns = columns_of(records), .all = {}, .path = options.path, .times = {}};
   VARPULIS_TRY(const std::string start, take_column(options, incidents.columns, "start"));
@@ -95,7 +98,8 @@ Result<Incidents> read_incidents(codec::ReaderOptions options) {
       std::optional<std::string> time = cell(record, column);
       if (!time) {
         return bad_table(options.path,
-                         fmt::format("incident {} lacks its start or its end; write both times", incidents.all.size()));
+                         fmt::format("incident {} is missing its start or end time. Hint: fill in both columns",
+                                     incidents.all.size()));
       }
       incidents.times.push_back(std::move(*time));
     }
@@ -108,8 +112,9 @@ Result<DateOrder> parse_incident_times(Incidents& incidents, const TimeNotation&
   VARPULIS_TRY(const ParsedTimes parsed, parse_times(incidents.times, notation));
   if (const std::optional<std::size_t> bad = parsed.unreadable) {
     return bad_table(incidents.path,
-                     fmt::format("cannot read the {} `{}` of incident {}. Hint: write all times like those of the "
-                                 "events, or as in 2026-03-02T10:00:00Z",
+                     fmt::format("cannot read the {} `{}` of incident {}. Hint: write all times in the format of the "
+                                 "event timestamps, or as in "
+                                 "2026-03-02T10:00:00Z",
                                  *bad % 2 == 0 ? "start" : "end", codec::excerpt(incidents.times[*bad]), *bad / 2 + 1));
   }
   for (std::size_t i = 0; i < incidents.all.size(); ++i) {
@@ -118,8 +123,8 @@ Result<DateOrder> parse_incident_times(Incidents& incidents, const TimeNotation&
     incident.end = parsed.periods[2 * i + 1].last;
     if (incident.end >= incident.start) continue;
     return bad_table(incidents.path,
-                     fmt::format("incident {} ends at {}, before its start at {}; correct one of the two", i + 1,
-                                 format_time(incident.end), format_time(incident.start)));
+                     fmt::format("incident {} ends at {}, before its start at {}. Hint: correct one of the two times",
+                                 i + 1, format_time(incident.end), format_time(incident.start)));
   }
   for (const std::string& text : parsed.warnings)
     warnings.push_back(fmt::format("incidents in {}: {}", incidents.path, text));

@@ -81,7 +81,7 @@ std::string obstacle_of(const plan::Plan& plan, const plan::Stage& stage, Mask w
   }
   for (const plan::Component& component : plan.components) {
     if (!component.stepped || !std::ranges::binary_search(component.stages, stage.rank)) continue;
-    return fmt::format("{} is run deadline by deadline", stage.name);
+    return fmt::format("{} is evaluated one deadline at a time", stage.name);
   }
   return {};
 }
@@ -107,7 +107,7 @@ Result<MadeSweep> make_sweep(const Setting& setting) {
       made.sweep = std::move(shared);
       return made;
     }
-    made.obstacle = "the values decide which fields the program reads";
+    made.obstacle = "the values determine which fields the program reads";
   }
   VARPULIS_TRY(made.sweep, make_separate_runs(setting, made.used));
   return made;

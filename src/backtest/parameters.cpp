@@ -26,9 +26,9 @@ constexpr std::int64_t fixed_one = 1'000'000'000;
 Error wrong(std::string message) { return {ErrorCode::invalid_argument, std::move(message)}; }
 
 Error too_many() {
-  return {ErrorCode::limit_exceeded,
-          fmt::format("that makes more than {} combinations; take larger steps first, then small ones around the best",
-                      grouped(combinations_max))};
+  return {ErrorCode::limit_exceeded, fmt::format("the values produce more than {} combinations. Hint: start with "
+                                                 "larger steps, then refine around the best result",
+                                                 grouped(combinations_max))};
 }
 
 bool is_digits(std::string_view text) {
@@ -51,15 +51,16 @@ std::optional<Fixed> decimal(std::string_view text) {
 Result<Fixed> amount(std::string_view text, Kind kind) {
   if (kind != Kind::duration) {
     if (const std::optional<Fixed> number = decimal(text)) return *number;
-    return wrong(fmt::format("expected a number such as 90 or 0.5, as in the program, found `{}`", text));
+    return wrong(fmt::format("expected a number such as 90 or 0.5 to match the constant's type, got `{}`", text));
   }
   const std::size_t digits = std::min(text.find_first_not_of("0123456789."), text.size());
   const std::optional<Fixed> number = decimal(text.substr(0, digits));
   const std::optional<std::uint64_t> unit = vpl::unit_ns(text.substr(digits));
   if (!number || !unit) {
-    return wrong(fmt::format("expected a duration such as 90s or 5m, as in the program, found `{}`", text));
+    return wrong(fmt::format("expected a duration such as 90s or 5m to match the constant's type, got `{}`", text));
   }
-  if (*number / fixed_one >= INT64_MAX / *unit) return wrong(fmt::format("`{}` is too long for a duration", text));
+  if (*number / fixed_one >= INT64_MAX / *unit)
+    return wrong(fmt::format("duration `{}` is out of range. Hint: use less than 292 years", text));
   return *number * *unit / fixed_one;
 }
 
@@ -84,11 +85,12 @@ Result<void> add_range(std::string_view text, Kind kind, std::vector<Value>& val
   VARPULIS_TRY(const Fixed from, amount(trimmed(text.substr(0, dots)), kind));
   VARPULIS_TRY(const Fixed to, amount(trimmed(end), kind));
   if (colon == text.size() && (kind == Kind::duration || (to - from) % fixed_one != 0)) {
-    return wrong(fmt::format("the range needs a step, as in `{}:{}`", text, kind == Kind::duration ? "1m" : "0.1"));
+    return wrong(
+        fmt::format("the range is missing a step. Hint: write `{}:{}`", text, kind == Kind::duration ? "1m" : "0.1"));
   }
   VARPULIS_TRY(const Fixed step, amount(colon == text.size() ? "1" : trimmed(text.substr(colon + 1)), kind));
-  if (step <= 0) return wrong("the step of a range has to be above 0");
-  if (to < from) return wrong("the range ends before it begins; write the smaller value first");
+  if (step <= 0) return wrong("the range step is zero or negative. Hint: use a positive step, as in 70..110:5");
+  if (to < from) return wrong("the range ends before it starts. Hint: write the smaller value first");
   if ((to - from) / step + Fixed{values.size()} >= Fixed{combinations_max}) return too_many();
   for (Fixed number = from; number <= to; number += step) values.push_back(value_of(number, kind));
   return {};
@@ -101,7 +103,7 @@ Result<Value> single_value(std::string_view text, Kind kind) {
   }
   if (kind == Kind::boolean) {
     if (text == "true" || text == "false") return Value::boolean(text == "true");
-    return wrong(fmt::format("expected true or false, as in the program, found `{}`", text));
+    return wrong(fmt::format("expected true or false to match the constant's type, got `{}`", text));
   }
   VARPULIS_TRY(const Fixed number, amount(text, kind));
   return value_of(number, kind);
@@ -123,7 +125,8 @@ Result<std::vector<Value>> values_of(std::string_view list, Kind kind) {
     const std::string_view item = first_item(list);
     goes_on = item.size() < list.size();
     list.remove_prefix(std::min(item.size() + 1, list.size()));
-    if (trimmed(item).empty()) return wrong("a value is missing");
+    if (trimmed(item).empty())
+      return wrong("the list contains an empty value. Hint: add the value or remove the extra comma");
     if (kind != Kind::text && kind != Kind::boolean && item.find("..") != std::string_view::npos) {
       VARPULIS_CHECK(add_range(trimmed(item), kind, values));
       continue;
@@ -142,9 +145,9 @@ Error unknown_constant(const std::string& name, const catalog::Globals& constant
   for (const catalog::Globals::Entry& entry : constants.entries) names.push_back(entry.name);
   std::optional<std::string> meant = field_meant(name, names);
   if (!meant) meant = nearest_name(name, names);
-  const std::string others = names.empty() ? "" : fmt::format(" (it has {})", fmt::join(names, ", "));
+  const std::string others = names.empty() ? "" : fmt::format(" (available: {})", fmt::join(names, ", "));
   return wrong(fmt::format(
-      "the program has no constant `{}`{}; {}", name, others,
+      "the program has no constant `{}`{}. Hint: {}", name, others,
       meant ? did_you_mean(*meant) : fmt::format("declare it, as in `let {} = 90`, and use it in the rule", name)));
 }
 
@@ -156,16 +159,22 @@ Result<void> add_parameter(std::string_view text, const catalog::Globals& consta
   if (entry == nullptr) return unknown_constant(name, constants);
   const Kind kind = entry->value.kind();
   if (!entry->value.is_number() && kind != Kind::duration && kind != Kind::text && kind != Kind::boolean) {
-    return wrong(fmt::format("`{}` is no number, duration, text or bool; give its parts constants of their own", name));
+    return wrong(
+        fmt::format("cannot vary `{}`: its value is not a number, duration, string or boolean. Hint: declare a "
+                    "separate constant for "
+                    "each element to vary",
+                    name));
   }
   VARPULIS_TRY(std::vector<Value> values, values_of(text.substr(sign + 1), kind));
   std::size_t combinations = values.size();
   for (const Parameter& other : to) {
-    if (other.name == name) return wrong("it is varied twice; put all its values into one list");
+    if (other.name == name)
+      return wrong("the constant appears in more than one --vary option. Hint: combine its values into one list");
     combinations *= other.values.size();
   }
   if (combinations > combinations_max) return too_many();
-  if (to.size() == parameters_max) return wrong(fmt::format("at most {} constants can be varied", parameters_max));
+  if (to.size() == parameters_max)
+    return wrong(fmt::format("too many --vary options: at most {} constants can be varied", parameters_max));
   to.push_back({.name = name, .written = entry->value, .values = std::move(values)});
   return {};
 }

@@ -32,7 +32,7 @@ report::ChartFrame share_frame(std::string id, std::string title) {
 report::ChartFrame parameter_frame(const Parameter& parameter, std::string id, std::string title) {
   report::ChartFrame frame = share_frame(std::move(id), std::move(title));
   const std::size_t count = parameter.values.size();
-  frame.note = "later half; dashed: earlier half";
+  frame.note = "solid: test set; dashed: training set";
   frame.x = {.low = -0.5, .high = static_cast<double>(count) - 0.5, .from = frame.left, .to = frame.right};
   for (std::size_t i = 0; i < count; i += (count + labels_max - 1) / labels_max) {
     frame.x_ticks.push_back({static_cast<double>(i), report::shortened(literal_text(parameter.values[i]), 10)});
@@ -58,7 +58,7 @@ std::string lines(const Outcome& outcome, std::size_t parameter, const report::C
       const Score& score = outcome.scores[combinations[i]][half];
       const double x = frame.x(static_cast<double>(i));
       hover.add(x, combination_text(outcome.grid, combinations[i], Mask{1} << parameter),
-                fmt::format("{}, {} half: {}", measure.name, half == later ? "later" : "earlier",
+                fmt::format("{}, {} set: {}", measure.name, half == later ? "test" : "training",
                             score_cells(score)[measure.cell]));
       const std::optional<double> value = measure.of(score);
       if (value) report::append_point(path, is_broken, x, frame.y(*value));
@@ -82,11 +82,10 @@ std::string choice_mark(const Outcome& outcome, std::size_t parameter, const rep
 /// A point for each combination that has alerts in the half.
 std::string trade_off_chart(const Outcome& outcome, std::size_t half) {
   report::ChartFrame frame =
-      half == earlier ? share_frame("earlier", "Earlier half") : share_frame("later", "Later half");
-  frame.note =
-      outcome.halves[half].incidents.empty() ? "it has no incidents" : "precision upwards, recall to the right";
+      half == earlier ? share_frame("earlier", "Training set") : share_frame("later", "Test set");
+  frame.note = outcome.halves[half].incidents.empty() ? "no incidents" : "x-axis: recall; y-axis: precision";
   frame.legend = {
-      {.name = "combination", .color = 7}, {.name = "as written", .color = 1}, {.name = "chosen", .color = 0}};
+      {.name = "combination", .color = 7}, {.name = "baseline", .color = 1}, {.name = "chosen", .color = 0}};
   frame.x = {.low = 0, .high = 1, .from = frame.left, .to = frame.right};
   frame.x_ticks = frame.y_ticks;
   std::string drawing;
@@ -100,7 +99,7 @@ std::string trade_off_chart(const Outcome& outcome, std::size_t half) {
   };
   for (const std::size_t each : outcome.ranking)
     add(outcome.scores[each][half], "f7 all", 3, combination_text(outcome.grid, each));
-  add(outcome.written[half], "f1", 7, "as written");
+  add(outcome.written[half], "f1", 7, "baseline");
   if (const std::optional<std::size_t> chosen = outcome.chosen()) {
     add(outcome.scores[*chosen][half], "f0", 5, combination_text(outcome.grid, *chosen));
   }
@@ -140,7 +139,7 @@ std::string wait_chart(const Outcome& outcome, std::size_t parameter, report::Ho
   const auto wait = [](const Score& score) {
     return score.time_to_alert ? std::optional(static_cast<double>(*score.time_to_alert)) : std::nullopt;
   };
-  frame.legend = {{.name = "mean of the incidents found", .color = 3}};
+  frame.legend = {{.name = "mean over detected incidents", .color = 3}};
   return report::framed(frame, choice_mark(outcome, parameter, frame) +
                                    lines(outcome, parameter, frame, {"time to alert", 3, wait, 3}, hover));
 }
@@ -173,7 +172,7 @@ std::string verdict_section(const Outcome& outcome) {
 
 /// Of a combination; none: of the program as written.
 std::string table_row(const Outcome& outcome, std::optional<std::size_t> combination) {
-  const std::string_view mark = !combination ? "as written" : combination == outcome.chosen() ? "chosen" : "";
+  const std::string_view mark = !combination ? "baseline" : combination == outcome.chosen() ? "chosen" : "";
   std::string out = fmt::format("<tr{}><td>{}</td>", mark.empty() ? "" : " class=\"marked\"", mark);
   for (std::size_t p = 0; p < outcome.grid.parameters().size(); ++p) {
     const data::Value& value = combination ? outcome.grid.value(*combination, p) : outcome.grid.parameters()[p].written;
@@ -188,9 +187,9 @@ std::string table_row(const Outcome& outcome, std::optional<std::size_t> combina
 std::string table_section(const Outcome& outcome) {
   const std::vector<Parameter>& parameters = outcome.grid.parameters();
   std::string out = fmt::format(
-      "<section><h2>All combinations, the best on the earlier half first</h2><div class=\"long\"><table><thead><tr>"
-      "<th colspan=\"{0}\"></th><th colspan=\"{1}\">earlier half</th><th colspan=\"{1}\">later "
-      "half</th></tr><tr><th></th>",
+      "<section><h2>All combinations, ranked on the training set</h2><div class=\"long\"><table><thead><tr><th "
+      "colspan=\"{0}\"></th><th "
+      "colspan=\"{1}\">training set</th><th colspan=\"{1}\">test set</th></tr><tr><th></th>",
       parameters.size() + 1, score_headings.size());
   const auto heading = [](std::string_view text) { return fmt::format("<th class=\"number\">{}</th>", escaped(text)); };
   for (const Parameter& parameter : parameters) out += heading(parameter.name);

@@ -119,8 +119,9 @@ void settle_date_order(std::span<const std::string> texts, DateOrder of_events, 
     parsed.order = written->possible_order();
     if (parsed.order == DateOrder::unknown) continue;
     if (of_events != DateOrder::unknown && of_events != parsed.order) {
-      parsed.warnings.push_back(fmt::format("dates are read {} because of `{}`, but those of the events are read {}",
-                                            order_text(parsed.order), codec::excerpt(text), order_text(of_events)));
+      parsed.warnings.push_back(fmt::format(
+          "dates are read {} because of `{}`, but event dates are read {}. Hint: write dates as in 2026-03-02",
+          order_text(parsed.order), codec::excerpt(text), order_text(of_events)));
     }
     return;
   }

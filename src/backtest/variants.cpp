@@ -59,10 +59,12 @@ Result<void> Variants::set_values(std::size_t combination) {
       vpl::Expression* const definition = definition_of(name, statement);
       if (definition == nullptr) continue;
       if (std::exchange(is_set, true)) {
-        return Error(ErrorCode::invalid_argument,
-                     fmt::format("{}:{}: `{}` gets a value for the second time, so it cannot be varied; give it one",
-                                 compilation_.sources.name(statement.at.file),
-                                 compilation_.sources.position(statement.at.file, statement.at.begin).line, name));
+        return Error(
+            ErrorCode::invalid_argument,
+            fmt::format(
+                "{}:{}: cannot vary `{}` because it is assigned more than once. Hint: remove this second assignment",
+                compilation_.sources.name(statement.at.file),
+                compilation_.sources.position(statement.at.file, statement.at.begin).line, name));
       }
       definition->node = literal_of(grid_.value(combination, p));
     }
@@ -82,7 +84,7 @@ Result<std::shared_ptr<const plan::Plan>> Variants::plan(std::size_t combination
     std::string text = vpl::render_text(found, compilation_.sources, {});
     text.pop_back();
     return Error(ErrorCode::invalid_argument,
-                 fmt::format("the program is invalid with {}; leave that out of --vary\n{}",
+                 fmt::format("the program is invalid with {}. Hint: remove the offending value from --vary\n{}",
                              combination_text(grid_, combination), text));
   }
   std::shared_ptr<const plan::Plan> made = plan::make_plan(std::move(bound));

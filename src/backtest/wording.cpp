@@ -13,7 +13,7 @@ std::string score_sentence(const Score& score) {
                                  ? "no alerts"
                                  : fmt::format("precision {} ({} of {})", percent_text(score.precision()),
                                                grouped(score.hits), report::counted(score.alerts, "alert"));
-  if (score.incidents == 0) return alerts + ", no incidents to find";
+  if (score.incidents == 0) return alerts + ", no incidents to detect";
   return fmt::format("{}, recall {} ({} of {}){}", alerts, percent_text(score.recall()), grouped(score.found),
                      report::counted(score.incidents, "incident"),
                      score.time_to_alert ? ", time to alert " + wait_text(score.time_to_alert) : "");
@@ -21,11 +21,11 @@ std::string score_sentence(const Score& score) {
 
 std::string comparison(const Score& chosen, const Score& written) {
   if (chosen.incidents == 0)
-    return "The later half has no incident, so it cannot tell which is better; --split moves its beginning.";
+    return "The test set has no incidents, so the results cannot be compared. Hint: use an earlier --split time.";
   const std::string_view how = chosen.f1() > written.f1()   ? "better than"
                                : chosen.f1() < written.f1() ? "worse than"
                                                             : "no better than";
-  return fmt::format("On the later half the choice does {} the program as written: F1 {} against {}.", how,
+  return fmt::format("On the test set, the chosen values perform {} the baseline: F1 {} versus {}.", how,
                      percent_text(chosen.f1()), percent_text(written.f1()));
 }
 
@@ -50,29 +50,31 @@ std::string wait_text(std::optional<std::uint64_t> ns) {
 
 std::string half_text(const Outcome& outcome, std::size_t half) {
   const Half& own = outcome.halves[half];
-  return fmt::format("{} half: {} to {}, {}, {}", half == earlier ? "earlier" : "later", format_time(own.from),
+  return fmt::format("{} set: {} to {}, {}, {}", half == earlier ? "training" : "test", format_time(own.from),
                      format_time(own.to), report::counted(own.events, "event"),
                      report::counted(own.incidents.size(), "incident"));
 }
 
 std::vector<std::string> verdict(const Outcome& outcome) {
-  const std::string written = fmt::format("As written, on the later half: {}.", score_sentence(outcome.written[later]));
+  const std::string written =
+      fmt::format("Baseline (unmodified program) on the test set: {}.", score_sentence(outcome.written[later]));
   if (outcome.grid.parameters().empty()) {
-    return {fmt::format("As written, on the earlier half: {}.", score_sentence(outcome.written[earlier])), written};
+    return {
+        fmt::format("Baseline (unmodified program) on the training set: {}.", score_sentence(outcome.written[earlier])),
+        written};
   }
   const std::optional<std::size_t> chosen = outcome.chosen();
   if (!chosen) {
-    return {
-        outcome.halves[earlier].incidents.empty()
-            ? "Nothing is chosen: the earlier half, on which the choice is made, has no incident; --split moves its "
-              "end."
-            : "Nothing is chosen: no combination finds an incident of the earlier half, on which the choice is made.",
-        written};
+    return {outcome.halves[earlier].incidents.empty()
+                ? "No values were chosen: the training set has no incidents. Hint: use a later --split time."
+                : "No values were chosen: no combination detects an incident in the training set. Hint: try other "
+                  "--vary values.",
+            written};
   }
   const Score& score = outcome.scores[*chosen][later];
-  return {fmt::format("Chosen on the earlier half of the time, of {}: {}.",
-                      report::counted(outcome.grid.size(), "combination"), combination_text(outcome.grid, *chosen)),
-          fmt::format("Reported on the later half: {}.", score_sentence(score)), written,
+  return {fmt::format("Chosen on the training set, out of {}: {}.", report::counted(outcome.grid.size(), "combination"),
+                      combination_text(outcome.grid, *chosen)),
+          fmt::format("Chosen values on the test set: {}.", score_sentence(score)), written,
           comparison(score, outcome.written[later])};
 }
 
