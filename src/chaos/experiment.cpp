@@ -41,7 +41,8 @@ Result<Experiment> experiment(const whynot::Case& program, const compare::Setup&
   VARPULIS_TRY(found.calm, survey(calm, setup, options.clock_field, provenance, watcher));
   if (!options.clock_field.empty() && !found.calm.has_field)
     return Error(ErrorCode::not_found,
-                 fmt::format("no event has a field `{}`, by which clocks are to differ", options.clock_field));
+                 fmt::format("no event has the field `{}`. Hint: set --clock-key to a field that identifies the sender",
+                             options.clock_field));
   VARPULIS_TRY(Aim traced, provenance.finish(setup));
   const auto aim = std::make_shared<const Aim>(std::move(traced));
   std::vector<Disturbance> disturbances;

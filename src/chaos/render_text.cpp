@@ -13,8 +13,8 @@ namespace varpulis::chaos {
 namespace {
 
 std::string depending(std::uint64_t count, const Coverage& coverage) {
-  if (count == 0) return coverage.is_complete() ? "no alert depends on it" : "no dependent alert found in this sample";
-  return fmt::format("{} depend{} on it", report::counted(count, "alert"), count == 1 ? "s" : "");
+  if (count == 0) return coverage.is_complete() ? "no alerts affected" : "no alerts affected in this sample";
+  return fmt::format("{} affected", report::counted(count, "alert"));
 }
 
 std::string types_text(const compare::Difference& difference) {
@@ -35,10 +35,10 @@ std::vector<std::string> advice_lines(const Finding& finding) {
       lines.push_back((begin == 0 ? "advice: " : "   and: ") + text.substr(begin, end - begin));
       begin = end + 2;
     }
-    lines.push_back("  run with it: " + depending(advice->remaining, finding.coverage));
+    lines.push_back("  with this fix: " + depending(advice->remaining, finding.coverage));
     const auto& [gained, lost, changed] = advice->without_fault;
     if (gained + lost + changed > 0)
-      lines.push_back(fmt::format("  it also changes alerts without the fault: {} gained, {} lost, {} changed",
+      lines.push_back(fmt::format("  the fix also changes alerts without the fault: {} gained, {} lost, {} changed",
                                   grouped(gained), grouped(lost), grouped(changed)));
   } else {
     for (const Advice& each : finding.tried)
@@ -70,7 +70,7 @@ std::vector<std::string> finding_lines(const Finding& finding, const compare::Ig
 
 std::string render_text(const Experiment& experiment, const compare::Ignored& ignored, std::size_t listed_max) {
   std::string out =
-      fmt::format("{} · {} without faults · {} of each fault\n", report::counted(experiment.calm.events, "event"),
+      fmt::format("{} · {} without faults · {} per fault\n", report::counted(experiment.calm.events, "event"),
                   report::counted(experiment.calm.alerts, "alert"), report::counted(experiment.rounds, "round"));
   for (const Finding& finding : experiment.findings) {
     out += fmt::format("\n{}: {}\n", name(finding.disturbance.fault), one_line(fault_text(finding.disturbance)));

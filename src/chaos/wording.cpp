@@ -11,19 +11,18 @@ std::string fault_text(const Disturbance& disturbance) {
   const std::string share = fmt::format("{:g}% of the events", 100 * disturbance.share);
   const std::string delay = whynot::duration_text(static_cast<std::uint64_t>(disturbance.delay));
   switch (disturbance.fault) {
-    case Fault::late: return fmt::format("{} come up to {} late", share, delay);
+    case Fault::late: return fmt::format("{} arrive up to {} late", share, delay);
     case Fault::reordered:
-      return fmt::format("{} change places with the next one, if it follows within {}", share, delay);
-    case Fault::doubled: return share + " come twice";
-    case Fault::lost: return share + " do not come";
+      return fmt::format("{} are swapped with the next event, if that event follows within {}", share, delay);
+    case Fault::doubled: return share + " are duplicated";
+    case Fault::lost: return share + " are dropped";
     case Fault::clocks:
       if (disturbance.clocks == Disturbance::Clocks::two_by_lot)
         return fmt::format("the events come from two senders, whose clocks differ by {}", delay);
-      return fmt::format("each {} has a clock, and some are {} ahead",
-                         disturbance.clock_field.empty() ? "type of event" : "`" + disturbance.clock_field + "`",
-                         delay);
+      return fmt::format("each {} has its own clock, and some clocks are {} ahead",
+                         disturbance.clock_field.empty() ? "event type" : "`" + disturbance.clock_field + "`", delay);
     case Fault::restart:
-      return fmt::format("the program loses its state, once in {:.0f} events on average", 1 / disturbance.share);
+      return fmt::format("the pipeline loses its state once every {:.0f} events on average", 1 / disturbance.share);
   }
   return {};
 }
@@ -51,7 +50,7 @@ std::string coverage_text(const Finding& finding) {
                                  restarts ? "restart points" : "events");
   if (coverage.targets > 0) {
     text += fmt::format(", including {} of {} that {}", grouped(coverage.targets_tried), grouped(coverage.targets),
-                        restarts ? "affect the state behind alerts" : "contributed to alerts");
+                        restarts ? "affect the state that alerts depend on" : "contributed to alerts");
   }
   if (coverage.misses_clock_pairs)
     text += fmt::format("; not all pairs of the {} clocks", grouped(finding.disturbance.aim->clocks));
@@ -62,22 +61,24 @@ std::string sampling_note(const Finding& finding) {
   if (finding.coverage.is_complete() || !finding.alerts.alerts.empty()) return {};
   const std::uint64_t needed = finding.coverage.rounds_needed;
   const bool is_reachable = needed > finding.disturbance.rounds && needed <= rounds_option_max;
-  return fmt::format(
-      "{}: only a sample was tried ({}), so alerts may still depend on this fault. Hint: {}",
-      name(finding.disturbance.fault), coverage_text(finding),
-      is_reachable ? fmt::format("--rounds {} tries the rest", needed) : "more --rounds or another --seed try others");
+  return fmt::format("{}: only a sample was tested ({}), so this fault may still affect alerts. Hint: {}",
+                     name(finding.disturbance.fault), coverage_text(finding),
+                     is_reachable ? fmt::format("use --rounds {} to test the rest", needed)
+                                  : "increase --rounds or change --seed to test other events");
 }
 
 std::string_view last_resort(Fault fault) {
   switch (fault) {
     case Fault::late:
     case Fault::reordered:
-      return "events of equal times have no order but that of their arrival: finer times at the sender may help";
-    case Fault::doubled: return "let the sender give each event an id, and use `.distinct(id)`";
-    case Fault::lost: return "no operator brings an event back: use a source that sends again what was not confirmed";
+      return "events with equal timestamps are processed in arrival order: higher-resolution timestamps at the sender "
+             "may help";
+    case Fault::doubled: return "assign each event an id at the sender, and deduplicate with `.distinct(id)`";
+    case Fault::lost:
+      return "no operator can recover a lost event: use a source that redelivers unacknowledged messages";
     case Fault::clocks:
-      return "no operator knows the right time: synchronise the clocks, or stamp the events at one place";
-    case Fault::restart: return "a checkpoint has to keep all that alerts depend on: please report this";
+      return "no operator can correct clock skew: synchronize the clocks, or assign all timestamps on one host";
+    case Fault::restart: return "a checkpoint did not preserve all state that alerts depend on: please report this bug";
   }
   return {};
 }
