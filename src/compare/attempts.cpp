@@ -37,16 +37,16 @@ std::optional<Hindrance> Attempts::end_of(const catalog::MatchRecord& match) con
     const catalog::Obstacle late{.kind = catalog::Obstacle::Kind::within,
                                  .left = data::Value::duration(length),
                                  .right = data::Value::duration(*pattern_->within)};
-    return Hindrance{.what = fmt::format("event {} out of time", last.position),
+    return Hindrance{.what = fmt::format("event {} is past the pattern timeout", last.position),
                      .reasons = {whynot::reason_of(late, *pattern_, 0)}};
   }
   const auto found = ends_.find(first.position);
   if (found == ends_.end()) {
     if (!taken_.contains(first.position)) return std::nullopt;
-    return Hindrance{.what =
-                         fmt::format("event {} began no run: it went into one that had begun before", first.position)};
+    return Hindrance{.what = fmt::format("event {} did not start a partial match: an earlier partial match consumed it",
+                                         first.position)};
   }
-  return Hindrance{.what = fmt::format("the run that event {} began: {}", found->first, found->second)};
+  return Hindrance{.what = fmt::format("the partial match started by event {}: {}", found->first, found->second)};
 }
 
 bool Attempts::at(std::size_t i) {
@@ -108,7 +108,7 @@ void Attempts::ended(RunId run, End why) {
       deadline_ && pattern_->within && elapsed(own.events.front().event->time, *deadline_) > *pattern_->within;
   if (!has_slid) own.deadline = deadline_;
   ends_.try_emplace(own.events.front().event->position,
-                    own.matched || why == End::completed ? "it gave another match" : whynot::ending_text(own));
+                    own.matched || why == End::completed ? "produced a different match" : whynot::ending_text(own));
 }
 
 void Attempts::refuse(Pair events, std::string_view how, std::uint32_t step,
@@ -122,11 +122,11 @@ void Attempts::refuse(Pair events, std::string_view how, std::uint32_t step,
 
 void Attempts::refused(RunId run, std::uint32_t step, std::vector<catalog::Obstacle> obstacles) {
   if (follows(run))
-    refuse({open_.at(run).events.front().event->position, *position_}, "not taken for", step, obstacles);
+    refuse({open_.at(run).events.front().event->position, *position_}, "rejected by step", step, obstacles);
 }
 
 void Attempts::not_opened(std::uint32_t /*alternative*/, std::uint32_t step, std::vector<catalog::Obstacle> obstacles) {
-  if (position_) refuse({*position_, *position_}, "began no run as", step, obstacles);
+  if (position_) refuse({*position_, *position_}, "did not start a partial match at step", step, obstacles);
 }
 
 }  // namespace varpulis::compare

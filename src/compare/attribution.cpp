@@ -149,7 +149,7 @@ Result<void> attribute(const Contender& before, const Contender& after, const Se
     explanation.is_proved = explanation.changes.size() == 1;
   }
   if (attribution.has_untried())
-    found.notes.push_back(fmt::format("of the changes only the first {} were tried one by one", changes_tried_max));
+    found.notes.push_back(fmt::format("only the first {} changes were tested individually", changes_tried_max));
   return {};
 }
 

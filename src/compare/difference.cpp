@@ -154,7 +154,7 @@ Result<Difference> difference(Run& before, Run& after, const Ignored& ignored) {
     }
     if (own.size() > unpaired_max) {
       return Error(ErrorCode::invalid_argument,
-                   fmt::format("more than {} alerts differ within the first {} events: take fewer events",
+                   fmt::format("more than {} alerts differ within the first {} events. Hint: use a smaller input",
                                grouped(unpaired_max), grouped(std::max(before.events(), after.events()))));
     }
   }

@@ -41,7 +41,8 @@ std::string card_markup(const Comparison& comparison, std::size_t number, bool i
   if (differing.is_partial) add(escaped(partial_text(differing)));
   if (differing.fate() == Fate::changed) add(escaped(values_text(differing, comparison.ignored)));
   for (const std::size_t change : explanation.changes)
-    add((explanation.is_proved ? "by " : "perhaps by ") + words_markup(change_text(comparison.changes[change])));
+    add((explanation.is_proved ? "caused by " : "possibly caused by ") +
+        words_markup(change_text(comparison.changes[change])));
   if (explanation.hindrance) add(words_markup(hindrance_text(differing, explanation)));
   body += "</ul>\n";
   if (const auto& timeline = explanation.timeline; timeline && !timeline->events.empty()) {
@@ -61,7 +62,7 @@ std::string cards_markup(const Comparison& comparison, Fate fate, std::size_t li
   const std::uint64_t count = comparison.difference.count(fate);
   std::string out;
   if (count > listed_max)
-    out = fmt::format("<p class=\"note\">Shown are the first {} of {}; <code>--limit</code> shows more.</p>\n",
+    out = fmt::format("<p class=\"note\">Showing the first {} of {}. Use <code>--limit</code> to show more.</p>\n",
                       grouped(listed_max), grouped(count));
   for (std::size_t i = 0, listed = 0; i < comparison.explanations.size() && listed < listed_max; ++i) {
     if (comparison.difference.alerts[i].fate() == fate) out += card_markup(comparison, i, listed++ < cards_open_max);
@@ -70,7 +71,7 @@ std::string cards_markup(const Comparison& comparison, Fate fate, std::size_t li
 }
 
 std::string changes_markup(const Comparison& comparison) {
-  if (comparison.changes.empty()) return "<p>The programs say the same.</p>\n";
+  if (comparison.changes.empty()) return "<p>The programs do not differ.</p>\n";
   const std::vector<std::string> effects = effects_of_changes(comparison);
   std::string out = "<ul class=\"reasons\">";
   for (std::size_t i = 0; i < effects.size(); ++i) {
@@ -91,7 +92,7 @@ std::string tiles_markup(const Comparison& comparison) {
     const std::uint64_t count = comparison.difference.count(fate);
     add(count, name(fate), fate == Fate::lost && count > 0);
   }
-  add(comparison.difference.same, "the same");
+  add(comparison.difference.same, "unchanged");
   add(comparison.events, comparison.events == 1 ? "event" : "events");
   return out + "</div>\n";
 }
@@ -101,7 +102,7 @@ std::string tiles_markup(const Comparison& comparison) {
 std::string render_page(const Comparison& comparison, const std::vector<std::string>& inputs, std::size_t listed_max) {
   constexpr std::array<std::string_view, fates.size()> titles = {"Gained", "Lost", "Changed"};
   std::string out = report::page_begin({.program_name = fmt::format("{} → {}", comparison.before, comparison.after),
-                                        .kind = "what would have changed",
+                                        .kind = "version comparison",
                                         .in_short = fates_text(comparison.difference),
                                         .inputs = inputs,
                                         .style = report::alert_page_style()});

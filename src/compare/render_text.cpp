@@ -45,7 +45,8 @@ void add_alert(std::string& out, const Comparison& comparison, std::size_t numbe
   add_line(out, margin, partial_text(alert));
   if (alert.fate() == Fate::changed) add_line(out, margin, values_text(alert, comparison.ignored));
   for (const std::size_t change : explanation.changes)
-    add_line(out, margin, (explanation.is_proved ? "by " : "perhaps by ") + change_text(comparison.changes[change]));
+    add_line(out, margin,
+             (explanation.is_proved ? "caused by " : "possibly caused by ") + change_text(comparison.changes[change]));
   add_line(out, margin, hindrance_text(alert, explanation));
   if (explanation.timeline && !explanation.timeline->events.empty())
     add_timeline(out, alert.alert(), *explanation.timeline, style);
@@ -86,7 +87,8 @@ std::string render_text(const Comparison& comparison, std::size_t listed_max, co
       add_alert(out, comparison, i, style);
       ++listed;
     }
-    if (count > listed_max) out += fmt::format("... {} more: --limit lists them\n", grouped(count - listed_max));
+    if (count > listed_max)
+      out += fmt::format("... {} more; increase --limit to list them\n", grouped(count - listed_max));
     out += '\n';
   }
   return out + summary_text(comparison) + "\n";

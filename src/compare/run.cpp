@@ -85,8 +85,9 @@ std::vector<std::string> Run::losses() const {
   for (std::string& line : engine::loss_report(engine_->statistics())) lines.push_back(std::move(line));
   if (untraced_ > 0) {
     lines.push_back(
-        fmt::format("alerts that were held back for more than {} other matches and windows: {}; they have no "
-                    "timeline, and may be listed as gained and lost where they have changed",
+        fmt::format("alerts buffered for longer than {} other matches and windows: {}; these alerts have no timeline, "
+                    "and may be listed as gained "
+                    "and lost instead of changed",
                     grouped(Origins::kept_max), grouped(untraced_)));
   }
   return lines;

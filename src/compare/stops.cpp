@@ -86,7 +86,7 @@ void Stops::rows_passed(std::string_view stream, std::size_t op, const data::Row
 
 void Stops::add(const plan::Stage& stage, std::string_view by, const catalog::Conjuncts& conjuncts,
                 const data::Rows& rows, std::size_t i) {
-  Hindrance hindrance{.what = fmt::format("stopped by `{}` of {}", by, stream_of(stage.name)),
+  Hindrance hindrance{.what = fmt::format("dropped by `{}` in {}", by, stream_of(stage.name)),
                       .reasons = whynot::unmet(conjuncts, rows.slice(i, 1), evaluation_)};
   (is_event(rows.root(i)) ? of_events_ : untraced_)
       .emplace(rows.root(i), Stop{.stage = &stage, .hindrance = std::move(hindrance)});

@@ -61,7 +61,9 @@ std::shared_ptr<const plan::Plan> traceable(const whynot::Case& program, const e
 Result<Version> Version::of(const whynot::Case& program) {
   Version version{.written = whynot::compile(program, nullptr, {}), .plan = nullptr};
   version.plan = traceable(program, version.written);
-  if (!version.plan) return Error(ErrorCode::invalid_argument, fmt::format("{} has errors", program.name));
+  if (!version.plan)
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("{} has errors. Hint: run `varpulis check` on the program for details", program.name));
   sema::hide_secrets(version.written.sources, program.catalog);
   return version;
 }

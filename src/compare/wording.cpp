@@ -38,7 +38,7 @@ std::string fates_text(const Difference& difference) {
 }
 
 std::string summary_text(const Comparison& comparison) {
-  return fmt::format("{} event{} · {}, {} the same", grouped(comparison.events), comparison.events == 1 ? "" : "s",
+  return fmt::format("{} event{} · {}, {} unchanged", grouped(comparison.events), comparison.events == 1 ? "" : "s",
                      fates_text(comparison.difference), grouped(comparison.difference.same));
 }
 
@@ -62,7 +62,7 @@ std::string partial_text(const Differing& alert) {
   if (shown.fields) effects.emplace_back("the output");
   if (shown.message) effects.emplace_back("the alert");
   for (const Delivery& each : shown.deliveries) effects.push_back("the delivery to " + receiver_text(each));
-  return fmt::format("{} only {}; both versions have other effects of this row", name(alert.fate()),
+  return fmt::format("{} only {}; the other effects of this row occur in both versions", name(alert.fate()),
                      fmt::join(effects, " and "));
 }
 
@@ -105,10 +105,10 @@ std::string hindrance_text(const Differing& alert, const Explanation& explanatio
 
 std::string timeline_title(const Alert& alert, const catalog::MatchRecord& timeline) {
   const bool is_window = alert.origin.made && alert.origin.made->start && !alert.origin.made->lacks_key;
-  if (!alert.origin.match && !is_window) return alert.is_event() ? "its event" : "the event at which it came out";
+  if (!alert.origin.match && !is_window) return alert.is_event() ? "source event" : "triggering event";
   const std::string more =
       timeline.left_out > 0 ? fmt::format("; {} more are not shown", grouped(timeline.left_out)) : "";
-  return fmt::format("its {}: {}{}", is_window ? "window" : "match", report::facts_text(timeline), more);
+  return fmt::format("{}: {}{}", is_window ? "window" : "match", report::facts_text(timeline), more);
 }
 
 std::vector<std::string> effects_of_changes(const Comparison& comparison) {
@@ -126,8 +126,9 @@ std::vector<std::string> effects_of_changes(const Comparison& comparison) {
       const std::uint64_t own = count[static_cast<std::size_t>(fate)];
       if (own > 0) parts.push_back(fmt::format("{} {}", grouped(own), name(fate)));
     }
-    if (count[unproved] > 0) parts.push_back(fmt::format("perhaps {} that differ", grouped(count[unproved])));
-    effects.push_back(parts.empty() ? "no alert differs by this alone" : fmt::format("{}", fmt::join(parts, ", ")));
+    if (count[unproved] > 0) parts.push_back(fmt::format("possibly {} that differ", grouped(count[unproved])));
+    effects.push_back(parts.empty() ? "this change alone affects no alerts"
+                                    : fmt::format("{}", fmt::join(parts, ", ")));
   }
   return effects;
 }
