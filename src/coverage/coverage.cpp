@@ -12,20 +12,20 @@ struct Meaning {
 
 Meaning meaning_of(Goal goal) {
   switch (goal) {
-    case Goal::source: return {Kind::step, "no event came from ", ""};
-    case Goal::step: return {Kind::step, "the step ", " never took an event"};
+    case Goal::source: return {Kind::step, "no event was received from ", ""};
+    case Goal::step: return {Kind::step, "the step ", " never matched an event"};
     case Goal::negation: return {Kind::step, "", " never prevented a match"};
-    case Goal::operation: return {Kind::step, "nothing came out of ", ""};
+    case Goal::operation: return {Kind::step, "no row was produced by ", ""};
     case Goal::is_true: return {Kind::condition, "", " was never true"};
     case Goal::is_false: return {Kind::condition, "", " was never false"};
     case Goal::branch: return {Kind::branch, "the branch ", " was never taken"};
-    case Goal::no_else: return {Kind::branch, "the branch of ", " was never passed over"};
+    case Goal::no_else: return {Kind::branch, "the branch of ", " was never skipped"};
     case Goal::function: return {Kind::branch, "the function ", " was never called"};
-    case Goal::input: return {Kind::branch, "no event came from ", ""};
-    case Goal::fork: return {Kind::branch, "nothing came out of the branch ", ""};
+    case Goal::input: return {Kind::branch, "no event was received from ", ""};
+    case Goal::fork: return {Kind::branch, "no row was produced by the branch ", ""};
     case Goal::timeout: break;
   }
-  return {Kind::timeout, "the time of ", " never ran out"};
+  return {Kind::timeout, "the timeout of ", " never expired"};
 }
 
 void count(Totals& totals, const Point& point, State state) {

@@ -122,7 +122,7 @@ class Measurement {
       engine::Compilation result;
       result.plan = change(parse, how);
       if (result.plan != nullptr) trace.follow(result.plan);
-      if (result.plan == nullptr) result.diagnostics.error("E100", {}, "the changed program is refused");
+      if (result.plan == nullptr) result.diagnostics.error("E100", {}, "the modified program does not compile");
       return result;
     };
     options.render = [](const Diagnostics&, const vpl::SourceMap&) { return std::string(); };
