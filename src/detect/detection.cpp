@@ -79,7 +79,10 @@ class Detection::RuleRun final : public engine::OutputSink {
     if (origins_) {
       for (const std::string& loss : origins_->losses()) lines.push_back(fmt::format("{}: {}", file_.path, loss));
     }
-    if (lines_ > 0) lines.push_back(fmt::format("{}: {} lines of .print, .log and .alert were not shown; simulate shows them", file_.path, lines_));
+    if (lines_ > 0)
+      lines.push_back(fmt::format(
+          "{}: {} lines from .print, .log and .alert were not shown. Hint: use `varpulis simulate` to see them",
+          file_.path, lines_));
   }
 
  private:

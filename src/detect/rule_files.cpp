@@ -38,8 +38,11 @@ Result<std::vector<std::string>> rule_files_at(const std::string& path) {
   std::error_code error;
   if (!std::filesystem::is_directory(path, error)) {
     if (!std::filesystem::exists(path, error)) {
-      return Error(ErrorCode::not_found, fmt::format("there are no rules at {}: no such file or folder; --rules takes a {} file or a folder with such files",
-                                                     path, rule_extension));
+      return Error(
+          ErrorCode::not_found,
+          fmt::format("cannot load rules from {}: no such file or directory. Hint: set --rules to a {} file or a "
+                      "directory of such files",
+                      path, rule_extension));
     }
     return std::vector<std::string>{path};
   }
@@ -87,13 +90,23 @@ Result<RuleFiles> load_rule_files(const std::vector<std::string>& paths, const c
     }
   }
   if (result.invalid > 0 && !settings.skips_invalid) {
-    return Error(ErrorCode::invalid_data, fmt::format("{} of {} {} invalid: correct what is said above, or run the others with --skip-invalid", result.invalid,
-                                                      counted(found, "rule file"), result.invalid == 1 ? "is" : "are"));
+    return Error(ErrorCode::invalid_data,
+                 fmt::format("{} of {} {} invalid. Hint: fix the errors above, or use --skip-invalid to run only the "
+                             "valid files",
+                             result.invalid, counted(found, "rule file"), result.invalid == 1 ? "is" : "are"));
   }
   if (result.files.empty()) {
     const std::string where = fmt::format("{}", fmt::join(paths, ", "));
-    if (found == 0) return Error(ErrorCode::not_found, fmt::format("no rules at {}: there is no file that ends with {} at or below it", where, rule_extension));
-    return Error(ErrorCode::not_found, fmt::format("no rules at {}: none of its valid files has a stream with .emit(...), whose outputs would be alerts", where));
+    if (found == 0)
+      return Error(ErrorCode::not_found,
+                   fmt::format("no rules found in {}. Hint: set --rules to a rule file or a directory that "
+                               "contains {} files",
+                               where, rule_extension));
+    return Error(
+        ErrorCode::not_found,
+        fmt::format("no rules found in {}: no valid file has a stream that emits alerts. Hint: end a stream with "
+                    ".emit(...)",
+                    where));
   }
   return result;
 }
@@ -110,8 +123,11 @@ std::vector<std::string> contrary_declarations(const std::vector<RuleFile>& file
       for (const auto& [field, type] : event.fields) {
         const auto [known, is_new] = first.try_emplace({event.name, field}, First{.type = type, .file = file.path});
         if (is_new || known->second.type == type) continue;
-        lines.push_back(fmt::format("{}: {}.{} is declared as {}, and as {} in {}: CSV columns follow the latter", file.path, event.name, field, type,
-                                    known->second.type, known->second.file));
+        lines.push_back(
+            fmt::format("{}: {}.{} is declared as {}, but as {} in {}; CSV columns use the latter type. Hint: declare "
+                        "the same type "
+                        "in both files",
+                        file.path, event.name, field, type, known->second.type, known->second.file));
       }
     }
   }
