@@ -52,7 +52,7 @@ std::string EventShapes::declarations() const {
       const bool can_be_written = !field.empty() && field.find('\n') == std::string::npos;
       if (can_be_written)
         out += fmt::format("    {}: {}\n", written_name(field), names[static_cast<std::size_t>(shape)]);
-      else out += "    # a field without a name, or with a line end in it, cannot be declared\n";
+      else out += "    # omitted a field whose name is empty or contains a line break\n";
     }
     if (fields.empty()) out += "    # no fields\n";
   }

@@ -66,7 +66,8 @@ const std::vector<InteractiveSession::Command>& InteractiveSession::commands() {
        [](Self& self, const Json& command) {
          const double seconds = command.value("seconds", 0.0);
          if (!(seconds > 0) || !(seconds <= passed_seconds_max))
-           return self.refuse(fmt::format("`seconds` is the time that passes, up to a day ({})", passed_seconds_max));
+           return self.refuse(fmt::format("`seconds` must be greater than 0 and at most {} (one day), got {}",
+                                          passed_seconds_max, seconds));
          self.pass(std::llround(seconds * 1e9));
        }},
       {"append_vpl",
@@ -87,8 +88,10 @@ const std::vector<InteractiveSession::Command>& InteractiveSession::commands() {
          const std::string type = text_in(command, "event_type"), text = command.value("data", Json::object()).dump();
          std::string_view rest = text;
          Result<data::Map> fields = scenario::parse_fields(rest);
-         if (type.empty()) return self.refuse("`inject` needs `event_type`, the name of an event");
-         if (!fields) return self.refuse(fmt::format("`data` of `inject`: {}", fields.error().message()));
+         if (type.empty())
+           return self.refuse(
+               "`inject` is missing `event_type`. Hint: set it to the name of an event type, such as \"Reading\"");
+         if (!fields) return self.refuse(fmt::format("invalid `data` in `inject`: {}", fields.error().message()));
          self.inject({.type = type, .fields = std::move(*fields)});
        }},
       {"inject_file",
@@ -155,7 +158,10 @@ InteractiveSession::~InteractiveSession() = default;
 void InteractiveSession::refuse(std::string_view message) { answer_({{"type", "error"}, {"message", message}}); }
 
 bool InteractiveSession::may_use_files() {
-  if (!options_.uses_files) refuse("this session has no files: send texts and events themselves");
+  if (!options_.uses_files)
+    refuse(
+        "file access is disabled in this session. Hint: use `load_vpl` and `inject` to send programs and events, and "
+        "`get_source` to retrieve the program");
   return options_.uses_files;
 }
 
@@ -165,17 +171,24 @@ void InteractiveSession::take(const Json& command) {
   if (known != commands().end()) return known->run(*this, command);
   std::vector<std::string_view> names;
   for (const Command& each : commands()) names.push_back(each.name);
-  refuse(fmt::format("`cmd` is one of {}; found {}", fmt::join(names, ", "), name.empty() ? "none" : fmt::format("`{}`", name)));
+  refuse(fmt::format("`cmd` must be one of {}; got {}", fmt::join(names, ", "),
+                     name.empty() ? "none" : fmt::format("`{}`", name)));
 }
 
 void InteractiveSession::use(std::string source) {
   engine::CompileOptions options;
   options.purpose = sema::Purpose::simulate;
   if (options_.uses_files) options.read_file = live::read_program;
-  else options.outside.file = [](std::string_view /*path*/) -> Result<std::string> { return Error(ErrorCode::permission_denied, "this session has no files"); };
+  else
+    options.outside.file = [](std::string_view /*path*/) -> Result<std::string> {
+      return Error(ErrorCode::permission_denied, "file access is disabled in this session");
+    };
   engine::Compilation compilation = engine::compile("typed.vpl", source, catalog_, options);
   if (compilation.plan == nullptr) return refuse(vpl::render_text(compilation.diagnostics, compilation.sources, {}));
-  if (!options_.uses_files && !compilation.plan->lookups.empty()) return refuse("this session asks nobody outside: leave `.enrich` out");
+  if (!options_.uses_files && !compilation.plan->lookups.empty())
+    return refuse(
+        "external lookups are disabled in this session. Hint: remove "
+        "`.enrich` from the program");
   for (const Diagnostic& each : compilation.diagnostics.all()) tell("warning", "", each.help.empty() ? each.message : fmt::format("{}; {}", each.message, each.help));
   std::vector<plan::StreamChange> changes;
   if (deployment_ == nullptr) {
@@ -217,7 +230,7 @@ Result<InteractiveSession::FileRead> InteractiveSession::inject_file(const std::
   if (deployment_ == nullptr) use("");
   if (const std::optional<EventTime> first = first_time(input); first && *first < deployment_->builder().clock()) {
     begin(plan_);
-    tell("note", "", "the file begins before what has come so far, so the streams begin anew");
+    tell("note", "", "stream state was reset because the file starts before the session's current time");
   }
   history_.keep_dates();
   const engine::Statistics before = deployment_->engine().statistics();
@@ -257,10 +270,11 @@ void InteractiveSession::begin_generating(const Json& command) {
   }
   if (workload == nullptr) workload = workloads::make_workload(schema, {});
   if (workload == nullptr)
-    return refuse(fmt::format("`schema` is a declared event or one of {}; found `{}`",
+    return refuse(fmt::format("`schema` must be a declared event type or one of {}; got `{}`",
                               fmt::join(workloads::schema_names(), ", "), schema));
   const double rate = command.value("rate", 1000.0), seconds = command.value("duration", 0.0);
-  if (!(rate > 0) || !(rate <= 1e6)) return refuse("`rate` is a number of events a second, up to 1000000");
+  if (!(rate > 0) || !(rate <= 1e6))
+    return refuse(fmt::format("`rate` must be greater than 0 and at most 1000000 events per second, got {}", rate));
   const std::int64_t now = clock_.now();
   generator_ = Generator{.workload = std::move(workload), .begun = now, .ends = seconds > 0 ? now + std::llround(seconds * 1e9) : INT64_MAX, .rate = rate};
   tell_generator();
@@ -331,7 +345,8 @@ void InteractiveSession::output(const data::Rows& rows, std::size_t begin, std::
 
 void InteractiveSession::write(std::size_t sink, const data::Rows& rows, std::size_t /*begin*/, std::size_t count) {
   if (plan_ != nullptr && sink < plan_->sinks.size() && !plan_->sinks[sink].for_alerts) {
-    tell("sink", *rows.type, fmt::format("{} would go to the connector {}", counted(count, "row"), plan_->sinks[sink].connector));
+    tell("sink", *rows.type,
+         fmt::format("{} would be sent to the connector {}", counted(count, "row"), plan_->sinks[sink].connector));
   }
 }
 
