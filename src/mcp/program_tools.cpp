@@ -24,12 +24,18 @@ using Json = McpTool::Json;
 
 constexpr std::uint64_t inferred_events_max = 100'000;
 
-Error not_here(std::string_view what) { return {ErrorCode::permission_denied, fmt::format("programs that an assistant tries compute, and do nothing else: they have no {}", what)}; }
+Error not_here(std::string_view what) {
+  return {ErrorCode::permission_denied,
+          fmt::format("programs run through MCP are sandboxed and cannot access {}", what)};
+}
 
 /// Standard input is for messages, and devices may never end.
 Result<void> check_file(const std::string& path) {
   std::error_code error;
-  if (!std::filesystem::is_regular_file(path, error)) return Error(ErrorCode::not_found, fmt::format("{} is no file: name one by its path", path));
+  if (!std::filesystem::is_regular_file(path, error))
+    return Error(ErrorCode::not_found, fmt::format("{} does not exist or is not a regular file. "
+                                                   "Hint: pass the path of a file on the host that runs `varpulis mcp`",
+                                                   path));
   return {};
 }
 
@@ -40,7 +46,10 @@ struct GivenProgram {
 
   [[nodiscard]] static Result<GivenProgram> of(const Json& arguments) {
     const std::string path = text_argument(arguments, "path");
-    if (arguments.contains("source") == !path.empty()) return Error(ErrorCode::invalid_argument, "a program is needed: as a text by `source`, or as a file by `path`");
+    if (arguments.contains("source") == !path.empty())
+      return Error(ErrorCode::invalid_argument,
+                   "the program is missing or specified twice. "
+                   "Hint: pass exactly one of `source` (VPL text) and `path` (a file)");
     if (path.empty()) return GivenProgram{.name = "program.vpl", .text = text_argument(arguments, "source")};
     VARPULIS_CHECK(check_file(path));
     VARPULIS_TRY(std::string text, live::read_program(path));
@@ -48,7 +57,8 @@ struct GivenProgram {
   }
   [[nodiscard]] Result<std::string> read_import(const std::string& path) const {
     if (is_file) return live::read_program(path);
-    return Error(ErrorCode::not_found, "a text has no files beside it: write what it imports into it");
+    return Error(ErrorCode::not_found,
+                 "an inline program cannot import files; copy the imported declarations into the program");
   }
   /// No credentials, no files but imports, and no outside services.
   [[nodiscard]] static sema::Outside outside() {
@@ -68,7 +78,7 @@ struct GivenProgram {
 /// That a program can run. Errors: it has mistakes, or asks others while it runs.
 Result<void> check_runs(const engine::Compilation& program) {
   if (program.plan == nullptr) return Error(ErrorCode::invalid_data, diagnostic_text(program.diagnostics, program.sources, false));
-  if (!program.plan->lookups.empty()) return not_here("connectors, and `.enrich` asks one");
+  if (!program.plan->lookups.empty()) return not_here("connectors. Hint: remove `.enrich` from the program");
   return {};
 }
 
@@ -76,7 +86,10 @@ Result<void> check_runs(const engine::Compilation& program) {
 Result<codec::ReaderOptions> given_events(const McpServer& server, const Json& arguments) {
   codec::ReaderOptions input{.path = text_argument(arguments, "events_file"), .text = {}};
   input.formats = &server.catalog().formats();
-  if (arguments.contains("events") == !input.path.empty()) return Error(ErrorCode::invalid_argument, "events are needed: as a text by `events`, or in a file by `events_file`");
+  if (arguments.contains("events") == !input.path.empty())
+    return Error(ErrorCode::invalid_argument,
+                 "the events are missing or specified twice. "
+                 "Hint: pass exactly one of `events` (inline) and `events_file` (a file)");
   if (!input.path.empty()) {
     VARPULIS_CHECK(check_file(input.path));
   } else {
@@ -95,7 +108,10 @@ Result<Json> validate(McpServer& server, const Json& arguments) {
 Result<Json> explain(McpServer& server, const Json& arguments) {
   if (const std::string code = text_argument(arguments, "code"); !code.empty()) {
     const std::optional<std::string> meaning = sema::explain_code(code);
-    if (!meaning) return Error(ErrorCode::not_found, fmt::format("there is no finding with the code {}", code));
+    if (!meaning)
+      return Error(
+          ErrorCode::not_found,
+          fmt::format("unknown diagnostic code {}. Hint: use a code that validate_vpl reports, such as E152", code));
     return Json(*meaning);
   }
   VARPULIS_TRY(const GivenProgram program, GivenProgram::of(arguments));
@@ -112,7 +128,11 @@ Result<Json> why_not(McpServer& server, const Json& arguments) {
   whynot::Question question{.rule = text_argument(arguments, "stream"), .where = text_argument(arguments, "where")};
   if (const std::string around = text_argument(arguments, "around"); !around.empty()) {
     question.around = whynot::Moment::parse(around);
-    if (!question.around) return Error(ErrorCode::invalid_argument, fmt::format("`around` is a time such as 2026-03-02T10:02:00Z or 10:02, or a duration after the first event such as 90s; found {}", around));
+    if (!question.around)
+      return Error(ErrorCode::invalid_argument,
+                   fmt::format("`around` must be a time such as 2026-03-02T10:02:00Z or 10:02, "
+                               "or a duration after the first event such as 90s, got {}",
+                               around));
   }
   codec::OrderingOptions ordering{.temporary_directory = server.options().temporary_directory};
   const whynot::Case of{.name = program.name,
@@ -143,7 +163,10 @@ Result<Json> test_text(const std::string& text, const catalog::Catalog& catalog)
 
 Result<Json> test(McpServer& server, const Json& arguments) {
   const std::string path = text_argument(arguments, "path");
-  if (arguments.contains("scenario") == !path.empty()) return Error(ErrorCode::invalid_argument, "a scenario is needed: as a text by `scenario`, or a file or folder by `path`");
+  if (arguments.contains("scenario") == !path.empty())
+    return Error(ErrorCode::invalid_argument,
+                 "the scenario is missing or specified twice. "
+                 "Hint: pass exactly one of `scenario` (inline) and `path` (a file or directory)");
   if (path.empty()) return test_text(text_argument(arguments, "scenario"), server.catalog());
   std::error_code error;
   return Json(server.options().test_report(std::filesystem::absolute(path, error).string()));
@@ -164,41 +187,90 @@ Result<Json> infer(McpServer& server, const Json& arguments) {
     shapes.add(epoch);
   }
   const std::string declarations = shapes.declarations();
-  if (declarations.empty()) return Error(ErrorCode::invalid_data, "there are no events in it");
+  if (declarations.empty())
+    return Error(ErrorCode::invalid_data,
+                 "the input contains no events. Hint: pass JSON Lines, CSV, or lines such as "
+                 "`@5s Reading {celsius: 31.5}`");
   return Json(declarations);
 }
 
-constexpr McpArgument source_argument{.name = "source", .type = "string", .summary = "The text of a program in VPL"};
-constexpr McpArgument source_file_argument{.name = "path", .type = "string", .summary = "A program in a file of this machine, in place of `source`; what it imports is read too", .is_file = true};
-constexpr McpArgument events_argument{.name = "events", .type = "string", .summary = "Events: a line `@5s Reading {room: \"lab\", celsius: 31.5}` for each, JSON Lines with `type` and `timestamp`, or CSV"};
-constexpr McpArgument events_file_argument{.name = "events_file", .type = "string", .summary = "Events in a file of this machine, in place of `events`", .is_file = true};
+constexpr McpArgument source_argument{.name = "source", .type = "string", .summary = "VPL source text"};
+constexpr McpArgument source_file_argument{.name = "path",
+                                           .type = "string",
+                                           .summary =
+                                               "Path of a local program file, instead of `source`. "
+                                               "Imported files are also read",
+                                           .is_file = true};
+constexpr McpArgument events_argument{.name = "events",
+                                      .type = "string",
+                                      .summary =
+                                          "Inline events: one per line as in `@5s Reading {room: "
+                                          "\"lab\", celsius: 31.5}`, JSON Lines with `type` and `timestamp`, or CSV"};
+constexpr McpArgument events_file_argument{.name = "events_file",
+                                           .type = "string",
+                                           .summary = "Path of a local event file, instead of `events`",
+                                           .is_file = true};
 
 }  // namespace
 
 const std::vector<McpTool>& mcp_program_tools() {
   static const std::vector<McpTool> tools = {
-      {.name = "validate_vpl", .title = "Check a program", .summary = "Everything that is wrong with a program in VPL, each with its place and a remedy.", .arguments = {source_argument, source_file_argument}, .run = &validate},
+      {.name = "validate_vpl",
+       .title = "Check a program",
+       .summary = "Check a VPL program and return all errors and warnings, each with a "
+                  "location and a hint.",
+       .arguments = {source_argument, source_file_argument},
+       .run = &validate},
       {.name = "explain",
        .title = "Explain a program",
-       .summary = "How a program runs: its streams, what their operators keep in memory, and what is promised of delivery. Or what the code of a finding means.",
-       .arguments = {source_argument, source_file_argument, {.name = "code", .type = "string", .summary = "Of a finding, such as E152, in place of a program"}},
+       .summary = "Show the execution plan of a program: its streams, operator state and delivery guarantees. "
+                  "Alternatively, explain a diagnostic code.",
+       .arguments = {source_argument,
+                     source_file_argument,
+                     {.name = "code",
+                      .type = "string",
+                      .summary = "Diagnostic code to explain instead of a program, such as E152"}},
        .run = &explain},
       {.name = "whynot",
        .title = "Why did a rule not match?",
-       .summary = "Runs a program over events, and tells how far its rule came, which condition failed with which values, and which change of the rule would have given a match.",
-       .arguments = {{.name = "stream", .type = "string", .summary = "The stream that was expected to give a result", .is_needed = true}, source_argument, source_file_argument, events_argument, events_file_argument,
-                     {.name = "where", .type = "string", .summary = "Which events the question is about, in the words of a program: user == \"u42\""},
-                     {.name = "around", .type = "string", .summary = "When: a time such as 2026-03-02T10:02:00Z or 10:02, or a duration after the first event such as 90s"}},
+       .summary = "Run a program on events and report how far the rule matched, which condition failed with which "
+                  "values, and which rule change "
+                  "would have produced a match.",
+       .arguments = {{.name = "stream",
+                      .type = "string",
+                      .summary = "The stream that was expected to produce a result",
+                      .is_needed = true},
+                     source_argument,
+                     source_file_argument,
+                     events_argument,
+                     events_file_argument,
+                     {.name = "where",
+                      .type = "string",
+                      .summary = "VPL condition that selects the events to investigate, such as user == \"u42\""},
+                     {.name = "around",
+                      .type = "string",
+                      .summary = "Time to investigate, such as 2026-03-02T10:02:00Z or 10:02, or a duration "
+                                 "after the first event such as 90s"}},
        .gives_events = true,
        .run = &why_not},
       {.name = "test",
        .title = "Run scenarios",
-       .summary = "Runs a program on events and compares what comes out with what is expected. A scenario is a text with the sections `--- program`, `--- input` and `--- expect`.",
-       .arguments = {{.name = "scenario", .type = "string", .summary = "The text of a scenario"},
-                     {.name = "path", .type = "string", .summary = "A scenario in a file of this machine, or a folder of them, in place of `scenario`", .is_file = true}},
+       .summary = "Run a program on events and compare the actual output with the expected output. A scenario has the "
+                  "sections `--- program`, "
+                  "`--- input` and `--- expect`.",
+       .arguments = {{.name = "scenario", .type = "string", .summary = "Scenario text"},
+                     {.name = "path",
+                      .type = "string",
+                      .summary = "Path of a local scenario file or directory, instead of `scenario`",
+                      .is_file = true}},
        .gives_events = true,
        .run = &test},
-      {.name = "infer", .title = "Declare events", .summary = "Declarations in VPL of the events that are given: their fields and types.", .arguments = {events_argument, events_file_argument}, .gives_events = true, .run = &infer},
+      {.name = "infer",
+       .title = "Infer event declarations",
+       .summary = "Infer VPL event declarations, with field names and types, from sample events.",
+       .arguments = {events_argument, events_file_argument},
+       .gives_events = true,
+       .run = &infer},
   };
   return tools;
 }

@@ -40,7 +40,8 @@ Result<Json> deploy(McpServer& server, const Json& arguments) {
     const Json refusal = json_of(answer.body);
     const Error error = answer.refusal();
     if (!refusal.contains("diagnostics")) return error;
-    return Error(error.code(), fmt::format("{}\n{}", error.message(), refusal["diagnostics"].dump(2, ' ', false, Json::error_handler_t::replace)));
+    return Error(error.code(), fmt::format("{}\n{}", error.message(),
+                                           refusal["diagnostics"].dump(2, ' ', false, Json::error_handler_t::replace)));
   }
   if (former)
     return Json{{"id", former->id},
@@ -58,7 +59,8 @@ Result<Json> list(McpServer& server, const Json& arguments) {
   const std::string wanted = text_argument(arguments, "status");
   Json found = Json::array();
   for (const Pipeline& each : programs) {
-    if (each.status.starts_with(wanted)) found.push_back({{"id", each.id}, {"name", each.name}, {"status", each.status}, {"uptime_secs", each.uptime}});
+    if (each.status.starts_with(wanted))
+      found.push_back({{"id", each.id}, {"name", each.name}, {"status", each.status}, {"uptime_secs", each.uptime}});
   }
   Json result = {{"pipelines", std::move(found)}, {"total", programs.size()}};
   if (!wanted.empty()) result["filtered_total"] = result["pipelines"].size();
@@ -79,14 +81,16 @@ Result<Json> topology(McpServer& server, const Json& arguments) {
 Result<Json> letters(McpServer& server, const Json& arguments) {
   constexpr std::int64_t usual = 20, most = 1000;
   const std::int64_t limit = arguments.value("limit", usual);
-  if (limit < 1 || limit > most) return Error(ErrorCode::invalid_argument, fmt::format("`limit` is 1 to {}", most));
+  if (limit < 1 || limit > most)
+    return Error(ErrorCode::invalid_argument, fmt::format("`limit` must be between 1 and {}, got {}", most, limit));
   VARPULIS_TRY(const Pipeline program, program_named(server, arguments));
   return asked(server, program.path(fmt::format("/dlq?limit={}", limit)));
 }
 
 Result<Json> inject(McpServer& server, const Json& arguments) {
   VARPULIS_TRY(const Pipeline program, program_named(server, arguments));
-  const Json event = {{"event_type", text_argument(arguments, "event_type")}, {"fields", arguments.value("fields", Json::object())}};
+  const Json event = {{"event_type", text_argument(arguments, "event_type")},
+                      {"fields", arguments.value("fields", Json::object())}};
   return asked(server, program.path("/events"), event.dump(-1, ' ', false, Json::error_handler_t::replace));
 }
 
@@ -94,13 +98,18 @@ Result<Json> inject(McpServer& server, const Json& arguments) {
 Result<Json> explain_alert(McpServer& server, const Json& arguments) {
   VARPULIS_TRY(const Pipeline program, program_named(server, arguments));
   Json report = {{"pipeline", json_of(program.all)}};
-  for (const auto& [name, path] : {std::pair("metrics", "/metrics"), std::pair("topology", "/topology"), std::pair("dead_letters", "/dlq?limit=5")}) {
+  for (const auto& [name, path] : {std::pair("metrics", "/metrics"), std::pair("topology", "/topology"),
+                                   std::pair("dead_letters", "/dlq?limit=5")}) {
     const Result<Json> part = asked(server, program.path(path));
     report[name] = part ? *part : Json{{"error", part.error().message()}};
   }
-  if (const std::string alert = text_argument(arguments, "alert_description"); !alert.empty()) report["alert_description"] = alert;
-  report["next"] = "Compare the rule (`source`) with the alert. Dead letters are records or rows that were lost on the way; a stream that has taken no events gets nothing from its source. "
-                   "`whynot` tells why a rule does not match events.";
+  if (const std::string alert = text_argument(arguments, "alert_description"); !alert.empty())
+    report["alert_description"] = alert;
+  report["next"] =
+      "Compare the rule (`source`) with the alert. Dead letters are input records that could not be parsed or rows "
+      "that a sink "
+      "rejected. A stream with no input events is receiving nothing from its source. `whynot` explains why a rule does "
+      "not match.";
   return report;
 }
 
@@ -127,7 +136,8 @@ Result<Json> models(McpServer& server, const Json& /*arguments*/) {
     const std::string source = text_member(program.all, "source");
     Diagnostics ignored;
     for (const vpl::Statement& each : vpl::parse(source, sema::parser_options(server.catalog()), ignored).statements) {
-      if (const auto* const stream = std::get_if<vpl::StreamDeclaration>(&each.node)) add_models(stream->links, {{"pipeline", program.name}, {"stream", stream->name.text}}, models);
+      if (const auto* const stream = std::get_if<vpl::StreamDeclaration>(&each.node))
+        add_models(stream->links, {{"pipeline", program.name}, {"stream", stream->name.text}}, models);
     }
   }
   return Json{{"models", std::move(models)}};
@@ -138,71 +148,73 @@ constexpr McpArgument pipeline_argument{
     .name = "pipeline", .type = "string", .summary = pipeline_summary, .is_needed = true};
 constexpr McpArgument pipeline_group_argument{
     .name = "pipeline_group", .type = "string", .summary = pipeline_summary, .is_needed = true};
-constexpr McpArgument event_type_argument{.name = "event_type", .type = "string", .summary = "The name of the event", .is_needed = true};
-constexpr McpArgument fields_argument{.name = "fields", .type = "object", .summary = "Its fields"};
+constexpr McpArgument event_type_argument{
+    .name = "event_type", .type = "string", .summary = "Event type name", .is_needed = true};
+constexpr McpArgument fields_argument{.name = "fields", .type = "object", .summary = "Event fields"};
 
 }  // namespace
 
 const std::vector<McpTool>& mcp_server_tools() {
   static const std::vector<McpTool> tools = {
       {.name = "list_pipelines",
-       .title = "Pipelines of the server",
-       .summary = "The pipelines that are deployed on the server, and how they are.",
+       .title = "List pipelines",
+       .summary = "List the pipelines deployed on the server, with their status.",
        .arguments = {{.name = "status",
                       .type = "string",
-                      .summary = "Only those with this one: running, paused, stopped or error"}},
+                      .summary = "Status to filter by: running, paused, stopped or error"}},
        .run = &list},
       {.name = "query_metrics",
-       .title = "Numbers of pipelines",
+       .title = "Get pipeline metrics",
        .summary =
-           "How many events a pipeline has taken and results it has given; without a name, of all pipelines together.",
+           "Get the number of events processed and results emitted by a pipeline. Default: totals for all pipelines.",
        .arguments = {{.name = "pipeline_group", .type = "string", .summary = pipeline_summary}},
        .run = &numbers},
       {.name = "get_topology",
-       .title = "Streams of a pipeline",
-       .summary = "The streams of a pipeline on the server: who reads whom, and their numbers.",
+       .title = "Get pipeline topology",
+       .summary = "Get the streams of a deployed pipeline, with their connections and metrics.",
        .arguments = {pipeline_argument},
        .run = &topology},
       {.name = "explain_alert",
-       .title = "What is behind an alert",
-       .summary = "All that helps to understand an alert of a pipeline: its rule, its numbers, its streams and its "
-                  "latest dead letters.",
-       .arguments = {pipeline_group_argument, {.name = "alert_description", .type = "string", .summary = "The alert"}},
+       .title = "Explain an alert",
+       .summary = "Get the context of an alert: the pipeline's rule, metrics, streams and most recent dead letters.",
+       .arguments = {pipeline_group_argument,
+                     {.name = "alert_description", .type = "string", .summary = "Description of the alert"}},
        .gives_events = true,
        .run = &explain_alert},
       {.name = "list_dlq",
-       .title = "Dead letters",
-       .summary = "Dead letters of a pipeline: records that were no events, and rows that a connector refused, each "
-                  "with the cause.",
+       .title = "List dead letters",
+       .summary = "List the dead-letter queue of a pipeline: malformed input records and rows that a connector "
+                  "rejected, each with the cause.",
        .arguments = {pipeline_argument,
-                     {.name = "limit", .type = "integer", .summary = "How many at most; 20 without it"}},
+                     {.name = "limit", .type = "integer", .summary = "Maximum number of entries. Default: 20"}},
        .gives_events = true,
        .run = &letters},
       {.name = "list_models",
        .title = "Models",
-       .summary = "The models with which pipelines on the server score events.",
+       .summary = "List the models that pipelines on the server use to score events.",
        .run = &models},
       {.name = "deploy_pipeline",
        .title = "Deploy a program",
-       .summary = "Runs a program on the server, as a pipeline. One that runs there under this name is replaced, and "
-                  "the new version goes on with its state. Check it with validate_vpl, and ask the user, before.",
-       .arguments =
-           {{.name = "name", .type = "string", .summary = "Its name there", .is_needed = true},
-            {.name = "source", .type = "string", .summary = "The text of the program, in VPL", .is_needed = true}},
+       .summary = "Deploy a program to the server as a pipeline. An existing pipeline with the same name is replaced, "
+                  "and compatible state is "
+                  "preserved. Check the program with validate_vpl and ask the user first.",
+       .arguments = {{.name = "name", .type = "string", .summary = "Pipeline name", .is_needed = true},
+                     {.name = "source", .type = "string", .summary = "VPL source text", .is_needed = true}},
        .changes = true,
        .replaces = true,
        .run = &deploy},
       {.name = "inject_event",
        .title = "Send an event",
-       .summary = "Gives a pipeline on the server an event, and tells what comes of it. Alerts and connectors of the "
-                  "pipeline get its results, as of every event.",
+       .summary = "Send an event to a deployed pipeline and return the results. As with any other event, the results "
+                  "raise real alerts and are "
+                  "sent to the pipeline's connectors.",
        .arguments = {pipeline_argument, event_type_argument, fields_argument},
        .changes = true,
        .gives_events = true,
        .run = &inject},
       {.name = "search_events",
        .title = "Send an event (former name)",
-       .summary = "The same as inject_event, under the name that older clients know. It searches nothing.",
+       .summary = "Send an event. This is an alias of inject_event for older clients and does not search.",
        .arguments = {pipeline_group_argument, event_type_argument, fields_argument},
        .changes = true,
        .gives_events = true,

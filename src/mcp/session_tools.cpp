@@ -37,13 +37,16 @@ Result<Json> events(McpServer& server, const Json& arguments) {
   writing->session->go_on();  // deadlines that have passed since
   constexpr std::int64_t usual = 100;
   const std::int64_t limit = arguments.value("limit", usual);
-  if (limit < 1) return Error(ErrorCode::invalid_argument, "`limit` is 1 or more");
+  if (limit < 1) return Error(ErrorCode::invalid_argument, fmt::format("`limit` must be at least 1, got {}", limit));
   Json result = {{"events", writing->outputs.take(static_cast<std::size_t>(limit))}, {"left", writing->outputs.all.size()}};
   tell_dropped(result, writing->outputs);
   return result;
 }
 
-constexpr McpArgument session_id_argument{.name = "session_id", .type = "string", .summary = "What start_interactive_session has given", .is_needed = true};
+constexpr McpArgument session_id_argument{.name = "session_id",
+                                          .type = "string",
+                                          .summary = "Session id returned by start_interactive_session",
+                                          .is_needed = true};
 
 }  // namespace
 
@@ -51,21 +54,33 @@ const std::vector<McpTool>& mcp_session_tools() {
   static const std::vector<McpTool> tools = {
       {.name = "start_interactive_session",
        .title = "Try a program on events",
-       .summary = "Begins a session in which a program is written while its events come. It runs here, touches no server, and ends after ten idle minutes.",
-       .arguments = {{.name = "vpl", .type = "string", .summary = "The program to begin with"}},
+       .summary = "Start a session for developing a program and testing it on events. The session runs locally, does "
+                  "not contact a server, and "
+                  "expires after ten idle minutes.",
+       .arguments = {{.name = "vpl", .type = "string", .summary = "Initial program"}},
        .run = &start},
       {.name = "send_interactive_command",
-       .title = "Write or feed the program of a session",
-       .summary = "Commands: {\"cmd\": \"append_vpl\", \"vpl\": \"stream ...\"} adds statements, or puts them in place of those with the same name; load_vpl replaces the program; "
-                  "{\"cmd\": \"inject\", \"event_type\": \"Reading\", \"data\": {\"celsius\": 31}} sends an event; {\"cmd\": \"generate\", \"schema\": \"Reading\", \"rate\": 10, \"duration\": 5} makes some up; {\"cmd\": \"advance\", \"seconds\": 300} lets time pass, so that windows close and deadlines fall due; "
-                  "get_source, get_streams, get_topology, get_metrics, set_trace, stop_generate, quit. get_interactive_events has what comes of it.",
-       .arguments = {session_id_argument, {.name = "command", .type = "object", .summary = "One command, with its name as `cmd`", .is_needed = true}},
+       .title = "Send a command to a session",
+       .summary = "Send a command to a session. {\"cmd\": \"append_vpl\", \"vpl\": \"stream ...\"} adds statements, "
+                  "replacing any with the same "
+                  "name; load_vpl replaces the program; {\"cmd\": \"inject\", \"event_type\": \"Reading\", \"data\": "
+                  "{\"celsius\": 31}} sends an "
+                  "event; {\"cmd\": \"generate\", \"schema\": \"Reading\", \"rate\": 10, \"duration\": 5} generates "
+                  "events; {\"cmd\": "
+                  "\"advance\", \"seconds\": 300} advances time, closing windows and triggering timeouts. Other "
+                  "commands: get_source, "
+                  "get_streams, get_topology, get_metrics, set_trace, stop_generate, quit. Retrieve the results with "
+                  "get_interactive_events.",
+       .arguments =
+           {session_id_argument,
+            {.name = "command", .type = "object", .summary = "One command, with its name as `cmd`", .is_needed = true}},
        .gives_events = true,
        .run = &send},
       {.name = "get_interactive_events",
-       .title = "Results of a session",
-       .summary = "What the streams of a session have given out since this was last asked, the oldest first.",
-       .arguments = {session_id_argument, {.name = "limit", .type = "integer", .summary = "How many at most; 100 without it"}},
+       .title = "Get session results",
+       .summary = "Get the results that a session has emitted since the previous call, oldest first.",
+       .arguments = {session_id_argument,
+                     {.name = "limit", .type = "integer", .summary = "Maximum number of results. Default: 100"}},
        .gives_events = true,
        .run = &events},
   };

@@ -26,7 +26,10 @@ McpSessions::Json McpSessions::Kept::take(std::size_t count) {
 Result<McpSessions::Writing*> McpSessions::begin(const std::string& id) {
   remove_ended();
   if (open_.size() >= sessions_max) {
-    return Error(ErrorCode::limit_exceeded, fmt::format("{} sessions are open, which is the limit: end one with the command {{\"cmd\": \"quit\"}}, or wait until one was idle for ten minutes", open_.size()));
+    return Error(ErrorCode::limit_exceeded,
+                 fmt::format("the limit of {} open sessions has been reached. Hint: close a session with the command "
+                             "{{\"cmd\": \"quit\"}}, or wait for one to expire after ten idle minutes",
+                             open_.size()));
   }
   auto created = std::make_unique<Writing>();
   Writing* const writing = created.get();
@@ -43,14 +46,18 @@ Result<McpSessions::Writing*> McpSessions::begin(const std::string& id) {
 Result<McpSessions::Writing*> McpSessions::find(const std::string& id) {
   remove_ended();
   const auto found = open_.find(id);
-  if (found == open_.end()) return Error(ErrorCode::not_found, "there is no such session: it was ended, or idle for ten minutes; start_interactive_session begins another one");
+  if (found == open_.end())
+    return Error(ErrorCode::not_found,
+                 "session not found: the id is wrong, or the session was closed or expired after "
+                 "ten idle minutes. Hint: start a new one with start_interactive_session");
   found->second->used = clock_.now();
   return found->second.get();
 }
 
 void McpSessions::remove_ended() {
   const std::int64_t now = clock_.now();
-  std::erase_if(open_, [&](const auto& each) { return each.second->session->has_ended() || now - each.second->used > idle_max; });
+  std::erase_if(
+      open_, [&](const auto& each) { return each.second->session->has_ended() || now - each.second->used > idle_max; });
 }
 
 }  // namespace varpulis::mcp

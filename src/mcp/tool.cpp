@@ -33,7 +33,9 @@ Json describe(const McpTool& tool, bool uses_files) {
 }
 
 Result<Json> checked_arguments(const McpTool& tool, const Json& given, bool uses_files) {
-  if (!given.is_object() && !given.is_null()) return Error(ErrorCode::invalid_argument, fmt::format("{}: `arguments` is an object", tool.name));
+  if (!given.is_object() && !given.is_null())
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("{}: `arguments` must be an object, got {}", tool.name, given.type_name()));
   const auto wrong = [&](std::string_view name, std::string_view what) { return Error(ErrorCode::invalid_argument, fmt::format("{}: `{}` {}", tool.name, name, what)); };
   Json arguments = Json::object();
   for (const auto& [name, value] : given.items()) {
@@ -41,18 +43,23 @@ Result<Json> checked_arguments(const McpTool& tool, const Json& given, bool uses
     if (known == tool.arguments.end()) {
       std::vector<std::string_view> names;
       for (const McpArgument& each : tool.arguments) names.push_back(each.name);
-      return wrong(name, names.empty() ? std::string("is not known: there are no arguments") : fmt::format("is not known: there are {}", fmt::join(names, ", ")));
+      return wrong(name, names.empty() ? std::string("is an unknown argument. Hint: call this tool without arguments")
+                                       : fmt::format("is an unknown argument. Hint: valid arguments are {}",
+                                                     fmt::join(names, ", ")));
     }
-    if (known->is_file && !uses_files) return wrong(name, "names a file, and files are not used here: send its text");
+    if (known->is_file && !uses_files)
+      return wrong(name, "refers to a file, but file access is disabled. Hint: send the file's content inline");
     if (value.is_null()) continue;
     Json taken = value;
     // Some assistants write objects as texts.
     if (known->type == "object" && value.is_string()) taken = Json::parse(value.get_ref<const std::string&>(), nullptr, false);
-    if (!is_of_type(taken, known->type)) return wrong(name, fmt::format("is of type {}", known->type));
+    if (!is_of_type(taken, known->type))
+      return wrong(name, fmt::format("must be of type {}, got {}", known->type, value.type_name()));
     arguments[name] = std::move(taken);
   }
   for (const McpArgument& each : tool.arguments) {
-    if (each.is_needed && !arguments.contains(std::string(each.name))) return wrong(each.name, "is missing");
+    if (each.is_needed && !arguments.contains(std::string(each.name)))
+      return wrong(each.name, "is required but missing");
   }
   return arguments;
 }
