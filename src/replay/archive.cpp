@@ -105,7 +105,11 @@ Result<void> add_file(const File& file, Gzip& to) {
     to.add(std::string_view(piece).substr(0, static_cast<std::size_t>(from.gcount())));
     left -= static_cast<std::uint64_t>(from.gcount());
   }
-  if (left > 0) return Error(ErrorCode::io, fmt::format("cannot read {} to its end", file.path));
+  if (left > 0)
+    return Error(ErrorCode::io,
+                 fmt::format("cannot read all of {}. Hint: check that the file is readable and is not being modified, "
+                             "then retry",
+                             file.path));
   to.add(std::string((block_bytes - file.size % block_bytes) % block_bytes, '\0'));
   return {};
 }
@@ -119,7 +123,7 @@ bool is_plain(std::string_view name) {
 Result<void> read_whole(codec::ByteSource& source, char* to, std::size_t size) {
   while (size > 0) {
     VARPULIS_TRY(const std::size_t count, source.read(to, size));
-    if (count == 0) return Error(ErrorCode::invalid_data, "it ends early");
+    if (count == 0) return Error(ErrorCode::invalid_data, "the archive is truncated. Hint: copy or export it again");
     to += count;
     size -= count;
   }
@@ -131,11 +135,18 @@ Result<void> unpack(codec::ByteSource& source, const std::string& folder) {
     Header header{};
     VARPULIS_CHECK(read_whole(source, reinterpret_cast<char*>(&header), sizeof header));
     if (header.name[0] == '\0') return {};  // the end
-    if (octal(text_of(header.checksum, sizeof header.checksum)) != checksum_of(header)) return Error(ErrorCode::invalid_data, "it is damaged, or no archive");
+    if (octal(text_of(header.checksum, sizeof header.checksum)) != checksum_of(header))
+      return Error(ErrorCode::invalid_data,
+                   "the file is corrupt or is not "
+                   "an archive. Hint: use a file written by `varpulis replay --export`");
     if (header.type == '5') continue;
     const std::string_view name = text_of(header.name, sizeof header.name);
     if ((header.type != '0' && header.type != '\0') || header.prefix[0] != '\0' || !is_plain(name) || name.find('/') == std::string_view::npos) {
-      return Error(ErrorCode::invalid_data, fmt::format("`{}` in it is no part of a recording", name));
+      return Error(
+          ErrorCode::invalid_data,
+          fmt::format("archive entry `{}` does not belong to a recording. Hint: use a file written by `varpulis "
+                      "replay --export`",
+                      name));
     }
     const std::string path = fmt::format("{}{}", folder, name.substr(name.find('/')));
     std::error_code error;
@@ -149,7 +160,8 @@ Result<void> unpack(codec::ByteSource& source, const std::string& folder) {
       to.write(piece.data(), static_cast<std::streamsize>(count));
       left -= count;
     }
-    if (!to.flush()) return Error(ErrorCode::io, fmt::format("cannot write {}", path));
+    if (!to.flush())
+      return Error(ErrorCode::io, fmt::format("cannot write {}. Hint: check free disk space and permissions", path));
     VARPULIS_CHECK(read_whole(source, piece.data(), (block_bytes - size % block_bytes) % block_bytes));
   }
 }

@@ -76,9 +76,9 @@ Result<std::uint64_t> copy(journal::ProgramJournal& from, journal::ProgramJourna
     const auto append = [&](std::uint8_t entry_kind, std::string_view text) -> Result<void> {
       VARPULIS_TRY(const auto appended, to.append(entry_kind, text));
       if (!appended)
-        return Error(
-            ErrorCode::io,
-            "there is no room for a copy of the recording in the folder for temporary files; TMPDIR names another one");
+        return Error(ErrorCode::io,
+                     "not enough space in the temporary directory for a copy of the recording. Hint: free disk space, "
+                     "or set TMPDIR to another directory");
       return {};
     };
     if (entry->kind == live::left_out_entry && !has_begun) {
@@ -123,8 +123,9 @@ Result<std::uint64_t> export_incident(Recording& recording, const IncidentOption
   const bool masks = !options.masked.empty();
   if (masks && recording.first_position() > 0) {
     return Error(ErrorCode::unsupported,
-                 "--mask needs a recording that begins with the program: this one begins with a state, in which values "
-                 "of earlier events stand as they are");
+                 "cannot apply --mask: the recording starts from saved state, which contains unmasked values from "
+                 "earlier events. Hint: record a "
+                 "pipeline that starts with empty state");
   }
   VARPULIS_TRY(const os::TemporaryFolder folder, os::TemporaryFolder::make(context.scratch));
   Pseudonyms names(options.masked);
@@ -133,7 +134,10 @@ Result<std::uint64_t> export_incident(Recording& recording, const IncidentOption
       masks && has_answers ? std::make_shared<MaskedAnswers>(recording.answers(), names)
                            : std::shared_ptr<const catalog::RecordedAnswers>(recording.answers());
   const std::shared_ptr<const plan::Plan> plan = context.compile(recording.program_with(answers));
-  if (!plan) return Error(ErrorCode::invalid_data, "the recorded program has mistakes for this release");
+  if (!plan)
+    return Error(ErrorCode::invalid_data,
+                 "the recorded program does not compile with this release. Hint: use the release that made the "
+                 "recording");
 
   std::uint64_t copied = 0;
   {
@@ -152,7 +156,10 @@ Result<std::uint64_t> export_incident(Recording& recording, const IncidentOption
     }
     journal::ProgramJournal& events = masked ? *masked : recording.events();
     VARPULIS_TRY(copied, copy(events, incident->events(), options, masked || !masks ? nullptr : &names));
-    if (copied == 0) return Error(ErrorCode::not_found, "no message came in that time");
+    if (copied == 0)
+      return Error(ErrorCode::not_found,
+                   "the recording has no messages in the selected time range. Hint: widen or omit --from and "
+                   "--until");
     const auto keep_start = [&](live::Instance& instance) { return incident->keep_start(instance); };
     if (options.from) {
       VARPULIS_CHECK(run_over(events, &recording.start(), plan, options.from, context, keep_start));
@@ -171,9 +178,10 @@ Result<std::uint64_t> export_incident(Recording& recording, const IncidentOption
     VARPULIS_CHECK(incident->events().sync());
   }
   if (const std::vector<std::string> unmet = names.unmet(); !unmet.empty()) {
-    return Error(ErrorCode::not_found,
-                 fmt::format("no event has a field {}, so nothing was written: is it called otherwise?",
-                             fmt::join(unmet, ", ")));
+    return Error(
+        ErrorCode::not_found,
+        fmt::format("no event has a field {}, so nothing was exported. Hint: check the field names passed to --mask",
+                    fmt::join(unmet, ", ")));
   }
   VARPULIS_CHECK(pack(folder.path() + "/incident", "incident", options.path));
   return copied;

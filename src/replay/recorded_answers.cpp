@@ -54,7 +54,9 @@ void AnswerRecorder::answered(std::size_t lookup, std::uint64_t position, const 
   const auto appended = journal_.append(answer_program, answer_entry, parts);
   if (!outcome_) return;
   if (!appended) outcome_ = appended.error();
-  else if (!*appended) outcome_ = Error(ErrorCode::io, "there is no room for more answers of lookups in the recording");
+  else if (!*appended)
+    outcome_ = Error(ErrorCode::io,
+                     "no space left for lookup results in the recording. Hint: free disk space and record again");
   else outcome_ = journal_.write();
 }
 
@@ -90,7 +92,10 @@ Result<std::shared_ptr<AnswerPlayer>> AnswerPlayer::open(journal::Journal& journ
 
 catalog::LookupAnswer AnswerPlayer::find(std::size_t lookup, std::uint64_t position, const data::Value& key) const {
   const auto found = answers_.find(name_of(lookup, key));
-  if (found == answers_.end()) return {.outcome = catalog::LookupAnswer::Outcome::failed, .fields = {}, .cause = "nobody asked for this key when the recording was made"};
+  if (found == answers_.end())
+    return {.outcome = catalog::LookupAnswer::Outcome::failed,
+            .fields = {},
+            .cause = "the recording contains no lookup result for this key"};
   const auto after = found->second.upper_bound(position);
   // A changed program may ask earlier than the one that was recorded.
   return after == found->second.begin() ? after->second : std::prev(after)->second;

@@ -41,7 +41,7 @@ bool names_recording(const std::string& path) {
 Recording::~Recording() {
   if (recorder_ == nullptr) return;
   if (const Result<void> kept = recorder_->outcome(); !kept)
-    tell_(Severity::warning, "the recording lacks answers of lookups: " + kept.error().message());
+    tell_(Severity::warning, "some lookup results were not recorded: " + kept.error().message());
 }
 
 Result<std::unique_ptr<Recording>> Recording::begin(const std::string& folder, const live::ProgramFiles& version,
@@ -50,10 +50,10 @@ Result<std::unique_ptr<Recording>> Recording::begin(const std::string& folder, c
   std::error_code error;
   if (std::filesystem::exists(folder + "/program", error)) {
     return Error(ErrorCode::invalid_argument,
-                 fmt::format("{} has a recording already; give each its own folder", folder));
+                 fmt::format("{} already contains a recording. Hint: use a new directory for each recording", folder));
   }
   std::filesystem::create_directories(folder + "/program", error);
-  if (error) return Error(ErrorCode::io, fmt::format("cannot make the folder {}: {}", folder, error.message()));
+  if (error) return Error(ErrorCode::io, fmt::format("cannot create directory {}: {}", folder, error.message()));
   std::unique_ptr<Recording> recording(new Recording);
   recording->folder_ = folder;
   const live::ProgramFiles kept = version.without_secrets(catalog);
@@ -104,16 +104,19 @@ Result<std::unique_ptr<Recording>> Recording::open(const std::string& path, cons
   recording->folder_ = folder;
   const Result<std::string> names = os::read_file(folder + "/program/files");
   if (!names)
-    return Error(
-        ErrorCode::not_found,
-        fmt::format("there is no recording in {}; `varpulis run rules.vpl --record {}` makes one", path, path));
+    return Error(ErrorCode::not_found,
+                 fmt::format("no recording found in {}. Hint: create one with `varpulis run rules.vpl --record {}`",
+                             path, path));
   live::ProgramFiles& kept = recording->files_;
   for (const std::string_view name : split_at(*names, '\n')) {
     VARPULIS_TRY(std::string text, os::read_file(file_of(folder, kept.files.size())));
     kept.files.push_back({.name = std::string(name), .text = std::move(text)});
   }
   if (kept.files.empty())
-    return Error(ErrorCode::invalid_data, fmt::format("the recording in {} has no program", path));
+    return Error(ErrorCode::invalid_data,
+                 fmt::format("the recording in {} is incomplete: the program is missing. Hint: use an intact copy, or "
+                             "record again",
+                             path));
   recording->program_ = program_text_of(kept);
   VARPULIS_TRY(const std::string options, os::read_file(folder + "/program/options"));
   for (const std::string_view line : split_at(options, '\n')) {
