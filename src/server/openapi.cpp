@@ -127,6 +127,16 @@ std::string operation_text(const Route& route) {
   return text.set_json("security", security_of(route)).text();
 }
 
+/// In a Markdown table, `|` ends the cell even inside a code span.
+std::string table_cell(std::string_view text) {
+  std::string out;
+  for (const char c : text) {
+    if (c == '|') out += '\\';
+    out += c;
+  }
+  return out;
+}
+
 }  // namespace
 
 std::string openapi(std::string_view version, bool is_coordinator) {
@@ -181,16 +191,17 @@ std::string routes_page() {
       "to 1000. Routes under `/api/v1/cluster` are available only in a [cluster](../guide/cluster.md).\n";
   for (const Route* const each : all_routes(true)) {
     const Route& route = *each;
-    page += fmt::format("\n## {} {}\n\n{}\n\n| | |\n|---|---|\n| requires | {} |\n", route.method, route.path,
-                        route.summary, needed(route));
-    if (!route.query.empty()) page += fmt::format("| query | `{}` |\n", route.query);
-    if (!route.takes.empty()) page += fmt::format("| request | `{}` |\n", route.takes);
+    page += fmt::format("\n## {} {}\n\n{}\n\n| | |\n|---|---|\n| requires | {} |\n", route.method, route.path, route.summary, needed(route));
+    if (!route.query.empty()) page += fmt::format("| query | `{}` |\n", table_cell(route.query));
+    if (!route.takes.empty()) page += fmt::format("| request | `{}` |\n", table_cell(route.takes));
     if (route.takes_bytes) page += "| request | application/octet-stream |\n";
-    const std::string given = route.gives.empty() ? std::string(route.gives_type) : fmt::format("`{}`", route.gives);
+    const std::string given =
+        route.gives.empty() ? std::string(route.gives_type) : fmt::format("`{}`", table_cell(route.gives));
     page += fmt::format("| response | {} {} |\n", route.status, route.status == 101 ? "a WebSocket" : given);
   }
   page += "\n## Schemas\n\n| name | schema | description |\n|---|---|---|\n";
-  for (const NamedShape& each : named_shapes()) page += fmt::format("| {} | `{}` | {} |\n", each.name, each.text, each.meaning);
+  for (const NamedShape& each : named_shapes())
+    page += fmt::format("| {} | `{}` | {} |\n", each.name, table_cell(each.text), table_cell(each.meaning));
   return page;
 }
 
