@@ -20,8 +20,10 @@ class Proof {
   Proof(const Plan& plan, const Component& component) : plan_(plan), component_(component), timed_(plan.stages.size(), false) {}
 
   Division run() {
-    if (component_.stepped) refuse("their deadlines are run one by one");
-    if (!component_.timers.empty()) refuse(fmt::format("the timer of {} ticks for all", plan_.stages[plan_.timers[component_.timers.front()].stage].name));
+    if (component_.stepped) refuse("the deadlines of these streams depend on each other");
+    if (!component_.timers.empty())
+      refuse(
+          fmt::format("the timer of {} has no key", plan_.stages[plan_.timers[component_.timers.front()].stage].name));
     for (const std::uint32_t rank : component_.stages) look_at(plan_.stages[rank]);
     division_.possible = division_.obstacle.empty();
     if (!division_.possible) division_.keys.clear();
@@ -39,15 +41,15 @@ class Proof {
       if (says->workers) division_.shards_max = std::min(*says->workers, division_.shards_max.value_or(*says->workers));
     }
     if (!stage.settings.context.empty()) refuse(fmt::format("{} runs in context {}", stage.name, stage.settings.context));
-    if (stage.settings.event_time) refuse(fmt::format("{} is put in order under `.watermark`", stage.name));
+    if (stage.settings.event_time) refuse(fmt::format("{} uses `.watermark`", stage.name));
     bool timed = brings_timed_rows(stage);
     for (std::size_t op = 0; op < stage.operators.size(); ++op) {
       const catalog::OperatorSpec& spec = *stage.operators[op].spec;
       const StateScope scope = spec.state_scope();
-      if (timed && !scope.keeps_lists) refuse(fmt::format("{} stands behind a window", place(stage, op)));
+      if (timed && !scope.keeps_lists) refuse(fmt::format("{} follows a window", place(stage, op)));
       timed = timed || spec.holds_rows() || (spec.needs_time() && !spec.pattern());
       switch (scope.rows) {
-        case StateScope::Rows::all: refuse(fmt::format("{} has to see all rows", place(stage, op))); break;
+        case StateScope::Rows::all: refuse(fmt::format("{} needs all rows", place(stage, op))); break;
         case StateScope::Rows::none: break;
         case StateScope::Rows::of_one_key: divide_by(stage, op, *scope.key); break;
       }
@@ -75,7 +77,7 @@ class Proof {
     if (!followed_.emplace(stage.rank, op, field).second) return;
     while (op-- > 0) {
       const std::optional<catalog::CarriedField> before = stage.operators[op].spec->carried(field);
-      if (!before) return refuse(fmt::format("{} makes `{}` anew", place(stage, op), field));
+      if (!before) return refuse(fmt::format("{} does not preserve `{}`", place(stage, op), field));
       field = before->name;
       if (before->instead.empty() || std::ranges::find(division_.as_missing, before->instead) != division_.as_missing.end()) continue;
       division_.as_missing.push_back(before->instead);
@@ -93,7 +95,8 @@ class Proof {
   void enter(const std::string& type, const std::string& field) {
     const auto known = std::ranges::find(division_.keys, type, &ShardKey::type);
     if (known == division_.keys.end()) division_.keys.push_back({.type = type, .field = field});
-    else if (known->field != field) refuse(fmt::format("{} would be divided by `{}` and by `{}`", type, known->field, field));
+    else if (known->field != field)
+      refuse(fmt::format("{} would be partitioned by both `{}` and `{}`", type, known->field, field));
   }
 
   [[nodiscard]] static std::string place(const Stage& stage, std::size_t op) {
@@ -120,8 +123,9 @@ std::string obstacle_to_division_by(const Plan& plan, std::string_view field) {
     if (division.possible && (division.keys.empty() || std::ranges::find(division.keys, field, &ShardKey::field) != division.keys.end())) return {};
     if (!why.empty()) continue;
     const std::string& name = plan.stages[component.stages.front()].name;
-    why = division.possible ? fmt::format("rows of `{}` are divided by `{}`", name, division.keys.front().field)
-                            : fmt::format("rows of `{}` are not divided among workers: {}", name, division.obstacle);
+    why = division.possible
+              ? fmt::format("rows of `{}` are partitioned by `{}`", name, division.keys.front().field)
+              : fmt::format("rows of `{}` are not partitioned across workers: {}", name, division.obstacle);
   }
   return why;
 }
@@ -135,10 +139,15 @@ void report_division(const Plan& plan, Diagnostics& diagnostics) {
       const bool other_key = division.possible && !says->key.empty() && !division.keys.empty() &&
                              std::ranges::find(division.keys, says->key, &ShardKey::field) == division.keys.end();
       if (division.possible && !other_key) continue;
-      const std::string why = other_key ? fmt::format("divided by `{}`, not by `{}`", division.keys.front().field, says->key)
-                                        : fmt::format("not divided among workers: {}", division.obstacle);
-      diagnostics.warning(std::string(sema::code::concurrent_without_effect), says->at, fmt::format("rows of `{}` are {}", plan.stages[rank].name, why))
-          .help = "`varpulis explain` shows how rows are divided: by the field by which everything is kept that is kept between rows";
+      const std::string why =
+          other_key ? fmt::format("partitioned by `{}`, not by `{}`", division.keys.front().field, says->key)
+                    : fmt::format("not partitioned across workers: {}", division.obstacle);
+      diagnostics
+          .warning(std::string(sema::code::concurrent_without_effect), says->at,
+                   fmt::format("rows of `{}` are {}", plan.stages[rank].name, why))
+          .help =
+          "use the same input field as the key of all stateful operators; `varpulis explain` shows how rows are "
+          "partitioned";
     }
   }
 }

@@ -51,14 +51,14 @@ std::string names_of(const Plan& plan, const Component& component) {
 
 /// How the rows of connected streams are divided among threads.
 std::string division_text(const Plan& plan, const Division& division) {
-  if (!division.possible) return fmt::format("not divided: {}", division.obstacle);
+  if (!division.possible) return fmt::format("not partitioned: {}", division.obstacle);
   std::string keys;
   for (const ShardKey& key : division.keys) {
     if (std::ranges::find(plan.stages, key.type, &Stage::name) != plan.stages.end()) continue;
     keys += fmt::format("{}{} by {}", keys.empty() ? "" : ", ", key.type, key.field);
   }
-  const std::string most = division.shards_max ? fmt::format(", among {} at most", *division.shards_max) : "";
-  return (keys.empty() ? "divided row by row" : "divided by key: " + keys) + most;
+  const std::string most = division.shards_max ? fmt::format(", across at most {} workers", *division.shards_max) : "";
+  return (keys.empty() ? "partitioned row by row" : "partitioned by key: " + keys) + most;
 }
 
 /// Which streams are run deadline by deadline, and what is done in parallel.
@@ -66,15 +66,18 @@ std::string execution_text(const Plan& plan) {
   std::string text;
   for (const Component& component : plan.components) {
     if (component.stepped) {
-      text += fmt::format("deadlines one by one: {} (what one of them holds back decides when another acts)\n", names_of(plan, component));
+      text += fmt::format(
+          "deadlines one by one: {} (what one of them holds back decides when another acts)\n",
+          names_of(plan, component));
     }
   }
   if (plan.components.size() > 1) {
     const std::size_t busy = workers_kept_busy(plan);
-    text += fmt::format("with --workers, {} groups of streams run in parallel, and{} rows of a group where they are divided\n", plan.components.size(),
-                        busy > 1 ? fmt::format(" with more than {}", busy) : "");
+    text += fmt::format(
+        "with --workers, {} groups of streams run in parallel, and{} so do the shards of a partitioned group\n",
+        plan.components.size(), busy > 1 ? fmt::format(" with more than {} workers", busy) : "");
   } else if (!plan.components.empty()) {
-    text += "with --workers, rows run in parallel where they are divided\n";
+    text += "with --workers, the shards of partitioned streams run in parallel\n";
   }
   for (const Component& component : plan.components) {
     text += fmt::format("  {}: {}\n", names_of(plan, component), division_text(plan, component.division));
@@ -98,7 +101,7 @@ std::string hash_of_release_0_1(const Plan& plan) {
 std::string state_text(const catalog::OperatorSpec& spec) {
   std::string text = spec.state_bound();
   if (text == "none") return {};
-  if (spec.grows_with()) text += "; keys are kept for ever";
+  if (spec.grows_with()) text += "; keys never expire";
   return text;
 }
 

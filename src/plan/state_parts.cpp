@@ -53,7 +53,7 @@ class StreamMatch {
     change_.stream = stage_.name;
     const BlobName& own = names_.front();
     if (!has_same_sources()) {
-      begin_anew(fmt::format("it reads {} and not {}", own.key, stored_.own->key));
+      begin_anew(fmt::format("the stream now reads {} instead of {}", own.key, stored_.own->key));
       return std::move(change_);
     }
     const bool is_same = !own.fingerprint.empty() && stored_.own->fingerprint == own.fingerprint;
@@ -72,7 +72,7 @@ class StreamMatch {
     }
     for (std::size_t op = 0; op < operators.size(); ++op) tell_missing(op, operators, taken);
     for (const BlobName* each : stored_.operators) {
-      if (!taken.contains(each)) begin_anew(fmt::format("nothing goes on with what {} has kept", each->key));
+      if (!taken.contains(each)) begin_anew(fmt::format("no operator uses the saved state of {}", each->key));
     }
     return std::move(change_);
   }
@@ -89,7 +89,7 @@ class StreamMatch {
       begin_anew(fmt::format("{} is new", name.key));
     } else {
       taken.insert(*before);
-      begin_anew(fmt::format("{} cannot go on with what {} has kept", name.key, (*before)->key));
+      begin_anew(fmt::format("{} cannot use the saved state of {}", name.key, (*before)->key));
     }
   }
   void begin_anew(std::string reason) {

@@ -85,7 +85,9 @@ void Graph::save(state::SavedStateWriter& to) const {
 
 Result<void> Graph::load_program(const state::SavedState& from) {
   const state::Blob* const blob = from.find({}, program_part);
-  if (blob == nullptr) return Error(ErrorCode::invalid_data, "the saved state lacks what the program as a whole has kept");
+  if (blob == nullptr)
+    return Error(ErrorCode::invalid_data,
+                 "the saved state is corrupt: its program section is missing. Hint: restore a backup");
   state::SnapshotReader program(blob->bytes, blob->name.version);
   VARPULIS_CHECK(program.get(next_position_));
   VARPULIS_CHECK(program.get(ticks_));
@@ -126,7 +128,7 @@ void Graph::take_shards(const state::SavedState& from, plan::StateMatch& match) 
         }
         plan::StreamChange& change = match.changes[stage.declaration];
         change.fate = plan::StreamChange::Fate::begins_anew;
-        change.reasons.push_back(fmt::format("what {} has kept is divided by key in another way", part));
+        change.reasons.push_back(fmt::format("the saved state of {} is partitioned differently", part));
         part.clear();
       }
     }
@@ -154,11 +156,15 @@ Result<void> Graph::load_stage(const state::SavedState& from, const plan::StateM
       const state::Blob& blob = from.blobs()[number];
       if (blob.name.part != part) continue;
       if (blob.name.version > stage.operators[op].spec->state_version()) {
-        return Error(ErrorCode::version_mismatch, fmt::format("what {} of {} has kept is of a later release, which this one cannot read", part, stage.name));
+        return Error(ErrorCode::version_mismatch,
+                     fmt::format("the state of {} in stream {} was saved by a newer release. Hint: upgrade Varpulis "
+                                 "to that release or a later one",
+                                 part, stage.name));
       }
       state::SnapshotReader kept(blob.bytes, blob.name.version);
       if (Result<void> loaded = state_.stage(shard++, rank).operator_at(op).load(kept); !loaded) {
-        return std::move(loaded).error().during(fmt::format("reading what {} of {} has kept", part, stage.name));
+        return std::move(loaded).error().during(
+            fmt::format("reading the saved state of {} in stream {}", part, stage.name));
       }
     }
   }

@@ -42,17 +42,19 @@ Notices::Notices(const plan::Plan& plan, const RawTypes& types) {
       if (stage == ranks.end()) continue;
       const std::string field = written_name(notice->field);
       const bool is_text = notice->kind == Notice::Kind::text;
-      awaited_.push_back({.type = types.find(type),
-                          .stage = stage->second,
-                          .is_text = is_text,
-                          .field = notice->field,
-                          .message = is_text ? fmt::format("`{0}` of `{1}` is a text and is compared with a number, "
-                                                           "which is never equal: declare `{0}: float`, or write "
-                                                           "`float({0})`",
-                                                           field, type)
-                                             : fmt::format("events of type `{1}` have a field `{0}`, but `{0}` means "
-                                                           "the top-level name of the program: the field is `{2}.{0}`",
-                                                           field, type, written_name(type))});
+      awaited_.push_back(
+          {.type = types.find(type),
+           .stage = stage->second,
+           .is_text = is_text,
+           .field = notice->field,
+           .message =
+               is_text
+                   ? fmt::format("`{0}` of `{1}` is a string, so it never equals the number it is compared with. Hint: "
+                                 "declare `{0}: float`, or write `float({0})`",
+                                 field, type)
+                   : fmt::format("field `{0}` of event type `{1}` is shadowed by the top-level name `{0}`. Hint: write "
+                                 "`{2}.{0}` to read the field",
+                                 field, type, written_name(type))});
     }
   }
 }

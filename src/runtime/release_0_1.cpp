@@ -53,8 +53,9 @@ Result<void> Graph::load_release_0_1(state::SnapshotReader& from) {
   VARPULIS_CHECK(from.get(hash));
   if (hash != plan::hash_of_release_0_1(*state_.plan)) {
     return Error(ErrorCode::version_mismatch,
-                 "the saved state is of release 0.1 and of another program, or another version of it: go on with the program that saved it "
-                 "first, then with the changed one");
+                 "the state was saved by release 0.1 for a different program or program version. Hint: resume once "
+                 "with the program that saved "
+                 "the state, then switch to the changed program");
   }
   VARPULIS_CHECK(from.get(next_position_));
   VARPULIS_CHECK(from.get(ticks_));
@@ -79,7 +80,8 @@ Result<void> Graph::load_release_0_1(state::SnapshotReader& from) {
     VARPULIS_CHECK(from.get(shards));
     const bool divides = !deadline_schedulers_[c] && state_.plan->components[c].division.possible;
     if (shards == 0 || shards > (divides ? shards_limit : 1)) {
-      return Error(ErrorCode::invalid_data, fmt::format("the snapshot has {} shards of streams that cannot be divided so", shards));
+      return Error(ErrorCode::invalid_data,
+                   fmt::format("the snapshot is corrupt: invalid shard count {}. Hint: restore a backup", shards));
     }
     is_other = is_other || shards != shards_[c];
     shards_[c] = static_cast<std::uint32_t>(shards);

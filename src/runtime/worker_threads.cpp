@@ -113,8 +113,10 @@ WorkerThreads::~WorkerThreads() {
 void WorkerThreads::pin(Worker& worker) {
   if (worker.plan.cores.empty()) return;
   if (!os::pin_thread(worker.thread, worker.plan.cores)) {
-    notes_.push_back(fmt::format("context {}: this machine has none of the cores {}; its thread runs on any", worker.plan.name,
-                                 fmt::join(worker.plan.cores, ", ")));
+    notes_.push_back(
+        fmt::format("context {}: this host has none of the cores {}, so the thread is not pinned. Hint: list available "
+                    "cores in the context's `cores`",
+                    worker.plan.name, fmt::join(worker.plan.cores, ", ")));
   }
 }
 
