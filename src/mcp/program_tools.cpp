@@ -77,7 +77,8 @@ struct GivenProgram {
 
 /// That a program can run. Errors: it has mistakes, or asks others while it runs.
 Result<void> check_runs(const engine::Compilation& program) {
-  if (program.plan == nullptr) return Error(ErrorCode::invalid_data, diagnostic_text(program.diagnostics, program.sources, false));
+  if (program.plan == nullptr)
+    return Error(ErrorCode::invalid_data, diagnostic_text(program.diagnostics, program.sources, false));
   if (!program.plan->lookups.empty()) return not_here("connectors. Hint: remove `.enrich` from the program");
   return {};
 }
@@ -102,7 +103,8 @@ Result<codec::ReaderOptions> given_events(const McpServer& server, const Json& a
 Result<Json> validate(McpServer& server, const Json& arguments) {
   VARPULIS_TRY(const GivenProgram program, GivenProgram::of(arguments));
   const engine::Compilation compilation = program.compile(sema::Purpose::check, server.catalog());
-  return Json{{"valid", !compilation.diagnostics.has_errors()}, {"diagnostics", Json::parse(vpl::render_json(compilation.diagnostics, compilation.sources))}};
+  return Json{{"valid", !compilation.diagnostics.has_errors()},
+              {"diagnostics", Json::parse(vpl::render_json(compilation.diagnostics, compilation.sources))}};
 }
 
 Result<Json> explain(McpServer& server, const Json& arguments) {
@@ -116,7 +118,8 @@ Result<Json> explain(McpServer& server, const Json& arguments) {
   }
   VARPULIS_TRY(const GivenProgram program, GivenProgram::of(arguments));
   const engine::Compilation compilation = program.compile(sema::Purpose::check, server.catalog());
-  if (compilation.plan == nullptr) return Error(ErrorCode::invalid_data, diagnostic_text(compilation.diagnostics, compilation.sources, false));
+  if (compilation.plan == nullptr)
+    return Error(ErrorCode::invalid_data, diagnostic_text(compilation.diagnostics, compilation.sources, false));
   return Json(plan::explain(*compilation.plan) + server.options().delivery_guarantees(*compilation.plan));
 }
 
@@ -152,13 +155,22 @@ Result<Json> why_not(McpServer& server, const Json& arguments) {
 /// A scenario that was written for this question.
 Result<Json> test_text(const std::string& text, const catalog::Catalog& catalog) {
   VARPULIS_TRY(const scenario::ScenarioFile file, scenario::parse_scenario("scenario.scn", text));
-  const GivenProgram program{.name = "program", .text = file.find("program") == nullptr ? std::string() : file.find("program")->text};
-  if (file.find("expect-error") == nullptr) VARPULIS_CHECK(check_runs(program.compile(sema::Purpose::simulate, catalog)));
-  const scenario::Outcome outcome = scenario::run_scenario(file, {.catalog = catalog,
-                                                                  .configuration = {},
-                                                                  .read_file = [&](const std::string& path) { return program.read_import(path); },
-                                                                  .render = [](const Diagnostics& found, const vpl::SourceMap& sources) { return diagnostic_text(found, sources, false); }});
-  return Json(scenario::text_report({{.path = "scenario.scn", .title = file.title, .passed = outcome.passed, .explanation = outcome.explanation}}, true));
+  const GivenProgram program{.name = "program",
+                             .text = file.find("program") == nullptr ? std::string() : file.find("program")->text};
+  if (file.find("expect-error") == nullptr)
+    VARPULIS_CHECK(check_runs(program.compile(sema::Purpose::simulate, catalog)));
+  const scenario::Outcome outcome = scenario::run_scenario(
+      file, {.catalog = catalog,
+             .configuration = {},
+             .read_file = [&](const std::string& path) { return program.read_import(path); },
+             .render = [](const Diagnostics& found,
+                          const vpl::SourceMap& sources) { return diagnostic_text(found, sources, false); }});
+  return Json(scenario::text_report({{.path = "scenario.scn",
+                                      .title = file.title,
+                                      .passed = outcome.passed,
+                                      .explanation = outcome.explanation,
+                                      .notes = outcome.notes}},
+                                    true));
 }
 
 Result<Json> test(McpServer& server, const Json& arguments) {

@@ -66,9 +66,8 @@ std::string execution_text(const Plan& plan) {
   std::string text;
   for (const Component& component : plan.components) {
     if (component.stepped) {
-      text += fmt::format(
-          "deadlines one by one: {} (what one of them holds back decides when another acts)\n",
-          names_of(plan, component));
+      text += fmt::format("deadlines one by one: {} (what one of them holds back decides when another acts)\n",
+                          names_of(plan, component));
     }
   }
   if (plan.components.size() > 1) {

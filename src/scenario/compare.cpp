@@ -82,7 +82,7 @@ std::vector<std::string> field_differences(const OutputLine& expected, const Out
     if (expected.fields.find(name) == nullptr)
       lines.push_back(fmt::format("{}: not expected, found {}", name, described(value)));
   }
-  if (lines.empty()) lines.emplace_back("the fields are in another order");
+  if (lines.empty()) lines.emplace_back("the fields are in a different order");
   return lines;
 }
 

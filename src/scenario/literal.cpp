@@ -106,7 +106,8 @@ Result<std::int64_t> to_ns(const Quantity& quantity, std::string_view original) 
   for (const Unit& unit : units) {
     if (quantity.unit != unit.name) continue;
     if (const auto ns = scaled(quantity.whole, quantity.fraction, unit.ns)) return *ns;
-    return Error(ErrorCode::invalid_data, fmt::format("{} does not fit nanoseconds", found(original)));
+    return Error(ErrorCode::invalid_data,
+                 fmt::format("{} is out of range for a 64-bit number of nanoseconds", found(original)));
   }
   return expected("a time with one of the units d, h, m, s, ms, us, ns", original);
 }
@@ -118,7 +119,7 @@ class Parser {
   Result<Value> value(std::size_t depth) {
     skip_space(text_);
     if (depth > nesting_max)
-      return Error(ErrorCode::limit_exceeded, fmt::format("values nest deeper than {}", nesting_max));
+      return Error(ErrorCode::limit_exceeded, fmt::format("values are nested more than {} levels deep", nesting_max));
     if (text_.empty()) return expected("a value", text_);
     const char c = text_[0];
     if (c == '"') {
@@ -146,8 +147,7 @@ class Parser {
       VARPULIS_TRY(const std::string key, name());
       skip_space(text_);
       if (!take(':')) return expected("':' after a field name", text_);
-      if (map.find(key) != nullptr)
-        return Error(ErrorCode::invalid_data, fmt::format("the field '{}' stands twice", key));
+      if (map.find(key) != nullptr) return Error(ErrorCode::invalid_data, fmt::format("duplicate field '{}'", key));
       VARPULIS_TRY(Value entry, value(depth + 1));
       map.set(key, std::move(entry));
       skip_space(text_);
@@ -206,7 +206,7 @@ class Parser {
           text_.remove_prefix(4);
           break;
         }
-        default: return expected("an escape of JSON", whole);
+        default: return expected("a JSON escape sequence", whole);
       }
     }
     if (!take('"')) return expected("a closing quote", whole);
@@ -247,7 +247,7 @@ class Parser {
     if (word == "null") return Value::null();
     if (word == "nan") return Value::real(std::numeric_limits<double>::quiet_NaN());
     if (word == "inf") return Value::real(std::numeric_limits<double>::infinity());
-    return expected("a value (texts need double quotes)", whole);
+    return expected("a value (strings require double quotes)", whole);
   }
 
   Result<Value> number() {

@@ -82,7 +82,7 @@ Result<void> ProgramRun::feed(codec::EventReader& reader) {
 Result<void> ProgramRun::restart() {
   if (configuration_.pattern_observer != nullptr) return {};
   if (auto reloaded = instance_->reload(plan_); !reloaded)
-    return std::move(reloaded).error().during("loading what was saved");
+    return std::move(reloaded).error().during("restoring the saved state");
   return {};
 }
 

@@ -63,6 +63,7 @@ std::string text_report(const std::vector<TestResult>& results, bool verbose) {
     if (result.rewritten) out += fmt::format("rewrote {}\n", result.path);
     else if (!result.passed) out += fmt::format("FAIL {}{}\n{}\n", result.path, title, result.explanation);
     else if (verbose) out += fmt::format("ok   {}{}\n", result.path, title);
+    out += result.notes;
   }
   return out + fmt::format("{} passed, {} failed\n", passed, results.size() - passed);
 }

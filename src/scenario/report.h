@@ -11,6 +11,7 @@ struct TestResult {
   bool passed = true;
   std::string explanation;  // of a failure
   bool rewritten = false;
+  std::string notes = {};
 };
 
 /// JUnit XML: one test suite per folder, one test case per file. No times: they would differ from run to run.

@@ -1,5 +1,6 @@
 #include "scenario/runner.h"
 
+#include "base/split.h"
 #include "codec/csv_column_names.h"
 #include "codec/ordering.h"
 #include "engine/compile.h"
@@ -8,6 +9,7 @@
 #include "scenario/compare.h"
 #include "scenario/literal.h"
 #include "scenario/program_run.h"
+#include "scenario/wording.h"
 #include "vpl/format.h"
 
 namespace varpulis::scenario {
@@ -45,7 +47,7 @@ Result<std::vector<Segment>> split_input(const ScenarioFile& file, const Section
       if (word.starts_with("@restart")) {
         if (!argument.empty())
           return Error(ErrorCode::invalid_data,
-                       fmt::format("{}:{}: @restart takes nothing, found '{}'", file.path, number, argument));
+                       fmt::format("{}:{}: @restart accepts no argument, found '{}'", file.path, number, argument));
         segments.back().then = Segment::Then::restart;
       } else {
         const std::string offset = fmt::format("@{}", argument);
@@ -87,23 +89,24 @@ Result<codec::ReaderOptions> reader_options(const ScenarioFile& file, const Sect
   options.decode.is_multiline = section.has_option("multiline");
   const std::string type_field = section.option("type-field");
   if (!type_field.empty() && type_field != "auto" && type_field != "none") {
-    return Error(ErrorCode::invalid_data,
-                 fmt::format("{}:{}: type-field is auto or none, found '{}'", file.path, section.line, type_field));
+    return Error(ErrorCode::invalid_data, fmt::format("{}:{}: type-field must be auto or none, found '{}'", file.path,
+                                                      section.line, type_field));
   }
   options.decode.ignores_type_members = type_field == "none";
   options.format = format.empty() ? formats.find_by_path(name) : formats.find(format, codec::FormatUse::file);
   if (options.format == nullptr && format.empty()) options.format = &codec::evt_format();
   if (options.format == nullptr) {
-    return Error(ErrorCode::invalid_data, fmt::format("{}:{}: format is one of {}, found '{}'", file.path, section.line,
-                                                      fmt::join(formats.names(codec::FormatUse::file), ", "), format));
+    return Error(ErrorCode::invalid_data,
+                 fmt::format("{}:{}: format must be one of {}, found '{}'", file.path, section.line,
+                             fmt::join(formats.names(codec::FormatUse::file), ", "), format));
   }
   if (unit == "s") options.decode.time_unit = codec::TimeUnit::seconds;
   else if (unit == "ms") options.decode.time_unit = codec::TimeUnit::milliseconds;
   else if (unit == "us") options.decode.time_unit = codec::TimeUnit::microseconds;
   else if (unit == "ns") options.decode.time_unit = codec::TimeUnit::nanoseconds;
   else if (!unit.empty())
-    return Error(ErrorCode::invalid_data,
-                 fmt::format("{}:{}: time-unit is one of s, ms, us, ns, found '{}'", file.path, section.line, unit));
+    return Error(ErrorCode::invalid_data, fmt::format("{}:{}: time-unit must be one of s, ms, us, ns, found '{}'",
+                                                      file.path, section.line, unit));
   return options;
 }
 
@@ -141,18 +144,18 @@ class ScenarioRun {
     if (const Section* section = file_.find("expect-error")) {
       if (!compilation.diagnostics.has_errors())
         return Error(ErrorCode::invalid_data,
-                     fmt::format("{}:{}: the program was accepted", file_.path, section->line));
-      compare_text(*section, rendered(compilation, Severity::error));
+                     fmt::format("{}:{}: expected an error, but the program was accepted", file_.path, section->line));
+      compare_outline(*section, rendered(compilation, Severity::error), &diagnostics_outline);
     } else if (compilation.diagnostics.has_errors()) {
-      return Error(ErrorCode::invalid_data, "the program was refused:\n" + rendered(compilation, Severity::error));
+      return Error(ErrorCode::invalid_data, "the program was rejected:\n" + rendered(compilation, Severity::error));
     }
     if (const Section* section = file_.find("expect-warning"))
-      compare_text(*section, rendered(compilation, Severity::warning));
+      compare_outline(*section, rendered(compilation, Severity::warning), &diagnostics_outline);
     if (const Section* section = file_.find("format")) VARPULIS_CHECK(compare_format(*section, text));
     // A plan tells the way that is taken usually.
     if (const Section* section = file_.find("plan");
         section != nullptr && compile_options.fast_paths && !compile_options.records_matches)
-      compare_text(*section, plan::explain(*compilation.plan));
+      compare_outline(*section, plan::explain(*compilation.plan), &plan_outline);
     if (file_.find("expect") != nullptr || file_.find("counters") != nullptr) return compare_outputs(compilation.plan);
     return {};
   }
@@ -162,7 +165,8 @@ class ScenarioRun {
     if (name.empty()) return section.text;
     if (!trimmed(section.text).empty()) {
       return Error(ErrorCode::invalid_data,
-                   fmt::format("{}:{}: a section with file= has no text of its own", file_.path, section.line));
+                   fmt::format("{}:{}: the section has both file= and inline text. Hint: remove one of them",
+                               file_.path, section.line));
     }
     return options_.read_file(name);
   }
@@ -175,8 +179,9 @@ class ScenarioRun {
     VARPULIS_TRY(const ScenarioFile other, parse_scenario(name, text));
     const Section& program = *other.find("program");
     if (program.option("file").empty()) return program.text;
-    return Error(ErrorCode::invalid_data, fmt::format("{}:{}: {} takes its program from {}: name that file here",
-                                                      file_.path, section.line, name, program.option("file")));
+    return Error(ErrorCode::invalid_data,
+                 fmt::format("{}:{}: {} itself reads its program from {}. Hint: refer to that file directly",
+                             file_.path, section.line, name, program.option("file")));
   }
 
   std::string rendered(const engine::Compilation& compilation, Severity severity) const {
@@ -195,8 +200,9 @@ class ScenarioRun {
          .is_operator = [&](std::string_view name) { return options_.catalog.find_operator(name) != nullptr; }},
         diagnostics);
     if (!formatted)
-      return Error(ErrorCode::invalid_data,
-                   fmt::format("{}:{}: the program cannot be formatted", file_.path, section.line));
+      return Error(
+          ErrorCode::invalid_data,
+          fmt::format("{}:{}: the program cannot be formatted because it has syntax errors", file_.path, section.line));
     compare_text(section, *formatted);
     return {};
   }
@@ -227,13 +233,16 @@ class ScenarioRun {
     if (const Section* section = file_.find("expect")) VARPULIS_CHECK(compare_lines(*section, run.lines()));
     if (const Section* section = file_.find("counters")) {
       std::string counters;
+      std::string reworded;
+      for (const std::string_view line : split_at(section->text, '\n'))
+        reworded += in_current_wording(std::string(line)) + "\n";
       // Scenarios from before this counter came stay right.
       const std::string_view timed_out = catalog::describe(catalog::Counter::timed_out);
-      const bool asks_for_timed_out = section->text.find(timed_out) != std::string::npos;
+      const bool asks_for_timed_out = reworded.find(timed_out) != std::string::npos;
       for (const std::string& line : engine::loss_report(run.statistics())) {
         if (asks_for_timed_out || !line.ends_with(timed_out)) counters += line + "\n";
       }
-      compare_text(*section, counters);
+      compare_text(*section, counters, text_difference(reworded, counters).empty());
     }
     return {};
   }
@@ -251,16 +260,31 @@ class ScenarioRun {
     if (explanation.empty()) return {};
     std::string text;
     for (const OutputLine& line : actual) text += format(line) + "\n";
-    differ(section, explanation, text);
+    for (OutputLine& line : *expected) {
+      const bool is_outdated =
+          line.kind() == "warning" && std::ranges::count(actual, line.text, &OutputLine::text) == 0;
+      if (is_outdated) line.text = in_current_wording(std::move(line.text));
+    }
+    differ(section, explanation, text, difference(*expected, actual, section.has_option("unordered")).empty());
     return {};
   }
 
-  void compare_text(const Section& section, const std::string& actual) {
-    const std::string explanation = text_difference(section.text, actual);
-    if (!explanation.empty()) differ(section, explanation, actual);
+  void compare_outline(const Section& section, const std::string& actual, std::string (*outline)(std::string_view)) {
+    compare_text(section, actual, text_difference(outline(section.text), outline(actual)).empty());
   }
 
-  void differ(const Section& section, const std::string& explanation, std::string actual) {
+  void compare_text(const Section& section, const std::string& actual, bool means_the_same = false) {
+    const std::string explanation = text_difference(section.text, actual);
+    if (!explanation.empty()) differ(section, explanation, actual, means_the_same);
+  }
+
+  void differ(const Section& section, const std::string& explanation, std::string actual, bool means_the_same) {
+    if (means_the_same && !options_.exact) {
+      outcome_.notes += fmt::format(
+          "note: {}:{}: section '{}' differs only in wording. Hint: update it with `varpulis test --rewrite`\n",
+          file_.path, section.line, section.kind);
+      return;
+    }
     outcome_.passed = false;
     outcome_.explanation += fmt::format("{}:{}: the section '{}' differs (- expected, + found):\n{}", file_.path,
                                         section.line, section.kind, explanation);

@@ -28,12 +28,14 @@ struct RunOptions {
   std::function<std::string(const Diagnostics& diagnostics, const vpl::SourceMap& sources)> render;
   sema::Outside outside = {};  // what the program may refer to
   Compile compile = &engine::compile;
+  bool exact = false;  // a section that differs only in wording fails too
 };
 
 struct Outcome {
   bool passed = true;
   std::string explanation;               // what differed, in lines; empty when passed
   std::optional<std::string> rewritten;  // the file with what came out, when something differed
+  std::string notes = {};                // one line for each section that passed with different wording
 };
 
 /// Never fails for other reasons than the scenario: a scenario that cannot be run has not passed.

@@ -89,18 +89,68 @@ TEST(Runner, other_sections) {
             std::string::npos);
 }
 
+void expect_passes_with_a_note(const std::string& text, const std::string& path = "a.scn") {
+  const Outcome outcome = run(text, path);
+  EXPECT_TRUE(outcome.passed) << outcome.explanation;
+  EXPECT_TRUE(outcome.notes.starts_with("note: " + path)) << outcome.notes;
+  RunOptions exact = options();
+  exact.exact = true;
+  EXPECT_FALSE(run_scenario(*parse_scenario(path, text), exact).passed);
+}
+
+TEST(Runner, diagnostics_need_the_same_codes_and_positions_in_any_wording) {
+  const std::string warned = "--- program\nstream S = T .aggregate(n: count()) .emit(n: n)\n--- expect-warning\n";
+  const std::string warning = "warning[W001]: other words\n --> program:1:15\n";
+  expect_passes_with_a_note(warned + warning);
+  EXPECT_FALSE(run(warned).passed);
+  EXPECT_FALSE(run(warned + warning + warning).passed);
+  EXPECT_FALSE(run(warned + "warning[W002]: other words\n --> program:1:15\n").passed);
+  EXPECT_FALSE(run(warned + "warning[W001]: other words\n --> program:1:16\n").passed);
+  EXPECT_FALSE(run("--- program\nstream S = T .emit()\n--- expect-warning\nany text\n").passed);
+  expect_passes_with_a_note("--- program\nstream S = T .whre(v)\n--- expect-error\nerror[E152]: x\n --> program:1:15\n",
+                            "fail_a.scn");
+}
+
+TEST(Runner, counters_in_released_wording_need_the_same_counter_and_value) {
+  const std::string start =
+      "--- program\nstream S = A -> B .within(1s) .emit()\n--- input\n@0s A {}\n@5s B {}\n--- expect\n--- counters\n";
+  expect_passes_with_a_note(start + "S: 1 unfinished matches ended by .within\n");
+  EXPECT_FALSE(run(start + "S: 2 unfinished matches ended by .within\n").passed);
+  EXPECT_FALSE(run(start + "S: 1 keys that .distinct forgot\n").passed);
+}
+
+TEST(Runner, warnings_in_released_wording_need_the_same_values) {
+  const auto expecting = [](std::string_view name) {
+    return fmt::format(
+        "--- program\nstream S = T .emit(v: nmae)\n--- input\nT {{}}\n--- expect unordered\n@0s S {{v: \"nmae\"}}\n"
+        "warning S: `{0}` in .emit is no field of the event and came out as the text \"{0}\"\n",
+        name);
+  };
+  expect_passes_with_a_note(expecting("nmae"));
+  EXPECT_FALSE(run(expecting("name")).passed);
+}
+
+TEST(Runner, plans_need_the_same_operators) {
+  const std::string start =
+      "--- program\nstream S = T .emit(x: 1)\n--- plan\ninput T: reads no field\n\nstream S   stage 0, depth 0\n  from "
+      "T\n";
+  expect_passes_with_a_note(start + "  .emit(x: 1)   [state: other words]\n\nwith --workers, other words\n");
+  EXPECT_FALSE(run(start + "  .emit(x: 2)\n").passed);
+}
+
 TEST(Runner, says_why_a_scenario_cannot_be_run) {
   const auto why = [](std::string_view text, std::string path = "a.scn") {
     return run(text, std::move(path)).explanation;
   };
-  EXPECT_NE(why("--- program\nstream S = T .whre(v)\n--- expect\n").find("the program was refused:\nerror[E"),
+  EXPECT_NE(why("--- program\nstream S = T .whre(v)\n--- expect\n").find("the program was rejected:\nerror[E"),
             std::string::npos);
   EXPECT_EQ(why("--- program\nstream S = T .emit()\n--- expect-error\n", "fail_a.scn"),
-            "fail_a.scn:3: the program was accepted\n");
+            "fail_a.scn:3: expected an error, but the program was accepted\n");
   constexpr std::string_view begin = "--- program\nstream S = T .emit()\n--- input\nT {}\n";
   EXPECT_EQ(why(fmt::format("{}@crash\n--- expect\n", begin)),
             "a.scn:5: unknown directive '@crash': expected @restart, @watermark or an event\n");
-  EXPECT_EQ(why(fmt::format("{}@restart now\n--- expect\n", begin)), "a.scn:5: @restart takes nothing, found 'now'\n");
+  EXPECT_EQ(why(fmt::format("{}@restart now\n--- expect\n", begin)),
+            "a.scn:5: @restart accepts no argument, found 'now'\n");
   EXPECT_EQ(why(fmt::format("{}@watermark\n--- expect\n", begin)), "a.scn:5: expected a time: @watermark 5s\n");
   EXPECT_NE(why(fmt::format("{}nonsense\n--- expect\n", begin)).find("line 2"), std::string::npos);
   EXPECT_NE(why(fmt::format("{}--- expect\nnonsense\n", begin)).find("a.scn: line 6: expected an event"),

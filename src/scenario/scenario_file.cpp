@@ -69,29 +69,34 @@ Result<void> check_sections(const ScenarioFile& file) {
     for (std::size_t j = 0; j < i; ++j) {
       if (file.sections[i].kind == file.sections[j].kind) {
         return wrong(file.path, file.sections[i].line,
-                     fmt::format("a second section '{}', the first is in line {}", file.sections[i].kind,
+                     fmt::format("duplicate section '{}', first defined on line {}", file.sections[i].kind,
                                  file.sections[j].line));
       }
     }
   }
   if (file.sections.size() == 1)
-    return wrong(file.path, file.sections[0].line, "nothing is expected: add a section 'expect'");
+    return wrong(file.path, file.sections[0].line, "the scenario has no expectation. Hint: add an 'expect' section");
   const Section* errors = file.find("expect-error");
   if (file.expects_failure() && errors == nullptr) {
     return wrong(file.path, 1,
-                 "the name begins with fail_, so a section 'expect-error' has to say how the program fails");
+                 "the file name starts with fail_, but the 'expect-error' section is missing. Hint: add the section or "
+                 "rename the file");
   }
   if (!file.expects_failure() && errors != nullptr) {
-    return wrong(file.path, errors->line, "a file with a section 'expect-error' has a name that begins with fail_");
+    return wrong(
+        file.path, errors->line,
+        "the file has an 'expect-error' section, but its name does not start with fail_. Hint: rename the file");
   }
   for (const std::string_view kind : {"input", "expect", "plan", "counters"}) {
     if (errors != nullptr && file.find(kind) != nullptr) {
-      return wrong(file.path, file.find(kind)->line,
-                   fmt::format("a program that is refused has no section '{}'", kind));
+      return wrong(
+          file.path, file.find(kind)->line,
+          fmt::format("section '{}' cannot be combined with 'expect-error', because a rejected program does not run",
+                      kind));
     }
   }
   if (file.find("input") != nullptr && file.find("expect") == nullptr && file.find("counters") == nullptr) {
-    return wrong(file.path, file.find("input")->line, "there is an input, but no section 'expect'");
+    return wrong(file.path, file.find("input")->line, "the scenario has an 'input' section but no 'expect' section");
   }
   return {};
 }
@@ -129,7 +134,8 @@ Result<ScenarioFile> parse_scenario(std::string path, std::string_view text) {
     text.remove_prefix(with_end.size());
     if (line.starts_with("---") && (line.size() == 3 || line[3] == ' ')) {
       std::vector<std::string> words = words_of(line.substr(3));
-      if (words.empty()) return wrong(file.path, number, "a heading needs the name of a section: '--- program'");
+      if (words.empty())
+        return wrong(file.path, number, "missing section name after '---'. Hint: write, for example, '--- program'");
       Section section{.kind = words[0], .options = {words.begin() + 1, words.end()}, .line = number, .text = {}};
       VARPULIS_CHECK(check_heading(file.path, section));
       file.sections.push_back(std::move(section));

@@ -137,13 +137,15 @@ Result<void> take_section(VplTestFile& file, const Section& section) {
     file.none = true;
   } else if (section.kind == "EXPECT_ERROR") {
     file.error = std::string(trimmed(section.text));
-    if (file.error->empty()) return wrong(file.path, section.line, "EXPECT_ERROR needs a part of the message");
+    if (file.error->empty())
+      return wrong(file.path, section.line,
+                   "EXPECT_ERROR is empty. Hint: add the error code or a substring of the message");
   } else if (section.kind == "EXPECT_COUNT") {
     const std::string_view text = trimmed(section.text);
     std::uint64_t count = 0;
     if (std::from_chars(text.data(), text.data() + text.size(), count).ptr != text.data() + text.size() ||
         text.empty()) {
-      return wrong(file.path, section.line, fmt::format("EXPECT_COUNT needs a number, found '{}'", text));
+      return wrong(file.path, section.line, fmt::format("EXPECT_COUNT must be an integer, found '{}'", text));
     }
     file.count = count;
   } else if (section.kind == "EXPECT") {
@@ -188,7 +190,7 @@ Result<VplTestFile> parse_vpl_test(std::string path, std::string_view text) {
   if (std::ranges::find(sections, "VPL", &Section::kind) == sections.end())
     return wrong(file.path, 1, "the section '=== VPL ===' is missing");
   if (!file.events && !file.count && !file.none && !file.error && file.fields.empty())
-    return wrong(file.path, 1, "nothing is expected: add a section EXPECT");
+    return wrong(file.path, 1, "the test has no expectation. Hint: add an EXPECT section");
   return file;
 }
 

@@ -93,7 +93,8 @@ class Judge {
     switch (demand.which) {
       case FieldDemand::Which::one:
         if (demand.index >= outputs_.size())
-          differ(demand.line, fmt::format("there is no output {}, only {} came out", demand.index, outputs_.size()));
+          differ(demand.line,
+                 fmt::format("output {} does not exist: the program emitted only {}", demand.index, outputs_.size()));
         else if (!fits(outputs_[demand.index]))
           differ(demand.line,
                  fmt::format("output {}: expected {}, found {}", demand.index, wanted, format(outputs_[demand.index])));
@@ -123,7 +124,7 @@ Outcome failed(std::string explanation) {
 
 Outcome judge_errors(const VplTestFile& file, const engine::Compilation& compilation, const RunOptions& options) {
   const std::string text = options.render(compilation.diagnostics, compilation.sources);
-  if (!file.error) return failed(fmt::format("{}: the program was refused:\n{}", file.path, text));
+  if (!file.error) return failed(fmt::format("{}: the program was rejected:\n{}", file.path, text));
   for (const Diagnostic& diagnostic : compilation.diagnostics.all()) {
     const std::string whole = fmt::format("[{}] {} {}", diagnostic.code, diagnostic.message, diagnostic.help);
     if (diagnostic.severity == Severity::error && lower(whole).find(lower(*file.error)) != std::string::npos) return {};

@@ -191,7 +191,8 @@ std::string routes_page() {
       "to 1000. Routes under `/api/v1/cluster` are available only in a [cluster](../guide/cluster.md).\n";
   for (const Route* const each : all_routes(true)) {
     const Route& route = *each;
-    page += fmt::format("\n## {} {}\n\n{}\n\n| | |\n|---|---|\n| requires | {} |\n", route.method, route.path, route.summary, needed(route));
+    page += fmt::format("\n## {} {}\n\n{}\n\n| | |\n|---|---|\n| requires | {} |\n", route.method, route.path,
+                        route.summary, needed(route));
     if (!route.query.empty()) page += fmt::format("| query | `{}` |\n", table_cell(route.query));
     if (!route.takes.empty()) page += fmt::format("| request | `{}` |\n", table_cell(route.takes));
     if (route.takes_bytes) page += "| request | application/octet-stream |\n";

@@ -37,8 +37,8 @@ class Search {
     std::vector<Relaxation> all = relaxations(program_, rule_, answer_);
     for (const Relaxation& each : all) {
       if (tried_ >= changes_tried_max) {
-        answer_.notes.push_back(fmt::format(
-            "further changes were not tried: the limit of {} input scans was reached", changes_tried_max));
+        answer_.notes.push_back(
+            fmt::format("further changes were not tried: the limit of {} input scans was reached", changes_tried_max));
         break;
       }
       VARPULIS_CHECK(attempt(each));

@@ -81,7 +81,7 @@ def scenario_paths(topic: str | None) -> list[str]:
 
 def scenarios(build: pathlib.Path, paths: list[str]) -> Iterator[Test]:
     for configuration in sorted((ROOT / "tests" / "configs").glob("*.json")):
-        yield Test(f"scenarios_{configuration.stem}", Kind.SCENARIOS, [str(program_in(build)), "test", *paths, "--config", str(configuration.relative_to(ROOT))])
+        yield Test(f"scenarios_{configuration.stem}", Kind.SCENARIOS, [str(program_in(build)), "test", "--exact", *paths, "--config", str(configuration.relative_to(ROOT))])
 
 
 def scripts(build: pathlib.Path) -> Iterator[Test]:

@@ -77,7 +77,10 @@ Result<coverage::Test> read_test(const std::string& path, const scenario::RunOpt
   return coverage::Test{.file = std::move(file), .options = options};
 }
 
-Result<scenario::TestResult> run_test(const std::string& path, const scenario::RunOptions& options, bool rewrites) {
+Result<scenario::TestResult> run_test(const std::string& path, scenario::RunOptions options,
+                                      const Invocation& invocation) {
+  const bool rewrites = invocation.has("rewrite");
+  options.exact = rewrites || invocation.has("exact");
   VARPULIS_TRY(const coverage::Test test, read_test(path, options));
   scenario::Outcome outcome = test.run(options);
   const bool is_rewritten = rewrites && !outcome.passed && outcome.rewritten && path.ends_with(scenario_extension);
@@ -86,7 +89,8 @@ Result<scenario::TestResult> run_test(const std::string& path, const scenario::R
                               .title = std::visit([](const auto& file) { return file.title; }, test.file),
                               .passed = outcome.passed || is_rewritten,
                               .explanation = std::move(outcome.explanation),
-                              .rewritten = is_rewritten};
+                              .rewritten = is_rewritten,
+                              .notes = std::move(outcome.notes)};
 }
 
 /// A test that cannot be read is left out: running it tells why.
@@ -117,6 +121,9 @@ Result<int> report(const std::vector<scenario::TestResult>& results, const cover
                    const Invocation& invocation, Session& session) {
   const bool is_json = invocation.text("format") == "json";
   if (!is_json) session.out.write(scenario::text_report(results, invocation.has("verbose")));
+  for (const scenario::TestResult& result : results) {
+    if (is_json) session.err.write(result.notes);
+  }
   session.out.flush();
   if (invocation.has("junit"))
     VARPULIS_CHECK(os::write_file(invocation.text("junit"), scenario::junit_report(results)));
@@ -151,7 +158,7 @@ Result<int> run(const Invocation& invocation, Session& session) {
   std::vector<scenario::TestResult> results;
   for (const std::string& path : tests) {
     if (session.interrupted) return fail(session, "interrupted");
-    const auto result = run_test(path, run_options(path, configuration, session), invocation.has("rewrite"));
+    const auto result = run_test(path, run_options(path, configuration, session), invocation);
     if (result) results.push_back(*result);
     else results.push_back({.path = path, .passed = false, .explanation = result.error().message() + "\n"});
   }
@@ -178,6 +185,7 @@ Command test_command() {
       .positionals = {{.name = "PATH", .summary = "Test files or directories", .required = true, .repeated = true}},
       .options = with_quality_options(
           {{.name = "rewrite", .summary = "Replace the expected output of failed scenarios with the actual output"},
+           {.name = "exact", .summary = "Also fail on sections that differ only in the wording of messages"},
            {.name = "junit", .kind = ValueKind::file, .summary = "Also write the results as JUnit XML"},
            file_option("config",
                        "File with execution settings for scenarios, in JSON, such as {\"batch_size\": 7} or "

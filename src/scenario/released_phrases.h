@@ -1,0 +1,83 @@
+#pragma once
+// Counter descriptions and runtime warnings as earlier releases worded them. Users' scenario files quote these.
+#include <array>
+#include <string_view>
+
+namespace varpulis::scenario {
+
+/// Both texts have the same `{}` placeholders in the same order.
+struct ReleasedPhrase {
+  std::string_view released;
+  std::string_view current;
+};
+
+inline constexpr auto released_phrases = std::to_array<ReleasedPhrase>({
+    {"unfinished matches ended by .within", "partial matches ended by .within"},
+    {"numbers of trends that were rounded", "trend results that were rounded"},
+    {"left open at the end of the input (unfinished matches, count windows)",
+     "left open at the end of the input (partial matches, count windows)"},
+    {"unfinished matches given up because they took too much memory", "partial matches evicted at the memory limit"},
+    {"results of a completed match beyond the greatest number", "matches omitted above the limit per event"},
+    {"rows that a join forgot because a key had too many", "rows evicted from a full join buffer"},
+    {"values left out of arrays that were full", "values omitted from full arrays"},
+    {"keys that .distinct forgot", "keys evicted by .distinct or .throttle"},
+    {"answers that .enrich forgot before their time", ".enrich cache entries evicted before expiry"},
+    {"rows dropped because .map gave no map", "rows dropped because .map did not return a map"},
+    {"names that are no field and came out as text", "unknown field names emitted as strings"},
+    {"a range takes ints, found {} and {}", "range bounds must be integers, found {} and {}"},
+    {"`~` takes an int, found {}", "`~` requires an integer, found {}"},
+    {"bit operators take ints, found {} and {}", "bitwise operators require integers, found {} and {}"},
+    {"`{}` and `{}` have different units; float(...) gives their bare numbers",
+     "`{}` and `{}` have different units; use float(...) to strip the units"},
+    {"`.{}` takes a map, found {}", "`.{}` requires a map, found {}"},
+    {"the bound of a slice is an int, found {}", "a slice bound must be an integer, found {}"},
+    {"an index is an int, found {}", "an index must be an integer, found {}"},
+    {"a map is indexed by a string, found {}", "a map key must be a string, found {}"},
+    {"index {} is outside of {} elements", "index {} is out of range for {} elements"},
+    {"an array of texts such as `{}`: make numbers of them with `map(..., x => float(x))`",
+     "an array of strings such as `{}`: convert them with `map(..., x => float(x))`"},
+    {"`{}.{}` takes a map, found {}", "`{}.{}` requires a map, found {}"},
+    {"`{}` takes bools, found {}", "`{}` requires booleans, found {}"},
+    {".collect left out {} events: its array was full",
+     ".collect omitted {} events because its array is full. Hint: raise `max:`, or use a smaller window"},
+    {"rows of `{}` without `{}` take no part in the join",
+     "the join skips rows of `{}` that lack `{}`. Hint: check the field names in `.on`"},
+    {"so it did before the program was started again", "the failure was recorded before the pipeline restarted"},
+    {"the model failed before the program was started again", "the model failed before the pipeline restarted"},
+    {"is no number", "is not a number"},
+    {"`{}` passes over an event: {}", "`{}` skipped an event: {}"},
+    {"unfinished matches need more than {} MB: the oldest are given up",
+     "partial matches exceed {} MB, so the oldest are evicted. Hint: shorten `.within`, or raise --max-state-memory"},
+    {"collect() left out {} events: an array holds {}, and the match is marked",
+     "collect() omitted {} events because an array holds at most {}; the match is marked. Hint: limit the repetition, "
+     "or shorten `.within`"},
+    {"a completion has more than {} results: the rest is not produced, and the last one is marked",
+     "one event completed more than {} matches; the rest are omitted and the last result is marked. Hint: narrow the "
+     "pattern, or raise --max-matches"},
+    {"`{}` has no value for an event of type `{}`: such events are a partition of their own{}",
+     "`{}` has no value for an event of type `{}`: such events form a separate partition{}"},
+    {"`{}` has texts such as `{}`, which an aggregate of numbers passes over; of texts alone it is null: {}",
+     "`{}` contains strings such as `{}`, which a numeric aggregate skips; the result is null if all values are "
+     "strings. Hint: {}"},
+    {"`{}` has numbers and durations, of which an aggregate takes those of the first one's kind: make durations of the "
+     "numbers, as `x * 1s` does",
+     "`{}` mixes numbers and durations; an aggregate uses only the values of the type that came first. Hint: convert "
+     "the numbers to durations, as in `x * 1s`"},
+    {"make numbers of them, as in `float(replace({}, \"$\", \"\"))`, or leave such events out",
+     "convert them to numbers, as in `float(replace({}, \"$\", \"\"))`, or filter out such events"},
+    {"`{}` in {} is no field of the event and came out as the text \"{}\"{}",
+     "`{}` in {} is not a field of the event and was emitted as the string \"{}\"{}"},
+    {"`{}` in .to is no field of the event: the topic is \"{}\"",
+     "`{}` in .to is not a field of the event, so the topic is \"{}\". Hint: put a literal topic in quotes"},
+    {"there are more trends than an int can say: from here on their number is a float, which is rounded, and the "
+     "result is marked",
+     "the trend count exceeds the integer range and continues as a rounded float; the result is marked. Hint: shorten "
+     "`.within` or the window for exact counts"},
+    {"{}() left out {} values: its array was full",
+     "{}() omitted {} values because its array is full. Hint: raise `max:`, or use a smaller window"},
+    {"the key `{}` is a number in some events and a text in others; 1 and \"1\" are two keys",
+     "the key `{}` is a number in some events and a string in others; 1 and \"1\" are different keys. Hint: convert "
+     "the key with `to_string(...)`"},
+});
+
+}  // namespace varpulis::scenario
