@@ -21,8 +21,9 @@ std::string_view name(ErrorCode code) {
 }
 
 Error Error::during(std::string_view what) && {
-  message_ += " while ";
-  message_ += what;
+  // The context belongs to the fault, so it precedes the hint.
+  const std::size_t hint = message_.find(". Hint: ");
+  message_.insert(hint == std::string::npos ? message_.size() : hint, std::string(" while ").append(what));
   return std::move(*this);
 }
 
