@@ -52,10 +52,15 @@ FoundRoute find_route(std::string_view method, std::string_view path, bool is_co
   if (path.size() > 1 && path.ends_with('/')) path.remove_suffix(1);
   if (method == "HEAD") method = "GET";
   std::vector<std::string> parameters;
+  const auto is_match = [&](std::string_view pattern) {
+    return !pattern.empty() && matches(pattern.substr(1), path.substr(path.starts_with('/') ? 1 : 0), parameters);
+  };
   for (const Route* const each : all_routes(is_coordinator)) {
     const Route& route = *each;
-    if (!matches(route.path.substr(1), path.substr(path.starts_with('/') ? 1 : 0), parameters)) continue;
-    if (route.method == method) return {.route = &route, .parameters = std::move(parameters), .allowed = {}};
+    const std::string_view pattern = is_match(route.former_path) ? route.former_path : route.path;
+    if (!is_match(pattern)) continue;
+    if (route.method == method)
+      return {.route = &route, .parameters = std::move(parameters), .allowed = {}, .pattern = pattern};
     found.allowed += fmt::format("{}{}", found.allowed.empty() ? "" : ", ", route.method);
   }
   return found;

@@ -30,6 +30,7 @@ struct Route {
 
   std::string_view method;
   std::string_view path;  // `/api/v1/pipelines/{id}`
+  std::string_view former_path = {};  // a released spelling that still works but is not documented
   Access access = Access::tenant;
   tenancy::Right right = tenancy::Right::read;
   Pace pace = Pace::slow;
@@ -56,6 +57,7 @@ struct FoundRoute {
   const Route* route = nullptr;            // null: there is none
   std::vector<std::string> parameters;
   std::string allowed;                     // methods that the path has, where it has not this one
+  std::string_view pattern = {};  // the spelling that matched, which labels the request in metrics and logs
 };
 /// `path` as it was sent.
 [[nodiscard]] FoundRoute find_route(std::string_view method, std::string_view path, bool is_coordinator = false);

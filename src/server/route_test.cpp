@@ -32,24 +32,46 @@ TEST(Routes, are_found_by_method_and_path) {
   for (const std::string_view path : {"/api", "/index.html", "/api/v1/pipelines//logs", "/api/v1/pipelines/a/b/c"}) EXPECT_EQ(find_route("GET", path).route, nullptr) << path;
 }
 
+TEST(Routes, keep_their_released_paths) {
+  const std::pair<std::string, std::string> renamed[] = {{"pipelines/a/dlq/mend", "pipelines/a/dlq/resubmit"},
+                                                         {"moves/a/take-back", "moves/a/reclaim"},
+                                                         {"trials/run", "sandbox/run"},
+                                                         {"trials/whynot", "sandbox/whynot"},
+                                                         {"trials/compare", "sandbox/compare"},
+                                                         {"trials/test", "sandbox/test"},
+                                                         {"arrivals", "moves/incoming"},
+                                                         {"arrivals/state", "moves/incoming/state"},
+                                                         {"arrivals/events", "moves/incoming/events"},
+                                                         {"arrivals/decision", "moves/incoming/decision"},
+                                                         {"departures/decision", "moves/outgoing/decision"}};
+  for (const auto& [former, current] : renamed) {
+    const FoundRoute by_former = find_route("POST", "/api/v1/" + former);
+    const FoundRoute by_current = find_route("POST", "/api/v1/" + current);
+    ASSERT_NE(by_current.route, nullptr) << current;
+    EXPECT_EQ(by_former.route, by_current.route) << former;
+    EXPECT_EQ(by_former.parameters, by_current.parameters) << former;
+    EXPECT_EQ(routes_page().find(by_former.pattern), std::string::npos) << former;
+  }
+}
+
 TEST(Routes, that_change_something_are_known_to_the_audit_log) {
   // Events and checkpoints are what programs live on. A move and a restore are noted once, not with each request.
   const std::set<std::string_view> others = {"/api/v1/pipelines/{id}/events",
                                              "/api/v1/pipelines/{id}/events-batch",
                                              "/api/v1/pipelines/{id}/checkpoint",
-                                             "/api/v1/arrivals/state",
-                                             "/api/v1/arrivals/decision",
-                                             "/api/v1/arrivals/events",
+                                             "/api/v1/moves/incoming/state",
+                                             "/api/v1/moves/incoming/decision",
+                                             "/api/v1/moves/incoming/events",
                                              "/api/v1/restores/{id}/content",
                                              "/api/v1/pipelines/{id}/plan",
-                                             "/api/v1/trials/run",
-                                             "/api/v1/trials/whynot",
-                                             "/api/v1/trials/compare",
-                                             "/api/v1/trials/test",
+                                             "/api/v1/sandbox/run",
+                                             "/api/v1/sandbox/whynot",
+                                             "/api/v1/sandbox/compare",
+                                             "/api/v1/sandbox/test",
                                              "/api/v1/playground/session",
                                              "/api/v1/playground/run",
                                              "/api/v1/playground/validate",
-                                             "/api/v1/departures/decision",
+                                             "/api/v1/moves/outgoing/decision",
                                              "/api/v1/cluster/pipeline-groups/{id}/inject",
                                              "/api/v1/cluster/pipeline-groups/{id}/inject-batch",
                                              "/api/v1/cluster/validate",

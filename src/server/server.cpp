@@ -148,7 +148,7 @@ std::optional<net::HttpAnswer> Server::check(const net::HttpRequest& request) {
   const FoundRoute& found = find(request);
   const std::string peer = client_of(request);
   std::optional<net::HttpAnswer> refused = refuse(request, found, peer);
-  if (refused) report_refusal(&request, peer, found.route == nullptr ? std::string_view() : found.route->path, *refused);
+  if (refused) report_refusal(&request, peer, found.pattern, *refused);
   return refused;
 }
 
@@ -163,7 +163,7 @@ void Server::refusing(const net::HttpRequest* request, std::string_view peer, ne
   answer.body = refusal_text(net::refusal_code(answer.status), why ? std::string_view(*why) : std::string_view(), {});
   if (request == nullptr) return report_refusal(nullptr, peer, {}, answer);
   const FoundRoute& found = find(*request);
-  report_refusal(request, client_of(*request), found.route == nullptr ? std::string_view() : found.route->path, answer);
+  report_refusal(request, client_of(*request), found.pattern, answer);
 }
 
 void Server::report_refusal(const net::HttpRequest* request, std::string_view peer, std::string_view route, net::HttpAnswer& answer) {
@@ -259,10 +259,10 @@ void Server::handle(std::uint64_t number, net::HttpRequest&& request) {
   call->peer = client_of(request);
   // The key may have been revoked since the headers came.
   if (std::optional<net::HttpAnswer> refused = turn_away(found, request, *call)) {
-    report_refusal(&request, call->peer, found.route->path, *refused);
+    report_refusal(&request, call->peer, found.pattern, *refused);
     return http_->answer(number, *refused);
   }
-  call->report = services_.reports.begin(&request, call->peer, found.route->path);
+  call->report = services_.reports.begin(&request, call->peer, found.pattern);
   call->request_id = call->report->id;
   call->headers = options_.settings.origins.headers(request.headers["Origin"]) + call->report->headers();
   if (!found.route->action.empty()) {

@@ -50,8 +50,8 @@ Result<void> remove_old_backups(ObjectStore& store, const BackupName& newest, co
     const bool is_unfinished = text.ends_with(journal::unfinished_suffix);
     const std::optional<BackupName> name = BackupName::parse(
         std::string_view(text).substr(0, text.size() - (is_unfinished ? journal::unfinished_suffix.size() : 0)));
-    if (!name || name->tenant != newest.tenant || (!is_unfinished && !invocation.has("keep"))) continue;
-    if (newest.time.ns - name->time.ns <= (is_unfinished ? ns_per_day : invocation.duration_ns("keep"))) continue;
+    if (!name || name->tenant != newest.tenant || (!is_unfinished && !invocation.has("retention"))) continue;
+    if (newest.time.ns - name->time.ns <= (is_unfinished ? ns_per_day : invocation.duration_ns("retention"))) continue;
     VARPULIS_CHECK(store.remove(text));
     session.out.write(fmt::format("Removed {}.\n", store.place_of(text)));
   }
@@ -140,7 +140,7 @@ Command backup_command() {
                duration_option("every",
                                "Keep running and create a backup at this interval. A failed backup is reported and "
                                "retried within a minute"),
-               duration_option("keep",
+               duration_option("retention",
                                "Retention period. After each backup, older backups of the same scope (tenant or whole "
                                "server) are deleted from the "
                                "destination"),

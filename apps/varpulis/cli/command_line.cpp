@@ -3,6 +3,7 @@
 #include <charconv>
 #include <cmath>
 
+#include "apps/varpulis/cli/former_spellings.h"
 #include "base/edit_distance.h"
 #include "base/split.h"
 
@@ -10,6 +11,11 @@ namespace varpulis::app {
 namespace {
 
 Error usage(std::string message) { return Error(ErrorCode::invalid_argument, std::move(message)); }
+
+std::string_view current_spelling(std::span<const FormerSpelling> spellings, std::string_view name) {
+  const auto found = std::ranges::find(spellings, name, &FormerSpelling::former);
+  return found == spellings.end() ? name : found->current;
+}
 
 const Option* find_long(const Command* command, std::string_view name) {
   const auto in = [&](const std::vector<Option>& options) -> const Option* {
@@ -126,7 +132,11 @@ class Parser {
       const auto near = nearest_name(word, known);
       return usage(fmt::format("unknown command '{}'{}", word, near ? fmt::format(", did you mean '{}'?", *near) : ""));
     }
-    result_.positionals.push_back(word);
+    const std::vector<Positional>& positionals = result_.command->positionals;
+    const std::string_view action = current_spelling(former_actions, word);
+    const bool is_action = result_.positionals.empty() && !positionals.empty() &&
+                           std::ranges::count(positionals.front().choices, action) > 0;
+    result_.positionals.emplace_back(is_action ? action : word);
     return {};
   }
 
@@ -134,6 +144,7 @@ class Parser {
     const std::size_t equals = argument.find('=');
     const std::string_view name = argument.substr(0, equals);
     const Option* option = find_long(result_.command, name);
+    if (option == nullptr) option = find_long(result_.command, current_spelling(former_options, name));
     if (option == nullptr) return usage(unknown_option(result_.command, name));
     if (equals != std::string_view::npos) {
       if (option->kind == ValueKind::none)
@@ -183,14 +194,22 @@ class Parser {
     return {};
   }
 
+  Result<void> read_variable(const Option& option, std::string_view variable) {
+    if (variable.empty() || result_.has(option.name)) return {};
+    std::optional<std::string> value = environment_(variable);
+    if (!value || value->empty()) return {};
+    VARPULIS_CHECK(check_value(option, *value, fmt::format("environment variable {}", variable)));
+    result_.set(option.name, std::move(*value));
+    return {};
+  }
+
   Result<void> read_environment() {
     const auto read = [&](const std::vector<Option>& options) -> Result<void> {
       for (const Option& option : options) {
-        if (option.environment.empty() || result_.has(option.name)) continue;
-        std::optional<std::string> value = environment_(option.environment);
-        if (!value || value->empty()) continue;
-        VARPULIS_CHECK(check_value(option, *value, fmt::format("environment variable {}", option.environment)));
-        result_.set(option.name, std::move(*value));
+        VARPULIS_CHECK(read_variable(option, option.environment));
+        for (const FormerSpelling& variable : former_variables) {
+          if (variable.current == option.environment) VARPULIS_CHECK(read_variable(option, variable.former));
+        }
       }
       return {};
     };

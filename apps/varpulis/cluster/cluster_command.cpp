@@ -1,4 +1,4 @@
-// `varpulis cluster status`, `drain`, `forget`, `move` and `rebalance`.
+// `varpulis cluster status`, `drain`, `remove-worker`, `move` and `rebalance`.
 #include "api_client/path.h"
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/cli/session.h"
@@ -186,7 +186,7 @@ Result<int> run_action(const Invocation& invocation, Session& session) {
   api_client::Client& server = *remote.server;
   if (words[0] == "status") return show_cluster(server, invocation.has("json"), session);
   if (words[0] == "drain") return drain_machine(server, words[1], session);
-  if (words[0] == "forget") return forget_machine(server, words[1], invocation.has("yes"), session);
+  if (words[0] == "remove-worker") return forget_machine(server, words[1], invocation.has("yes"), session);
   if (words[0] == "move") {
     VARPULIS_CHECK(ask_cluster(server, "POST", fmt::format("pipelines/-/{}/migrate", api_client::path_part(words[1])),
                                JsonObject().set("target_worker_id", words[2]).text()));
@@ -226,15 +226,16 @@ Result<int> run_cluster_command(const Invocation& invocation, Session& session) 
               "--{} is not valid for this action. Hint: omit the option, or use it with `varpulis cluster upgrade`",
               name));
   }
-  const std::string_view names = action == "move"                          ? " PIPELINE WORKER"
-                                 : action == "drain" || action == "forget" ? " WORKER"
-                                                                           : "";
+  const std::string_view names = action == "move"                                 ? " PIPELINE WORKER"
+                                 : action == "drain" || action == "remove-worker" ? " WORKER"
+                                                                                  : "";
   const bool has_json = action == "status" || action == "rebalance";
-  const std::string_view flags = has_json              ? " [--json]"
-                                 : action == "forget"  ? " [--yes]"
-                                 : action == "upgrade" ? " [--run COMMAND] [--timeout TIME]"
-                                                       : "";
-  const bool has_stray_option = (invocation.has("json") && !has_json) || (invocation.has("yes") && action != "forget");
+  const std::string_view flags = has_json                    ? " [--json]"
+                                 : action == "remove-worker" ? " [--yes]"
+                                 : action == "upgrade"       ? " [--run COMMAND] [--timeout TIME]"
+                                                             : "";
+  const bool has_stray_option =
+      (invocation.has("json") && !has_json) || (invocation.has("yes") && action != "remove-worker");
   if (has_stray_option || std::ssize(invocation.positionals) != 1 + std::ranges::count(names, ' '))
     return usage_error(session, fmt::format("invalid arguments. Usage: varpulis cluster {}{}{}", action, names, flags));
   return action == "upgrade" ? run_upgrade(invocation, session) : run_action(invocation, session);
@@ -267,7 +268,7 @@ Command cluster_command() {
                            .kind = ValueKind::choice,
                            .summary = "Action to perform",
                            .required = true,
-                           .choices = {"init", "join", "start", "token", "status", "drain", "forget", "move",
+                           .choices = {"init", "join", "start", "token", "status", "drain", "remove-worker", "move",
                                        "rebalance", "backup", "restore", "upgrade", "rotate"}},
                           {.name = "NAME",
                            .kind = ValueKind::text,

@@ -32,10 +32,10 @@ std::vector<Option> leadership_options() {
                   "or the host name")
           .or_variable("VARPULIS_ADVERTISE_ADDRESS"),
       duration_option(
-          "lease-time",
+          "lease-duration",
           "Duration of the leader lease. If the leader is unresponsive for this long, another coordinator takes over")
           .or_default("10s")
-          .or_variable("VARPULIS_LEASE_TIME"),
+          .or_variable("VARPULIS_LEASE_DURATION"),
       text_option("etcd", "URLS",
                   "Comma-separated endpoints of an external etcd (3.4 or later) for the shared metadata store. The "
                   "coordinator then runs no "
@@ -53,7 +53,7 @@ std::vector<Option> history_options() {
                          "copy from a peer")
               .or_default("32")
               .within(1, 512),
-          duration_option("history-wait",
+          duration_option("history-sync-timeout",
                           "Maximum time that a leader waits for a peer's copy of the alerts or audit log before it "
                           "continues without the missing entries")
               .or_default("10m")};

@@ -120,7 +120,7 @@ class CoordinatorRun {
         membership_->etcd(), threads_,
         node::MirrorOptions{.folder = folder_,
                             .kept_bytes = static_cast<std::uint64_t>(invocation_.integer("history-size")) << 20U,
-                            .patience = invocation_.duration_ns("history-wait"),
+                            .patience = invocation_.duration_ns("history-sync-timeout"),
                             .tell = context.tell});
     VARPULIS_CHECK(open_election());
     health_.emplace(context, storage, *membership_, nats_.get());
@@ -140,8 +140,8 @@ class CoordinatorRun {
       return misused(
           "--port 0 is not supported with multiple coordinators. Hint: set a fixed port that the "
           "other coordinators can connect to");
-    if (invocation_.duration_ns("lease-time") < ns_per_s)
-      return misused(fmt::format("--lease-duration must be at least 1s, got {}", invocation_.text("lease-time")));
+    if (invocation_.duration_ns("lease-duration") < ns_per_s)
+      return misused(fmt::format("--lease-duration must be at least 1s, got {}", invocation_.text("lease-duration")));
     if (std::error_code error; std::filesystem::exists(std::filesystem::path(folder_) / node::directory_file, error))
       return misused(
           fmt::format("{} is the --state-dir of a single coordinator or standalone server, whose metadata store is not "
@@ -315,7 +315,7 @@ Result<int> run_coordinator(const Invocation& invocation, Session& session) {
   const bool is_among_several = has_peers(invocation) || invocation.has("etcd");
   VARPULIS_CHECK(check_kubernetes_options(invocation, is_among_several));
   if (!is_among_several) {
-    for (const std::string_view name : {"lease-time", "history-size", "history-wait"}) {
+    for (const std::string_view name : {"lease-duration", "history-size", "history-sync-timeout"}) {
       if (invocation.gave(name))
         return fail(
             session,

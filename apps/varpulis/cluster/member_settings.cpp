@@ -46,9 +46,9 @@ Result<void> check_membership_options(const Invocation& invocation) {
     return misused(
         "--port 0 is not supported with multiple coordinators. Hint: set a fixed port that the other coordinators can "
         "connect to");
-  if (invocation.duration_ns("certificate-life") < certificate_life_min)
+  if (invocation.duration_ns("certificate-ttl") < certificate_life_min)
     return misused(fmt::format("--certificate-ttl must be at least 6s to leave time for renewal, got {}",
-                               invocation.text("certificate-life")));
+                               invocation.text("certificate-ttl")));
   if (invocation.duration_ns("etcd-compaction") <= 0)
     return misused(fmt::format("--etcd-compaction must be positive, got {}", invocation.text("etcd-compaction")));
   VARPULIS_TRY(const bool is_local, net::is_loopback(invocation.text("bind")));
@@ -121,7 +121,7 @@ Result<node::MemberSettings> member_settings_of(const Invocation& invocation) {
                                 .data_directory = invocation.text("raft-data-dir"),
                                 .trust_directory = invocation.text("member-dir"),
                                 .api_key = Secret(invocation.text("api-key")),
-                                .certificate_life = invocation.duration_ns("certificate-life"),
+                                .certificate_life = invocation.duration_ns("certificate-ttl"),
                                 .compaction_interval = invocation.duration_ns("etcd-compaction"),
                                 .peer_tls = peer_tls_of(invocation)};
   if (invocation.has("cluster-secret")) settings.secret = Secret(invocation.text("cluster-secret"));
@@ -168,10 +168,10 @@ std::vector<Option> membership_options() {
                   "Secret from which the etcd and nats-server certificates are derived. Default: the --api-key of the "
                   "first start")
           .or_variable("VARPULIS_CLUSTER_SECRET"),
-      duration_option("certificate-life",
+      duration_option("certificate-ttl",
                       "Lifetime of the etcd and nats-server certificates, which are renewed after a third of this time")
           .or_default("30d")
-          .or_variable("VARPULIS_CERTIFICATE_LIFE"),
+          .or_variable("VARPULIS_CERTIFICATE_TTL"),
       integer_option("engine-port", "N",
                      "First of four ports for this coordinator's etcd and nats-server. Default: free ports above "
                      "--port, starting at 9120 for "
@@ -242,7 +242,8 @@ Result<node::KubernetesAccess> kubernetes_access(const Invocation& invocation, c
 }
 
 std::int64_t lease_time_of(const Invocation& invocation) {
-  return invocation.has("ha") && !invocation.has("lease-time") ? 15 * ns_per_s : invocation.duration_ns("lease-time");
+  return invocation.has("ha") && !invocation.has("lease-duration") ? 15 * ns_per_s
+                                                                   : invocation.duration_ns("lease-duration");
 }
 
 }  // namespace varpulis::app

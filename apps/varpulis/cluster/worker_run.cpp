@@ -144,7 +144,7 @@ Result<void> WorkerRun::open_host(bool is_local) {
                             {{"pipeline_id", id}});
     if (cluster::Agent* const agent = started_agent_) agent->wake();
   };
-  if (invocation_.integer("alert-days") > 0) {
+  if (invocation_.integer("alert-retention-days") > 0) {
     compiler_->record_matches();
     options.alerts = &alerts_;
   }

@@ -79,7 +79,7 @@ Result<int> run(const Invocation& invocation, Session& session) {
   const std::uint64_t count = invocation.has("count") ? static_cast<std::uint64_t>(invocation.integer("count"))
                                                       : static_cast<std::uint64_t>(duration_ns * rate / ns_per_s);
   const workloads::EventFormat format = format_of(invocation.text("format"));
-  const bool paced = invocation.has("paced");
+  const bool paced = invocation.has("realtime");
   session.error.write(fmt::format("Generating {} events at {} per second ...\n", count, rate));
   session.error.flush();
 
@@ -176,7 +176,7 @@ Command gen_command() {
                        .default_value = "jsonl",
                        .summary = "Output format",
                        .choices = {"jsonl", "json", "evt"}},
-                      {.name = "paced", .summary = "Write events in real time, at the pace of their timestamps"}},
+                      {.name = "realtime", .summary = "Write events in real time, at the pace of their timestamps"}},
           .failure = "the --program file cannot be read",
           .run = &run};
 }

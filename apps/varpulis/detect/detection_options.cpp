@@ -21,7 +21,7 @@ Result<std::unique_ptr<codec::EventReader>> open_events(const RuleFiles& rules, 
     for (const detect::RuleFile& file : rules.files) use_declarations(input, *file.plan);
     input.bad_records = bad_records;
   }
-  if (inputs.size() > 1 && !invocation.gave("equal-times")) return codec::open_merged_reader(inputs);
+  if (inputs.size() > 1 && !invocation.gave("tie-order")) return codec::open_merged_reader(inputs);
   codec::OrderingOptions ordering{.temporary_directory = session.temporary_directory()};
   ordering.note = [&session](std::string_view note) { session.error.write(fmt::format("note: {}\n", note)); };
   return codec::open_ordered_reader(inputs, ordering);

@@ -100,7 +100,7 @@ std::vector<Option> input_options(std::string_view format_name) {
 }
 
 Option equal_times_option() {
-  return {.name = "equal-times",
+  return {.name = "tie-order",
           .kind = ValueKind::choice,
           .value_name = "ORDER",
           .default_value = "auto",
@@ -157,7 +157,7 @@ codec::ReaderOptions reader_options(const Invocation& invocation, const std::str
   if (decimal == "point") options.csv.decimal = codec::DecimalMark::point;
   if (invocation.has("header-line"))
     options.csv.header_line = static_cast<std::uint64_t>(invocation.integer("header-line"));
-  const std::string equal_times = invocation.text("equal-times");
+  const std::string equal_times = invocation.text("tie-order");
   if (equal_times == "keep") options.equal_times = codec::EqualTimes::keep;
   if (equal_times == "reverse") options.equal_times = codec::EqualTimes::reverse;
   options.encoding = invocation.text("encoding");

@@ -125,15 +125,16 @@ Result<std::string> path_of_move(const std::vector<data::Map>& moves, const std:
 
 Result<int> run_moves(const Invocation& invocation, Session& session) {
   const auto is_given = [&](const char* name) { return invocation.has(name); };
-  if (std::ranges::count_if(std::array{"take-back", "forget", "json"}, is_given) > 1)
+  if (std::ranges::count_if(std::array{"reclaim", "remove", "json"}, is_given) > 1)
     return usage_error(session, "only one of --reclaim, --remove and --json can be used at a time");
   VARPULIS_TRY(const Remote remote, open_remote(invocation, session));
   VARPULIS_TRY(const std::vector<data::Map> moves, list_all(*remote.server, "moves", 1000));
-  const bool takes_back = invocation.has("take-back");
-  if (!takes_back && !invocation.has("forget"))
+  const bool takes_back = invocation.has("reclaim");
+  if (!takes_back && !invocation.has("remove"))
     return print_result(session, invocation.has("json") ? json_lines_of(moves) : moves_table(moves));
-  const std::string wanted = invocation.text(takes_back ? "take-back" : "forget");
+  const std::string wanted = invocation.text(takes_back ? "reclaim" : "remove");
   VARPULIS_TRY(const std::string path, path_of_move(moves, wanted));
+  // Servers of every release understand the former path.
   VARPULIS_CHECK(takes_back ? remote.server->ask("POST", path + "/take-back") : remote.server->ask("DELETE", path));
   return print_result(session, takes_back ? fmt::format("Pipeline {} reclaimed.\n", wanted)
                                           : fmt::format("Move of {} ended.\n", wanted));
@@ -179,10 +180,10 @@ Command moves_command() {
           .summary = "List, cancel or finalize the pipeline moves of a server",
           .examples = {{"list the moves", "varpulis moves"},
                        {"stop forwarding once all clients use the target server", "varpulis moves --remove rules"}},
-          .options = with_remote_options({text_option("forget", "PIPELINE",
+          .options = with_remote_options({text_option("remove", "PIPELINE",
                                                       "Cancel the move of this pipeline, stop forwarding its events, "
                                                       "or discard an incoming move whose source server is lost"),
-                                          text_option("take-back", "PIPELINE",
+                                          text_option("reclaim", "PIPELINE",
                                                       "Resume this pipeline here from the copy retained by its move. "
                                                       "Use only if the target server is permanently down"),
                                           {.name = "json", .summary = "Print JSON Lines"}}),

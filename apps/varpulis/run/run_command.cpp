@@ -18,7 +18,7 @@ int run_program_of(const Invocation& invocation, Session& terminal) {
     if (invocation.has("watch") && invocation.has(other))
       return misused(fmt::format("--watch and --{} cannot be used together", other));
   }
-  if (invocation.gave("equal-times") && invocation.text("order") != "time")
+  if (invocation.gave("tie-order") && invocation.text("order") != "time")
     return misused("--tie-order requires --order time");
   if (const std::string_view wrong = title_misuse(invocation); !wrong.empty()) return misused(wrong);
   if (invocation.has("metrics")) {

@@ -32,14 +32,14 @@ std::vector<Option> engine_options() {
        .default_value = "10000000",
        .summary = "Maximum number of instructions per call of a user-defined function",
        .minimum = 1},
-      {.name = "matches-max",
+      {.name = "max-matches",
        .kind = ValueKind::integer,
        .default_value = "10000",
        .summary = "Maximum number of matches of a pattern that one event can emit. Above it, the last emitted match is "
                   "marked and the omitted "
                   "matches are counted",
        .minimum = 1},
-      {.name = "state-max",
+      {.name = "max-state-memory",
        .kind = ValueKind::integer,
        .value_name = "MB",
        .summary =
@@ -130,8 +130,8 @@ Option provenance_option() {
 }
 
 std::vector<Option> plain_engine_options() {
-  static constexpr std::string_view names[] = {"batch-size", "seed",    "fuel",        "matches-max",
-                                               "state-max",  "workers", "idle-timeout"};
+  static constexpr std::string_view names[] = {"batch-size",       "seed",    "fuel",        "max-matches",
+                                               "max-state-memory", "workers", "idle-timeout"};
   std::vector<Option> options = engine_options();
   std::erase_if(options, [](const Option& option) { return std::ranges::find(names, option.name) == std::end(names); });
   return options;
@@ -189,9 +189,10 @@ engine::EngineOptions engine_options_of(const Invocation& invocation) {
   options.idle_timeout = invocation.duration_ns("idle-timeout");
   options.workers = static_cast<std::size_t>(invocation.integer("workers"));
   if (!invocation.has("workers")) options.cores = std::thread::hardware_concurrency();
-  options.matches_max = static_cast<std::uint64_t>(invocation.integer("matches-max"));
-  if (invocation.has("state-max"))
-    options.memory_budget = options.state_max = static_cast<std::uint64_t>(invocation.integer("state-max")) * 1'000'000;
+  options.matches_max = static_cast<std::uint64_t>(invocation.integer("max-matches"));
+  if (invocation.has("max-state-memory"))
+    options.memory_budget = options.state_max =
+        static_cast<std::uint64_t>(invocation.integer("max-state-memory")) * 1'000'000;
   options.function_limits.fuel = static_cast<std::uint64_t>(invocation.integer("fuel"));
   return options;
 }

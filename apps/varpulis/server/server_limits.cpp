@@ -29,7 +29,7 @@ std::vector<Option> limit_options() {
             "Memory limit for the state of all pipelines of one tenant. Default: half of --max-memory"),
       limit("max-program-memory", "MB", "VARPULIS_MAX_PROGRAM_MEMORY", 1,
             "Memory limit for the state of one pipeline. Default: one sixth of --max-memory, at most 1024"),
-      limit("alert-days", "DAYS", "VARPULIS_ALERT_DAYS", 0,
+      limit("alert-retention-days", "DAYS", "VARPULIS_ALERT_RETENTION_DAYS", 0,
             "Retention period for alerts and their events; 0 disables alert storage, which speeds up patterns", 36'500)
           .or_default("30"),
       limit("max-alerts", "MB", "VARPULIS_MAX_ALERTS", 1,

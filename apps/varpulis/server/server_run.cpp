@@ -190,7 +190,7 @@ Result<void> ServerRun::open() {
   alerts_.emplace(
       *directory_, program_clock_,
       alerts::AlertStore::Options{.folder = folder,
-                                  .days = invocation_.integer("alert-days"),
+                                  .days = invocation_.integer("alert-retention-days"),
                                   .bytes_max = static_cast<std::uint64_t>(invocation_.integer("max-alerts")) << 20U,
                                   .history = history_.get()});
   if (alerts_->options().days > 0) compiler_->record_matches();

@@ -26,7 +26,7 @@ std::string misuse_of_chaos(const Invocation& invocation) {
            "events.jsonl`";
   if (std::ranges::count(files, "-") > 1)
     return "standard input (-) is specified more than once. Hint: use files for the other inputs";
-  const double share = invocation.real("share");
+  const double share = invocation.real("fraction");
   if (std::isnan(share) || share <= 0 || share > 1)
     return fmt::format("--fraction must be greater than 0 and at most 1, got {}. Hint: 0.1 affects one event in ten",
                        share);
@@ -37,9 +37,9 @@ std::string misuse_of_chaos(const Invocation& invocation) {
 }
 
 chaos::Options chaos_options_of(const Invocation& invocation) {
-  chaos::Options options{.share = invocation.real("share"),
+  chaos::Options options{.share = invocation.real("fraction"),
                          .seed = static_cast<std::uint64_t>(invocation.integer("seed")),
-                         .clock_field = invocation.text("clock-per")};
+                         .clock_field = invocation.text("clock-key")};
   const std::vector<std::string> asked = invocation.all("fault");
   for (std::size_t i = 0; i < chaos::fault_names.size(); ++i) {
     if (asked.empty() || std::ranges::find(asked, chaos::fault_names[i]) != asked.end())
@@ -138,7 +138,7 @@ std::vector<Option> own_options_of_chaos() {
        .repeated = true},
       duration_option(
           "delay", "Maximum event delay, and the clock skew. Default: three times the typical interval between events"),
-      {.name = "share",
+      {.name = "fraction",
        .kind = ValueKind::real,
        .value_name = "FRACTION",
        .default_value = "0.1",
@@ -148,7 +148,7 @@ std::vector<Option> own_options_of_chaos() {
                      "fewest that cover all events that "
                      "contributed to alerts")
           .within(1, chaos::rounds_option_max),
-      text_option("clock-per", "FIELD",
+      text_option("clock-key", "FIELD",
                   "Field whose value identifies the clock of an event. Default: one clock per event type"),
       integer_option("seed", "N",
                      "Random seed for selecting the affected events, and for uuid() and random() in the program")

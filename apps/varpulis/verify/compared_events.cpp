@@ -43,7 +43,7 @@ ComparedEvents::ComparedEvents(Invocation invocation, Session& session)
 Result<std::unique_ptr<ComparedEvents>> ComparedEvents::open(const std::vector<std::string>& paths,
                                                              const Invocation& invocation, Session& session) {
   auto events = std::make_unique<ComparedEvents>(invocation, session);
-  if (invocation.gave("equal-times") && invocation.text("order") != "time")
+  if (invocation.gave("tie-order") && invocation.text("order") != "time")
     return Error(ErrorCode::invalid_argument,
                  "--tie-order has no effect unless events are sorted. Hint: add --order time");
   for (const std::string& path : paths) {

@@ -151,7 +151,10 @@ OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
     if (std::ranges::count(plan.sources, source.type, &JoinSource::type) == 1) source.filter = nullptr;
   }
   plan.options.all_pairs = is_second(call, "pairs", "latest", "all", diagnostics);
-  plan.options.at_expiry = is_second(call, "unmatched", "at_once", "at_expiry", diagnostics);
+  const BoundArgument* unmatched = call.find("unmatched");
+  const bool has_former_spelling = unmatched != nullptr && unmatched->bare_name == "at_once";
+  plan.options.at_expiry =
+      !has_former_spelling && is_second(call, "unmatched", "immediately", "at_expiry", diagnostics);
   if (plan.options.at_expiry && plan.kind == JoinKind::inner) {
     diagnostics
         .error("E154", call.find("unmatched")->at,

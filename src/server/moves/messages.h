@@ -10,6 +10,7 @@
 
 namespace varpulis::server {
 
+/// Servers send the former paths, which every release understands.
 inline constexpr std::string_view ticket_header = "x-move-ticket", arrivals_path = "/api/v1/arrivals",
                                   decision_path = "/api/v1/departures/decision";
 

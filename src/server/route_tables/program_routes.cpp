@@ -205,7 +205,8 @@ constexpr Route program_table[] = {
      .handle = &with<running_program, replay_letters>,
      .action = "dlq_replay"},
     {.method = "POST",
-     .path = "/api/v1/pipelines/{id}/dlq/mend",
+     .path = "/api/v1/pipelines/{id}/dlq/resubmit",
+     .former_path = "/api/v1/pipelines/{id}/dlq/mend",
      .right = Right::deploy,
      .summary = "Resubmit one dead letter with an edited `record`. If the record is accepted, the entry is removed. "
                 "Otherwise the entry is "

@@ -7,7 +7,8 @@ namespace {
 
 constexpr Route trial_table[] = {
     {.method = "POST",
-     .path = "/api/v1/trials/run",
+     .path = "/api/v1/sandbox/run",
+     .former_path = "/api/v1/trials/run",
      .body_bytes_max = Route::large_body,
      .summary = "Run a program in a sandbox, as `varpulis simulate` does: from empty state, in event-time order, "
                 "without opening connectors. The "
@@ -24,7 +25,8 @@ constexpr Route trial_table[] = {
               "notes: [text], truncated: bool}",
      .handle = &run_tenant_trial},
     {.method = "POST",
-     .path = "/api/v1/trials/whynot",
+     .path = "/api/v1/sandbox/whynot",
+     .former_path = "/api/v1/trials/whynot",
      .body_bytes_max = Route::large_body,
      .summary = "Explain why the stream `rule` did not match the events, and which changes would produce a match. "
                 "`where`, `around` and `span` "
@@ -34,7 +36,8 @@ constexpr Route trial_table[] = {
      .gives = "{matched: bool, answer: WhyNot, text: text}",
      .handle = &run_tenant_trial},
     {.method = "POST",
-     .path = "/api/v1/trials/compare",
+     .path = "/api/v1/sandbox/compare",
+     .former_path = "/api/v1/trials/compare",
      .body_bytes_max = Route::large_body,
      .summary = "Compare `source` with `old_source` on the given events, as `varpulis compare --order time` does. The "
                 "response lists gained, lost "
@@ -45,7 +48,8 @@ constexpr Route trial_table[] = {
               "same_count: int, gained_count: int, lost_count: int, changed_count: int, notes: [text]}",
      .handle = &run_tenant_trial},
     {.method = "POST",
-     .path = "/api/v1/trials/test",
+     .path = "/api/v1/sandbox/test",
+     .former_path = "/api/v1/trials/test",
      .body_bytes_max = Route::large_body,
      .summary = "Run a scenario as `varpulis test` does. `source` replaces the `program` section, which can be "
                 "omitted. If the output differs, "
