@@ -35,6 +35,7 @@ PHRASES = {
 PATTERNS = {re.compile(phrase.replace(" ", r"(?: |\n *)"), re.IGNORECASE): term for phrase, term in PHRASES.items()}
 # Phrases that must stay as released, because users' scenario files quote them.
 RELEASED = "src/scenario/released_phrases.h"
+RELEASED_JSON_MEMBERS = {"were given up to make room"}  # `whynot --json`
 SOURCE_DIRECTORIES = ("src/", "apps/", "clients/", "console/src/", "editors/vscode/", "deploy/")
 CPP_TOKEN = re.compile(r"""
       //[^\n]* | /\*.*?\*/ | '(?:\\.|[^'\\\n])'
@@ -78,7 +79,7 @@ def findings_in(root: pathlib.Path, path: pathlib.Path) -> Iterator[tuple[int, s
     elif path.suffix in (".cpp", ".h", ".ts", ".json") and not is_test and path.as_posix().startswith(SOURCE_DIRECTORIES):
         source = (root / path).read_text()
         for offset, text in strings(source, path.suffix):
-            if " " in text:  # a single word is a name, and names stay as released
+            if " " in text and text not in RELEASED_JSON_MEMBERS:  # a single word is a name, and names stay as released
                 yield from ((links.line_of(source, offset) + line - 1, message) for line, message in findings(text))
 
 

@@ -51,7 +51,7 @@ var localText = (function () {
     var moments = [], margin = Math.min(day, 180 * step);
     for (var wall = Math.ceil((from + offsetAt(from) - margin) / step) * step; to + offsetAt(to) + margin >= wall; wall += step) {
       var found = momentsOf(wall);
-      // A day has one tick, also where its midnight is left out or comes twice.
+      // A day has one tick, also where its midnight is skipped or repeated.
       if (step >= day) found = [found.length ? found[0] : wall - offsetAt(wall - day)];
       moments = moments.concat(found);
     }

@@ -210,7 +210,7 @@ class Chaos {
     simulation_.set_stream_nearly_full(true);
     simulation_.site().stream.set_room(!is_quite_full);
     later([this] {
-      world_.trace("chaos", "the stream has room");
+      world_.trace("chaos", "the stream has free space");
       simulation_.site().stream.set_room(true);
       simulation_.set_stream_nearly_full(false);
     });

@@ -7,7 +7,7 @@ namespace {
 
 void count_placement(World& world, const tenancy::Command& command, const tenancy::Placement& before) {
   if (const auto* const end = std::get_if<tenancy::EndMove>(&command))
-    world.count(!end->has_moved ? "moves called off" : before.is_replicated ? "moves, replicated" : "moves, on disks");
+    world.count(!end->has_moved ? "moves aborted" : before.is_replicated ? "moves, replicated" : "moves, on disks");
   if (const auto* const place = std::get_if<tenancy::Place>(&command); place != nullptr && before.generation > 0)
     world.count(place->machine == before.machine ? "starts on the same machine" : "takeovers by another machine");
 }

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "apps/varpulis/cli/former_spellings.h"
 #include "apps/varpulis/cli/testing_session.h"
 
 namespace varpulis::app {
@@ -29,6 +30,33 @@ TEST(CommandLine, takes_every_spelling_of_a_value) {
     EXPECT_EQ(parsed->integer("rate"), 7);
     EXPECT_TRUE(parsed->has("rate"));
   }
+}
+
+TEST(CommandLine, accepts_former_spellings_of_options) {
+  for (const FormerSpelling& spelling : former_options) {
+    const auto command = std::ranges::find_if(
+        command_table(), [&](const Command& each) { return each.option(spelling.current) != nullptr; });
+    ASSERT_NE(command, command_table().end()) << spelling.current;
+    const Option& option = *command->option(spelling.current);
+    std::vector<std::string> arguments = {std::string(command->name), "--help", fmt::format("--{}", spelling.former)};
+    if (option.kind != ValueKind::none) arguments.emplace_back(option.choices.empty() ? "1" : option.choices.front());
+    ASSERT_EQ(error_of(arguments), "");
+    EXPECT_TRUE(parse(arguments)->has(spelling.current)) << spelling.former;
+  }
+  EXPECT_FALSE(parse({"gen", "--keep", "1d"}).ok());
+}
+
+TEST(CommandLine, accepts_the_former_spelling_of_an_action_only_as_the_action) {
+  EXPECT_EQ(parse({"cluster", "forget", "forget"})->positionals, (std::vector<std::string>{"remove-worker", "forget"}));
+  EXPECT_EQ(parse({"check", "forget"})->positionals, std::vector<std::string>{"forget"});
+}
+
+TEST(CommandLine, reads_a_former_variable_unless_the_current_one_is_set) {
+  std::map<std::string_view, std::optional<std::string>> variables = {{"VARPULIS_ALERT_DAYS", "3"}};
+  const Environment environment = [&](std::string_view name) { return variables[name]; };
+  EXPECT_EQ(parse({"server"}, environment)->integer("alert-retention-days"), 3);
+  variables["VARPULIS_ALERT_RETENTION_DAYS"] = "4";
+  EXPECT_EQ(parse({"server"}, environment)->integer("alert-retention-days"), 4);
 }
 
 TEST(CommandLine, takes_an_option_alone_or_with_a_value_behind_an_equals_sign) {
