@@ -16,7 +16,7 @@ test('administrator: tenants, keys and people', async ({ page, server, north, si
     );
   async function keepKey(): Promise<Caller> {
     const secret = await page.locator('[data-test=secret]').innerText();
-    await agree(page, 'it is shown this once', 'I have kept it');
+    await agree(page, 'It will not be shown again', 'I have saved the key');
     await expect(page.locator('body')).not.toContainText(secret);
     return new Caller(server, secret);
   }
@@ -24,7 +24,7 @@ test('administrator: tenants, keys and people', async ({ page, server, north, si
   await test.step('a new tenant, and limits that count', async () => {
     await signIn(server.key, '/tenants');
     await expect(row(page, 'north')).toContainText('2 of 1,000');
-    await expect(button(row(page, 'default'), /^(Suspend|Remove)$/)).toHaveCount(0);
+    await expect(button(row(page, 'default'), /^(Suspend|Delete)$/)).toHaveCount(0);
     await button(page, 'New tenant').click();
     await page.getByLabel('Name').fill(`kestrel ${markup}`);
     await page.getByLabel('Tier').fill('free');
@@ -32,11 +32,11 @@ test('administrator: tenants, keys and people', async ({ page, server, north, si
     const newcomer = await keepKey();
     await newcomer.deploy('kestrel rules', hot);
 
-    await button(row(page, 'north'), 'Limits').click();
+    await button(row(page, 'north'), 'Quotas').click();
     await page.getByLabel('Pipelines', { exact: true }).fill('2');
-    await page.getByLabel('Events in a month').fill('10');
+    await page.getByLabel('Events per month').fill('10');
     await check();
-    await agree(page, 'They count for north at once', 'Set the limits');
+    await agree(page, 'Quotas apply to north immediately', 'Save quotas');
     await expect(row(page, 'north')).toContainText('3 of 10');
     await expect(row(page, markup)).toContainText('1 of 2');
     await expect(north.deploy('third', hot)).rejects.toThrow('quota_exceeded');
@@ -45,43 +45,43 @@ test('administrator: tenants, keys and people', async ({ page, server, north, si
   });
 
   await test.step('a key is shown once, has its rights, and is revoked', async () => {
-    await row(page, 'north').getByRole('link', { name: 'Keys' }).click();
+    await row(page, 'north').getByRole('link', { name: 'API keys' }).click();
     await button(page, 'New key').click();
-    await page.getByLabel('Who or what it is for').fill('gate');
+    await page.getByLabel('Key name').fill('gate');
     await page.getByLabel('send events').check();
     await check();
     await picture('new-key');
-    await agree(page, 'has these rights in north', 'Make the key');
+    await agree(page, 'grants the selected scopes in north', 'Create key');
     await check();
     const gate = await keepKey();
-    await expect(row(page, 'gate')).toContainText('look, send events');
+    await expect(row(page, 'gate')).toContainText('read, send events');
     await gate.send(id, [reading(4, 'press', 23)]);
     await expect(gate.call('DELETE', `/api/v1/pipelines/${id}`)).rejects.toThrow('403');
     await button(row(page, 'gate'), 'Revoke').click();
-    await agree(page, 'is refused from now on', 'Revoke');
+    await agree(page, 'stops working immediately', 'Revoke');
     await expect(row(page, 'gate')).toContainText('revoked');
     await expect(gate.call('GET', '/api/v1/usage')).rejects.toThrow('401');
     await check();
   });
 
   await test.step('a person gets a role, and is shut out', async () => {
-    await goTo(page, 'People');
-    await button(page, 'New person').click();
-    await page.getByLabel('Name').fill('ada');
+    await goTo(page, 'Users');
+    await button(page, 'New user').click();
+    await page.getByLabel('Username').fill('ada');
     await page.getByLabel('Password').fill('short');
     await page.getByLabel('Tenant').selectOption({ label: 'north' });
     await button(page, 'Add').click();
-    await expect(page.getByRole('dialog').getByRole('alert').filter({ hasText: 'refuses' })).toContainText('password');
+    await expect(page.getByRole('dialog').getByRole('alert').filter({ hasText: 'rejected' })).toContainText('password');
     await page.getByLabel('Password').fill(password);
     await expect(page.getByRole('dialog')).not.toContainText(password);
-    await agree(page, 'A viewer may look', 'Add');
-    await button(row(page, 'ada'), 'Change').click();
+    await agree(page, 'Viewers have read-only access', 'Add');
+    await button(row(page, 'ada'), 'Update').click();
     await page.getByLabel('Role').selectOption('Operator');
-    await agree(page, 'An operator may send events', 'Change');
+    await agree(page, 'Operators can send events', 'Update');
     expect(await signsIn('ada')).toBe('operator');
-    await button(row(page, 'ada'), 'Shut out').click();
-    await agree(page, 'Ends all sessions of ada', 'Shut out');
-    await expect(button(row(page, 'ada'), 'Admit')).toBeVisible();
+    await button(row(page, 'ada'), 'Disable').click();
+    await agree(page, 'Ends all sessions of ada', 'Disable');
+    await expect(button(row(page, 'ada'), 'Enable')).toBeVisible();
     expect(await signsIn('ada')).toBe('refused');
     await check();
   });
@@ -93,35 +93,35 @@ test('administrator: tenants, keys and people', async ({ page, server, north, si
     await expect(page.getByRole('alert').filter({ hasText: 'tenant not found' })).toBeVisible();
     await expect(page.getByRole('link', { name: 'Tenants' })).toHaveCount(0);
     for (const [name, own] of [
-      ['People', 'ada'],
-      ['Keys', 'gate'],
-      ['Audit', 'Deploy a pipeline'],
+      ['Users', 'ada'],
+      ['API keys', 'gate'],
+      ['Audit log', 'Deploy pipeline'],
     ]) {
       await goTo(page, name);
       await expect(row(page, own).first()).toBeVisible();
       await expect(page.locator('body')).not.toContainText('kestrel');
     }
     await page.goto('/console/tenants');
-    await expect(page.getByRole('heading', { level: 1 })).toHaveText('This page is not for your role');
+    await expect(page.getByRole('heading', { level: 1 })).toHaveText('Access denied');
   });
 
   await test.step('a tenant is suspended, and removed', async () => {
     await page.emulateMedia({ colorScheme: 'dark' });
     await signIn(server.key, '/tenants');
     await button(row(page, 'north'), 'Suspend').click();
-    await agree(page, 'Ends 2 pipelines of north at once', 'Suspend');
+    await agree(page, 'Stops 2 pipelines of north immediately', 'Suspend');
     await expect(north.call('GET', '/api/v1/usage')).rejects.toThrow('401');
     await button(row(page, 'north'), 'Activate').click();
-    await agree(page, 'count again', 'Activate');
+    await agree(page, 'restores access', 'Activate');
     expect((await north.call('GET', '/api/v1/pipelines')).total).toBe(2);
-    await button(row(page, 'north'), 'Remove').click();
+    await button(row(page, 'north'), 'Delete').click();
     await page.getByRole('dialog').waitFor();
     await page.keyboard.press('Escape');
-    await button(row(page, 'north'), 'Remove').click();
-    await agree(page, 'Ends 2 pipelines of north; their state is removed', 'Remove');
+    await button(row(page, 'north'), 'Delete').click();
+    await agree(page, 'Stops 2 pipelines of north and deletes their state', 'Delete');
     await expect(row(page, 'north')).toBeHidden();
-    await goTo(page, 'Audit');
-    await expect(row(page, 'Remove a tenant')).toHaveCount(1);
+    await goTo(page, 'Audit log');
+    await expect(row(page, 'Delete tenant')).toHaveCount(1);
     await check();
     await picture('audit');
   });

@@ -47,7 +47,7 @@ test('the analyst: from a search to the reasons', async ({ page, north, south, s
     await signIn(north.key, '/alerts');
     await expect(alerts.first()).toContainText('customer: bob');
     await expect(alerts.nth(2)).toContainText(`${markup} tripped`);
-    await expect(page.locator('[data-test=kept]')).toContainText(/kept for \d+ days and up to/);
+    await expect(page.locator('[data-test=kept]')).toContainText(/retained for \d+ days, up to/);
     await expect(page.locator('body')).not.toContainText('southern');
     await check();
     await picture('alerts');
@@ -67,7 +67,7 @@ test('the analyst: from a search to the reasons', async ({ page, north, south, s
     await page.goBack();
     await expect(oldest).toBeInViewport();
     await north.send(ovens, [reading(3000, 'kiln', 150)]);
-    await page.getByRole('button', { name: 'Show newer ones' }).click();
+    await page.getByRole('button', { name: 'Show new alerts' }).click();
     await expect(alerts.first()).toContainText('kiln is at 150 °C');
   });
 
@@ -75,7 +75,7 @@ test('the analyst: from a search to the reasons', async ({ page, north, south, s
     await search({ Value: 'machine=oven-77' });
     await expect(alerts).toHaveText([/oven-77 is at 108 °C/]);
     await search({ Value: 'southern' });
-    await expect(page.getByText('No stored alert fits')).toBeVisible();
+    await expect(page.getByText('No alerts match the filters')).toBeVisible();
     await search({ Key: markup });
     await expect(alerts).toHaveCount(1);
     await alerts.click();
@@ -89,7 +89,7 @@ test('the analyst: from a search to the reasons', async ({ page, north, south, s
   });
 
   await test.step('the command of the panel finds the same', async () => {
-    await page.getByRole('button', { name: 'Show as a command' }).click();
+    await page.getByRole('button', { name: 'Show as command' }).click();
     const command = await page.locator('[data-test=command]').innerText();
     expect(command).not.toContain(north.key);
     const env = { PATH: process.env.PATH, VARPULIS_API_KEY: north.key };
@@ -102,9 +102,9 @@ test('the analyst: from a search to the reasons', async ({ page, north, south, s
     await page.getByRole('search').getByLabel('Pipeline').selectOption('shop');
     await expect(alerts).toHaveCount(1);
     await alerts.click();
-    await expect(page.locator('[data-test=step]')).toHaveText([/Order.*bob/s, /NOT Payment.*None came for 30\ss/s]);
+    await expect(page.locator('[data-test=step]')).toHaveText([/Order.*bob/s, /NOT Payment.*Did not occur for 30\ss/s]);
     await expect(page.locator('[data-test=absence]')).toBeVisible();
-    await expect(page.locator('[data-test=told]')).toContainText('no connector');
+    await expect(page.locator('[data-test=told]')).toContainText('Not routed to any connector');
     await picture('alert-absence');
   });
 
@@ -126,10 +126,10 @@ test('the analyst: from a search to the reasons', async ({ page, north, south, s
       until: '2026-03-02T09:01:06Z',
     });
     await page.getByRole('link', { name: 'Why not…' }).click();
-    await expect(page.getByRole('region', { name: 'Answer' }).getByRole('status')).toHaveText('Unpaid did match.');
+    await expect(page.getByRole('region', { name: 'Analysis' }).getByRole('status')).toHaveText('Unpaid matched.');
     await page.goBack();
     await page.getByRole('link', { name: 'Replay from here' }).click();
-    await expect(page.getByRole('region', { name: 'Then: Version 1' })).toContainText('5 events: 1 result');
+    await expect(page.getByRole('region', { name: 'Baseline: Version 1' })).toContainText('5 events: 1 result');
   });
 
   await test.step('patterns that look back, give up, come in any order or are very long', async () => {
@@ -155,12 +155,12 @@ test('the analyst: from a search to the reasons', async ({ page, north, south, s
       /NOT Noise.*before the first event/s,
       /Knock/,
       /Enter/,
-      /NOT Leave.*None came for 4\ss/s,
+      /NOT Leave.*Did not occur for 4\ss/s,
     ]);
     await picture('alert-look-back');
     await open('Unanswered');
-    await expect(page.getByRole('heading', { name: 'The match that ran out of time' })).toBeVisible();
-    await expect(steps).toHaveText([/Ask/, /Reply.*no event when the time was over/s]);
+    await expect(page.getByRole('heading', { name: 'Timed-out match' })).toBeVisible();
+    await expect(steps).toHaveText([/Ask/, /Reply.*no event before the timeout/s]);
     await open('Both');
     await expect(page.locator('[data-test=mark]')).toHaveText(['2', '1']);
     await page.locator('[data-test=mark]').first().click();

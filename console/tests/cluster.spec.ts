@@ -50,23 +50,23 @@ amongPeers('cluster: coordinators and moves', async ({ page, server, peers, sign
 
   await signIn(server.key, '/cluster');
   const coordinator = (name: string) => panel(page, 'Coordinators').getByRole('row').filter({ hasText: name });
-  await expect(coordinator('alder')).toContainText('leads');
-  await expect(coordinator('birch')).toContainText('stands by');
-  const moves = panel(page, 'Moves');
+  await expect(coordinator('alder')).toContainText('leader');
+  await expect(coordinator('birch')).toContainText('follower');
+  const moves = panel(page, 'Migrations');
   await expect(moves).toContainText('0 of 0');
 
   await button(panel(page, 'w1'), 'Move').click();
-  await agree(page, 'with its state while it runs', 'Move');
-  await patient(moves.getByRole('row').nth(1)).toContainText(/w1\s*w2\s*asked for\s*done/);
+  await agree(page, /Live-migrates .* and its state/, 'Move');
+  await patient(moves.getByRole('row').nth(1)).toContainText(/w1\s*w2\s*manual\s*completed/);
   await button(page, 'Rebalance').click();
-  await agree(page, 'until they are loaded alike', 'Rebalance');
-  await patient(moves.getByRole('row').nth(1)).toContainText(/w2\s*w1\s*rebalancing\s*done/);
+  await agree(page, 'until the load per core is balanced', 'Rebalance');
+  await patient(moves.getByRole('row').nth(1)).toContainText(/w2\s*w1\s*rebalancing\s*completed/);
 
   await endSecond();
   await patient.poll(fine).toBe(1);
-  await button(page, 'Ask again').click();
-  await expect(coordinator('birch')).toContainText('does not answer');
-  await expect(panel(page, 'Coordinators')).toContainText('Without trouble: 1 of');
+  await button(page, 'Refresh').click();
+  await expect(coordinator('birch')).toContainText('unreachable');
+  await expect(panel(page, 'Coordinators')).toContainText('Healthy: 1 of');
   await check();
   await picture('coordinators');
 });

@@ -19,28 +19,28 @@ test.describe('a server with keys', () => {
     picture,
   }) => {
     const heading = page.getByRole('heading', { level: 1 });
-    const navigation = page.getByRole('navigation', { name: 'Pages' });
+    const navigation = page.getByRole('navigation', { name: 'Main menu' });
     const password = 'correct horse battery';
     const vera = await north.call('POST', '/auth/users', { username: 'vera', password, role: 'viewer' });
 
     await test.step('wrong keys and passwords are told apart', async () => {
       await page.goto('/console/alerts?key=press');
-      await expect(page.getByRole('link', { name: 'With GitHub' })).toBeVisible();
-      await expect(page.getByRole('link', { name: /company/ })).toBeHidden();
+      await expect(page.getByRole('link', { name: 'Sign in with GitHub' })).toBeVisible();
+      await expect(page.getByRole('link', { name: /SSO/ })).toBeHidden();
       await picture('sign-in');
       for (const [key, answer] of [
-        ['two words', 'no blanks'],
-        ['vpl_unknown', 'does not know this key'],
-        [await north.newKey('inject'), 'may not read'],
+        ['two words', 'without spaces'],
+        ['vpl_unknown', 'Invalid API key'],
+        [await north.newKey('inject'), 'no read access'],
       ]) {
-        await page.getByLabel('Key', { exact: true }).fill(key);
+        await page.getByLabel('API key', { exact: true }).fill(key);
         await page.getByRole('button', { name: 'Use this key' }).click();
         await expect(page.getByText(answer)).toBeVisible();
       }
-      await page.getByLabel('Name', { exact: true }).fill('vera');
+      await page.getByLabel('Username', { exact: true }).fill('vera');
       await page.getByLabel('Password', { exact: true }).fill('wrong');
       await page.keyboard.press('Enter');
-      await expect(page.getByText('The name or the password is wrong.')).toBeVisible();
+      await expect(page.getByText('Incorrect username or password.')).toBeVisible();
       expect(github.requests).toBe(0);
       await check();
     });
@@ -50,27 +50,27 @@ test.describe('a server with keys', () => {
       await page.keyboard.press('Enter');
       await expect(page.getByLabel('Key', { exact: true })).toHaveValue('press');
       await expect(navigation.getByRole('link', { name: 'Alerts' })).toHaveAttribute('aria-current', 'page');
-      await expect(navigation).not.toContainText('Administer');
+      await expect(navigation).not.toContainText('Administration');
       await page.goto('/console/tenants');
-      await expect(heading).toHaveText('This page is not for your role');
+      await expect(heading).toHaveText('Access denied');
     });
 
     await test.step('old bookmarks lead on, and unknown addresses say so', async () => {
       await page.goto('/console/monitoring');
       await expect(heading).toHaveText('Alerts');
       await page.goto('/console/nowhere');
-      await expect(heading).toHaveText('No such page');
+      await expect(heading).toHaveText('Page not found');
       await check();
     });
 
     await test.step('on a telephone the navigation opens by its button', async () => {
       await page.setViewportSize({ width: 360, height: 740 });
-      await page.getByRole('button', { name: 'Pages' }).click();
+      await page.getByRole('button', { name: 'Main menu' }).click();
       await check();
-      await navigation.getByRole('link', { name: 'On shift' }).click();
+      await navigation.getByRole('link', { name: 'Overview' }).click();
       await expect(heading).toHaveText('No pipeline is deployed yet');
       await expect(navigation).not.toBeInViewport();
-      await expect(page.getByRole('link', { name: 'Write a rule' })).toBeHidden();
+      await expect(page.getByRole('link', { name: 'Create rule' })).toBeHidden();
     });
 
     await test.step('an open page ends with the account', async () => {
@@ -81,8 +81,8 @@ test.describe('a server with keys', () => {
     await test.step('the key of the server is known as that, until it is forgotten', async () => {
       await signIn(server.key);
       await page.getByRole('button', { name: 'Account and settings' }).click();
-      await expect(page.getByText('Looks after the whole server')).toBeVisible();
-      await page.getByRole('button', { name: 'Forget the key' }).click();
+      await expect(page.getByText('Server administrator')).toBeVisible();
+      await page.getByRole('button', { name: 'Sign out and clear key' }).click();
       await expect(heading).toHaveText('Sign in');
       expect(await page.evaluate(() => sessionStorage.length)).toBe(0);
     });

@@ -31,8 +31,8 @@ test('on shift: from the first look to the events of an alert', async ({
   const presses = await north.deploy('presses', overheating(pager.url));
 
   await test.step('pipelines and alerts appear by themselves', async () => {
-    await expect(sentence).toHaveText('All 2 pipelines keep up');
-    await expect(page.getByText('None so far.')).toBeVisible();
+    await expect(sentence).toHaveText('All 2 pipelines are healthy');
+    await expect(page.getByText('No alerts yet.')).toBeVisible();
     await north.send(ovens, [reading(0, markup, 95)]);
     await expect(alerts).toHaveCount(1);
     await expect(alerts).toContainText(`${markup} is at 95 °C`);
@@ -52,11 +52,11 @@ test('on shift: from the first look to the events of an alert', async ({
     );
     await expect(alerts.first()).toContainText('oven-4 is at 130 °C');
     await expect(alerts).toHaveCount(10);
-    await page.getByRole('button', { name: 'Hold the list still' }).click();
+    await page.getByRole('button', { name: 'Pause live updates' }).click();
     await north.send(ovens, [reading(50, 'kiln', 140)]);
-    await expect(page.getByText('newer ones wait')).toBeVisible();
+    await expect(page.getByText('new alerts available')).toBeVisible();
     await expect(alerts.first()).toContainText('oven-4');
-    await page.getByRole('button', { name: 'Hold the list still' }).click();
+    await page.getByRole('button', { name: 'Pause live updates' }).click();
     await expect(alerts.first()).toContainText('kiln is at 140 °C');
     await expect(alerts.nth(1)).toContainText('oven-4 is at 130 °C');
   });
@@ -64,9 +64,9 @@ test('on shift: from the first look to the events of an alert', async ({
   await test.step('the sentence names the cause, and the pipeline in trouble stands first', async () => {
     pager.status = 503;
     await north.send(presses, trip(60, 'press-2'));
-    await expect(sentence).toHaveText(/^1 pipeline late: sink Pager .*; 1 keeps up$/);
-    await expect(page).toHaveTitle(/^1 pipeline late/);
-    await expect(page.locator('[data-test=pipeline]').first()).toContainText(/presses\s*late/);
+    await expect(sentence).toHaveText(/^1 pipeline lagging: sink Pager .*; 1 healthy$/);
+    await expect(page).toHaveTitle(/^1 pipeline lagging/);
+    await expect(page.locator('[data-test=pipeline]').first()).toContainText(/presses\s*lagging/);
     await expect(alerts.first()).toContainText('press-2 tripped after 3 hot readings');
     await picture('shift');
     await page.getByRole('button', { name: 'Details of presses' }).click();
@@ -79,19 +79,19 @@ test('on shift: from the first look to the events of an alert', async ({
 
   await test.step('in German and in the dark; the cause stays in the words of the server', async () => {
     await page.getByRole('button', { name: 'Account and settings' }).click();
-    await page.getByLabel('Colours').selectOption('dark');
+    await page.getByLabel('Theme').selectOption('dark');
     await page.getByLabel('Language').selectOption('de');
-    await expect(sentence).toHaveText('1 Pipeline verspätet: presses; 1 Pipeline hält Schritt');
+    await expect(sentence).toHaveText('1 Pipeline verzögert: presses; 1 Pipeline fehlerfrei');
     await expect(page.locator('html')).toHaveAttribute('lang', 'de');
     await expect(page.locator('[data-test=pipeline] .status [lang=en]')).toContainText('Pager');
     await check();
     await page.reload();
     await expect(page.getByRole('table', { name: 'Ausgang' })).toContainText('Pager');
     await expect(page.locator('.v-application')).toHaveClass(/v-theme--dark/);
-    await page.getByRole('button', { name: 'Einzelheiten zu presses' }).click();
+    await page.getByRole('button', { name: 'Details zu presses' }).click();
     await picture('shift-dark-german');
     await page.getByRole('button', { name: 'Konto und Einstellungen' }).click();
-    await page.getByLabel('Farben').selectOption('light');
+    await page.getByLabel('Design').selectOption('light');
     await page.getByLabel('Sprache').selectOption('en');
     await page.keyboard.press('Escape');
   });
@@ -102,7 +102,7 @@ test('on shift: from the first look to the events of an alert', async ({
     await expect(sentence).toHaveText('press-2 tripped after 3 hot readings');
     await expect(page.locator('[data-test=step] h3')).toHaveText(['Started', 'Reading', 'NOT Cooled', 'Tripped']);
     await expect(page.locator('[data-test=step]').nth(1)).toContainText('where celsius > 90');
-    await expect(page.locator('[data-test=step]').nth(2)).toContainText('None came for 1 min 50 s');
+    await expect(page.locator('[data-test=step]').nth(2)).toContainText('Did not occur for 1 min 50 s');
     await expect(page.locator('[data-test=mark]')).toHaveText(['1', '2', '3', '4', '5']);
     await expect(page.locator('[data-test=limit]')).toHaveText('deadline after 10 min');
     await expect(page.locator('[data-test=event]').nth(2)).toContainText(/10:04:20\.000 CET.*celsius\s*97\.5/s);
@@ -119,20 +119,20 @@ test('on shift: from the first look to the events of an alert', async ({
     const path = (await page.evaluate(() => navigator.clipboard.readText())).replace(`${server.url}/console`, '');
     await signIn(south.key, path);
 
-    await expect(page.getByText('There is no such alert')).toBeVisible();
+    await expect(page.getByText('Alert not found')).toBeVisible();
     await signIn(await north.newKey('read'), path);
     await expect(sentence).toHaveText('press-2 tripped after 3 hot readings');
   });
 
   await test.step('the page says when the server is away, and goes on when it is back', async () => {
-    await page.getByRole('link', { name: 'On shift' }).click();
+    await page.getByRole('link', { name: 'Overview' }).click();
     await expect(alerts).toHaveCount(10);
     await server.stop();
-    await expect(page.getByText(/cannot be reached\. What stands here is of/)).toBeVisible();
+    await expect(page.getByText(/cannot be reached\. Showing data as of/)).toBeVisible();
     await server.start();
     await north.send(ovens, [reading(900, 'dryer', 92)]);
     await expect(alerts.first()).toContainText('dryer is at 92 °C');
-    await expect(page.getByText(/What stands here is of/)).toBeHidden();
+    await expect(page.getByText(/Showing data as of/)).toBeHidden();
   });
   pager.close();
 });

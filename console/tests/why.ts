@@ -30,15 +30,15 @@ export async function whyNotAndReplay({ page, north, south, check, picture }: Se
   await north.send(valves, [...trial(0, 'valve-1', 1.2), ...trial(100, markup, 2.1), ...trial(200, 'valve-3', 5)]);
   const theirs = await south.deploy('southern-valves', leak);
   await south.send(theirs, trial(0, 'southern-valve', 1));
-  const answer = page.getByRole('region', { name: 'Answer' });
+  const answer = page.getByRole('region', { name: 'Analysis' });
 
   await test.step('why not: what held, what failed, and what would have matched', async () => {
     await page.getByRole('navigation').getByRole('link', { name: 'Why not?' }).click();
     await expect(page.getByRole('heading', { level: 1 })).toHaveText('Why not?');
     await page.getByRole('combobox', { name: 'Pipeline' }).selectOption('valves');
     await expect(page.getByRole('combobox', { name: 'Rule' })).toHaveValue('Leak');
-    await page.getByLabel('Events where').fill(`machine == "${markup}"`);
-    await page.getByRole('button', { name: 'Ask' }).click();
+    await page.getByLabel('Event filter').fill(`machine == "${markup}"`);
+    await page.getByRole('button', { name: 'Analyze' }).click();
     await expect(answer.getByRole('status')).toHaveText('Leak did not match.');
     await page.reload();
     await expect(page.locator('[data-test=held]')).toHaveText(/Opened as o/);
@@ -52,17 +52,17 @@ export async function whyNotAndReplay({ page, north, south, check, picture }: Se
   });
 
   await test.step('a wrong condition is told, and a match is no riddle', async () => {
-    await page.getByLabel('Events where').fill('machine ==');
+    await page.getByLabel('Event filter').fill('machine ==');
     await page.keyboard.press('Enter');
-    await expect(answer.getByRole('alert')).toContainText('the condition');
+    await expect(answer.getByRole('alert')).toContainText('invalid condition');
     await page.goto(`/console/why?pipeline=${valves}&rule=Leak&around=${at(20)}&span=1m`);
-    await expect(answer.getByRole('status')).toHaveText('Leak did match.');
+    await expect(answer.getByRole('status')).toHaveText('Leak matched.');
   });
 
   await test.step('replay: the program as it was, beside the draft', async () => {
     await north.call('POST', `/api/v1/pipelines/${valves}/reload`, { source: leak.replace('2.0', '1.0') });
     await page.goto(`/console/replay?pipeline=${valves}&version=1`);
-    await expect(page.getByRole('region', { name: 'Then: Version 1' })).toContainText('6 events: 1 result');
+    await expect(page.getByRole('region', { name: 'Baseline: Version 1' })).toContainText('6 events: 1 result');
     await expect(page.getByRole('region', { name: 'In the editor: Version 2' })).toContainText('0 results');
     await expect(page.locator('[data-test=lost]')).toContainText('valve-1');
     await page.getByRole('link', { name: 'Editor' }).click();
@@ -71,9 +71,9 @@ export async function whyNotAndReplay({ page, north, south, check, picture }: Se
     await page.goBack();
     await expect(page.getByRole('region', { name: 'In the editor: Your draft' })).toContainText('1 result');
     await expect(page.locator('[data-test=gained]')).toContainText(markup);
-    await expect(page.getByText('1 gained, 1 lost, 0 changed, 0 the same')).toBeVisible();
-    await expect(page.getByText('A replay begins with an empty state')).toBeVisible();
-    await expect(page.locator('[data-test=recording]')).toContainText('all that the server keeps');
+    await expect(page.getByText('1 gained, 1 lost, 0 changed, 0 unchanged')).toBeVisible();
+    await expect(page.getByText('A replay starts with empty state')).toBeVisible();
+    await expect(page.locator('[data-test=recording]')).toContainText('all retained events');
     await check();
     await picture('replay');
   });

@@ -12,7 +12,7 @@ for (const [path, { version, license, dev, devOptional, optional }] of Object.en
   const folder = new URL(`${path}/`, root);
   const name = path.slice(path.lastIndexOf('node_modules/') + 'node_modules/'.length);
   const notices = readdirSync(folder).filter((file) => isNotice.test(file));
-  if (notices.length === 0 && !license) throw new Error(`${name} names no licence: the console cannot contain it`);
+  if (notices.length === 0 && !license) throw new Error(`${name} declares no license and cannot be bundled`);
   text += `\n======== Contained in the console: ${name} ${version} (${license})\n\n`;
   for (const file of notices.sort()) text += `${readFileSync(new URL(file, folder), 'utf8')}\n`;
 }

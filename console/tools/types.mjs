@@ -12,7 +12,7 @@ function askBinary() {
   try {
     return execFileSync(binary, ['manual', '--format', 'openapi'], { encoding: 'utf8', maxBuffer: 64 << 20 });
   } catch (cause) {
-    throw new Error(`${binary} does not print its routes: build it, or name another in VARPULIS`, { cause });
+    throw new Error(`cannot get the OpenAPI document from ${binary}. Hint: build it, or set VARPULIS`, { cause });
   }
 }
 

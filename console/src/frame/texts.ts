@@ -46,7 +46,7 @@ export const hasText = (key: string): boolean => texts.has(`${preferences.langua
 export function t(key: string, values: Record<string, string | number | null | undefined> = {}): string {
   let text = texts.get(`${preferences.language}.${key}`);
   if (text === undefined) {
-    console.error(`no text for ${key}`);
+    console.error(`missing translation for ${key}`);
     return key;
   }
   if (typeof values.count === 'number') text = text.split(' | ').at(values.count === 1 ? 0 : -1)!;

@@ -55,7 +55,7 @@ async function sendAgain(): Promise<void> {
   const to = isForConnector ? undefined : 'input';
   const { path, query } = parts.value;
   const sending: ApiRequest<{ replayed: number; errors?: { error: string }[] }> = isMended.value
-    ? request('post', '/api/v1/pipelines/{id}/dlq/mend', { path, body: { ...query, record: record.value, to } })
+    ? request('post', '/api/v1/pipelines/{id}/dlq/resubmit', { path, body: { ...query, record: record.value, to } })
     : request('post', '/api/v1/pipelines/{id}/dlq/replay', { path, query: { ...query, to } });
   const kind = isMended.value ? 'mend' : 'send';
   const done = await confirmAndSend(sending, {

@@ -13,7 +13,7 @@ import type { Sample } from './sample';
 import { useTrial, withoutBulk } from './trial';
 
 const props = defineProps<{ source: string; sample?: Sample }>();
-const run = useTrial(() => request('post', '/api/v1/trials/run', { body: { source: props.source, ...props.sample } }));
+const run = useTrial(() => request('post', '/api/v1/sandbox/run', { body: { source: props.source, ...props.sample } }));
 const outputs = computed(() => (run.data ? outputsOf(run.data) : []));
 </script>
 

@@ -13,7 +13,7 @@ const scenario = defineModel<string>({ required: true });
 defineEmits<{ remove: [] }>();
 
 const test = useTrial(() =>
-  request('post', '/api/v1/trials/test', { body: { source: props.source, scenario: scenario.value } }),
+  request('post', '/api/v1/sandbox/test', { body: { source: props.source, scenario: scenario.value } }),
 );
 const verdict = computed(() => (test.loading ? 'running' : test.data?.passed ? 'passed' : 'failed'));
 const tones = { running: 'secondary', passed: 'success', failed: 'error' } as const;

@@ -44,7 +44,7 @@ async function remove(index: number): Promise<void> {
 }
 
 const requestOf = (scenario: string) =>
-  request('post', '/api/v1/trials/test', { body: { source: props.source, scenario } });
+  request('post', '/api/v1/sandbox/test', { body: { source: props.source, scenario } });
 </script>
 
 <template>

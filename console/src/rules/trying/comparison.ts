@@ -5,10 +5,10 @@ import { formatNumber } from '@/frame/numbers';
 import { t } from '@/frame/texts';
 import type { Sample } from './sample';
 
-export type Comparison = Answer<'post', '/api/v1/trials/compare'>;
+export type Comparison = Answer<'post', '/api/v1/sandbox/compare'>;
 
 export const comparisonOf = (earlier: string, source: string, sample: Sample, limit?: number) =>
-  request('post', '/api/v1/trials/compare', { body: { old_source: earlier, source, ...sample, limit } });
+  request('post', '/api/v1/sandbox/compare', { body: { old_source: earlier, source, ...sample, limit } });
 
 export const comparisonInWords = (compared: Comparison): string =>
   t('rules.comparison.sums', {

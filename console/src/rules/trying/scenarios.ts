@@ -13,7 +13,7 @@ export async function scenarioOf(title: string, source: string, sample: Sample):
   const input = linesOf(sample.events).slice(0, inputLinesMax).join('\n');
   // Alerts are compared only where one is expected, and a scenario is rewritten only where it fails.
   const scenario = `# ${title}\n--- input${options.join('')}\n${input}\n--- expect\nalert ?\n`;
-  const { rewritten, explanation } = await api.post('/api/v1/trials/test', { body: { source, scenario } });
+  const { rewritten, explanation } = await api.post('/api/v1/sandbox/test', { body: { source, scenario } });
   if (!rewritten) throw new Error(explanation);
   return rewritten;
 }

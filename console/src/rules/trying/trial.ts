@@ -6,7 +6,7 @@ import type { Answer } from '@/api/types';
 import { t } from '@/frame/texts';
 import { linesOf } from './sample';
 
-export type Run = Answer<'post', '/api/v1/trials/run'>;
+export type Run = Answer<'post', '/api/v1/sandbox/run'>;
 
 const pauseMs = 350;
 

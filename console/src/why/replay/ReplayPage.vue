@@ -45,7 +45,7 @@ const useReplay = (program: () => Program | undefined) =>
   useAnswer(() => {
     const [source, events] = [program()?.source, recording.data?.events];
     if (source === undefined) return null;
-    return request('post', '/api/v1/trials/run', { body: { source, events, format: 'jsonl', limit: 10_000 } });
+    return request('post', '/api/v1/sandbox/run', { body: { source, events, format: 'jsonl', limit: 10_000 } });
   });
 const sides = [
   { name: 'then', program: then, run: useReplay(() => then.value) },
