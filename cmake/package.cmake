@@ -12,13 +12,13 @@ endif()
 set(CPACK_PACKAGE_NAME varpulis)
 set(CPACK_PACKAGE_VENDOR "Varpulis")
 set(CPACK_PACKAGE_CONTACT "Varpulis developers")
-set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "complex event processing: finds situations in streams of events")
-set(CPACK_COMPONENT_PROGRAM_DESCRIPTION "Rules in a small language describe sequences, absences, windows and trends. Varpulis runs them over events from files and
-pipes, and emits what they find, with the events that it was made of.")
+set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "complex event processing engine for event streams")
+set(CPACK_COMPONENT_PROGRAM_DESCRIPTION "Varpulis detects sequences, absences and trends, and aggregates windows, using rules written in VPL. It reads events from files and
+pipes, and emits each match with the events that produced it.")
 set(CPACK_COMPONENT_DEVELOPMENT_DESCRIPTION
-  "The engine as a C++ library, to be linked into other programs: a header, a static archive and a CMake package.")
+  "Development files for embedding the engine in C++ applications: a header, a static archive and a CMake package.")
 set(CPACK_COMPONENT_CLUSTER_DESCRIPTION
-  "For pipelines that survive their machine: the nats-server and the etcd that a coordinator runs, and services for a machine, a coordinator and a worker.")
+  "High availability support: nats-server and etcd for coordinators, and systemd units for cluster nodes, coordinators and workers.")
 set(CPACK_RESOURCE_FILE_LICENSE ${PROJECT_SOURCE_DIR}/LICENSE)
 set(CPACK_STRIP_FILES ON)
 set(CPACK_COMPONENTS_ALL program development)

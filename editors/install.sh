@@ -22,19 +22,19 @@ queries() {
 
 # Says what the Neovim on the PATH lacks, and ends if it cannot use anything.
 check_neovim() {
-  local version remedy="install Neovim 0.9 or newer (https://neovim.io); nothing has to be installed again here"
+  local version remedy="install Neovim 0.9 or newer (https://neovim.io); the plugin does not need to be reinstalled"
   version=$(nvim --version 2>/dev/null | sed -n '1s/^NVIM v\([0-9.]*\).*/\1/p') || true
   case $version in
-    "") echo "note: no nvim on the PATH tells its version; all of this works from Neovim 0.9 on" ;;
+    "") echo "note: could not detect nvim on the PATH; full support requires Neovim 0.9 or newer" ;;
     0.[0-6].*)
       echo "Error: Neovim $version is too old: it cannot load the plugin, so nothing was installed."
       echo "  Install Neovim 0.9 or newer (https://neovim.io), and run this again."
       exit 1 ;;
     0.[78].*)
-      echo "warning: Neovim $version is older than 0.9, so only a part will work."
-      echo "  works:         the file type and the language server (findings, completion, renaming, layout)"
-      echo "  does not work: $([[ $version == 0.7.* ]] && echo "colours and ")folds by tree-sitter"
-      echo "  for all of it: $remedy" ;;
+      echo "warning: Neovim $version is older than 0.9, so some features are unavailable."
+      echo "  works:         the file type and the language server (diagnostics, completion, renaming, formatting)"
+      echo "  does not work: $([[ $version == 0.7.* ]] && echo "highlighting and ")folding with tree-sitter"
+      echo "  to enable all: $remedy" ;;
   esac >&2
 }
 
@@ -65,7 +65,7 @@ case ${1:-} in
     cat >"$to/extension.toml" <<END
 id = "varpulis"
 name = "Varpulis"
-description = "VPL, the language of Varpulis"
+description = "Language support for Varpulis VPL"
 version = "0.3.0"
 schema_version = 1
 authors = ["The Varpulis authors"]

@@ -1,7 +1,7 @@
-# Three coordinators and three workers. Each coordinator runs a nats-server and a member of etcd, with certificates that it makes and renews.
+# Three coordinators and three workers. Each coordinator runs nats-server and an etcd member, and issues and renews their certificates.
 #   export VARPULIS_API_KEY=choose-a-long-one
 #   docker compose -f deploy/compose/cluster.yml up -d
-# The cluster answers at http://127.0.0.1:9100, and at 9101 and 9102 alike; docs/guide/containers.md tells more.
+# The API is at http://127.0.0.1:9100, and also on ports 9101 and 9102. See docs/guide/containers.md.
 name: varpulis-cluster
 
 x-varpulis: &varpulis
@@ -14,7 +14,7 @@ x-varpulis: &varpulis
   restart: unless-stopped
 
 x-environment: &environment
-  VARPULIS_API_KEY: ${VARPULIS_API_KEY:?set it to a long key of your choice}
+  VARPULIS_API_KEY: ${VARPULIS_API_KEY:?must be set to a long random key}
   VARPULIS_STATE_DIR: /var/lib/varpulis/state
   VARPULIS_SERVER: http://coordinator:9100
   VARPULIS_HEALTH_URL: http://127.0.0.1:9090/ready
@@ -34,7 +34,7 @@ x-coordinator: &coordinator
 
 x-worker: &worker
   <<: *varpulis
-  pull_policy: never # coordinator-1 brings the image
+  pull_policy: never # coordinator-1 provides the image
   entrypoint: [tini, --, varpulis-worker]
   command:
     - --coordinator=http://coordinator-1:9100,http://coordinator-2:9100,http://coordinator-3:9100

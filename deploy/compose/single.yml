@@ -1,4 +1,4 @@
-# One server with a broker, made-up sensors, Prometheus and Grafana; docs/guide/containers.md tells more.
+# A single server with a broker, simulated sensors, Prometheus and Grafana. See docs/guide/containers.md.
 #   export VARPULIS_API_KEY=choose-a-long-one
 #   docker compose -f deploy/compose/single.yml up -d
 # Alerts are at http://127.0.0.1:9000, dashboards at http://127.0.0.1:3000.
@@ -12,7 +12,7 @@ x-varpulis: &varpulis
   security_opt: ["no-new-privileges:true"]
 
 x-key: &key
-  VARPULIS_API_KEY: ${VARPULIS_API_KEY:?set it to a long key of your choice}
+  VARPULIS_API_KEY: ${VARPULIS_API_KEY:?must be set to a long random key}
 
 services:
   varpulis:
@@ -24,7 +24,7 @@ services:
       - --state-dir=/var/lib/varpulis/state
       - --metrics
       - --metrics-bind=0.0.0.0
-      # Docker takes the address of the broker from one of these.
+      # Docker assigns the broker an address in one of these ranges.
       - --allow-network=10.0.0.0/8,172.16.0.0/12,192.168.0.0/16
     environment:
       <<: *key
@@ -35,10 +35,10 @@ services:
     stop_grace_period: 40s
     restart: unless-stopped
 
-  # Deploys the programs of the folder, and ends.
+  # Deploys the programs in the directory, then exits.
   rules:
     <<: *varpulis
-    pull_policy: never # the service `varpulis` brings the image
+    pull_policy: never # the service `varpulis` provides the image
     command: [deploy-rules, --dir=/rules, "--server=http://varpulis:9000"]
     environment: *key
     volumes: ["./single/rules:/rules:ro"]
@@ -78,7 +78,7 @@ services:
 
   grafana:
     image: docker.io/grafana/grafana:11.6.0
-    # Whoever works on this machine may look, and there is no account with a known password.
+    # Local users get anonymous read access. No account has a default password.
     environment:
       GF_AUTH_ANONYMOUS_ENABLED: "true"
       GF_SECURITY_DISABLE_INITIAL_ADMIN_CREATION: "true"

@@ -25,7 +25,7 @@ RUN /scripts/assemble /packages /image "${TARGETARCH}"
 FROM scratch AS image
 COPY --from=assembly /image /
 LABEL org.opencontainers.image.title="Varpulis" \
-      org.opencontainers.image.description="Complex event processing: finds situations in streams of events" \
+      org.opencontainers.image.description="Complex event processing engine that detects patterns in event streams" \
       org.opencontainers.image.licenses="MIT OR Apache-2.0"
 ENV PATH=/usr/bin TINI_SUBREAPER=1
 USER 1000:1000

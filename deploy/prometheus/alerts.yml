@@ -8,8 +8,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Results come late
-          description: "{{ $labels.instance }}{{ with $labels.pipeline }} {{ . }}{{ end }}: one step in a hundred takes {{ $value | humanizeDuration }} or more."
+          summary: Processing latency is high
+          description: "{{ $labels.instance }}{{ with $labels.pipeline }} {{ . }}{{ end }}: p99 processing latency is {{ $value | humanizeDuration }}."
           runbook: docs/runbook/alerts.md#varpulishighprocessinglatency
 
       - alert: VarpulisHighErrorRate
@@ -19,8 +19,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: More than 1 % of the events come to nothing because of errors
-          description: "{{ $labels.instance }}{{ with $labels.tenant_id }} {{ . }}{{ end }}: {{ $value | humanizePercentage }} of the events."
+          summary: More than 1% of events fail with errors
+          description: "{{ $labels.instance }}{{ with $labels.tenant_id }} {{ . }}{{ end }}: the error rate is {{ $value | humanizePercentage }}."
           runbook: docs/runbook/alerts.md#varpulishigherrorrate
 
       - alert: VarpulisCriticalErrorRate
@@ -30,8 +30,8 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: More than 5 % of the events come to nothing because of errors
-          description: "{{ $labels.instance }}{{ with $labels.tenant_id }} {{ . }}{{ end }}: {{ $value | humanizePercentage }} of the events."
+          summary: More than 5% of events fail with errors
+          description: "{{ $labels.instance }}{{ with $labels.tenant_id }} {{ . }}{{ end }}: the error rate is {{ $value | humanizePercentage }}."
           runbook: docs/runbook/alerts.md#varpuliscriticalerrorrate
 
       - alert: VarpulisStreamQueueBacklog
@@ -39,8 +39,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Messages wait to be read
-          description: "{{ $labels.instance }}{{ with $labels.pipeline }} {{ . }}{{ end }}: {{ $value }} messages wait."
+          summary: The input backlog is large
+          description: "{{ $labels.instance }}{{ with $labels.pipeline }} {{ . }}{{ end }}: {{ $value }} messages are queued."
           runbook: docs/runbook/alerts.md#varpulisstreamqueuebacklog
 
       - alert: VarpulisQueuePressure
@@ -48,8 +48,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The queue in front of a program is nearly full
-          description: "{{ $labels.instance }}{{ with $labels.pipeline }} {{ . }}{{ end }}: {{ $value | humanizePercentage }} of its room is taken."
+          summary: A pipeline's input queue is nearly full
+          description: "{{ $labels.instance }}{{ with $labels.pipeline }} {{ . }}{{ end }}: the queue is {{ $value | humanizePercentage }} full."
           runbook: docs/runbook/alerts.md#varpulisqueuepressure
 
       - alert: VarpulisFallsBehind
@@ -57,8 +57,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: A program falls behind its events
-          description: "{{ $labels.instance }}{{ with $labels.pipeline }} {{ . }}{{ end }}: what it reads now came {{ $value | humanizeDuration }} ago."
+          summary: A pipeline is lagging behind its input
+          description: "{{ $labels.instance }}{{ with $labels.pipeline }} {{ . }}{{ end }}: the input lag is {{ $value | humanizeDuration }}."
           runbook: docs/runbook/alerts.md#varpulisfallsbehind
 
       - alert: VarpulisNumbersOld
@@ -66,8 +66,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: A program does not end its step
-          description: "{{ $labels.instance }}: the step takes {{ $value | humanizeDuration }} so far."
+          summary: A pipeline is stuck processing a batch
+          description: "{{ $labels.instance }}: the current batch has been running for {{ $value | humanizeDuration }}."
           runbook: docs/runbook/alerts.md#varpulisnumbersold
 
       - alert: VarpulisProgramStopped
@@ -75,8 +75,8 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: A program has stopped with an error
-          description: "{{ $labels.instance }} {{ $labels.pipeline }}: the others run on."
+          summary: A pipeline has stopped with an error
+          description: "{{ $labels.instance }} {{ $labels.pipeline }}: the pipeline failed. Other pipelines continue to run."
           runbook: docs/runbook/alerts.md#varpulisprogramstopped
 
       - alert: VarpulisPipelineStalled
@@ -93,8 +93,8 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: A program gets no events
-          description: "{{ $labels.instance }}{{ with $labels.pipeline }} {{ . }}{{ end }}: nothing has come for a quarter of an hour."
+          summary: A pipeline is receiving no events
+          description: "{{ $labels.instance }}{{ with $labels.pipeline }} {{ . }}{{ end }}: no events received for 15 minutes."
           runbook: docs/runbook/alerts.md#varpulisnoeventsreceived
 
   - name: varpulis_patterns
@@ -104,8 +104,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: A pattern keeps many unfinished matches
-          description: "{{ $labels.instance }}{{ with $labels.pipeline }} {{ . }}{{ end }} {{ $labels.stream }}: {{ $value }} matches have begun and are not complete."
+          summary: A pattern has many partial matches
+          description: "{{ $labels.instance }}{{ with $labels.pipeline }} {{ . }}{{ end }} {{ $labels.stream }}: {{ $value }} partial matches are open."
           runbook: docs/runbook/alerts.md#varpulissaserunbacklog
 
       - alert: VarpulisLargeState
@@ -113,8 +113,8 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: A program keeps much in memory
-          description: "{{ $labels.instance }}{{ with $labels.pipeline }} {{ . }}{{ end }}: its state takes {{ $value | humanize1024 }}B."
+          summary: Pipeline state is large
+          description: "{{ $labels.instance }}{{ with $labels.pipeline }} {{ . }}{{ end }}: the state uses {{ $value | humanize1024 }}B of memory."
           runbook: docs/runbook/alerts.md#varpulislargestate
 
   - name: varpulis_cluster
@@ -124,8 +124,8 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: A coordinator does not answer
-          description: "{{ $labels.instance }}: if it is the only one, events over HTTP are refused, and nothing fails over."
+          summary: A coordinator is down
+          description: "{{ $labels.instance }}: the coordinator is not responding. Without another coordinator, HTTP ingestion and failover are unavailable."
           runbook: docs/runbook/alerts.md#varpuliscoordinatordown
 
       - alert: VarpulisWorkerSilent
@@ -133,8 +133,8 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: A worker is silent
-          description: "{{ $labels.instance }} {{ $labels.worker }}: pipelines whose state is only there wait for it."
+          summary: A worker is unresponsive
+          description: "{{ $labels.instance }} {{ $labels.worker }}: the worker missed its heartbeats. Its unreplicated pipelines are unavailable until it returns."
           runbook: docs/runbook/alerts.md#varpulisworkersilent
 
       - alert: VarpulisNoWorkers
@@ -151,8 +151,8 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: Pipelines should run and do not
-          description: "{{ $labels.instance }}: {{ $value }} of them."
+          summary: Pipelines are waiting to run
+          description: "{{ $labels.instance }}: {{ $value }} pipelines should be running but are not."
           runbook: docs/runbook/alerts.md#varpulispipelineswaiting
 
       - alert: VarpulisWorkersNearlyFull
@@ -162,8 +162,8 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: The workers have little room for pipelines
-          description: "{{ $labels.instance }}: {{ $value | humanizePercentage }} of their --max-pipelines is taken."
+          summary: Workers are near their pipeline limit
+          description: "{{ $labels.instance }}: {{ $value | humanizePercentage }} of the --max-pipelines capacity is in use."
           runbook: docs/runbook/alerts.md#varpulisworkersnearlyfull
 
       - alert: VarpulisMigrationsFail
@@ -171,8 +171,8 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: Moves and failovers fail
-          description: "{{ $labels.instance }}: {{ $value | humanize }} in a quarter of an hour."
+          summary: Migrations or failovers are failing
+          description: "{{ $labels.instance }}: {{ $value | humanize }} failures in 15 minutes."
           runbook: docs/runbook/alerts.md#varpulismigrationsfail
 
       - alert: VarpulisJetStreamDown
@@ -180,8 +180,8 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: JetStream does not answer
-          description: "{{ $labels.instance }}: pipelines that survive their machine take no events."
+          summary: JetStream is not responding
+          description: "{{ $labels.instance }}: replicated pipelines cannot accept events."
           runbook: docs/runbook/alerts.md#varpulisjetstreamdown
 
       - alert: VarpulisClusterProbeFailing
@@ -208,15 +208,15 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The journals will soon fill JetStream
-          description: "{{ $labels.instance }}: {{ $value | humanizePercentage }} of --journal-size is taken; events wait from 80 % on."
+          description: "{{ $labels.instance }}: {{ $value | humanizePercentage }} of --journal-size is in use. Backpressure starts at 80%."
           runbook: docs/runbook/alerts.md#varpulisjetstreamnearlyfull
 
       - alert: VarpulisJetStreamRestarting
         expr: increase(varpulis_cluster_jetstream_restarts_total[15m]) > 1.5
         labels: {severity: warning}
         annotations:
-          summary: nats-server ends again and again
-          description: "{{ $labels.instance }}: it was started {{ $value | humanize }} times in a quarter of an hour."
+          summary: nats-server is restarting repeatedly
+          description: "{{ $labels.instance }}: {{ $value | humanize }} restarts in 15 minutes."
           runbook: docs/runbook/alerts.md#varpulisjetstreamrestarting
 
       - alert: VarpulisWorkerCutOffFromJetStream
@@ -226,8 +226,8 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: A worker does not reach JetStream
-          description: "{{ $labels.instance }} {{ $labels.worker }}: it cannot run pipelines that survive their machine."
+          summary: A worker cannot reach JetStream
+          description: "{{ $labels.instance }} {{ $labels.worker }}: the worker cannot run replicated pipelines."
           runbook: docs/runbook/alerts.md#varpulisworkercutofffromjetstream
 
   - name: varpulis_raft
@@ -237,8 +237,8 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: No coordinator leads
-          description: "Events over HTTP are refused, and nothing fails over."
+          summary: The cluster has no leader
+          description: "HTTP ingestion and failover are unavailable."
           runbook: docs/runbook/alerts.md#varpulisnoleader
 
       - alert: VarpulisCoordinatorMissing
@@ -247,7 +247,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: One of the coordinators is missing
-          description: "{{ $labels.instance }} {{ $labels.coordinator }}: the cluster does not survive a second loss."
+          description: "{{ $labels.instance }} {{ $labels.coordinator }}: the cluster cannot tolerate another coordinator failure."
           runbook: docs/runbook/alerts.md#varpuliscoordinatormissing
 
       - alert: VarpulisRaftLeaderChurn
@@ -255,8 +255,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: A coordinator leads on and off
-          description: "{{ $labels.instance }}: its role has changed {{ $value }} times in a quarter of an hour."
+          summary: A coordinator's leadership is flapping
+          description: "{{ $labels.instance }}: {{ $value }} role changes in 15 minutes."
           runbook: docs/runbook/alerts.md#varpulisraftleaderchurn
 
       - alert: VarpulisRaftTermAdvancing
@@ -264,8 +264,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The lead changes hands again and again
-          description: "Requests pause each time."
+          summary: Leader elections are frequent
+          description: "Requests are delayed during each election."
           runbook: docs/runbook/alerts.md#varpulisrafttermadvancing
 
   - name: varpulis_connectors
@@ -275,8 +275,8 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: A connector does not reach its other side
-          description: "{{ $labels.instance }}{{ with $labels.pipeline }} {{ . }}{{ end }}: {{ $labels.connector }} ({{ $labels.connector_type }}) waits for its server."
+          summary: A connector cannot reach its endpoint
+          description: "{{ $labels.instance }}{{ with $labels.pipeline }} {{ . }}{{ end }}: {{ $labels.connector }} ({{ $labels.connector_type }}) is waiting for its endpoint to respond."
           runbook: docs/runbook/alerts.md#varpulisconnectorunhealthy
 
       - alert: VarpulisCircuitOpen
@@ -284,8 +284,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Results wait for a server that has failed many times
-          description: "{{ $labels.instance }}{{ with $labels.pipeline }} {{ . }}{{ end }}: {{ $labels.sink }} is only tried now and then."
+          summary: A sink's circuit breaker is open
+          description: "{{ $labels.instance }}{{ with $labels.pipeline }} {{ . }}{{ end }}: {{ $labels.sink }} failed repeatedly. Results are delayed, and delivery is retried periodically."
           runbook: docs/runbook/alerts.md#varpuliscircuitopen
 
       - alert: VarpulisRowsRefused
@@ -293,8 +293,8 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: A server refuses results
-          description: "{{ $labels.instance }}{{ with $labels.pipeline }} {{ . }}{{ end }}: {{ $labels.sink }} has refused {{ $value | humanize }} rows in ten minutes."
+          summary: A sink is rejecting rows
+          description: "{{ $labels.instance }}{{ with $labels.pipeline }} {{ . }}{{ end }}: {{ $labels.sink }} rejected {{ $value | humanize }} rows in 10 minutes."
           runbook: docs/runbook/alerts.md#varpulisrowsrefused
 
   - name: varpulis_dead_letters
@@ -304,8 +304,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Records come that are no events
-          description: "{{ $labels.instance }}{{ with $labels.pipeline }} {{ . }}{{ end }}: {{ $value | humanize }} bad records in ten minutes."
+          summary: A pipeline is receiving malformed records
+          description: "{{ $labels.instance }}{{ with $labels.pipeline }} {{ . }}{{ end }}: {{ $value | humanize }} malformed records in 10 minutes."
           runbook: docs/runbook/alerts.md#varpulisdlqgrowing
 
       - alert: VarpulisDlqCritical
@@ -313,8 +313,8 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: Many records come that are no events
-          description: "{{ $labels.instance }}{{ with $labels.pipeline }} {{ . }}{{ end }}: {{ $value | humanize }} bad records in ten minutes."
+          summary: A pipeline is receiving many malformed records
+          description: "{{ $labels.instance }}{{ with $labels.pipeline }} {{ . }}{{ end }}: {{ $value | humanize }} malformed records in 10 minutes."
           runbook: docs/runbook/alerts.md#varpulisdlqcritical
 
   - name: varpulis_checkpoints
@@ -324,7 +324,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The state of a program is not saved
+          summary: A pipeline has no recent checkpoint
           description: "{{ $labels.instance }}{{ with $labels.pipeline }} {{ . }}{{ end }}: the newest checkpoint is {{ $value | humanizeDuration }} old."
           runbook: docs/runbook/alerts.md#varpulischeckpointold
 
@@ -333,8 +333,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Checkpoints take long
-          description: "{{ $labels.instance }}{{ with $labels.pipeline }} {{ . }}{{ end }}: one in ten takes {{ $value | humanizeDuration }} or more."
+          summary: Checkpoints are slow
+          description: "{{ $labels.instance }}{{ with $labels.pipeline }} {{ . }}{{ end }}: p90 checkpoint duration is {{ $value | humanizeDuration }}."
           runbook: docs/runbook/alerts.md#varpulischeckpointslow
 
       - alert: VarpulisJournalSlow
@@ -342,8 +342,8 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: The disk of the journal is slow
-          description: "{{ $labels.instance }}{{ with $labels.pipeline }} {{ . }}{{ end }}: writing it down takes {{ $value | humanizeDuration }} each time."
+          summary: Journal writes are slow
+          description: "{{ $labels.instance }}{{ with $labels.pipeline }} {{ . }}{{ end }}: syncing the journal to disk takes {{ $value | humanizeDuration }} on average."
           runbook: docs/runbook/alerts.md#varpulisjournalslow
 
   - name: varpulis_infrastructure
@@ -353,8 +353,8 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: Varpulis does not answer
-          description: "{{ $labels.instance }}: nobody answers, or not in time."
+          summary: Varpulis is down
+          description: "{{ $labels.instance }}: the metrics scrape failed or timed out."
           runbook: docs/runbook/alerts.md#varpulisdown
 
       # A pod that is Pending or deleted leaves service discovery, and has no `up` series to compare.
@@ -385,8 +385,8 @@ groups:
         expr: increase(varpulis_clock_jumps_total[15m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: The clock of the machine has jumped
-          description: "{{ $labels.instance }}: its time of day has moved by more than 5 seconds at once."
+          summary: The system clock jumped
+          description: "{{ $labels.instance }}: the system time changed abruptly by more than 5 seconds."
           runbook: docs/runbook/alerts.md#varpulisclockjumped
 
       # A coordinator shares its container's limit with etcd and nats-server, so the last clause uses the kubelet's and kube-state-metrics' series.
@@ -421,8 +421,8 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: The server will soon stop a program for memory
-          description: "{{ $labels.instance }}: it has {{ $value | humanizePercentage }} of --max-memory."
+          summary: The server is near its memory limit and may stop a pipeline
+          description: "{{ $labels.instance }}: {{ $value | humanizePercentage }} of --max-memory is in use."
           runbook: docs/runbook/alerts.md#varpulismemorynearlimit
 
       - alert: VarpulisMemoryStoppedProgram
@@ -430,8 +430,8 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: A program is stopped by a limit of memory
-          description: "{{ $labels.instance }}: {{ $value }} of its programs."
+          summary: A pipeline was stopped for exceeding a memory limit
+          description: "{{ $labels.instance }}: pipelines stopped: {{ $value }}."
           runbook: docs/runbook/alerts.md#varpulismemorystoppedprogram
 
       - alert: VarpulisDiskLow
@@ -439,8 +439,8 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: The disk of the state has less than 100 MB free
-          description: "{{ $labels.instance }}: {{ $value | humanize1024 }}B are left."
+          summary: The state disk has less than 100 MB free
+          description: "{{ $labels.instance }}: {{ $value | humanize1024 }}B free."
           runbook: docs/runbook/alerts.md#varpulisdisklow
 
       - alert: VarpulisDiskFull
@@ -448,8 +448,8 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: The disk of the state is full
-          description: "{{ $labels.instance }}: events and deployments are refused."
+          summary: The state disk is full
+          description: "{{ $labels.instance }}: events and deployments are rejected."
           runbook: docs/runbook/alerts.md#varpulisdiskfull
 
       - alert: VarpulisConnectionsRefused
@@ -457,8 +457,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The server refuses connections
-          description: "{{ $labels.instance }}: {{ $value | humanize }} in five minutes, by the limit `{{ $labels.limit }}`."
+          summary: The server is rejecting connections
+          description: "{{ $labels.instance }}: the `{{ $labels.limit }}` limit rejected {{ $value | humanize }} connections in 5 minutes."
           runbook: docs/runbook/alerts.md#varpulisconnectionsrefused
 
       - alert: VarpulisRequestsFail
@@ -468,6 +468,6 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: The server fails to answer requests
-          description: "{{ $labels.instance }}: {{ $value | humanizePercentage }} of the requests end with its fault."
+          summary: The API error rate is high
+          description: "{{ $labels.instance }}: {{ $value | humanizePercentage }} of requests fail with a server error."
           runbook: docs/runbook/alerts.md#varpulisrequestsfail

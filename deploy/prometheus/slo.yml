@@ -48,8 +48,8 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: The budget of an objective is gone in two days
-          description: "{{ $labels.instance }} {{ $labels.slo }}: it burns {{ $value | humanize }} times too fast."
+          summary: An SLO error budget will be exhausted within 2 days
+          description: "{{ $labels.instance }} {{ $labels.slo }}: the burn rate is {{ $value | humanize }} times the sustainable rate."
           runbook: docs/runbook/alerts.md#varpulisbudgetburnsintwodays
 
       - alert: VarpulisBudgetBurnsInFiveDays
@@ -57,8 +57,8 @@ groups:
         for: 15m
         labels: {severity: critical}
         annotations:
-          summary: The budget of an objective is gone in five days
-          description: "{{ $labels.instance }} {{ $labels.slo }}: it burns {{ $value | humanize }} times too fast."
+          summary: An SLO error budget will be exhausted within 5 days
+          description: "{{ $labels.instance }} {{ $labels.slo }}: the burn rate is {{ $value | humanize }} times the sustainable rate."
           runbook: docs/runbook/alerts.md#varpulisbudgetburnsinfivedays
 
       - alert: VarpulisBudgetBurnsInTenDays
@@ -66,8 +66,8 @@ groups:
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: The budget of an objective is gone in ten days
-          description: "{{ $labels.instance }} {{ $labels.slo }}: it burns {{ $value | humanize }} times too fast."
+          summary: An SLO error budget will be exhausted within 10 days
+          description: "{{ $labels.instance }} {{ $labels.slo }}: the burn rate is {{ $value | humanize }} times the sustainable rate."
           runbook: docs/runbook/alerts.md#varpulisbudgetburnsintendays
 
       - alert: VarpulisBudgetBurnsTooFast
@@ -75,6 +75,6 @@ groups:
         for: 3h
         labels: {severity: warning}
         annotations:
-          summary: The budget of an objective does not last for 30 days
-          description: "{{ $labels.instance }} {{ $labels.slo }}: it burns {{ $value | humanize }} times too fast."
+          summary: An SLO error budget will be exhausted within 30 days
+          description: "{{ $labels.instance }} {{ $labels.slo }}: the burn rate is {{ $value | humanize }} times the sustainable rate."
           runbook: docs/runbook/alerts.md#varpulisbudgetburnstoofast

@@ -31,10 +31,10 @@
      . font-lock-keyword-face)
     (,(rx word-start (or "true" "false" "null") word-end) . font-lock-constant-face)))
 
-(defvar vpl-mode-tree-words nil "What `treesit-font-lock-rules' has made of the grammar.")
+(defvar vpl-mode-tree-words nil "Cached result of `treesit-font-lock-rules'.")
 
 (defun vpl-mode-tree-words ()
-  "Rules for colours by tree-sitter."
+  "Return the tree-sitter font-lock rules."
   (or vpl-mode-tree-words
       (setq vpl-mode-tree-words
             (treesit-font-lock-rules
@@ -55,7 +55,7 @@
 
 ;;;###autoload
 (define-derived-mode vpl-mode prog-mode "VPL"
-  "Major mode for programs of Varpulis."
+  "Major mode for editing Varpulis VPL programs."
   (setq-local comment-start "# " comment-start-skip "#+ *" syntax-propertize-function vpl-mode-propertize)
   (if (and (fboundp 'treesit-ready-p) (treesit-ready-p 'varpulis t))
       (progn

@@ -70,7 +70,7 @@ class Neovim(Program):
         done = subprocess.run(["nvim", "--headless", "-c", "luafile work.lua"], cwd=self.folder.name, env=environment, stdin=subprocess.DEVNULL, capture_output=True,
                               text=True, timeout=60, check=False)
         self.assertNotRegex(done.stderr, r"(?i)error|E\d+:")
-        self.assertEqual(json.loads(done.stdout), {"findings": 1, "servers": 1, "colours": "colours" not in installed.stderr, "folds": "folds" not in installed.stderr})
+        self.assertEqual(json.loads(done.stdout), {"findings": 1, "servers": 1, "colours": "highlighting" not in installed.stderr, "folds": "folding" not in installed.stderr})
 
     def test_nothing_is_installed_for_one_that_cannot_load_it(self) -> None:
         os.chmod(self.path("nvim", "#!/bin/sh\necho 'NVIM v0.6.1'\n"), 0o755)

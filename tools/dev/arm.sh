@@ -1,8 +1,8 @@
 # usage: ./dev arm [--build | --count]
-# build for 64-bit ARM and try that under qemu; --build: without trying; --count: instructions of the vector code and of the plain one
+# cross-compile for 64-bit ARM and test under qemu; --build: skip the tests; --count: compare instruction counts of SIMD and scalar code
 exec </dev/null
-[[ ${1:-} =~ ^(|--build|--count)$ ]] || fail "arm knows --build and --count, found $1"
-[ "$(uname -m)" = x86_64 ] || fail "./dev arm compiles on x86-64 for ARM; on ARM itself all other commands work as they are"
+[[ ${1:-} =~ ^(|--build|--count)$ ]] || fail "unknown option '$1'. Hint: arm accepts --build and --count"
+[ "$(uname -m)" = x86_64 ] || fail "./dev arm requires an x86-64 host. Hint: on ARM, use ./dev build and ./dev test"
 . tools/dev/shared/sysroot.sh
 require build arm
 make_sysroot

@@ -1,5 +1,5 @@
 # usage: ./dev asan [name]
-# the tests of the first tier, or those that match the name, under the address and undefined behaviour sanitizers
+# run the first-tier tests, or tests matching the name, with the address and undefined behavior sanitizers
 exec </dev/null
 . tools/dev/shared/test_tools.sh
 require build clients test clang

@@ -1,5 +1,5 @@
 # usage: ./dev bench [name] [--save] [--compare COMMIT [--limit PERCENT]] [--peers]
-# run the benchmarks; `live`: the server and the connectors, into bench/results/live.md; --save: keep the numbers in bench/results/; --compare: instructions of short workloads then and now (minutes); --peers: beside Esper, Siddhi and Flink CEP, which takes long
+# run benchmarks; `live`: benchmark the server and connectors into bench/results/live.md; --save: write results to bench/results/; --compare: compare instruction counts with COMMIT (minutes); --peers: compare with Esper, Siddhi and Flink CEP (slow)
 if [ "${1:-}" = --peers ]; then
   shift
   require build
@@ -26,14 +26,14 @@ while [ $# -gt 0 ]; do
     --save) save=true ;;
     --compare) baseline=${2:?--compare needs a commit}; shift ;;
     --limit) limit=${2:?--limit needs a percentage}; shift ;;
-    -*) fail "bench knows --save, --compare COMMIT and --limit PERCENT, found $1" ;;
+    -*) fail "unknown option '$1'. Hint: bench accepts --save, --compare COMMIT and --limit PERCENT" ;;
     *) name=$1 ;;
   esac
   shift
 done
 
 if [ -n "$baseline" ]; then
-  commit=$(git rev-parse --verify --quiet "$baseline^{commit}") || fail "there is no commit '$baseline'"
+  commit=$(git rev-parse --verify --quiet "$baseline^{commit}") || fail "unknown commit '$baseline'"
   require build bench compare
   before=build/compare/${commit:0:12}
   if [ ! -f "$before/dev" ]; then
@@ -61,4 +61,4 @@ for benchmark in $(find build/bench -type f -name "*${name}*_bench" ! -name inst
   fi
   "$benchmark" --benchmark_counters_tabular=true "${arguments[@]}"
 done
-$found || fail "there is no benchmark '$name'"
+$found || fail "unknown benchmark '$name'. Hint: see bench/"

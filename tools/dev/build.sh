@@ -1,11 +1,11 @@
 # usage: ./dev build [target...] [--release | --preset NAME]
-# build everything or the targets; --release: one file, build/release/varpulis
+# build all or the given targets; --release: build the executable build/release/varpulis and its plugins
 targets=()
 while [ $# -gt 0 ]; do
   case $1 in
     --release) preset=release ;;
     --preset) preset=${2:?--preset needs a name}; shift ;;
-    -*) fail "build knows --release and --preset NAME, found $1" ;;
+    -*) fail "unknown option '$1'. Hint: build accepts --release and --preset NAME" ;;
     *) targets+=("$1") ;;
   esac
   shift
@@ -26,7 +26,7 @@ if [ "$preset" = release ] && [ -f "$(program release)" ]; then
   strip -o build/release/varpulis "$(program release)"
   ln -sf varpulis build/release/varpulis-lsp  # as `cmake --install` does it
   libraries=$(ldd build/release/varpulis | grep -vE 'linux-vdso|/ld-linux|lib(c|m)\.so' || true)
-  [ -z "$libraries" ] || fail "build/release/varpulis has to be one file, but needs:
+  [ -z "$libraries" ] || fail "build/release/varpulis must link dynamically only to libc and libm, but also needs:
 $libraries"
   for part in build/release/apps/varpulis/varpulis_*.so; do
     [ ! -e "$part" ] || strip --strip-debug -o "build/release/${part##*/}" "$part"

@@ -1,15 +1,15 @@
 # usage: ./dev ci [--full [STAGE...]]
-# the gate as CI runs it, where an unexpected skip fails; --full: the gate and all stages of the second tier (hours), or only these stages
+# run the gate as CI does, failing on unexpected skips; --full: also run all second-tier stages (hours), or only the given stages
 exec </dev/null
 export CI=true
 [ $# -gt 0 ] || exec ./dev test
-[ "$1" = --full ] || fail "ci knows --full, found $1"
+[ "$1" = --full ] || fail "unknown option '$1'. Hint: ci accepts --full"
 shift
 
 . tools/dev/shared/stages.sh
 chosen=("$@")
 for stage in "${chosen[@]}"; do
-  [[ " ${stages[*]} " == *" $stage "* ]] || fail "there is no stage '$stage'. Hint: the stages are ${stages[*]}"
+  [[ " ${stages[*]} " == *" $stage "* ]] || fail "unknown stage '$stage'. Hint: the stages are ${stages[*]}"
 done
 [ $# -gt 0 ] || chosen=("${stages[@]}")
 

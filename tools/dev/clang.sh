@@ -1,5 +1,5 @@
 # usage: ./dev clang [name]
-# build with the second compiler, every file and header alone, and run the unit tests and scenarios
+# build with clang, compiling each file and header separately, and run the unit tests and scenarios
 exec </dev/null
 require build clients test clang
 build clang

@@ -1,6 +1,6 @@
 # usage: ./dev console [--build]
-# build the console into build/release/varpulis and run its tests in a browser; --build: without the tests
-[[ ${1:-} =~ ^(|--build)$ ]] || fail "console knows --build, found $1"
+# build the console into build/release/varpulis and run its tests in a browser; --build: skip the tests
+[[ ${1:-} =~ ^(|--build)$ ]] || fail "unknown option '$1'. Hint: console accepts --build"
 exec </dev/null
 . tools/dev/shared/test_tools.sh
 console_packages

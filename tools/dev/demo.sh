@@ -1,5 +1,5 @@
 # usage: ./dev demo
-# install packages, build only what the demonstration needs, and run it
+# install dependencies, then build and run the demo
 say "1/3  packages"
 require demo
 say "2/3  build"

@@ -1,12 +1,12 @@
 # usage: ./dev fmt [--all] [--check]
-# format the new lines of C++, as lint wants them, or all files; --check only tells
+# format changed C++ lines; --all: format all files; --check: report differences without changing files
 all=false
 check=()
 for argument in "$@"; do
   case $argument in
     --all) all=true ;;
     --check) check=(--dry-run --Werror) ;;
-    *) fail "fmt knows --all and --check, found $argument" ;;
+    *) fail "unknown option '$argument'. Hint: fmt accepts --all and --check" ;;
   esac
 done
 require lint

@@ -1,11 +1,11 @@
 # usage: ./dev fuzz NAME [SECONDS]
-# run NAME_fuzzer for a minute, or so many seconds, from its corpus in tests/fuzz/
+# run NAME_fuzzer on its corpus in tests/fuzz/ (default: 60 seconds)
 name=${1:?./dev fuzz needs the name of a fuzzer, such as lexer}
 require build test clang
 export LLVM_PROFILE_FILE=$PWD/build/fuzz/last.profraw  # the build also counts lines
 build asan "${name}_fuzzer"
 fuzzer=$(find build/asan -name "${name}_fuzzer" -type f -perm -u+x | head -n 1)
-[ -n "$fuzzer" ] || fail "there is no fuzzer '$name'"
+[ -n "$fuzzer" ] || fail "unknown fuzzer '$name'. Hint: see tests/fuzz/"
 mkdir -p "build/fuzz/$name"
 corpus=("build/fuzz/$name")
 [ ! -d "tests/fuzz/$name" ] || corpus+=("tests/fuzz/$name")

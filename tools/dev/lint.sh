@@ -1,4 +1,4 @@
 # usage: ./dev lint
-# layers, names and other rules that a script can check (seconds)
+# check layering, naming and other project rules (seconds)
 require lint
 exec python3 tools/lint.py

@@ -1,5 +1,5 @@
 # usage: ./dev new operator|function|aggregate|scenario NAME
-# start a new one: its file, its scenario and its word in the list
+# generate the source file and scenario from templates, and register them in the build
 require lint
 python3 tools/dev/shared/new.py "$@"
 # How the lines of a template break depends on the name.

@@ -1,5 +1,5 @@
 # usage: ./dev package [--arm | --test]
-# packages for this distribution in build/package/; --arm: for 64-bit ARM; --test: for Debian 12 and 13, tried on fresh systems (root, half an hour)
+# build packages for this distribution in build/package/; --arm: for 64-bit ARM; --test: build for Debian 12 and 13 and test on fresh systems (requires root, 30 minutes)
 
 . tools/dev/shared/engines.sh
 
@@ -22,19 +22,19 @@ pack() {
 
 with_console() {
   if [ -n "${VARPULIS_CONSOLE_BUILT:-}" ]; then ./dev build --release; else ./dev console --build; fi
-  [ -f build/console/licenses.txt ] || fail "build/console is not there, and packages have the console: ./dev console --build"
+  [ -f build/console/licenses.txt ] || fail "the packages require the console, which is not built. Hint: run ./dev console --build"
 }
 
 make_packages() {
   require build clients package
-  engines || fail "nats-server or etcd could not be built, which the package varpulis-cluster has"
+  engines || fail "could not build nats-server or etcd for the varpulis-cluster package"
   with_console
   pack release
 }
 
 make_packages_for_arm() {
   require package arm
-  engines arm64 || fail "nats-server or etcd could not be built for ARM, which the package varpulis-cluster has"
+  engines arm64 || fail "could not build nats-server or etcd for the ARM varpulis-cluster package"
   with_console
   ./dev arm --build
   pack arm
@@ -44,11 +44,11 @@ make_packages_for_arm() {
 make_packages_on() {
   local root cache=$roots/ccache-$1
   root=$(fresh_root "$1")
-  say "making the packages on Debian $1"
+  say "building the packages on Debian $1"
   mkdir -p "$root/varpulis" "$cache" build/package
   git ls-files -z --cached --others --exclude-standard | tar --null --ignore-failed-read -cf - -T - | tar -xf - -C "$root/varpulis"
   # They need no library, so that one build serves all distributions.
-  engines || fail "nats-server or etcd could not be built, which the package varpulis-cluster has"
+  engines || fail "could not build nats-server or etcd for the varpulis-cluster package"
   install -D -t "$root/varpulis/build/engines" build/engines/{nats-server,etcd}{,.copyright}
   # The console is the same for all, too, so that the fresh system needs no Node.
   ./dev console --build
@@ -64,7 +64,7 @@ make_packages_on() {
 try_packages_on() {
   local root
   root=$(fresh_root "$1")
-  say "trying the packages on Debian $1"
+  say "testing the packages on Debian $1"
   mkdir -p "$root/packages"
   cp build/package/*"deb$2"* tests/packages/try{,_cluster}.sh "$root/packages/"
   cp -r examples/embedding "$root/packages/"
@@ -73,20 +73,20 @@ base = sqlite3.connect(sys.argv[1])
 base.execute("CREATE TABLE machines (name TEXT, hall TEXT)")
 base.execute("INSERT INTO machines VALUES (\"press\", \"north\")")
 base.commit()' "$root/packages/plant.db"
-  in_root "$root" /packages/try.sh || fail "the packages for Debian $2 do not pass; the system is in $root"
+  in_root "$root" /packages/try.sh || fail "the package tests for Debian $2 failed. Hint: inspect the test system in $root"
   rm -rf "$root"
 }
 
 # Follows the page about three machines on as many fresh systems.
 try_cluster_on() {
   local root machines=()
-  say "trying three machines with Debian $1"
+  say "testing a three-node cluster on Debian $1"
   for _ in 1 2 3; do
     root=$(fresh_root "$1")
     cp build/package/varpulis{,-cluster}_*"deb$2"*.deb "$root/root/"
     machines+=("$root")
   done
-  python3 tests/integration/run.py tests/integration/support/bare_machines.py build/release/varpulis "${machines[@]}" || fail "the page does not hold; the systems are in ${machines[*]}"
+  python3 tests/integration/run.py tests/integration/support/bare_machines.py build/release/varpulis "${machines[@]}" || fail "the documented cluster setup failed. Hint: inspect the test systems in ${machines[*]}"
   rm -rf "${machines[@]}"
 }
 
@@ -106,5 +106,5 @@ case ${1:-} in
     tests/embedding/run.sh "$PWD" "$PWD/build/release" --whole
     ls -l build/package >&2
     ;;
-  *) fail "package knows --arm and --test, found $1" ;;
+  *) fail "unknown option '$1'. Hint: package accepts --arm and --test" ;;
 esac

@@ -1,5 +1,5 @@
 # usage: ./dev run ARGUMENTS...
-# build the program and run it with these arguments
+# build varpulis and run it with the given arguments
 require build test
 build "$preset" varpulis
 exec "$(program "$preset")" "$@"

@@ -1,7 +1,7 @@
 # usage: ./dev sbom [--updates [FILE]]
-# the bill of materials of the release build, checked against the linker; --updates: which of its parts, or those in FILE, Debian has fixed since
+# generate the SBOM of the release build and verify it against the linker maps; --updates: list Debian updates for its components, or for those in FILE
 exec </dev/null
-[[ ${1:-} =~ ^(|--updates)$ ]] || fail "sbom knows --updates, found $1"
+[[ ${1:-} =~ ^(|--updates)$ ]] || fail "unknown option '$1'. Hint: sbom accepts --updates"
 file=${2:-build/release/varpulis.cdx.json}
 if [ $# -lt 2 ]; then
   ./dev build --release

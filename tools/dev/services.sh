@@ -1,5 +1,5 @@
 # usage: ./dev services [name]
-# try the connectors with real servers, also killed ones, and run the programs of their pages, then the long trials of a cluster and of containers; or only the tests that match the name
+# test connectors against real servers, including crashes and documented examples, then run the long cluster and container tests; or run only tests matching the name
 exec </dev/null
 . tools/dev/shared/test_tools.sh
 tests=() trials=() failed=0
@@ -11,7 +11,7 @@ for file in tests/integration/*/*_trial.py; do
   trial=$(basename "$file" .py)
   [[ $trial != *${1:-}* || $trial = arm_trial ]] || trials+=("$trial")  # that one belongs to ./dev arm
 done
-[ $((${#tests[@]} + ${#trials[@]})) -gt 0 ] || fail "no test of a connector and no trial matches '$1'"
+[ $((${#tests[@]} + ${#trials[@]})) -gt 0 ] || fail "no connector, cluster or container test matches '$1'"
 if [ ${#tests[@]} -gt 0 ]; then
   require build clients test
   kafka_server

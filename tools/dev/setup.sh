@@ -9,5 +9,5 @@ case ${1:-} in
   "")
     require build clients test lint bench format clang tidy next
     say "all packages are installed" ;;
-  *) fail "setup knows --services, found $1" ;;
+  *) fail "unknown option '$1'. Hint: setup accepts --services" ;;
 esac

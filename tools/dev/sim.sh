@@ -1,5 +1,5 @@
 # usage: ./dev sim [N | --seed S | --fleet]
-# simulate a cluster with faults for 10,000 seeds, or N; --seed: that one, with its trace; --fleet: figures of 1,000 workers and a million programs
+# run the cluster fault simulation with N seeds (default: 10,000); --seed: trace one seed; --fleet: measure 1,000 workers with a million pipelines
 case ${1:-} in
   --seed) options=("--seed=${2:?./dev sim --seed needs a number}" --seeds=1 --trace) ;;
   *) options=("--seeds=${1:-10000}") ;;

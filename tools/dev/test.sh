@@ -1,7 +1,7 @@
 # usage: ./dev test [name]
-# the gate that every change passes: lint, the release build with the console, and the tests of the first tier; or the tests of both tiers that match the name
+# run the gate required for every change: lint, release build with the console, and first-tier tests; or run tests of either tier matching the name
 exec </dev/null
-[[ $# -le 1 && ${1:-} != -* ]] || fail "test takes the name of a test or of a topic of scenarios, found '$*'"
+[[ $# -le 1 && ${1:-} != -* ]] || fail "invalid arguments '$*'. Hint: pass one test name or scenario topic"
 . tools/dev/shared/test_tools.sh
 
 if [ $# = 1 ]; then

@@ -1,18 +1,18 @@
 # usage: ./dev tidy [--mark | --since COMMIT] [--list] [path...]
-# clang-tidy, ruff and mypy on the code that came after the commit in tools/last_linted, or after COMMIT; --mark: if it passes, record HEAD there; --list: only list the files
+# run clang-tidy, ruff and mypy on code changed after the commit in tools/last_linted, or after COMMIT; --mark: if it passes, record HEAD there; --list: only list the files
 marker=tools/last_linted
 since=$(<$marker)
 is_marking=false
 case ${1:-} in
   --since) since=${2:?--since needs a commit}; shift 2 ;;
   --mark)
-    [ $# = 1 ] || fail "--mark checks all new code, found '$2' after it"
+    [ $# = 1 ] || fail "unexpected argument '$2': --mark always checks all new code"
     [ -z "$(git status --porcelain)" ] || fail "--mark records HEAD, and the work tree has changes. Hint: commit them first"
     is_marking=true
     shift
     ;;
 esac
-commit=$(git rev-parse --verify --quiet "$since^{commit}") || fail "there is no commit '$since'. Hint: in a shallow clone, run git fetch --unshallow"
+commit=$(git rev-parse --verify --quiet "$since^{commit}") || fail "unknown commit '$since'. Hint: in a shallow clone, run git fetch --unshallow"
 . tools/dev/shared/test_tools.sh
 require build clients test tidy
 python_checkers

@@ -1,5 +1,5 @@
 # usage: ./dev tsan [name]
-# the tests of the first tier, or those that match the name, under the thread sanitizer
+# run the first-tier tests, or tests matching the name, with the thread sanitizer
 exec </dev/null
 . tools/dev/shared/test_tools.sh
 require build clients test clang

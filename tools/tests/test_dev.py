@@ -23,12 +23,12 @@ class Dev(unittest.TestCase):
             with self.subTest(name):
                 result = dev(name)
                 self.assertEqual(result.returncode, 1)
-                self.assertIn("there is no command", result.stderr)
+                self.assertIn("unknown command", result.stderr)
 
     def test_rejects_an_unknown_stage_before_it_runs_any(self):
         result = dev("ci", "--full", "sim", "asn")
         self.assertEqual(result.returncode, 1)
-        self.assertRegex(result.stderr, r"^error: there is no stage 'asn'. Hint: the stages are gate .* asan ")
+        self.assertRegex(result.stderr, r"^error: unknown stage 'asn'. Hint: the stages are gate .* asan ")
 
     def test_refuses_unknown_options(self):
         for command in [("build", "--relase"), ("fmt", "--chekc"), ("bench", "--sav"), ("bench", "--compar"), ("setup", "--servics"),

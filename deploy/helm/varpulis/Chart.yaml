@@ -1,8 +1,8 @@
 apiVersion: v2
 name: varpulis
-description: Complex event processing, as one server or as a cluster that survives a node
+description: Complex event processing engine, as a single server or a highly available cluster
 type: application
 version: 0.3.0
 appVersion: 0.3.0
-# A coordinator takes its number from the label apps.kubernetes.io/pod-index.
+# Coordinators read their ordinal from the apps.kubernetes.io/pod-index label.
 kubeVersion: ">=1.28.0-0"

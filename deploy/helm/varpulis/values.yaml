@@ -4,47 +4,47 @@ mode: ""
 
 image:
   repository: varpulis
-  tag: "" # without it the appVersion of the chart
+  tag: "" # default: the chart's appVersion
   pullPolicy: IfNotPresent
   pullSecrets: [] # names of Secrets
 
-# Names of Secrets that you make. The chart holds no secret.
+# Names of existing Secrets. The chart does not create any.
 secrets:
-  # Has `api-key`, and may have `admin-password` and `cluster-secret`.
+  # Required key: `api-key`. Optional keys: `admin-password` and `cluster-secret`.
   keys: varpulis
-  # Has `credentials.yaml`, with the profiles of connectors.
+  # Must contain `credentials.yaml` with the connector profiles.
   credentials: ""
 
 # Mutual TLS between the pods of a cluster: none, accept, connect or require. auto keeps the mode of a running cluster, and
 # chooses require for a new one if Helm finds an `api-key` of at least 16 characters.
 memberTls: auto
 
-# What connectors may reach beside the public network, such as 10.0.0.0/8 for brokers in Kubernetes.
+# Private networks that connectors may access, such as 10.0.0.0/8 for in-cluster brokers.
 allowNetwork: []
 logFormat: text
 # Listen address of all ports. "::" accepts IPv4 and IPv6, and also works on nodes without IPv6; 0.0.0.0 accepts only IPv4.
 bindAddress: "::"
 
-# For all pods, as in a container's `env` and `envFrom`.
+# Environment of all pods, in the format of a container's `env` and `envFrom`.
 env: []
 envFrom: []
 
 shutdown:
-  delaySeconds: 5 # a pod serves on, until the Service sends clients elsewhere
-  handoverSeconds: 60 # at most, for a worker's pipelines to move away
-  timeoutSeconds: 30 # at most, for requests and for saving states
+  delaySeconds: 5 # time to keep serving while the Service removes the pod from its endpoints
+  handoverSeconds: 60 # timeout for draining a worker
+  timeoutSeconds: 30 # timeout for completing requests and saving state
 
 persistence:
-  storageClass: "" # without it the default one
+  storageClass: "" # default: the cluster's default StorageClass
   # Delete makes `helm uninstall` delete the volumes, with all pipelines and their state.
   whenDeleted: Retain
 
 serviceAccount:
-  # For the accounts of all roles, such as eks.amazonaws.com/role-arn.
+  # Annotations for all service accounts, such as eks.amazonaws.com/role-arn.
   annotations: {}
 
 server:
-  args: [] # further options of `varpulis server`
+  args: [] # extra arguments for `varpulis server`
   storage: 10Gi
   resources:
     requests: {cpu: 250m, memory: 1Gi}
@@ -53,15 +53,15 @@ server:
   tolerations: []
 
 coordinator:
-  args: [] # further options of `varpulis coordinator`
-  # The Lease varpulis-coordinator-leader says who leads. With false etcd does, and no pod needs rights in Kubernetes.
+  args: [] # extra arguments for `varpulis coordinator`
+  # Elect the leader with the Lease varpulis-coordinator-leader. If false, etcd is used and pods need no RBAC permissions.
   lease: true
   # required: one coordinator per node, which needs three nodes. preferred: they may share a node, for test clusters.
   # auto: required, except in an upgrade of coordinators that already share a node.
   antiAffinity: auto
-  # Has to hold the journals and checkpoints of all pipelines: 4 GB and 16 GB, unless `args` say otherwise.
+  # Must hold the journals (default: 4 GB) and checkpoints (default: 16 GB) of all pipelines. `args` can change these limits.
   storage: 30Gi
-  # Between two restarts of an upgrade, for etcd and JetStream to catch up.
+  # Delay between restarts in a rolling upgrade, so that etcd and JetStream can catch up.
   minReadySeconds: 30
   resources:
     requests: {cpu: 250m, memory: 1Gi}
@@ -70,9 +70,9 @@ coordinator:
   tolerations: []
 
 worker:
-  args: [] # further options of `varpulis server`
+  args: [] # extra arguments for `varpulis server`
   replicas: 3
-  # By the use of processors, as a share of the request; it replaces `replicas`, and needs the metrics server.
+  # Scale on CPU utilization relative to the request. Overrides `replicas` and requires the metrics server.
   autoscaling: {enabled: false, minReplicas: 3, maxReplicas: 10, cpuPercent: 70}
   storage: 10Gi
   minReadySeconds: 10
@@ -83,13 +83,13 @@ worker:
   tolerations: []
 
 podAnnotations: {}
-# Any user id will do. Where the platform chooses one, set the three ids to null.
+# Any user ID works. If the platform assigns one, set all three IDs to null.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 1000
   runAsGroup: 1000
   fsGroup: 1000
-  # Else each start would open the files of the state to the group.
+  # Prevents Kubernetes from making the state files group-accessible at every start.
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: {type: RuntimeDefault}
 
@@ -106,7 +106,7 @@ ingress:
 
 networkPolicy:
   enabled: true
-  # Who may call, and who may read the metrics, as in the `from` of a NetworkPolicy. As it is: the pods of this namespace. An empty list: nobody.
+  # Peers allowed to access the API and metrics, in NetworkPolicy `from` format. Default: pods in this namespace. An empty list denies all.
   clients: [{podSelector: {}}]
   monitoring: [{podSelector: {}}]
 

@@ -36,7 +36,7 @@ export async function sendEvents(address: Address, events: readonly object[]): P
   };
   const programs = (await ask('/api/v1/pipelines?limit=1000'))['pipelines'] as { id: string; status: string }[];
   const running = programs.filter((program) => program.status === 'running');
-  if (running.length === 0) throw new Error('no program runs on the engine');
+  if (running.length === 0) throw new Error('no pipeline is running on the engine. Hint: use Run This File on the Engine first');
   let outputs = 0;
   const refused: string[] = [];
   for (const program of running) {
@@ -44,9 +44,9 @@ export async function sendEvents(address: Address, events: readonly object[]): P
     outputs += (answer['output_events'] as object[]).length;
     refused.push(...(answer['errors'] as string[]));
   }
-  if (refused.length > 0) throw new Error(`${refused.length} were no events: ${refused[0]}`);
+  if (refused.length > 0) throw new Error(`${refused.length} of the events were rejected: ${refused[0]}`);
   const count = (n: number, what: string) => `${n} ${what}${n === 1 ? '' : 's'}`;
-  return `${count(events.length, 'event')} sent to ${count(running.length, 'program')}, ${count(outputs, 'result')}`;
+  return `${count(events.length, 'event')} sent to ${count(running.length, 'pipeline')}, ${count(outputs, 'result')}`;
 }
 
 /** Keeps the WebSocket open while it is wanted, asks for numbers, and hands on what comes. */

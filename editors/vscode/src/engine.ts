@@ -47,7 +47,7 @@ export class Engine implements vscode.Disposable {
   }
 
   async setKey(): Promise<void> {
-    const key = await vscode.window.showInputBox({ title: 'The key of the engine (x-api-key)', password: true, prompt: 'It is kept by VS Code, not in a file of settings. Empty: none' });
+    const key = await vscode.window.showInputBox({ title: 'Engine API key (x-api-key)', password: true, prompt: 'Stored in VS Code secret storage. Leave empty to remove the key' });
     if (key === undefined) return;
     if (key === '') await this.secrets.delete(keySecret);
     else await this.secrets.store(keySecret, key);
@@ -57,8 +57,8 @@ export class Engine implements vscode.Disposable {
 
   async start(): Promise<void> {
     const { host, port, key } = await this.address();
-    if (!here.has(host)) throw new Error(`varpulis.engineHost is ${host}: engines are started on this machine alone`);
-    if (this.process) throw new Error('the engine runs already');
+    if (!here.has(host)) throw new Error(`cannot start an engine on remote host ${host}. Hint: set varpulis.engineHost to localhost`);
+    if (this.process) throw new Error('the engine is already running');
     const metrics = setting('metricsPort');
     const words = ['server', '--bind', host === '::1' ? host : '127.0.0.1', '--port', String(port), ...(metrics > 0 ? ['--metrics', '--metrics-port', String(metrics)] : [])];
     const folder = vscode.workspace.workspaceFolders?.[0]?.uri.fsPath;
@@ -80,8 +80,8 @@ export class Engine implements vscode.Disposable {
       engine.on('error', (error) => reject(new Error(`${enginePath()} could not be started: ${error.message}`)));
       engine.on('exit', (code) => {
         this.process = undefined;
-        this.log.appendLine(`The engine has ended (${code ?? 'killed'}).`);
-        reject(new Error(said.trim() || `the engine has ended (${code ?? 'killed'})`));
+        this.log.appendLine(`The engine exited (${code ?? 'killed'}).`);
+        reject(new Error(said.trim() || `the engine exited (${code ?? 'killed'})`));
       });
     }).finally(() => clearTimeout(limit));
     this.watch();
@@ -90,7 +90,7 @@ export class Engine implements vscode.Disposable {
   /** The one that was started here; it saves what it knows and leaves. */
   async stop(): Promise<void> {
     const engine = this.process;
-    if (!engine) throw new Error('no engine was started here');
+    if (!engine) throw new Error('no engine started by this window is running');
     const ended = new Promise((resolve) => engine.once('exit', resolve));
     engine.kill();
     await ended;
@@ -109,13 +109,13 @@ export class Engine implements vscode.Disposable {
   /** The version that was saved takes over, if there is one and it has no errors. */
   async reload(file: string): Promise<void> {
     if (!this.running.has(file) || !setting('liveReload')) return;
-    const said = await this.run(file).catch((error: Error) => `The engine goes on with the version before: ${error.message.split('\n', 1)[0]}`);
+    const said = await this.run(file).catch((error: Error) => `Reload failed; the previous version is still running: ${error.message.split('\n', 1)[0]}`);
     vscode.window.setStatusBarMessage(said, 5000);
   }
 
   async send(text: string): Promise<string> {
     const events = eventsIn(text);
-    if (events.length === 0) throw new Error('there is no event');
+    if (events.length === 0) throw new Error('the input contains no events');
     return sendEvents(await this.address(), events);
   }
 

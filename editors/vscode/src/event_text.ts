@@ -31,7 +31,7 @@ class Reader {
   constructor(private readonly text: string) {}
 
   event(): Event {
-    const event_type = this.match(/[^\s({][^({]*/y, 'the type of an event').trim();
+    const event_type = this.match(/[^\s({][^({]*/y, 'an event type').trim();
     let fields: Record<string, unknown>;
     if (this.text[this.at] === '(') {
       fields = Object.fromEntries(this.list('(', ')', () => this.value()).map((value, i) => [`field_${i}`, value]));
@@ -64,7 +64,7 @@ class Reader {
   private map(): Record<string, unknown> {
     return Object.fromEntries(
       this.list('{', '}', () => {
-        const name = this.match(/"(?:[^"\\]|\\.)*"|[^\s:{},]+/y, 'the name of a field');
+        const name = this.match(/"(?:[^"\\]|\\.)*"|[^\s:{},]+/y, 'a field name');
         this.match(/\s*:\s*/y, '`:`');
         return [name.startsWith('"') ? (JSON.parse(name) as string) : name, this.value()];
       }),
@@ -76,7 +76,7 @@ class Reader {
     if (first === '{') return this.map();
     if (first === '[') return this.list('[', ']', () => this.value());
     if (first === '"' || first === "'") {
-      const text = this.match(first === '"' ? /"(?:[^"\\]|\\.)*"/y : /'(?:[^'\\]|\\.)*'/y, 'the end of the text').slice(1, -1);
+      const text = this.match(first === '"' ? /"(?:[^"\\]|\\.)*"/y : /'(?:[^'\\]|\\.)*'/y, 'a closing quote').slice(1, -1);
       return text.replace(/\\([nt"'\\])/g, (_, mark: string) => ({ n: '\n', t: '\t' })[mark] ?? mark);
     }
     const word = this.match(/[^,\]})]+/y, 'a value').trim();

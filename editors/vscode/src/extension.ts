@@ -13,7 +13,7 @@ import { showInlineMetrics, showViews } from './views';
 /** The file in the editor, saved. */
 async function currentFile(): Promise<string> {
   const document = vscode.window.activeTextEditor?.document;
-  if (document?.languageId !== 'varpulis') throw new Error('open a file of VPL first');
+  if (document?.languageId !== 'varpulis') throw new Error('open a VPL file first');
   if (document.isUntitled || !(await document.save())) throw new Error('save the file first');
   return document.uri.fsPath;
 }
@@ -50,7 +50,7 @@ async function checkFile(language: Language): Promise<void> {
 }
 
 async function sendOne(engine: Engine): Promise<void> {
-  const text = await vscode.window.showInputBox({ title: 'An event for all programs on the engine', placeHolder: 'Reading {machine: "press", celsius: 93}' });
+  const text = await vscode.window.showInputBox({ title: 'Send an event to all pipelines', placeHolder: 'Reading {machine: "press", celsius: 93}' });
   if (text) void vscode.window.showInformationMessage(await engine.send(text));
 }
 

@@ -79,14 +79,14 @@ function metricsOf(message: Message): Metric[] {
   const data = (message['data'] ?? {}) as Record<string, number>;
   const whole = (value: number) => Math.round(value).toLocaleString('en');
   return [
-    { name: 'Events taken', value: whole(number('events_processed')) },
+    { name: 'Events processed', value: whole(number('events_processed')) },
     { name: 'Results', value: whole(number('output_events_emitted')) },
-    { name: 'Records that were no events', value: whole(data['errors'] ?? 0) },
+    { name: 'Malformed records', value: whole(data['errors'] ?? 0) },
     { name: 'Streams', value: whole(number('active_streams')) },
-    { name: 'Events per second, since the start', value: (data['throughput_eps'] ?? 0).toFixed(1) },
-    { name: 'Time of an answer', value: `${(data['avg_latency_ms'] ?? 0).toFixed(2)} ms` },
+    { name: 'Events per second (average since start)', value: (data['throughput_eps'] ?? 0).toFixed(1) },
+    { name: 'Average latency', value: `${(data['avg_latency_ms'] ?? 0).toFixed(2)} ms` },
     { name: 'Memory', value: `${whole(number('memory_usage') / 2 ** 20)} MB` },
-    { name: 'Processor', value: `${number('cpu_usage').toFixed(1)} %` },
-    { name: 'Runs for', value: `${whole(number('uptime'))} s` },
+    { name: 'CPU usage', value: `${number('cpu_usage').toFixed(1)} %` },
+    { name: 'Uptime', value: `${whole(number('uptime'))} s` },
   ];
 }

@@ -28,7 +28,7 @@ export function runProgram(program: string, words: readonly string[], run: Run =
       bytes += part.length;
       if (bytes <= outputBytesMax) parts[name].push(part);
       else if (failure === '') {
-        failure = `${program} ${words[0] ?? ''} was ended: it said more than ${outputBytesMax >> 20} MB`;
+        failure = `${program} ${words[0] ?? ''} was terminated because its output exceeded ${outputBytesMax >> 20} MB`;
         process_.kill();
       }
     };
@@ -36,7 +36,7 @@ export function runProgram(program: string, words: readonly string[], run: Run =
     process_.stderr.on('data', take('errors'));
     process_.stdin.on('error', () => undefined); // it ended without reading all; its code tells
     process_.on('error', (error: NodeJS.ErrnoException) => {
-      failure = error.code === 'ENOENT' ? `there is no program ${program}: the setting varpulis.enginePath names it` : error.message;
+      failure = error.code === 'ENOENT' ? `executable not found: ${program}. Hint: install Varpulis or set varpulis.enginePath` : error.message;
       if (process_.pid === undefined) resolve({ code: -1, output: '', errors: failure });
     });
     process_.on('close', (code) => {

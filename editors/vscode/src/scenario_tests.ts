@@ -57,7 +57,7 @@ async function run(controller: vscode.TestController, request: vscode.TestRunReq
     for (const [file, item] of byPath) {
       const outcome = known.get(file);
       if (!outcome) {
-        if (!token.isCancellationRequested) run_.errored(item, new vscode.TestMessage(answer.errors || `${enginePath()} said nothing about this file`));
+        if (!token.isCancellationRequested) run_.errored(item, new vscode.TestMessage(answer.errors || `${enginePath()} returned no result for this file`));
       } else if (outcome.failure) {
         const { message: text, expected, found } = outcome.failure;
         const line = lineOf(outcome.failure, await readFile(file, 'utf8'));

@@ -15,7 +15,7 @@ export interface Settings {
 
 export function setting<Name extends keyof Settings>(name: Name): Settings[Name] {
   const value = vscode.workspace.getConfiguration('varpulis').get<Settings[Name]>(name);
-  if (value === undefined) throw new Error(`package.json does not describe varpulis.${name}`);
+  if (value === undefined) throw new Error(`package.json does not declare varpulis.${name}`);
   return value;
 }
 

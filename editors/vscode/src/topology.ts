@@ -27,7 +27,7 @@ export async function topologyOf(program: string, file: string, folder: string):
     if (message.type === 'error') throw new Error(message.message);
     if (message.type === 'topology') return withSinks({ nodes: message.nodes, edges: message.edges });
   }
-  throw new Error(answer.errors.trim() || `${program} said nothing about ${file}`);
+  throw new Error(answer.errors.trim() || `${program} returned no result for ${file}`);
 }
 
 /** Edges end at streams; where these write stands in their operators. */

@@ -22,7 +22,7 @@ test('results, alerts, streams and numbers of an engine with a key', async (cont
   const address: Address = { host: '127.0.0.1', port, key };
 
   await assert.rejects(sendEvents({ ...address, key: 'another' }, []), /key/);
-  await assert.rejects(sendEvents(address, []), /no program/);
+  await assert.rejects(sendEvents(address, []), /no pipeline/);
   const deployed = await runProgram(program, ['deploy', path.join(folder, 'rules.vpl'), '--server', urlOf(address)], { variables: { VARPULIS_API_KEY: key } });
   assert.equal(deployed.code, 0, deployed.errors);
 
@@ -35,7 +35,7 @@ test('results, alerts, streams and numbers of an engine with a key', async (cont
   connection.open();
   await Promise.all([streams, metrics]);
   assert.deepEqual(data.streams, [{ name: 'Hot', program: 'rules', events: 0 }]);
-  assert.equal(await sendEvents(address, [{ event_type: 'Reading', fields: { celsius: 95 } }]), '1 event sent to 1 program, 1 result');
+  assert.equal(await sendEvents(address, [{ event_type: 'Reading', fields: { celsius: 95 } }]), '1 event sent to 1 pipeline, 1 result');
   await Promise.all([events, alerts]);
   assert.deepEqual([data.events[0]?.title, data.events[0]?.text], ['Hot', 'celsius: 95']);
   assert.deepEqual([data.alerts[0]?.title, data.alerts[0]?.text], ['Hot', 'hot: 95']);

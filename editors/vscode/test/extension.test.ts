@@ -26,7 +26,7 @@ test('commands, views, panels and tests', async (context) => {
   const run = async (command: string) => editor.commands.get(`varpulis.${command}`)?.();
 
   await run('checkSyntax');
-  assert.deepEqual(editor.messages.splice(0), ['open a file of VPL first']);
+  assert.deepEqual(editor.messages.splice(0), ['open a VPL file first']);
   editor.open(file('rules.vpl'), rules);
   await run('checkSyntax');
   assert.deepEqual(editor.findings.get(file('rules.vpl'))?.map((found) => found.code), ['E030']);
@@ -40,7 +40,7 @@ test('commands, views, panels and tests', async (context) => {
   assert.match(results?.webview.html ?? '', /<h1>[\s\S]*Hot/);
   assert.equal(results?.title, 'hot.vpl on hot.evt');
   await run('stopEngine');
-  assert.deepEqual(editor.messages.splice(0), ['no engine was started here']);
+  assert.deepEqual(editor.messages.splice(0), ['no engine started by this window is running']);
 
   const include = ['good.scn', 'bad.scn'].map((name) => ({ uri: { fsPath: file(name) } }));
   await editor.runTests({ include }, { onCancellationRequested: () => undefined });

@@ -9,7 +9,7 @@ impl Extension for Varpulis {
     }
 
     fn language_server_command(&mut self, _: &LanguageServerId, worktree: &Worktree) -> Result<Command> {
-        let program = worktree.which("varpulis").ok_or("there is no program `varpulis` on the PATH")?;
+        let program = worktree.which("varpulis").ok_or("`varpulis` not found. Hint: install it and add it to the PATH")?;
         Ok(Command { command: program, args: vec!["lsp".into()], env: worktree.shell_env() })
     }
 }

@@ -33,7 +33,7 @@ go_notices() {
   local module
   for module in $("$1/bin/go" version -m "$2" | awk '$1 == "mod" || $1 == "dep" { print $2 "@" $3 }') "${1#"$GOMODCACHE"/}"; do
     printf '======== Contained: %s\n\n' "$module"
-    compgen -G "$GOMODCACHE/$module/LICENSE*" >/dev/null || { say "$module has no licence"; return 1; }
+    compgen -G "$GOMODCACHE/$module/LICENSE*" >/dev/null || { say "$module has no license file"; return 1; }
     find "$GOMODCACHE/$module" -maxdepth 1 -type f \( -name 'LICENSE*' -o -name 'NOTICE*' -o -name PATENTS \) -print0 | sort -z | xargs -0 cat
     echo
   done

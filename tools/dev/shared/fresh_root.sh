@@ -7,8 +7,8 @@ roots=$PWD/build/roots
 base_of() {
   local suite=$1 made here sources mirror
   [ ! -f "$roots/$suite.tar" ] || return 0
-  [ "$(id -u)" = 0 ] || fail "a fresh Debian system takes root"
-  command -v apt-get >/dev/null || fail "a fresh Debian system is made on a Debian one"
+  [ "$(id -u)" = 0 ] || fail "creating a Debian test system requires root"
+  command -v apt-get >/dev/null || fail "apt-get not found: creating a Debian test system requires a Debian host"
   require roots
   mkdir -p "$roots"
   here=$(. /etc/os-release && echo "$VERSION_CODENAME")
@@ -16,7 +16,7 @@ base_of() {
     sort -u | sed -nE "s/ $here(-updates|-security)? / $suite\1 /p")
   mirror=$(awk -v suite="$suite" '$3 == suite { print $2; exit }' <<<"$sources")
   [ -n "$mirror" ] || fail "apt has no mirror of Debian $here: run apt-get update"
-  say "making a minimal Debian $suite"
+  say "building a minimal Debian $suite"
   made=$(mktemp -d "$roots/$suite.XXXXXX")
   debootstrap --variant=minbase --include=ca-certificates "$suite" "$made" "$mirror" >"$roots/$suite.log" 2>&1 ||
     { tail -n 5 "$roots/$suite.log" >&2; rm -rf "$made"; fail "debootstrap failed"; }

@@ -40,7 +40,7 @@ packages_of() {
     clang) echo "clang-$clang" "lld-$clang" "libclang-rt-$clang-dev" "llvm-$clang" ;;
     tidy) echo git python3 python3-pip "clang-$clang" "clang-tidy-$clang" ;;
     next) echo build-essential libcli11-dev robin-map-dev libmsgpack-cxx-dev ;;  # of work under way
-    *) fail "there is no set of packages '$1'" ;;
+    *) fail "unknown package set '$1'" ;;
   esac
 }
 
@@ -50,7 +50,7 @@ installed() { [ "$(dpkg-query -W -f '${db:Status-Status}' "$1" 2>/dev/null)" = i
 install_missing() {
   local set package missing=()
   if ! command -v dpkg-query >/dev/null || ! command -v apt-get >/dev/null; then
-    say "no apt-get here: going on with what is installed"
+    say "apt-get not found; continuing with the installed packages"
     return 0
   fi
   for set in "$@"; do
@@ -83,7 +83,7 @@ install_missing() {
 # Maven are installed.
 peer_engines() {
   local folder=build/peers engine without="only our own engine is measured"
-  command -v javac >/dev/null && command -v mvn >/dev/null || { say "javac or mvn is not here: $without"; return; }
+  command -v javac >/dev/null && command -v mvn >/dev/null || { say "javac or mvn not found: $without"; return; }
   for engine in esper siddhi flink; do
     [ ! -d "$folder/$engine" ] || continue
     say "fetching $engine"
@@ -94,5 +94,5 @@ peer_engines() {
     return
   done
   javac -proc:none -d "$folder/classes" -cp "$folder/esper/*:$folder/siddhi/*:$folder/flink/*" bench/peers/java/*.java bench/peers/queries/*.java ||
-    fail "what feeds the other engines does not compile"
+    fail "could not compile the benchmark drivers for the other engines"
 }

@@ -12,9 +12,9 @@ sign() {
 
 # export_commit <folder>: the files of HEAD alone, so that nothing that lies about in the clone gets into a release.
 export_commit() {
-  [ "$(uname -m)" = x86_64 ] || fail "a release is made on x86-64, which compiles for ARM too"
+  [ "$(uname -m)" = x86_64 ] || fail "releases must be built on x86-64, which also cross-compiles for ARM"
   require release
-  git diff --quiet HEAD || fail "a release is made of a commit, and there are changes: commit them, or put them aside by git stash"
+  git diff --quiet HEAD || fail "cannot release with uncommitted changes. Hint: commit or stash them"
   rm -rf "$1"
   mkdir -p "$1/build"
   git -c tar.umask=022 archive HEAD | tar -xpf - -C "$1"

@@ -28,7 +28,7 @@ make_sysroot() {
   echo 1 >"$new/var/lib/dpkg/info/format"
   settings=$(apt_apart "$new/apt" arm64)
   apt-get -c "$settings" -qq update >&2 && apt-get -c "$settings" -qq install -y --download-only --no-install-recommends $wanted >&2 ||
-    fail "apt-get could not fetch the libraries for arm64; the package sources of this machine must have that architecture, as Debian's do"
+    fail "apt-get could not fetch the arm64 libraries. Hint: use package sources that provide arm64, such as Debian's"
   for file in "$new"/apt/archives/*.deb; do unpack_into "$new" "$file"; done
   rm -r "$new/apt"
   # Links to absolute paths would lead to the files of this machine.

@@ -1,7 +1,7 @@
 {{/* What the names of all objects begin with. The longest one, the label of a coordinator's revision, may have 63 characters. */}}
 {{- define "varpulis.name" -}}
 {{- $name := ternary .Release.Name (printf "%s-varpulis" .Release.Name) (contains "varpulis" .Release.Name) -}}
-{{- if gt (len $name) 40 }}{{ fail (printf "the names of objects would begin with %s, which has more than 40 characters: give the release a shorter name" $name) }}{{ end -}}
+{{- if gt (len $name) 40 }}{{ fail (printf "resource name prefix %s has more than 40 characters. Hint: use a shorter release name" $name) }}{{ end -}}
 {{- $name -}}
 {{- end }}
 

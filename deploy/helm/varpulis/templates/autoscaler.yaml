@@ -1,6 +1,6 @@
 {{- with .Values.worker.autoscaling }}
 {{- if .enabled -}}
-{{- if ne $.Values.mode "cluster" }}{{ fail "worker.autoscaling is for workers, and a single server has none: set mode=cluster" }}{{ end -}}
+{{- if ne $.Values.mode "cluster" }}{{ fail "worker.autoscaling is enabled, but a single server has no workers. Hint: set mode=cluster" }}{{ end -}}
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler
 metadata:

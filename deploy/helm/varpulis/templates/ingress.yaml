@@ -16,7 +16,7 @@ spec:
   tls: [{hosts: [{{ quote .host }}], secretName: {{ quote .tlsSecret }}}]
   {{- end }}
   rules:
-    - host: {{ required "ingress.host is missing: say by which name browsers reach Varpulis" .host | quote }}
+    - host: {{ required "ingress.host is missing. Hint: set it to the external host name of Varpulis" .host | quote }}
       http:
         paths:
           - {path: /, pathType: Prefix, backend: {service: {name: {{ include "varpulis.name" $ }}, port: {name: http}}}}
