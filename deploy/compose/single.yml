@@ -51,7 +51,7 @@ services:
     <<: *varpulis
     pull_policy: never
     entrypoint: [tini, -g, --, sh, -c]
-    command: ["varpulis gen --schema iot --rate 20 --duration 1d --paced | varpulis run --quiet /sensors.vpl"]
+    command: ["varpulis gen --schema iot --rate 20 --duration 1d --realtime | varpulis run --quiet /sensors.vpl"]
     volumes: ["./single/sensors.vpl:/sensors.vpl:ro"]
     healthcheck: {disable: true}
     depends_on:
