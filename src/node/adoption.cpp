@@ -1,6 +1,7 @@
 #include "node/adoption.h"
 
 #include "cluster/etcd/etcd_store.h"
+#include "journal/disk.h"
 #include "node/directory.h"
 #include "os/file_system.h"
 #include "tenancy/make_command.h"
@@ -66,9 +67,9 @@ Result<std::size_t> place_adopted_pipelines(Adoption& adoption, const std::strin
 Result<void> rename_if_present(const std::string& from, const std::string& to) {
   if (!os::exists(from)) return {};
   if (const std::error_code error = os::rename_file(from, to)) return os::file_error("move", from, error);
-  os::sync_parent_directory(to);
-  os::sync_parent_directory(from);
-  return {};
+  const std::unique_ptr<journal::Disk> disk = journal::system_disk();
+  VARPULIS_CHECK(disk->sync_folder(to.substr(0, to.rfind('/') + 1)));
+  return disk->sync_folder(from.substr(0, from.rfind('/') + 1));
 }
 
 }  // namespace

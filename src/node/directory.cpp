@@ -4,6 +4,7 @@
 
 #include "codec/json_answer.h"
 #include "journal/disk.h"
+#include "journal/owner_only.h"
 #include "os/file_system.h"
 #include "os/text_file.h"
 
@@ -60,7 +61,7 @@ Result<void> write_private(const std::string& folder, std::string_view name, std
     VARPULIS_CHECK(make_private_folder(folder));
   }
   const std::string path = fmt::format("{}/{}", folder, name);
-  os::restrict_to_owner(path);  // a replaced file passes on its permissions
+  VARPULIS_CHECK(journal::ensure_owner_only(path));  // a replaced file passes on its permissions
   VARPULIS_CHECK(os::write_file(path, text, os::Visibility::owner_only));
   return disk->sync_folder(folder);
 }

@@ -1,6 +1,7 @@
 
 #include "apps/varpulis/cli/commands.h"
 #include "apps/varpulis/cli/credentials.h"
+#include "journal/owner_only.h"
 #include "os/file_system.h"
 #include "os/text_file.h"
 
@@ -9,9 +10,9 @@ namespace {
 
 /// Only its owner may read what is written here.
 Result<void> write_for_owner(const std::string& path, const std::string& text) {
-  Result<void> written = os::write_file(path, text, os::Visibility::owner_only);
-  if (written && os::status(path).value.is_regular) os::restrict_to_owner(path);
-  return written;
+  // First, because a replaced file passes on its permissions.
+  if (os::status(path).value.is_regular) VARPULIS_CHECK(journal::ensure_owner_only(path));
+  return os::write_file(path, text, os::Visibility::owner_only);
 }
 
 Result<int> run_encryption(const Invocation& invocation, Session& session) {

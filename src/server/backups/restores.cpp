@@ -4,7 +4,7 @@
 
 #include "cluster/releases.h"
 #include "journal/folder_store.h"
-#include "os/file_system.h"
+#include "journal/owner_only.h"
 #include "server/moves/arrival.h"
 
 namespace varpulis::server {
@@ -30,7 +30,7 @@ Result<std::string> Restores::begin() {
   const std::unique_ptr<journal::Disk> disk = journal::system_disk();
   VARPULIS_CHECK(disk->make_folder(parts_.scratch_folder()));
   // A backup has the texts of programs, and the hashes of keys.
-  os::restrict_to_owner(parts_.scratch_folder());
+  VARPULIS_CHECK(journal::ensure_owner_only(parts_.scratch_folder()));
   VARPULIS_TRY(std::unique_ptr<journal::File> file, disk->create(path()));
   session_ = Session{.id = parts_.moves.random_secret().substr(0, id_digits),
                      .file = std::move(file),
