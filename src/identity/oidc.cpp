@@ -95,7 +95,7 @@ struct OidcProvider::Work {
     Result<KeySet> read = KeySet::parse(answer->body);
     if (!read)
       return Error(ErrorCode::unavailable,
-                   fmt::format("the identity provider's key set (JWKS) is invalid: {}", read.error().message()));
+                   fmt::format("the identity provider's key set (JWKS) is invalid: {}. Hint: check the document at the provider's `jwks_uri`", read.error().message()));
     keys = std::move(read).value();
     keys_read = now();
     return {};

@@ -5,6 +5,7 @@
 #include "apps/varpulis/remote/remote_options.h"
 #include "apps/varpulis/text/text_table.h"
 #include "base/digits.h"
+#include "base/hinted_message.h"
 #include "base/json_writer.h"
 #include "data/members.h"
 #include "library/run_clock.h"
@@ -40,7 +41,7 @@ Result<data::Map> begin_restore(api_client::Client& server, const ChosenBackup& 
   if (answer && !answer->is_refusal()) return answer->body;
   const Error error = answer ? answer->refusal() : answer.error();
   return Error(error.code(),
-               fmt::format("{}: {}. Nothing was changed", backup.store->place_of(backup.name), error.message()));
+               backup.store->place_of(backup.name) + ": " + before_hint(error.message(), ". Nothing was changed"));
 }
 
 std::string restored_table(const data::Map& report) {
@@ -74,12 +75,11 @@ Result<int> restore_backup(const Invocation& invocation, Session& session) {
   for (const std::string path = "/api/v1/restores/" + api_client::path_part(text_member(report, "id"));
        text_member(report, "state") == "restoring";) {
     if (!clock.wait_until(clock.now() + 100 * ns_per_ms))
-      return Error(ErrorCode::cancelled, "interrupted; the restore continues on the server");
+      return Error(ErrorCode::cancelled, "interrupted; the restore continues on the server. Hint: check the result with `varpulis pipelines`");
     Result<data::Map> now = remote.server->ask("GET", path);
     if (!now) {
       return Error(now.error().code(),
-                   now.error().message() +
-                       ". Hint: if the server stopped during the restore, run the restore again with --replace");
+                   add_to_hint(now.error().message(), "if the server stopped during the restore, run the restore again with --replace"));
     }
     report = std::move(*now);
   }

@@ -40,7 +40,8 @@ Result<std::vector<std::string>> find_tests(const std::vector<std::string>& path
     std::error_code error;
     if (!std::filesystem::is_directory(path, error)) {
       if (!std::filesystem::exists(path, error))
-        return Error(ErrorCode::not_found, fmt::format("test file or directory {} does not exist", path));
+        return Error(ErrorCode::not_found, fmt::format("test file or directory {} does not exist. Hint: pass a .scn or .vpl.test file, or a "
+                                                       "directory that contains some", path));
       if (!is_test(path))
         return Error(ErrorCode::invalid_argument, fmt::format("{} is not a test file: the name must end with {} or {}",
                                                               path, scenario_extension, fixture_extension));

@@ -26,13 +26,13 @@ const std::vector<Column>& columns() {
       {"rows out", true, [](const Stream& stream) { return grouped(stream.rows_out); }},
       {"outputs", true, [](const Stream& stream) { return grouped(stream.outputs); }},
       {"keys", true, [](const Stream& stream) { return unless_zero(stream.state.keys); }},
-      {"state rows", true, [](const Stream& stream) { return unless_zero(stream.state.rows); }},
+      {"rows retained", true, [](const Stream& stream) { return unless_zero(stream.state.rows); }},
       {"peak rows", true, [](const Stream& stream) { return unless_zero(stream.state.most_rows); }},
       {"state", true,
        [](const Stream& stream) {
          return stream.state.bytes == 0 ? std::string() : report::bytes_text(stream.state.bytes);
        }},
-      {"time", false, [](const Stream& stream) { return stream.time ? format_time(*stream.time) : std::string(); }},
+      {"stream time", false, [](const Stream& stream) { return stream.time ? format_time(*stream.time) : std::string(); }},
       {"time blocked by", false, [](const Stream& stream) { return stream.held_back_by; }},
   };
   return table;

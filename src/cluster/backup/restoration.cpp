@@ -79,7 +79,7 @@ class Restorer {
       return Error(
           ErrorCode::already_exists,
           fmt::format(
-              "{} has moved to {}, and would run twice. Hint: move it back, or remove the move with `varpulis moves`",
+              "{} has moved to {}, and would run twice. Hint: move it back, or remove the move with `varpulis moves --remove PIPELINE`",
               move->program.name, move->target));
     }
     return {};

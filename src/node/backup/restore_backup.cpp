@@ -1,4 +1,5 @@
 #include "base/display_width.h"
+#include "base/hinted_message.h"
 #include "cluster/backup/cluster_archive.h"
 #include "cluster/backup/restoration.h"
 #include "cluster/releases.h"
@@ -19,7 +20,7 @@ Result<transfer::ArchiveContents> index_of(const transfer::ArchiveInput& archive
         fmt::format("the backup was created by a newer version of Varpulis. Hint: upgrade to version {} or later",
                     one_line(index.head.release)));
   if (read) return index;
-  return Error(read.error().code(), read.error().message() + "; nothing was restored");
+  return Error(read.error().code(), before_hint(read.error().message(), "; nothing was restored"));
 }
 
 Result<void> write_states(const cluster::RestorePlan& plan, const transfer::ArchiveInput& archive,
@@ -65,7 +66,7 @@ Error give_up_restore(const cluster::RestorePlan& plan, StateAccess& access, con
     return cluster::Takeover(access.storage(), each.second, tombstone, [] { return true; }).retire().ok();
   });
   return {cause.code(),
-          fmt::format("{}; nothing was restored{}", cause.message(),
+          before_hint(before_hint(cause.message(), "; nothing was restored"),
                       are_removed ? "" : ", but the pipeline state already written still occupies space in JetStream")};
 }
 
@@ -100,7 +101,7 @@ Result<void> hand_in(api_client::Client& server, const cluster::RestorePlan& pla
                     taken ? "is" : "may have been", after.error().message()));
   VARPULIS_TRY(const tenancy::Contents now, cluster::contents_in(after->copy));
   if (taken || now.next_program >= plan.restoration.first_number) return {};
-  return Error(ErrorCode::unavailable, taken.error().message() + ". Hint: retry the restore");
+  return Error(ErrorCode::unavailable, add_to_hint(taken.error().message(), "retry the restore"));
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 // Carries a RestorePlan out. A crash leaves each pipeline whole or missing, and the same restore once more mends that.
 #include <filesystem>
 
+#include "base/hinted_message.h"
 #include "journal/disk.h"
 #include "server/backups/file_snapshot.h"
 #include "server/backups/restore_plan.h"
@@ -27,8 +28,7 @@ class Restorer {
     }
     if (done) return std::move(notes_);
     return Error(done.error().code(),
-                 fmt::format("{}; the restore is incomplete. Hint: fix the cause, then restore again with --replace",
-                             done.error().message()));
+                 add_to_hint(before_hint(done.error().message(), "; the restore is incomplete"), "fix the cause, then restore again with --replace"));
   }
 
  private:

@@ -71,7 +71,7 @@ void end_backup(Services& services, const CallPtr& call) {
   if (!services.backups.end(call->parameters.front()))
     return call->refuse(
         404, "not_found",
-        "no backup with this id is in progress; the backup may already have been closed or have expired");
+        "no backup with this id is in progress; the backup may already have been closed or have expired. Hint: POST /api/v1/backups starts a new one");
   call->answer(200, R"({"deleted": true})");
 }
 

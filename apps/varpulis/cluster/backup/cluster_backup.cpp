@@ -6,6 +6,7 @@
 #include "apps/varpulis/remote/remote_options.h"
 #include "base/digits.h"
 #include "base/display_width.h"
+#include "base/hinted_message.h"
 #include "library/run_clock.h"
 #include "node/backup/cluster_backup.h"
 #include "os/temporary_folder.h"
@@ -46,7 +47,7 @@ Result<void> run_cluster_restore(const node::BackupContext& context, const Remot
   const Result<ChosenBackup> backup = choose_backup(invocation.positionals[1], invocation, session.interrupted);
   if (!backup && backup.error().code() == ErrorCode::not_found)
     return Error(ErrorCode::not_found,
-                 backup.error().message() + ". Hint: pass the location of a completed `varpulis cluster backup`");
+                 add_to_hint(backup.error().message(), "pass the location of a completed `varpulis cluster backup`"));
   if (!backup) return backup.error();
   VARPULIS_TRY(const node::RestoredCluster restored,
                node::restore_cluster(context, *remote.server, std::bind_front(&ChosenBackup::read, &*backup),

@@ -1,0 +1,24 @@
+#pragma once
+// Extends an error message that may already end with a hint, so that it keeps a single hint at its end.
+#include <algorithm>
+#include <string>
+#include <string_view>
+
+namespace varpulis {
+
+inline constexpr std::string_view hint_marker = ". Hint: ";
+
+/// Appends `text` to the description of the fault.
+[[nodiscard]] inline std::string before_hint(std::string message, std::string_view text) {
+  message.insert(std::min(message.find(hint_marker), message.size()), text);
+  return message;
+}
+
+/// Starts a hint, or continues the existing one.
+[[nodiscard]] inline std::string add_to_hint(std::string message, std::string_view remedy) {
+  message += message.find(hint_marker) == std::string::npos ? hint_marker : "; ";
+  message += remedy;
+  return message;
+}
+
+}  // namespace varpulis
