@@ -9,7 +9,8 @@ namespace varpulis::clients {
 namespace {
 
 std::string unknown_parameter(const std::string& name, const std::string& value) {
-  return "`" + name + "=" + value +
+  // The value of any other parameter may be a password.
+  return "`" + (name == "ssl-mode" ? name + "=" + value : name) +
          "` in `url` is not supported. Hint: use ssl-mode=DISABLED, ssl-mode=REQUIRED, ssl-mode=VERIFY_IDENTITY, "
          "ssl-ca=FILE or socket=FILE";
 }

@@ -31,7 +31,7 @@ RedisConnection::RedisConnection(const Settings& settings, const Egress& egress)
     if (name == "db") address_.name = value;
     else
       wrong_ =
-          "`" + name + "=" + value + "` in `url` is not supported. Hint: the only supported parameter is db=NUMBER";
+          "`" + name + "` in `url` is not supported. Hint: the only supported parameter is db=NUMBER";
   }
   const char* const end = address_.port.data() + address_.port.size();
   if (!address_.port.empty() && std::from_chars(address_.port.data(), end, port_).ptr != end)

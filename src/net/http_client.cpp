@@ -27,11 +27,20 @@ std::string escaped(std::string_view target) {
   return text;
 }
 
+/// A malformed URL cannot be split reliably, so any `@` hides all of it. Paths and queries can hold tokens too.
+std::string url_for_error(std::string_view url) {
+  if (url.find('@') != std::string_view::npos) return "(not shown, because it may contain credentials)";
+  std::size_t end = url.find_first_of("/?#");
+  if (end != std::string_view::npos && url.substr(end).starts_with("//")) end = url.find_first_of("/?#", end + 2);
+  if (end == std::string_view::npos || end + 1 == url.size()) return fmt::format("`{}`", url);
+  return fmt::format("`{}...`", url.substr(0, end + 1));
+}
+
 }  // namespace
 
 Result<HttpUrl> HttpUrl::parse(std::string_view url) {
   const auto wrong = [url](std::string_view why) {
-    return Error(ErrorCode::invalid_argument, fmt::format("invalid URL `{}`: {}", url, why));
+    return Error(ErrorCode::invalid_argument, fmt::format("invalid URL {}: {}", url_for_error(url), why));
   };
   HttpUrl result;
   std::string_view rest = url;
@@ -63,7 +72,7 @@ Result<HttpUrl> HttpUrl::parse(std::string_view url) {
     const std::string_view port = host.substr(colon + 1);
     const auto [behind, error] = std::from_chars(port.data(), port.data() + port.size(), result.server.port);
     if (error != std::errc() || behind != port.data() + port.size() || result.server.port == 0)
-      return wrong(fmt::format("invalid port `{}`, expected an integer from 1 to 65535", port));
+      return wrong("invalid port, expected an integer from 1 to 65535");
   }
   result.server.host = bracket == std::string_view::npos ? host.substr(0, colon) : host.substr(1, bracket - 1);
   if (result.server.host.empty() || escaped(host) != host) return wrong("the host is missing or invalid");
