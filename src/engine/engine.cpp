@@ -11,6 +11,13 @@ namespace {
 /// Of a saved state: how many outputs there were.
 constexpr std::string_view outputs_part = "outputs";
 
+/// Operators report only what is wrong with their state; the remedy is the same for all of them.
+template <typename T>
+Result<T> with_restore_hint(Result<T> loaded) {
+  if (loaded.ok() || loaded.error().code() != ErrorCode::invalid_data) return loaded;
+  return Error(ErrorCode::invalid_data, loaded.error().message() + ". Hint: restore a backup, or start with empty state");
+}
+
 }  // namespace
 
 struct Engine::Implementation final : runtime::EffectSink {
@@ -183,7 +190,7 @@ std::string Engine::save() const {
 }
 
 Result<std::vector<plan::StreamChange>> Engine::load(const state::SavedState& from) {
-  VARPULIS_TRY(std::vector<plan::StreamChange> changes, implementation_->graph->load(from));
+  VARPULIS_TRY(std::vector<plan::StreamChange> changes, with_restore_hint(implementation_->graph->load(from)));
   const auto is = [](plan::StreamChange::Fate fate) { return [fate](const plan::StreamChange& change) { return change.fate == fate; }; };
   using Fate = plan::StreamChange::Fate;
   if (!implementation_->options.owns_saved_state && std::ranges::any_of(changes, is(Fate::is_gone)) &&
@@ -198,7 +205,7 @@ Result<std::vector<plan::StreamChange>> Engine::load(const state::SavedState& fr
   if (blob == nullptr)
     return Error(ErrorCode::invalid_data,
                  "the saved state is corrupt: the output count is missing (restore it from a backup)");
-  VARPULIS_CHECK(state::SnapshotReader(blob->bytes).get(outputs));
+  VARPULIS_CHECK(with_restore_hint(state::SnapshotReader(blob->bytes).get(outputs)));
   implementation_->go_on(outputs);
   return changes;
 }
@@ -209,7 +216,7 @@ Result<std::vector<plan::StreamChange>> Engine::load(std::string_view snapshot) 
     return load(from);
   }
   state::SnapshotReader reader(snapshot);
-  VARPULIS_CHECK(implementation_->graph->load_release_0_1(reader));
+  VARPULIS_CHECK(with_restore_hint(implementation_->graph->load_release_0_1(reader)));
   if (!reader.at_end())
     return Error(ErrorCode::invalid_data, "corrupt snapshot: unexpected trailing data (restore it from a backup)");
   implementation_->go_on(implementation_->outputs_of_streams());

@@ -53,7 +53,7 @@ Result<void> WarningDeduplicator::load_release_0_1(state::SnapshotReader& from) 
     if (at != end) at = std::from_chars(at + 1, end, op).ptr;
     if (at == end)
       return Error(ErrorCode::invalid_data,
-                   "the snapshot is corrupt: a stored warning has no operator. Hint: restore a backup");
+                   "the snapshot is corrupt: a stored warning has no operator");
     seen_.emplace(stage, op, std::string(at + 1, end));
   }
   return {};
