@@ -1,17 +1,17 @@
 # The examples of the playground, out of the folder `examples`: id|name|category|description|program|events
 set(playground_examples
   "hot|Hot machines|filter|Readings above a limit|tour/hot.vpl|tour/machines.jsonl"
-  "means|Means of three minutes|window|The mean, the highest and the number of readings in each three minutes|tour/means.vpl|tour/machines.jsonl"
+  "means|Three-minute averages|window|The average, maximum and count of readings in each three-minute window|tour/means.vpl|tour/machines.jsonl"
   "jump|Sudden jumps|comparison|Readings that are much higher than the one before|tour/jump.vpl|tour/machines.jsonl"
   "rising|Rising temperatures|pattern|Four readings or more of one machine, each above the one before|tour/rising.vpl|tour/machines.jsonl"
   "three-hot|Three hot readings|pattern|Three hot readings of a machine in a row|tour/three_hot.vpl|tour/machines.jsonl"
-  "silent|Silent machines|absence|Machines of which nothing is heard for three minutes|tour/silent.vpl|tour/machines.jsonl"
+  "silent|Silent machines|absence|Machines that send no reading for three minutes|tour/silent.vpl|tour/machines.jsonl"
   "stopped|Overheated and stopped|pattern|A machine that is too hot and then stops|tour/stopped.vpl|tour/machines.jsonl"
   "orders|Large orders|filter|Orders above a limit, and a note for those from abroad|orders/orders.vpl|orders/orders.jsonl"
   "shop|Sequences in a shop|pattern|Paid and unpaid orders, guessed passwords, an auction|shop/shop.vpl|shop/events.evt"
-  "ssh-brute-force|Guessed passwords|security|An address that fails several times and then gets in|rules/security/ssh_brute_force.vpl|rules/attack.jsonl"
-  "ticks|Rising prices|trend|All ways in which prices rise, without listing them|ticks/ticks.vpl|ticks/ticks.evt"
-  "pumps|Pumps about to trip|forecast|How likely a pump trips soon|pump/pump.vpl|pump/events.evt")
+  "ssh-brute-force|Guessed passwords|security|An address that logs in after several failed attempts|rules/security/ssh_brute_force.vpl|rules/attack.jsonl"
+  "ticks|Rising prices|trend|Counts of all rising price sequences, without enumerating them|ticks/ticks.vpl|ticks/ticks.evt"
+  "pumps|Pumps about to trip|forecast|The probability that a pump trips soon|pump/pump.vpl|pump/events.evt")
 
 # playground_examples_source(<variable>): a file with them, made anew when one of them changes.
 function(playground_examples_source variable)
