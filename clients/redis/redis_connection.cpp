@@ -29,9 +29,7 @@ RedisConnection::RedisConnection(const Settings& settings, const Egress& egress)
   if (address_.host.empty()) address_.host = "localhost";
   for (const auto& [name, value] : address_.parameters) {
     if (name == "db") address_.name = value;
-    else
-      wrong_ =
-          "`" + name + "` in `url` is not supported. Hint: the only supported parameter is db=NUMBER";
+    else wrong_ = "`" + name + "` in `url` is not supported. Hint: the only supported parameter is db=NUMBER";
   }
   const char* const end = address_.port.data() + address_.port.size();
   if (!address_.port.empty() && std::from_chars(address_.port.data(), end, port_).ptr != end)

@@ -6,7 +6,7 @@
 
 namespace varpulis::backtest {
 
-/// One object on one line, with all combinations, the best first (docs/guide/backtest.md#as-json).
+/// One object on one line, with all combinations, the best first (docs/guide/backtest.md#json-output).
 [[nodiscard]] std::string render_json(const Outcome& outcome);
 
 /// A page that needs nothing else: verdict, charts, and the table of all combinations.

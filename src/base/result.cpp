@@ -1,5 +1,7 @@
 #include "base/result.h"
 
+#include "base/hinted_message.h"
+
 namespace varpulis {
 
 std::string_view name(ErrorCode code) {
@@ -21,9 +23,7 @@ std::string_view name(ErrorCode code) {
 }
 
 Error Error::during(std::string_view what) && {
-  // The context belongs to the fault, so it precedes the hint.
-  const std::size_t hint = message_.find(". Hint: ");
-  message_.insert(hint == std::string::npos ? message_.size() : hint, std::string(" while ").append(what));
+  message_ = before_hint(std::move(message_), std::string(" while ").append(what));
   return std::move(*this);
 }
 

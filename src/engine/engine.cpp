@@ -15,7 +15,8 @@ constexpr std::string_view outputs_part = "outputs";
 template <typename T>
 Result<T> with_restore_hint(Result<T> loaded) {
   if (loaded.ok() || loaded.error().code() != ErrorCode::invalid_data) return loaded;
-  return Error(ErrorCode::invalid_data, loaded.error().message() + ". Hint: restore a backup, or start with empty state");
+  return Error(ErrorCode::invalid_data,
+               loaded.error().message() + ". Hint: restore a backup, or start with empty state");
 }
 
 }  // namespace

@@ -60,7 +60,11 @@ Result<std::string> Host::identity_of(const std::string& id, std::uint32_t numbe
   if (folder.empty()) return own;
   std::error_code error;
   const bool is_new = std::filesystem::create_directories(folder, error);
-  if (error) return Error(ErrorCode::io, fmt::format("cannot create directory {}: {}. Hint: check the permissions and free space of --state-dir", folder, error.message()));
+  if (error)
+    return Error(
+        ErrorCode::io,
+        fmt::format("cannot create directory {}: {}. Hint: check the permissions and free space of --state-dir", folder,
+                    error.message()));
   if (is_new) return live::identity_in(folder, [&own] { return own; });
   // Release 0.2 named a state after its number in the journal. Brokers know it by that, also while the disk is too full
   // to note it.

@@ -94,8 +94,9 @@ struct OidcProvider::Work {
     VARPULIS_CHECK(object_in(answer, "the signing keys"));
     Result<KeySet> read = KeySet::parse(answer->body);
     if (!read)
-      return Error(ErrorCode::unavailable,
-                   fmt::format("the identity provider's key set (JWKS) is invalid: {}. Hint: check the document at the provider's `jwks_uri`", read.error().message()));
+      return Error(ErrorCode::unavailable, fmt::format("the identity provider's key set (JWKS) is invalid: {}. Hint: "
+                                                       "check the document at the provider's `jwks_uri`",
+                                                       read.error().message()));
     keys = std::move(read).value();
     keys_read = now();
     return {};

@@ -86,8 +86,7 @@ void Graph::save(state::SavedStateWriter& to) const {
 Result<void> Graph::load_program(const state::SavedState& from) {
   const state::Blob* const blob = from.find({}, program_part);
   if (blob == nullptr)
-    return Error(ErrorCode::invalid_data,
-                 "the saved state is corrupt: its program section is missing");
+    return Error(ErrorCode::invalid_data, "the saved state is corrupt: its program section is missing");
   state::SnapshotReader program(blob->bytes, blob->name.version);
   VARPULIS_CHECK(program.get(next_position_));
   VARPULIS_CHECK(program.get(ticks_));

@@ -52,7 +52,8 @@ Notices::Notices(const plan::Plan& plan, const RawTypes& types) {
                    ? fmt::format("`{0}` of `{1}` is a string, so it never equals the number it is compared with. Hint: "
                                  "declare `{0}: float`, or write `float({0})`",
                                  field, type)
-                   : fmt::format("event type `{1}` has a field `{0}`, which is shadowed by the top-level name `{0}`. Hint: write "
+                   : fmt::format("event type `{1}` has a field `{0}`, which is shadowed by the top-level name `{0}`. "
+                                 "Hint: write "
                                  "`{2}.{0}` to read the field",
                                  field, type, written_name(type))});
     }

@@ -80,8 +80,7 @@ Result<void> Graph::load_release_0_1(state::SnapshotReader& from) {
     VARPULIS_CHECK(from.get(shards));
     const bool divides = !deadline_schedulers_[c] && state_.plan->components[c].division.possible;
     if (shards == 0 || shards > (divides ? shards_limit : 1)) {
-      return Error(ErrorCode::invalid_data,
-                   fmt::format("the snapshot is corrupt: invalid shard count {}", shards));
+      return Error(ErrorCode::invalid_data, fmt::format("the snapshot is corrupt: invalid shard count {}", shards));
     }
     is_other = is_other || shards != shards_[c];
     shards_[c] = static_cast<std::uint32_t>(shards);

@@ -51,9 +51,7 @@ Result<void> WarningDeduplicator::load_release_0_1(state::SnapshotReader& from) 
     const char* const end = key.data() + key.size();
     const char* at = std::from_chars(key.data(), end, stage).ptr;
     if (at != end) at = std::from_chars(at + 1, end, op).ptr;
-    if (at == end)
-      return Error(ErrorCode::invalid_data,
-                   "the snapshot is corrupt: a stored warning has no operator");
+    if (at == end) return Error(ErrorCode::invalid_data, "the snapshot is corrupt: a stored warning has no operator");
     seen_.emplace(stage, op, std::string(at + 1, end));
   }
   return {};

@@ -79,14 +79,21 @@ inline constexpr auto released_phrases = std::to_array<ReleasedPhrase>({
      "the key `{}` is a number in some events and a string in others; 1 and \"1\" are different keys. Hint: convert "
      "the key with `to_string(...)`"},
     {"timer ticks passed over in gaps of the clock", "timer ticks skipped in gaps of the clock"},
-    {"`{}` of `{}` is a text and is compared with a number, which is never equal: declare", "`{}` of `{}` is a string, so it never equals the number it is compared with. Hint: declare"},
-    {", which is not told the headers and credentials; name that address in `url`", ", to which headers and credentials are not forwarded. Hint: set `url` to that address"},
+    {"`{}` of `{}` is a text and is compared with a number, which is never equal: declare",
+     "`{}` of `{}` is a string, so it never equals the number it is compared with. Hint: declare"},
+    {", which is not told the headers and credentials; name that address in `url`",
+     ", to which headers and credentials are not forwarded. Hint: set `url` to that address"},
     {": a redirect leads to ", ": redirected to "},
-    {"the answer is longer than 1 MiB", "the lookup response exceeds the limit of 1 MiB. Hint: use an endpoint that returns only the required fields"},
-    {"the key does not fit into an address", "cannot URL-encode the lookup key. Hint: use a shorter key, or `method: \"POST\"`"},
+    {"the answer is longer than 1 MiB",
+     "the lookup response exceeds the limit of 1 MiB. Hint: use an endpoint that returns only the required fields"},
+    {"the key does not fit into an address",
+     "cannot URL-encode the lookup key. Hint: use a shorter key, or `method: \"POST\"`"},
     {"libcurl gives no handle", "cannot initialize libcurl; the process may be out of memory"},
-    {"the model's first output holds no numbers", "the model's first output has an unsupported element type; export the model with a float, double, int32 or int64 output"},
-    {"the model's first output is no tensor", "the model's first output is not a tensor; export the model with a numeric tensor as its first output"},
+    {"the model's first output holds no numbers",
+     "the model's first output has an unsupported element type; export the model with a float, double, int32 or int64 "
+     "output"},
+    {"the model's first output is no tensor",
+     "the model's first output is not a tensor; export the model with a numeric tensor as its first output"},
     {"unexpected reply", "unexpected Redis reply type for the lookup key; expected a string"},
     {"the answer is nested deeper than {}", "the response exceeds the nesting limit of {} levels"},
     {"the answer is no JSON object", "the response is not a JSON object"},
@@ -108,9 +115,12 @@ inline constexpr auto released_phrases = std::to_array<ReleasedPhrase>({
     {"it is empty", "the file is empty"},
     {"no row has `{}` in its column `{}`", "no row has `{}` in column `{}`"},
     {"more than 5 redirects", "more than 5 redirects. Hint: set `url` to the final address"},
-{"events of type `{}` have a field `{}`, but `{}` means the top-level name of the program: the field is `{}.{}`", "event type `{}` has a field `{}`, which is shadowed by the top-level name `{}`. Hint: write `{}.{}` to read the field"},
+    {"events of type `{}` have a field `{}`, but `{}` means the top-level name of the program: the field is `{}.{}`",
+     "event type `{}` has a field `{}`, which is shadowed by the top-level name `{}`. Hint: write `{}.{}` to read the "
+     "field"},
     {"it is no regular file", "not a regular file"},
-    {"first output has no row for each of {} events", "first output does not have one row for each of {} events; export the model with a dynamic first dimension"},
+    {"first output has no row for each of {} events",
+     "first output does not have one row for each of {} events; export the model with a dynamic first dimension"},
 });
 
 }  // namespace varpulis::scenario

@@ -1,4 +1,4 @@
-// Kleene aliases as sequences (docs/guide/patterns.md#what-a-match-holds): values over all events that a step of the pattern took. Each becomes a
+// Kleene aliases as sequences (docs/guide/patterns.md#match-fields): values over all events that a step of the pattern took. Each becomes a
 // hidden column of the match, under its canonical text.
 #include <algorithm>
 #include <array>

@@ -32,7 +32,8 @@ hosting::Assignment Programs::assignment_of(const tenancy::Program& program) {
 }
 
 Error Programs::gone(const std::string& id) {
-  return {ErrorCode::not_found, fmt::format("pipeline '{}' not found. Hint: `varpulis pipelines` lists the pipelines", id)};
+  return {ErrorCode::not_found,
+          fmt::format("pipeline '{}' not found. Hint: `varpulis pipelines` lists the pipelines", id)};
 }
 
 void Programs::log(telemetry::Log* to, const tenancy::Program& program, std::string_view what,

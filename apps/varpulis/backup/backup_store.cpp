@@ -32,7 +32,8 @@ Result<ChosenBackup> choose_backup(const std::string& place, const Invocation& i
   std::error_code error;
   const bool is_object = place.starts_with("s3://");
   if (!is_object && place.find("://") == std::string::npos && !std::filesystem::exists(place, error))
-    return Error(ErrorCode::not_found, fmt::format("backup file or directory {} does not exist. Hint: check the path", place));
+    return Error(ErrorCode::not_found,
+                 fmt::format("backup file or directory {} does not exist. Hint: check the path", place));
   ChosenBackup chosen;
   if (is_object ? place.ends_with(BackupName::suffix) : std::filesystem::is_regular_file(place, error)) {
     const std::size_t slash = place.rfind('/');

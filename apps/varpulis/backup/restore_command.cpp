@@ -75,11 +75,14 @@ Result<int> restore_backup(const Invocation& invocation, Session& session) {
   for (const std::string path = "/api/v1/restores/" + api_client::path_part(text_member(report, "id"));
        text_member(report, "state") == "restoring";) {
     if (!clock.wait_until(clock.now() + 100 * ns_per_ms))
-      return Error(ErrorCode::cancelled, "interrupted; the restore continues on the server. Hint: check the result with `varpulis pipelines`");
+      return Error(
+          ErrorCode::cancelled,
+          "interrupted; the restore continues on the server. Hint: check the result with `varpulis pipelines`");
     Result<data::Map> now = remote.server->ask("GET", path);
     if (!now) {
       return Error(now.error().code(),
-                   add_to_hint(now.error().message(), "if the server stopped during the restore, run the restore again with --replace"));
+                   add_to_hint(now.error().message(),
+                               "if the server stopped during the restore, run the restore again with --replace"));
     }
     report = std::move(*now);
   }

@@ -40,8 +40,10 @@ Result<std::vector<std::string>> find_tests(const std::vector<std::string>& path
     std::error_code error;
     if (!std::filesystem::is_directory(path, error)) {
       if (!std::filesystem::exists(path, error))
-        return Error(ErrorCode::not_found, fmt::format("test file or directory {} does not exist. Hint: pass a .scn or .vpl.test file, or a "
-                                                       "directory that contains some", path));
+        return Error(ErrorCode::not_found,
+                     fmt::format("test file or directory {} does not exist. Hint: pass a .scn or .vpl.test file, or a "
+                                 "directory that contains some",
+                                 path));
       if (!is_test(path))
         return Error(ErrorCode::invalid_argument, fmt::format("{} is not a test file: the name must end with {} or {}",
                                                               path, scenario_extension, fixture_extension));
@@ -123,7 +125,7 @@ Result<int> report(const std::vector<scenario::TestResult>& results, const cover
   const bool is_json = invocation.text("format") == "json";
   if (!is_json) session.out.write(scenario::text_report(results, invocation.has("verbose")));
   for (const scenario::TestResult& result : results) {
-    if (is_json) session.err.write(result.notes);
+    if (is_json) session.error.write(result.notes);
   }
   session.out.flush();
   if (invocation.has("junit"))

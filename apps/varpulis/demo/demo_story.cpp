@@ -86,7 +86,9 @@ Result<void> show_story(Session& session) {
 Result<void> write_story(const std::string& folder) {
   std::error_code error;
   std::filesystem::create_directories(folder, error);
-  if (error) return Error(ErrorCode::io, fmt::format("cannot create directory {}: {}. Hint: pass a writable location to --write", folder, error.message()));
+  if (error)
+    return Error(ErrorCode::io, fmt::format("cannot create directory {}: {}. Hint: pass a writable location to --write",
+                                            folder, error.message()));
   const std::pair<std::string, std::string_view> files[] = {{folder + "/" + std::string(program_file), program}, {folder + "/" + std::string(events_file), events}};
   for (const auto& [path, text] : files) {
     if (!std::filesystem::exists(path, error)) continue;

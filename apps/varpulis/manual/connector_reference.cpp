@@ -139,7 +139,7 @@ Result<std::string> connector_reference(const ConnectorDescriptor& type, const C
     out += fmt::format(
         "\n"
         "Programs that use this connector can be checked and simulated, but not run: {}. As an alternative, [use a "
-        "pipe](../../guide/running.md#live-data-in).\n",
+        "pipe](../../guide/running.md#live-input).\n",
         type.unavailable);
     append_parameters(out, type);
     return out;

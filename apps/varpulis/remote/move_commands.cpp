@@ -27,7 +27,8 @@ Result<data::Map> wait_for_move(api_client::Client& server, data::Map move, Sess
   for (std::int64_t pause = 5 * ns_per_ms; is_open(); pause = std::min(pause + pause / 4, 500 * ns_per_ms)) {
     if (!clock.wait_until(clock.now() + pause))
       return Error(ErrorCode::cancelled,
-                   "interrupted; the move continues on the server. Hint: use `varpulis moves` to check it, or add --remove PIPELINE to cancel it "
+                   "interrupted; the move continues on the server. Hint: use `varpulis moves` to check it, or add "
+                   "--remove PIPELINE to cancel it "
                    "while it is still sending");
     Result<data::Map> now = server.ask("GET", path);
     // A server that was started anew has called it off, and forgotten it since.

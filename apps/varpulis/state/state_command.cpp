@@ -110,8 +110,10 @@ int skip(const std::string& folder, Session& session) {
   if (!locked) return fail(session, locked.error());
   const std::optional<live::StopNote> note = live::read_stop_note(folder);
   if (!note)
-    return fail(session, fmt::format("nothing to skip: {} has no record that crashed or stopped the pipeline. Hint: check that this is the state "
-                                     "directory of the failed pipeline", folder));
+    return fail(session, fmt::format("nothing to skip: {} has no record that crashed or stopped the pipeline. Hint: "
+                                     "check that this is the state "
+                                     "directory of the failed pipeline",
+                                     folder));
   if (!note->is_alone)
     return fail(session,
                 "the record that caused the failure has not been identified yet. Hint: start the pipeline again, "

@@ -32,7 +32,8 @@ const std::vector<Column>& columns() {
        [](const Stream& stream) {
          return stream.state.bytes == 0 ? std::string() : report::bytes_text(stream.state.bytes);
        }},
-      {"stream time", false, [](const Stream& stream) { return stream.time ? format_time(*stream.time) : std::string(); }},
+      {"stream time", false,
+       [](const Stream& stream) { return stream.time ? format_time(*stream.time) : std::string(); }},
       {"time blocked by", false, [](const Stream& stream) { return stream.held_back_by; }},
   };
   return table;

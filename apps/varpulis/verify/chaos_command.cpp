@@ -109,7 +109,9 @@ Result<int> run_chaos(const Invocation& invocation, Session& session) {
   VARPULIS_TRY(const whynot::Case program, events->program(files[0]));
   const std::string folder = invocation.text("save");
   if (std::error_code error; !folder.empty() && !std::filesystem::create_directories(folder, error) && error)
-    return Error(ErrorCode::invalid_argument, fmt::format("cannot create directory {}: {}. Hint: pass a writable location to --save", folder, error.message()));
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("cannot create directory {}: {}. Hint: pass a writable location to --save", folder,
+                             error.message()));
   VARPULIS_TRY(const chaos::Experiment found,
                chaos::experiment(program, events->setup(), chaos_options_of(invocation), events->teller()));
   for (const std::string& line : found.calm.losses)

@@ -76,11 +76,10 @@ class Restorer {
     }
     for (const auto& move : now_.moves.all()) {
       if (!move->has_left() || !backup_.programs.find(move->program.id)) continue;
-      return Error(
-          ErrorCode::already_exists,
-          fmt::format(
-              "{} has moved to {}, and would run twice. Hint: move it back, or remove the move with `varpulis moves --remove PIPELINE`",
-              move->program.name, move->target));
+      return Error(ErrorCode::already_exists,
+                   fmt::format("{} has moved to {}, and would run twice. Hint: move it back, or remove the move with "
+                               "`varpulis moves --remove PIPELINE`",
+                               move->program.name, move->target));
     }
     return {};
   }

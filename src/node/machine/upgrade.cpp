@@ -123,7 +123,8 @@ class Upgrade {
       if (!settings_.command.empty() || machine.has(process_.release)) continue;
       if (const Result<void> could = ask_for_restart(machine, true); !could)
         return Error(could.error().code(),
-                     fmt::format("cannot restart {} remotely: {}", one_line(machine.name), add_to_hint(could.error().message(), "pass a restart command with --run")));
+                     fmt::format("cannot restart {} remotely: {}", one_line(machine.name),
+                                 add_to_hint(could.error().message(), "pass a restart command with --run")));
     }
     return {};
   }
@@ -160,7 +161,8 @@ class Upgrade {
       const std::string what = one_line(lack ? *lack : lack.error().message());
       if (what.empty()) return {};
       const auto now = process_.clock.now();
-      if (now - begun >= settings_.timeout) return Error(ErrorCode::unavailable, before_hint(what, " (--timeout expired)"));
+      if (now - begun >= settings_.timeout)
+        return Error(ErrorCode::unavailable, before_hint(what, " (--timeout expired)"));
       if (now - told < upgrade_silence_max) continue;
       told = now;
       process_.log(true, "waiting: " + what);

@@ -8,7 +8,7 @@
 
 namespace varpulis::ops {
 
-/// Forecasts of an epoch on their way to becoming events (docs/guide/forecasts.md#what-is-forecast): what is forecast, the captures of the run that it is
+/// Forecasts of an epoch on their way to becoming events (docs/guide/forecasts.md#forecast-fields): what is forecast, the captures of the run that it is
 /// about, and the event at which it was made.
 class ForecastResults {
  public:

@@ -1,4 +1,4 @@
-// Which step of a run takes an event (docs/reference/semantics.md#which-step-takes-an-event).
+// Which step of a run takes an event (docs/reference/semantics.md#step-selection).
 #include <algorithm>
 #include <cmath>
 

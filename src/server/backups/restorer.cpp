@@ -27,8 +27,8 @@ class Restorer {
       if (left) static_cast<void>(left->discard());  // else the next start of the server does
     }
     if (done) return std::move(notes_);
-    return Error(done.error().code(),
-                 add_to_hint(before_hint(done.error().message(), "; the restore is incomplete"), "fix the cause, then restore again with --replace"));
+    return Error(done.error().code(), add_to_hint(before_hint(done.error().message(), "; the restore is incomplete"),
+                                                  "fix the cause, then restore again with --replace"));
   }
 
  private:

@@ -69,9 +69,9 @@ void read_backup(Services& services, const CallPtr& call) {
 void end_backup(Services& services, const CallPtr& call) {
   if (!check_state_is_kept(services, *call)) return;
   if (!services.backups.end(call->parameters.front()))
-    return call->refuse(
-        404, "not_found",
-        "no backup with this id is in progress; the backup may already have been closed or have expired. Hint: POST /api/v1/backups starts a new one");
+    return call->refuse(404, "not_found",
+                        "no backup with this id is in progress; the backup may already have been closed or have "
+                        "expired. Hint: POST /api/v1/backups starts a new one");
   call->answer(200, R"({"deleted": true})");
 }
 

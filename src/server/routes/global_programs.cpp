@@ -19,7 +19,10 @@ JsonObject description(const Services& services, const tenancy::Program& program
 /// Null: there is none, and the call was refused.
 std::shared_ptr<const tenancy::Program> global_program_of(const Services& services, const Call& call) {
   std::shared_ptr<const tenancy::Program> program = services.global_programs.find(call.parameters.front());
-  if (!program) call.refuse(404, "pipeline_not_found", fmt::format("pipeline not found: {}. Hint: GET /api/v1/admin/global-pipelines lists the ids", call.parameters.front()));
+  if (!program)
+    call.refuse(404, "pipeline_not_found",
+                fmt::format("pipeline not found: {}. Hint: GET /api/v1/admin/global-pipelines lists the ids",
+                            call.parameters.front()));
   return program;
 }
 

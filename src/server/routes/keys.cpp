@@ -71,8 +71,11 @@ void revoke_key(Services& services, const CallPtr& call) {
   const std::shared_ptr<const tenancy::Tenant> tenant = tenant_of(services, *call);
   if (!tenant) return;
   const std::shared_ptr<const tenancy::Key> key = services.directory.key(call->parameters.back());
-  if (!key || key->tenant != tenant->id) return call->refuse(404, "not_found", fmt::format("key not found: {}. Hint: GET /api/v1/orgs/ID/api-keys "
-      "lists the key ids", call->parameters.back()));
+  if (!key || key->tenant != tenant->id)
+    return call->refuse(404, "not_found",
+                        fmt::format("key not found: {}. Hint: GET /api/v1/orgs/ID/api-keys "
+                                    "lists the key ids",
+                                    call->parameters.back()));
   services.change(call, tenancy::RevokeKey{.id = key->id, .revoked_at = services.clock.date()}, [call] {
     call->client->end_outdated();
     call->answer(200, R"({"deleted": true})");

@@ -34,7 +34,9 @@ std::shared_ptr<const tenancy::User> member_of(Services& services, const Call& c
   if (!tenant) return nullptr;
   std::shared_ptr<const tenancy::User> user = services.directory.user(call.parameters.back());
   if (user && user->tenant == tenant->id) return user;
-  call.refuse(404, "not_found", fmt::format("member not found: {}. Hint: GET /api/v1/orgs/ID/members lists the member ids", call.parameters.back()));
+  call.refuse(404, "not_found",
+              fmt::format("member not found: {}. Hint: GET /api/v1/orgs/ID/members lists the member ids",
+                          call.parameters.back()));
   return nullptr;
 }
 

@@ -50,7 +50,9 @@ std::shared_ptr<const tenancy::Tenant> tenant_of(Services& services, const Call&
   // A tenant's administrator also manages its sub-tenants.
   const bool is_own = tenant && (tenant->id == call.caller.tenant || tenancy::family_of(tenant->id) == call.caller.tenant);
   if (tenant && tenant->id != tenancy::administration && (call.is_administrator || is_own)) return tenant;
-  call.refuse(404, "tenant_not_found", fmt::format("tenant not found: {}. Hint: GET /api/v1/orgs lists the tenant ids", call.parameters.front()));
+  call.refuse(
+      404, "tenant_not_found",
+      fmt::format("tenant not found: {}. Hint: GET /api/v1/orgs lists the tenant ids", call.parameters.front()));
   return nullptr;
 }
 

@@ -37,9 +37,10 @@ std::optional<std::string> request_in(const Call& call, bool has_events) {
   const std::string given = events->value_or("");
   if (lines_in(given) > playground_events_max)
     return call.refuse(400, "too_many_events",
-                       fmt::format("the playground accepts at most {} lines of events, got {}. Hint: use fewer events, or run `varpulis simulate` "
-                                   "locally", playground_events_max,
-                                   lines_in(given))),
+                       fmt::format("the playground accepts at most {} lines of events, got {}. Hint: use fewer events, "
+                                   "or run `varpulis simulate` "
+                                   "locally",
+                                   playground_events_max, lines_in(given))),
            std::nullopt;
   return request.set("events", given).text();
 }
@@ -113,8 +114,11 @@ void show_example(Services& services, const CallPtr& call) {
   if (!has_playground(services, *call)) return;
   const auto examples = playground_examples();
   const auto found = std::ranges::find(examples, std::string_view(call->parameters.front()), &PlaygroundExample::id);
-  if (found == examples.end()) return call->refuse(404, "not_found", fmt::format("example not found: {}. Hint: GET /api/v1/playground/examples "
-      "lists the ids", call->parameters.front()));
+  if (found == examples.end())
+    return call->refuse(404, "not_found",
+                        fmt::format("example not found: {}. Hint: GET /api/v1/playground/examples "
+                                    "lists the ids",
+                                    call->parameters.front()));
   call->answer(200, description(*found).set("vpl", found->vpl).set("events", found->events).text());
 }
 

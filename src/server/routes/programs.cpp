@@ -45,7 +45,9 @@ std::shared_ptr<const tenancy::Program> program_in(Services& services, const Cal
         404, "pipeline_moved",
         fmt::format("{} has moved to {}. Hint: send the request to that server", move->program.name, move->target));
   } else {
-    call.refuse(404, "pipeline_not_found", fmt::format("pipeline not found: {}. Hint: `varpulis pipelines` or GET /api/v1/pipelines lists the ids", call.parameters.front()));
+    call.refuse(404, "pipeline_not_found",
+                fmt::format("pipeline not found: {}. Hint: `varpulis pipelines` or GET /api/v1/pipelines lists the ids",
+                            call.parameters.front()));
   }
   return nullptr;
 }

@@ -62,8 +62,11 @@ void remove_sub_tenant(Services& services, const CallPtr& call) {
   const std::shared_ptr<const tenancy::Tenant> tenant = tenant_of(services, *call);
   if (!tenant) return;
   const std::shared_ptr<const tenancy::Tenant> part = services.directory.tenant(call->parameters.back());
-  if (!part || part->id == tenant->id || tenancy::family_of(part->id) != tenant->id) return call->refuse(404, "tenant_not_found", fmt::format("sub-tenant not found: {}. "
-      "Hint: GET /api/v1/orgs/ID/sub-tenants lists the ids", call->parameters.back()));
+  if (!part || part->id == tenant->id || tenancy::family_of(part->id) != tenant->id)
+    return call->refuse(404, "tenant_not_found",
+                        fmt::format("sub-tenant not found: {}. "
+                                    "Hint: GET /api/v1/orgs/ID/sub-tenants lists the ids",
+                                    call->parameters.back()));
   const Result<void> removed = services.programs.remove_tenant(part->id);
   call->client->end_outdated();
   if (!removed) return call->refuse(removed.error());

@@ -83,7 +83,10 @@ void add_user(Services& services, const CallPtr& call) {
 
 void change_user(Services& services, const CallPtr& call) {
   const UserPtr user = services.directory.user(call->parameters.front());
-  if (!user || (!call->is_administrator && user->tenant != call->caller.tenant)) return call->refuse(404, "not_found", fmt::format("user not found: {}. Hint: GET /auth/users lists the user ids", call->parameters.front()));
+  if (!user || (!call->is_administrator && user->tenant != call->caller.tenant))
+    return call->refuse(
+        404, "not_found",
+        fmt::format("user not found: {}. Hint: GET /auth/users lists the user ids", call->parameters.front()));
   const Result<SignIn::Change> change = change_in(*call);
   if (!change) return call->refuse(change.error());
   if (const Result<void> changed = services.sign_in->change(*user, *change); !changed) return call->refuse(changed.error());

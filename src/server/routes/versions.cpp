@@ -22,8 +22,10 @@ Result<Rollback> rollback_of(const Call& call, const tenancy::Program& program,
   VARPULIS_TRY(const std::optional<std::int64_t> expected, body.number_if_given("from_version"));
   VARPULIS_TRY(const std::optional<bool> only_plans, body.truth_if_given("dry_run"));
   if (versions.size() < 2)
-    return Error(ErrorCode::invalid_argument, fmt::format("{} has no earlier version to roll back to. Hint: deploy the program that you want with "
-                                                          "`varpulis deploy`", program.name));
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("{} has no earlier version to roll back to. Hint: deploy the program that you want with "
+                             "`varpulis deploy`",
+                             program.name));
   const std::uint64_t now = versions.back().number;
   if (expected && static_cast<std::uint64_t>(*expected) != now) {
     return Error(

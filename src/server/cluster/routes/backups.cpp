@@ -66,8 +66,11 @@ void give_cluster_copy(Services& services, const CallPtr& call) {
 void save_for_backup(Services& services, const CallPtr& call) {
   const std::string& id = call->parameters.front();
   const auto located = services.cluster->coordinator().locate(id);
-  if (!located) return call->refuse(404, "pipeline_not_found", fmt::format("pipeline not found: {}. Hint: `varpulis cluster status --json` lists "
-                                                                           "the pipelines and their ids", id));
+  if (!located)
+    return call->refuse(404, "pipeline_not_found",
+                        fmt::format("pipeline not found: {}. Hint: `varpulis cluster status --json` lists "
+                                    "the pipelines and their ids",
+                                    id));
   if (!located->machine || located->machine->is_silent || !located->placement.runs())
     return call->answer(200, R"({"saved": false})");
   services.cluster->coordinator().link().call(located->machine->endpoint,

@@ -14,7 +14,9 @@ std::shared_ptr<const tenancy::Connector> connector_of(Services& services, const
   auto connector =
       services.cluster->record<tenancy::Connector>(tenancy::named_id(call.caller.tenant, call.parameters.front()));
   if (!connector)
-    call.refuse(404, "connector_not_found", fmt::format("Connector not found: {}. Hint: GET /api/v1/cluster/connectors lists the connectors", call.parameters.front()));
+    call.refuse(404, "connector_not_found",
+                fmt::format("Connector not found: {}. Hint: GET /api/v1/cluster/connectors lists the connectors",
+                            call.parameters.front()));
   return connector;
 }
 

@@ -75,7 +75,9 @@ Result<void> deploy_members(Services& services, tenancy::Group& group, GroupLayo
 std::shared_ptr<const tenancy::Group> group_of(Services& services, const Call& call) {
   std::shared_ptr<const tenancy::Group> group = services.cluster->record<tenancy::Group>(call.parameters.front());
   if (group && group->tenant == call.caller.tenant) return group;
-  call.refuse(404, "group_not_found", fmt::format("Pipeline group not found: {}. Hint: GET /api/v1/cluster/pipeline-groups lists the ids", call.parameters.front()));
+  call.refuse(404, "group_not_found",
+              fmt::format("Pipeline group not found: {}. Hint: GET /api/v1/cluster/pipeline-groups lists the ids",
+                          call.parameters.front()));
   return nullptr;
 }
 

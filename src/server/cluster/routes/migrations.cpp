@@ -40,7 +40,9 @@ std::string program_to_migrate(Services& services, const Call& call) {
     const GroupLayout::Member* const found = layout.member_named(name);
     if (found != nullptr && !found->program.empty()) return found->program;
   } else {
-    call.refuse(404, "group_not_found", fmt::format("Pipeline group not found: {}. Hint: GET /api/v1/cluster/pipeline-groups lists the ids", group_id));
+    call.refuse(
+        404, "group_not_found",
+        fmt::format("Pipeline group not found: {}. Hint: GET /api/v1/cluster/pipeline-groups lists the ids", group_id));
     return {};
   }
   call.refuse(
@@ -76,8 +78,10 @@ void show_migration(Services& services, const CallPtr& call) {
   const std::vector<cluster::Migration> all = services.cluster->coordinator().migrations().all();
   const auto found = std::ranges::find(all, call->parameters.front(), &cluster::Migration::id);
   if (found == all.end())
-    return call->refuse(404, "migration_not_found", fmt::format("Migration not found: {}. Hint: GET /api/v1/cluster/migrations lists the recent "
-                                                                "migrations", call->parameters.front()));
+    return call->refuse(404, "migration_not_found",
+                        fmt::format("Migration not found: {}. Hint: GET /api/v1/cluster/migrations lists the recent "
+                                    "migrations",
+                                    call->parameters.front()));
   call->answer(200, migration_json(*found, groups_by_program(*services.cluster), services.clock.now()));
 }
 

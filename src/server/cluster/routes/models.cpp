@@ -18,7 +18,10 @@ namespace {
 /// Null: there is none, and the call was refused.
 std::shared_ptr<const tenancy::Model> model_of(Services& services, const Call& call) {
   auto model = services.cluster->record<tenancy::Model>(tenancy::named_id(call.caller.tenant, call.parameters.front()));
-  if (!model) call.refuse(404, "model_not_found", fmt::format("Model not found: {}. Hint: GET /api/v1/cluster/models lists the models", call.parameters.front()));
+  if (!model)
+    call.refuse(
+        404, "model_not_found",
+        fmt::format("Model not found: {}. Hint: GET /api/v1/cluster/models lists the models", call.parameters.front()));
   return model;
 }
 
@@ -114,8 +117,10 @@ void remove_model(Services& services, const CallPtr& call) {
   std::error_code error;
   if (path) std::filesystem::remove(*path, error);
   if (error)
-    return call->refuse(Error(ErrorCode::io, fmt::format("cannot remove the model file: {}. Hint: check the permissions of the coordinator's "
-                                                         "--state-dir", error.message())));
+    return call->refuse(Error(
+        ErrorCode::io, fmt::format("cannot remove the model file: {}. Hint: check the permissions of the coordinator's "
+                                   "--state-dir",
+                                   error.message())));
   services.change(call, tenancy::Remove<tenancy::Model>{.id = model->id},
                   [call, name = model->name] { call->answer(200, JsonObject().set("deleted", name)); });
 }

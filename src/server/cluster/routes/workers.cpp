@@ -71,7 +71,8 @@ void await_drained(Services& services, const Call& call, std::size_t before, std
 }  // namespace
 
 void refuse_unknown_worker(const Call& call, std::string_view id) {
-  call.refuse(404, "worker_not_found", fmt::format("Worker not found: {}. Hint: `varpulis cluster status` lists the workers", id));
+  call.refuse(404, "worker_not_found",
+              fmt::format("Worker not found: {}. Hint: `varpulis cluster status` lists the workers", id));
 }
 
 JsonObject worker_json(Cluster& cluster, const cluster::MachineView& machine) {
