@@ -57,7 +57,7 @@ class Conformance(Part):
         self.assertEqual([row["id"] for row in rows], ["ann"])
         self.assertIn("S: 2 rows dropped because their lookup failed\n", told)
         self.assertIn("S: 1 rows without a value to look up\n", told)
-        self.assertEqual(told.count("warning: S: a lookup in `C` failed: there is nothing under the key; such events are dropped"), 1, told)
+        self.assertEqual(told.count("warning: S: a lookup in `C` failed: key not found; such events are dropped"), 1, told)
 
     def test_fallbacks_of_every_type(self) -> None:
         for literal, value in (('"none"', "none"), ("7", 7), ("2.5", 2.5), ("true", True), ("null", None)):

@@ -132,7 +132,7 @@ class Container:
     def has_stopped_in_order(self, grace_seconds: float) -> bool:
         """A worker that outlives all coordinators cannot save its last checkpoints, and says so. Its events are in the journal."""
         code = self.stop(grace_seconds)
-        return code == 0 or (code == 1 and "while saving a checkpoint for other machines" in self.said())
+        return code == 0 or (code == 1 and "while saving a checkpoint to the checkpoint store" in self.said())
 
     def remove(self) -> None:
         self.process.kill()

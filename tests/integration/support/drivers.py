@@ -88,9 +88,9 @@ class ByRun(Driver):
         before = len(self.run.said())
         self.test.path("rules.vpl", self.whole(rules))
         self.run.process.send_signal(signal.SIGHUP)
-        wait_until(lambda: "taken over" in self.run.said()[before:], "it says what became of the change")
+        wait_until(lambda: any(text in self.run.said()[before:] for text in ("was reloaded", "cannot reload")), "it says what became of the change")
         said = self.run.said()[before:]
-        return said if "not taken over" in said else ""
+        return said if "cannot reload" in said else ""
 
     def kill(self) -> None:
         self.run.kill()
