@@ -127,47 +127,47 @@ class Oidc(unittest.TestCase):
         self.assertEqual((without_groups["name"], without_groups["groups"], without_groups["role"]), ("", "", "viewer"))
         client = self.client(scope="openid")
         cookie, address = client.start()
-        self.assertIn("you are in no group that may sign in here", client.refusal(cookie, visit(address)))
+        self.assertIn("none of your groups is allowed to log in to this server", client.refusal(cookie, visit(address)))
 
     def test_each_attempt_works_once_and_in_one_browser(self) -> None:
         client = self.client()
         cookie, address = client.start()
         query = visit(address)
         self.assertEqual(client.finish(cookie, query)["subject"], "ada")
-        self.assertIn("was used already", client.refusal(cookie, query))
+        self.assertIn("was already used", client.refusal(cookie, query))
         cookie, address = client.start()
         other, _ = client.start()
-        self.assertIn("was begun in another browser", client.refusal(other, visit(address)))
+        self.assertIn("was started in another browser", client.refusal(other, visit(address)))
         cookie, address = client.start()
         query = visit(address)
         client.tell("later 600")
-        self.assertIn("took more than ten minutes", client.refusal(cookie, query))
+        self.assertIn("expired after ten minutes", client.refusal(cookie, query))
 
     def test_says_what_the_provider_refuses(self) -> None:
         client = self.client()
         cookie, address = client.start()
-        self.assertEqual(client.refusal(cookie, visit(address + "&login_hint=nobody")), "the provider did not sign you in: access_denied (not today)")
+        self.assertEqual(client.refusal(cookie, visit(address + "&login_hint=nobody")), "the identity provider denied the login: access_denied (not today)")
         cookie, address = client.start()
-        self.assertIn("the provider did not give a token: invalid_grant", client.refusal(cookie, visit(address).replace("code=", "code=x")))
+        self.assertIn("cannot fetch a token from the identity provider: invalid_grant", client.refusal(cookie, visit(address).replace("code=", "code=x")))
         client = self.client(client_secret="wrong")
         cookie, address = client.start()
-        self.assertIn("the provider did not give a token: invalid_client", client.refusal(cookie, visit(address)))
+        self.assertIn("cannot fetch a token from the identity provider: invalid_client", client.refusal(cookie, visit(address)))
 
     def test_refuses_what_others_have_mixed_up(self) -> None:
         client = self.client()
         cookie, address = client.start()
         elsewhere = visit(address).replace(urllib.parse.quote(self.provider.issuer, safe=""), "https%3A%2F%2Fother.example.com")
-        self.assertIn("the browser comes from another provider", client.refusal(cookie, elsewhere))
+        self.assertIn("does not match the configured identity provider", client.refusal(cookie, elsewhere))
         # The code of somebody else's attempt: PKCE tells them apart.
         cookie, address = client.start()
         _, other = client.start()
         codes = [urllib.parse.parse_qs(visit(place))["code"][0] for place in (address, other)]
         state = urllib.parse.parse_qs(urllib.parse.urlsplit(address).query)["state"][0]
         answer = urllib.parse.urlencode({"state": state, "code": codes[1], "iss": self.provider.issuer})
-        self.assertIn("the provider did not give a token: invalid_grant", client.refusal(cookie, answer))
+        self.assertIn("cannot fetch a token from the identity provider: invalid_grant", client.refusal(cookie, answer))
         client = self.client(client_id="other-algorithm")
         cookie, address = client.start()
-        self.assertIn("it is for PS256, and Varpulis checks RS256 and ES256", client.refusal(cookie, visit(address)))
+        self.assertIn("unsupported algorithm PS256, expected RS256 for RSA or ES256 for EC", client.refusal(cookie, visit(address)))
 
     def test_new_keys_are_asked_for_once_a_minute(self) -> None:
         client = self.client()
@@ -175,19 +175,19 @@ class Oidc(unittest.TestCase):
         self.provider.stop()
         self.provider.start()
         cookie, address = client.start()
-        self.assertIn("the provider has no key", client.refusal(cookie, visit(address)))
+        self.assertIn("does not publish the token's signing key", client.refusal(cookie, visit(address)))
         client.tell("later 60")
         self.assertEqual(client.sign_in()["subject"], "ada")
 
     def test_says_why_a_provider_cannot_be_used(self) -> None:
         nobody = f"http://127.0.0.1:{free_port()}"
-        for issuer, why in ((nobody, "the provider did not give its configuration: "), (self.provider.issuer + "/elsewhere", "the provider did not give its configuration: "),
-                            (self.provider.issuer.replace("127.0.0.1", "localhost"), f"it calls itself `{self.provider.issuer}`")):
+        for issuer, why in ((nobody, "cannot fetch the discovery document from the identity provider: "), (self.provider.issuer + "/elsewhere", "cannot fetch the discovery document from the identity provider: "),
+                            (self.provider.issuer.replace("127.0.0.1", "localhost"), f"the provider reports issuer `{self.provider.issuer}`")):
             kind, told = self.client(issuer=issuer).ask("start")
             self.assertEqual(kind, "refused")
             self.assertIn(why, told)
-        for settings, why in (({"issuer": "http://login.example.com"}, "it has to begin with https://"), ({"client_id": ""}, "needs a client id"),
-                              ({"scope": "email"}, "has to contain `openid`"), ({"callback": "/callback"}, "is no address")):
+        for settings, why in (({"issuer": "http://login.example.com"}, "use an https:// URL"), ({"client_id": ""}, "client id is missing"),
+                              ({"scope": "email"}, "does not include `openid`"), ({"callback": "/callback"}, "invalid URL")):
             kind, told = self.client(**settings).answer()
             self.assertEqual(kind, "refused")
             self.assertIn(why, told)
@@ -241,13 +241,13 @@ class GithubSignIn(unittest.TestCase):
         cookie, address = client.start()
         state = urllib.parse.parse_qs(urllib.parse.urlsplit(address).query)["state"][0]
         self.assertIn("The code passed is incorrect or expired.", client.refusal(cookie, f"code=wrong&state={state}"))
-        self.assertIn("is not known", client.refusal(cookie, "code=right&state=guessed"))
+        self.assertIn("login attempt is unknown", client.refusal(cookie, "code=right&state=guessed"))
 
     def test_signs_in_nobody_else(self) -> None:
         client = Client(self, github=self.site)
         cookie, address = client.start()
         state = urllib.parse.parse_qs(urllib.parse.urlsplit(address).query)["state"][0]
-        self.assertIn("you are in no group that may sign in here", client.refusal(cookie, f"code=right&state={state}"))
+        self.assertIn("none of your groups is allowed to log in to this server", client.refusal(cookie, f"code=right&state={state}"))
 
 
 if __name__ == "__main__":

@@ -62,7 +62,7 @@ class End(Life):
             api.process.wait(1)
         connection.sendall(b"}")
         self.assertTrue(connection.recv(4096).startswith(b"HTTP/1.1 400 "))
-        self.assertNotIn("not answered", api.process.communicate(timeout=60)[1])
+        self.assertNotIn("did not complete before shutdown", api.process.communicate(timeout=60)[1])
         self.assertEqual(api.process.returncode, 0)
 
     @tries("--drain-timeout")
@@ -70,7 +70,7 @@ class End(Life):
         for _ in range(2):  # without the option this takes longer than server_options_test.py waits
             api = Api(self, "--drain-timeout", "1s")
             self.half_a_request(api)
-            self.assertIn("some requests were not answered", api.stop())
+            self.assertIn("some requests did not complete before shutdown", api.stop())
 
     def test_a_second_signal_ends_it_at_once(self) -> None:
         for first, second in ((signal.SIGTERM, signal.SIGTERM), (signal.SIGINT, signal.SIGTERM)):
@@ -100,7 +100,7 @@ class End(Life):
         api.process.send_signal(signal.SIGTERM)
         said = api.process.communicate(timeout=30)[1]
         sender.join()
-        self.assertIn("some pipelines took too long", said)
+        self.assertIn("shutdown timed out for some pipelines", said)
         self.assertEqual(api.process.returncode, 1)
 
 
@@ -173,7 +173,7 @@ class Crash(Life):
         reloaded = api.call("POST", f"/api/v1/pipelines/{slow}/reload", {"source": "stream Quick = T .emit(v: v)"})
         self.assertEqual(reloaded.json, {"reloaded": True})
         self.assertEqual([row["v"] for row in api.inject(slow, "T", v=8)], [8])
-        self.assertIn("WARN server: the pipeline slow (", api.stop())
+        self.assertIn("WARN server: pipeline slow (", api.stop())
 
     @unittest.skipUnless(platform.machine() in THREAD_KILL, "nobody knows the number of the system call here")
     def test_the_event_can_be_left_out(self) -> None:
@@ -186,13 +186,13 @@ class Crash(Life):
         sender.join()
         self.begin(api)
         self.crash(api, slow)
-        self.assertIn("becomes a bad record", self.run_program("state", "skip", folder).stdout)
+        self.assertIn("will be treated as a bad record", self.run_program("state", "skip", folder).stdout)
         api.start()
         self.assertEqual(api.call("GET", f"/api/v1/pipelines/{slow}").json["status"], "running")
         self.until(lambda: os.path.exists(self.path(f"{folder}/dead-letters.jsonl")))
         letters = pathlib.Path(self.path(f"{folder}/dead-letters.jsonl")).read_text().splitlines()
         self.assertEqual(len(letters), 1)
-        self.assertIn("the program had ended when it took this record", json.loads(letters[0])["cause"])
+        self.assertIn("the pipeline failed while processing it", json.loads(letters[0])["cause"])
 
 
 if __name__ == "__main__":

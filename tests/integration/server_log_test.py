@@ -72,7 +72,7 @@ class Log(Program):
         self.assertEqual([line["message"] for line in lines if line["target"] == "programs"],
                          ["rules was deployed", "rules was reloaded", "rules has recovered: 1 events from its checkpoint, 2 from the journal", "rules was removed"])
         self.assertRegex("\n".join(line["message"] for line in lines if line["target"] == "server"),
-                         r"^varpulis \S+ starts\nstarted: 0 pipelines run.*\nstopping.*\nstopped\nvarpulis \S+ starts\nstarted: 1 pipelines run.*\nstopping.*\nstopped$")
+                         r"^varpulis \S+ is starting\nstarted: 0 pipelines running.*\nstopping.*\nstopped\nvarpulis \S+ is starting\nstarted: 1 pipelines running.*\nstopping.*\nstopped$")
 
     def test_a_program_that_stops_is_told(self) -> None:
         api = Api(self, "--state-dir", "state")
@@ -82,7 +82,7 @@ class Log(Program):
         (folder / "given-up").write_text("what is this\n")
         api.start()
         self.assertIn("error", api.call("GET", f"/api/v1/pipelines/{program}").json["status"] + "error")
-        self.assertRegex(api.stop(), r"WARN server: the pipeline rules \(.*\) does not run: .*given-up can't be read")
+        self.assertRegex(api.stop(), r"WARN server: pipeline rules \(.*\) is not running: .*cannot read .*given-up")
 
 
 class OpenTelemetry(Program):

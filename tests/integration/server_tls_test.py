@@ -83,7 +83,7 @@ class Tls(Program):
         # One that cannot be used changes nothing.
         pathlib.Path(self.certificate).write_text("nothing")
         api.process.send_signal(signal.SIGHUP)
-        said = read_until(api.process.stderr, "the certificate stays as before")
+        said = read_until(api.process.stderr, "cannot reload the TLS certificate; the previous one remains in use")
         self.assertEqual(self.name_of(api), "first")
         new_certificate, new_key = self.own.certify("second")
         shutil.copy(new_key, self.key)
@@ -95,7 +95,7 @@ class Tls(Program):
         pathlib.Path(self.key).write_bytes(first[1])
         api.process.send_signal(signal.SIGHUP)
         self.until(lambda: self.name_of(api) == "first")
-        self.assertRegex(said + api.stop(), r"WARN server: the certificate stays as before: .*first\.pem.* cannot be used")
+        self.assertRegex(said + api.stop(), r"WARN server: cannot reload the TLS certificate; the previous one remains in use: .*first\.pem.* cannot be used")
 
 
 class Settings(Program):
@@ -113,7 +113,7 @@ class Settings(Program):
         quotas.write_text("tiers:\n  free: {max_pipelines: seven}\n")
         config.write_text("logging:\n  level: http=info\nserver:\n  workdir: .\n")
         api.process.send_signal(signal.SIGHUP)
-        said = read_until(api.process.stderr, "quotas stay as before")
+        said = read_until(api.process.stderr, "cannot reload the quotas; the previous ones remain in use")
         self.assertEqual(quota(), 1)
         quotas.write_text("tiers:\n  free: {max_pipelines: 7}\n")
         end = time.monotonic() + 20 * SLOWDOWN
@@ -122,7 +122,7 @@ class Settings(Program):
             time.sleep(0.05)
         said += api.stop()
         self.assertIn("INFO http: answered method=POST path=/api/v1/tenants", said)
-        self.assertIn("WARN server: quotas stay as before: ", said)
+        self.assertIn("WARN server: cannot reload the quotas; the previous ones remain in use: ", said)
         assert_names(said, "WARN server:", "--workdir", "restart")
 
 

@@ -38,10 +38,10 @@ first=$!
 await '^1 of 1 workers'
 echo 'stream Hot = Reading .where(celsius > 90) .emit(celsius: celsius)' >hot.vpl
 "$varpulis" deploy hot.vpl >>log
-await 'hot +running +first +its machine'
+await 'hot +running +first +replicated'
 "$varpulis" server --coordinator "$VARPULIS_SERVER" --port 0 --state-dir second --worker-id second >>log 2>&1 &
 { kill -KILL "$first"; wait "$first" || true; } 2>>log
-await 'hot +running +second +its machine'
+await 'hot +running +second +replicated'
 
 # A machine finds its etcd there.
 "$varpulis" cluster init --state-dir machine --address 127.0.0.1 --port "$machine_port" --worker-port $((machine_port + 1)) >>log 2>&1 &

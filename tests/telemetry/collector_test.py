@@ -100,14 +100,14 @@ class Client(Program):
         counts, done = self.send(collector.server_port, "1", "20")
         self.assertEqual((counts["traces"], counts["logs"]), ((2, 0), (1, 0)))
         self.assertEqual([path for path, _ in collector.requests].count("/v1/traces"), 3)
-        self.assertIn("answered 503", done.stderr)
+        self.assertIn("returned 503", done.stderr)
         self.assertIn("traces reach", done.stderr)
 
     def test_what_it_refuses_is_counted_and_told(self) -> None:
         refusing = self.collector((400, {}, "no"))
         counts, done = self.send(refusing.server_port, "1")
         self.assertEqual((counts["traces"], [path for path, _ in refusing.requests].count("/v1/traces")), ((0, 2), 1))
-        self.assertIn("answered 400", done.stderr)
+        self.assertIn("returned 400", done.stderr)
         partly = self.collector((200, {}, '{"partialSuccess":{"rejectedSpans":"1","errorMessage":"too old"}}'))
         counts, done = self.send(partly.server_port, "1")
         self.assertEqual(counts["traces"], (1, 1))
@@ -116,7 +116,7 @@ class Client(Program):
     def test_nobody_waits_for_a_collector_that_is_not_there(self) -> None:
         counts, done = self.send(free_port(), "9000", "60")
         self.assertEqual((counts["traces"], counts["logs"]), ((0, 18_000), (0, 9_000)))
-        self.assertIn("refuses connections", done.stderr)
+        self.assertIn("refused the connection", done.stderr)
 
     def test_settings_that_are_wrong(self) -> None:
         for name, value in (("OTEL_EXPORTER_OTLP_ENDPOINT", "collector:4318"), ("OTEL_EXPORTER_OTLP_HEADERS", "secret"), ("OTEL_EXPORTER_OTLP_HEADERS", "a=b%0D%0Ac: d"),

@@ -16,7 +16,7 @@ from connectors import Run, wait_until
 from program import Program, main
 
 LIBRARY = next(pathlib.Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1"), None)
-JUMPED = "the clock of this machine has jumped 40 d ahead"
+JUMPED = "the system clock jumped 40 d ahead"
 
 
 def jumps(url: str) -> int:
@@ -81,7 +81,7 @@ class ClockJump(Program):
             send()
             self.set_clock("+0")
             send()
-            wait_until(lambda: JUMPED in run.said() and "is right again" in run.said(), "it is told")
+            wait_until(lambda: JUMPED in run.said() and "is back to normal" in run.said(), "it is told")
             self.assertEqual(jumps(re.findall(r"metrics are at (\S+)", run.said())[0]), 1)
             self.assertEqual(run.stop(), 0)
             Run(self, "--state-dir", "state")

@@ -68,7 +68,7 @@ class FullDisk(Program):
                 self.load.wait_for_more()
                 for pid in node.children().values():
                     os.kill(pid, signal.SIGKILL)
-                node.await_saying("the coordinator has ended with 1")
+                node.await_saying("the coordinator exited with code 1")
                 node.kill()
                 node.run("start").await_saying("waiting to start: the disk of")
             self.cluster.wait_until_healthy()
@@ -83,7 +83,7 @@ class FullDisk(Program):
             with node.disk.full():
                 for pid in others:
                     freeze(pid)
-                node.await_saying("it cannot lead: .*No space left|it leads, in term|the coordinator has ended")
+                node.await_saying("cannot become the leader: .*No space left|elected leader for term|the coordinator exited")
                 for pid in others:
                     os.kill(pid, signal.SIGCONT)
                 self.assertEqual(node.children().get("coordinator"), coordinator, node.log.read_text())

@@ -59,7 +59,7 @@ class SingleCoordinator(Program):
         cluster.deploy('stream Hot = T .alert(message: "{v}") .emit(v: v)')
         with disk.full():
             cluster.inject("rules", "T", v=1)
-            wait_until(lambda: "MB left" in cluster.said(), "the failed write")
+            wait_until(lambda: "MB free. Hint: free up disk space" in cluster.said(), "the failed write")
             status = cluster.status()
             ready = readiness(cluster.url)
         wait_until(lambda: len(cluster.call("GET", "/api/v1/alerts").json["alerts"]) == 1, "the stored alert")

@@ -178,7 +178,7 @@ class Groups(Program):
         divided = group(cluster, {"name": "hot", "source": HOT, "replicas": 2, "partition_key": "id"})
         chained = group(cluster, {"name": "hot", "source": HOT}, {"name": "wet", "source": WET}, routes=[{"from_pipeline": "hot", "to_pipeline": "wet", "event_types": ["*"]}])
         cluster.restart()
-        for made, reason in ((divided, "asks for 2 replicas"), (chained, "results cannot be carried between pipelines yet")):
+        for made, reason in ((divided, "requests 2 replicas"), (chained, "routes between pipelines")):
             stored = cluster.ask("GET", f"pipeline-groups/{made['id']}").json
             self.assertEqual(stored["status"], "failed")
             self.assertIn(reason, stored["placements"][0]["error"])
@@ -201,8 +201,8 @@ class Groups(Program):
         self.assertEqual(cluster.ask("POST", "connectors", connector)[:2], (201, connector))
         again = cluster.ask("POST", "connectors", connector)
         self.assertEqual((refusal(again), "already exists" in again.json["error"]), ((400, "connector_validation"), True))
-        for wrong, why in (({"name": "1st"}, "no digit in front"), ({"connector_type": "pigeon"}, "no type"), ({"connector_type": "mqtt", "params": {}}, "needs `host`"),
-                           ({"params": {"url": url, "token": "word"}}, "has a secret"), ({"params": {"url": "http://ann:word@127.0.0.1/"}}, "has a secret")):
+        for wrong, why in (({"name": "1st"}, "do not start with a digit"), ({"connector_type": "pigeon"}, "unknown connector type"), ({"connector_type": "mqtt", "params": {}}, "missing the required parameter `host`"),
+                           ({"params": {"url": url, "token": "word"}}, "contains a secret"), ({"params": {"url": "http://ann:word@127.0.0.1/"}}, "contains a secret")):
             self.assertIn(why, cluster.ask("POST", "connectors", connector | {"name": "Other"} | wrong).json["error"])
         broker = {"name": "Broker", "connector_type": "mqtt", "params": {"host": "127.0.0.1", "port": "1883", "client_id": "17", "client_id_mode": "append_pipeline"}}
         self.assertEqual(cluster.ask("POST", "connectors", broker).status, 201)
@@ -217,7 +217,7 @@ class Groups(Program):
         self.assertFalse(any(b"the-secret-word" in file.read_bytes() for file in pathlib.Path(self.path("coordinator")).rglob("*") if file.is_file()))
         tenant = Tenant(cluster, "other")
         self.assertEqual(tenant.call("GET", "/cluster/connectors").json["connectors"], [])
-        self.assertIn("`default` alone", tenant.call("POST", "/pipelines", {"name": "p", "source": f'connector C = http(url: "http://127.0.0.1:1/", profile: "crm")\n{HOT} .to(C)'}).json["error"])
+        self.assertIn("only the tenant `default`", tenant.call("POST", "/pipelines", {"name": "p", "source": f'connector C = http(url: "http://127.0.0.1:1/", profile: "crm")\n{HOT} .to(C)'}).json["error"])
         self.assertEqual(cluster.ask("PUT", "connectors/Hook", connector | {"description": "new"}).json["description"], "new")
         self.assertEqual(cluster.ask("DELETE", "connectors/Hook").json, {"deleted": True})
         self.assertEqual(refusal(cluster.ask("GET", "connectors/Hook")), (404, "connector_not_found"))
@@ -236,8 +236,8 @@ class Groups(Program):
         path = f"pipeline-groups/{group(cluster, {'name': 'rules', 'source': SUMS})['id']}/inject-batch"
         for _ in range(2):
             self.assertEqual(cluster.ask("POST", path, {"events_text": "T { v: 1 }\nT { v: 2 }\n"}, Idempotency_Key="k").json["events_failed"], 0)
-        self.assertIn("another request had", cluster.ask("POST", path, {"events_text": "T { v: 9 }\n"}, Idempotency_Key="k").json["errors"][0])
-        self.assertIn("offsets count from now", cluster.ask("POST", path, {"events_text": "@1s T { v: 9 }\n"}, Idempotency_Key="l").json["error"])
+        self.assertIn("already used for a different request", cluster.ask("POST", path, {"events_text": "T { v: 9 }\n"}, Idempotency_Key="k").json["errors"][0])
+        self.assertIn("relative time offsets cannot use an Idempotency-Key", cluster.ask("POST", path, {"events_text": "@1s T { v: 9 }\n"}, Idempotency_Key="l").json["error"])
         self.assertEqual(cluster.sums(4), [7])
 
     def test_the_file_of_a_model_follows_its_pipeline(self) -> None:

@@ -47,7 +47,7 @@ class OneNode(SecureNodes):
         self.assertEqual(request(first.port, "/api/v1/cluster/join", body={"token": "", "name": ""}), "tls_required")
         self.pipelines(first.port + 1, pin)
         self.assertIn("invalid CA pin", self.pipelines(first.port, pin[:-1], code=1))
-        self.assertIn("authority that is not known", self.pipelines(first.port, "", code=1))
+        self.assertIn("signed by an unknown authority", self.pipelines(first.port, "", code=1))
 
         new_pin = self.rotate(first)
         self.check_mutual_tls([first])
@@ -91,7 +91,7 @@ class OneNode(SecureNodes):
             self.token(*arguments, code=2)
 
         second.launch("join", token, *second.options).await_saying("has registered as")
-        second.await_saying("first leads")
+        second.await_saying("first is the leader")
         for port in (first.port, first.port + 1, second.port, second.port + 1):
             self.assertEqual(request(port, "/api/v1/pipelines"), "tls_required")
             self.pipelines(port, first.await_saying(PIN))
@@ -107,7 +107,7 @@ class OneNode(SecureNodes):
             stored = json.loads(file.read_text())
             stored["members"][0] |= {"url": f"http://127.0.0.1:{first.port}", "ports": first.port + 20}
             file.write_text(json.dumps(stored))
-        first.launch("join", token, *first.options, "--engine-port", str(first.port + 20)).await_saying("it leads")
+        first.launch("join", token, *first.options, "--engine-port", str(first.port + 20)).await_saying("elected leader")
         self.pipelines(first.port, re.findall(PIN, printed)[0])
         body = {"token": json.loads(decoded(token))["password"], "name": "second"}
         self.assertEqual(request(first.port, "/api/v1/cluster/join", self.client_tls("first"), body), "ok")

@@ -54,7 +54,7 @@ class OldOwner(Program):
         freeze(cluster.process.pid)
         sleeper.process.send_signal(signal.SIGCONT)
         try:
-            wait_until(lambda: "has stopped here" in sleeper.said(), "the old owner to be refused")
+            wait_until(lambda: "stopped on this worker" in sleeper.said(), "the old owner to be refused")
         finally:
             cluster.process.send_signal(signal.SIGCONT)
         time.sleep(0.5)  # a chance for a wrong failover; the checks hold after any delay

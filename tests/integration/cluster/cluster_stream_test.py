@@ -58,7 +58,7 @@ class Servers(Opened):
             with contextlib.suppress(OSError):
                 answer = asked.call("POST", "/api/v1/pipelines", {"name": "rules", "source": PAIRS})
                 self.assertIn(answer.status, (421, 503), answer)
-                return "JetStream takes no pipeline yet: it starts when 3 coordinators have joined, and there are 2" in str(answer.json["error"])
+                return "JetStream is not ready for new pipelines: waiting for 3 coordinators to join; there are 2" in str(answer.json["error"])
             return False
 
         wait_until(is_told, "the refusal", 90)
@@ -75,14 +75,14 @@ class Servers(Opened):
         self.assertNotEqual(server, 0)
         freeze(server)
         self.open(cluster, 1)
-        cluster.wait(lambda: "is away or behind" in cluster.status()["jetstream"].get("trouble", ""), "the warning")
+        cluster.wait(lambda: "is offline or lagging" in cluster.status()["jetstream"].get("trouble", ""), "the warning")
         name = pathlib.Path(self.path(emptied.name), "coordinator/nats/data/name")
         before = name.read_text()
         emptied.kill()
         shutil.rmtree(name.parent)
         emptied.start()
         self.open(cluster, 2)
-        cluster.wait(lambda: any(f"nats-server {before} has been replaced" in each.said() for each in cluster.all), "the old server to be taken out")
+        cluster.wait(lambda: any(f"removed nats-server {before} from the cluster" in each.said() for each in cluster.all), "the old server to be taken out")
         cluster.wait_until_whole()
         self.assertNotEqual(name.read_text(), before)
         # Now it is one of the two that have to agree.
@@ -103,7 +103,7 @@ class Servers(Opened):
             return str(cluster.status()["jetstream"].get("trouble", ""))
 
         def has_two() -> bool:
-            if "it has 2 of 3 replicas" in trouble():
+            if "only 2 of 3 replicas exist" in trouble():
                 return True
             with contextlib.suppress(OSError):  # its servers elect a leader
                 ask_as_system(cluster.running()[0], "$JS.API.SERVER.REMOVE", {"peer": name.read_text()})

@@ -41,7 +41,7 @@ class Rounds(Opened):
             shutil.rmtree(folder)
             os.kill(server, signal.SIGKILL)
             send(10)
-            cluster.wait(lambda name=name: any(f"{name} has been replaced" in each.said() for each in cluster.all), "the old server to be taken out")
+            cluster.wait(lambda name=name: any(f"{name} from the cluster: a server with a new data directory" in each.said() for each in cluster.all), "the old server to be taken out")
             cluster.wait_until_whole()
         while time.monotonic() < begun + LIFE:
             send(1)
@@ -60,7 +60,7 @@ class Full(Program):
         cluster = Cluster(self, "--checkpoint-store", "jetstream", "--checkpoint-store-size", "1", "--journal-size", "8", workers=1, timeout=60,
                           worker_options=("--checkpoint-interval", "1h"))
         cluster.deploy("stream Count = T .window(100000) .aggregate(n: count()) .emit(n: n)")
-        while "JetStream has room again" not in cluster.said():
+        while "JetStream has free space again" not in cluster.said():
             self.assertIn(cluster.post("events", {"event_type": "T", "fields": {"text": noise(60_000, 0)}}).status, (200, 503))
         cluster.inject("rules", "T", text="")
 
@@ -71,7 +71,7 @@ class Full(Program):
         for number in range(6):
             cluster.inject("large", "Open", id=number, text=noise(250_000, number))
         cluster.ask("POST", f"backup/{large}")
-        wait_until(lambda: "a larger --checkpoint-store-size" in cluster.logs(), "the cause")
+        wait_until(lambda: "increase --checkpoint-store-size" in cluster.logs(), "the cause")
         cluster.inject("rules", "Open", id=1)
         self.assertEqual(cluster.ask("POST", f"backup/{small}").json, {"saved": True})
         cluster.stop()

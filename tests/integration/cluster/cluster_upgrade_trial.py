@@ -61,7 +61,7 @@ class UpgradeTrial(Adopting):
         cluster = Cluster(self, *TO_HOOK, key=KEY, workers=3, timeout=30, worker_options=TO_HOOK)
         cluster.deploy(self.rules)
         with self.load([cluster.url, *(each.url for each in cluster.workers.values())]):
-            self.assertIn("name a command that does that by --run", self.upgrade(cluster.url, code=1))
+            self.assertIn("pass a restart command with --run", self.upgrade(cluster.url, code=1))
             restarted, said = self.upgrade_by_command(cluster, lambda _: self.newest)
         print(said, file=sys.stderr)
         self.assertEqual(restarted, ["w1", "w2", "w3", "coordinator"])
@@ -91,7 +91,7 @@ class UpgradeTrial(Adopting):
                 self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
                 time.sleep(0.25)
         print(f"{leader} has led.\n{said}", file=sys.stderr)
-        self.assertEqual(sorted(re.findall(r"^(\w) is back as", said, re.MULTILINE)), ["a", "b", "c"])
+        self.assertEqual(sorted(re.findall(r"^(\w) rejoined with version", said, re.MULTILINE)), ["a", "b", "c"])
         status = self.status(urls[0])
         self.assertEqual([each["version"] for each in status["coordinators"] + status["workers"]], [self.release] * 6)
         self.assertEqual(sorted(each["worker_id"] for each in status["pipelines"]), ["a", "b", "c"])
@@ -108,7 +108,7 @@ class UpgradeTrial(Adopting):
         installed.symlink_to(self.newest)
         urls = [f"http://127.0.0.1:{each.port + offset}" for each in nodes for offset in (0, 1)]
         with self.load(urls):
-            self.assertEqual(sorted(re.findall(r"^(\w) is back as", self.upgrade(urls[0]), re.MULTILINE)), ["a", "b", "c"])
+            self.assertEqual(sorted(re.findall(r"^(\w) rejoined with version", self.upgrade(urls[0]), re.MULTILINE)), ["a", "b", "c"])
             for each in nodes:
                 each.await_saying("mutual TLS is required")
             self.check_mutual_tls(nodes)

@@ -102,7 +102,7 @@ class EtcdThatRunsAlready(Program):
         cluster.deploy(PAIRS, "later")
         self.assertEqual(pair_ids(cluster, 1), [1])
         cluster.thaw(sleeper)
-        cluster.wait(lambda: "it does not lead any more, and stands by" in sleeper.said(), "the end of its term")
+        cluster.wait(lambda: "lost leadership and is now on standby" in sleeper.said(), "the end of its term")
         cluster.leader()
         self.assertIn("later", sleeper.command("pipelines").stdout)
 
@@ -160,7 +160,7 @@ class EtcdThatRunsAlready(Program):
         thaw.start()
         self.addCleanup(thaw.cancel)
         self.assertEqual(cluster.all[0].call("POST", "/api/v1/tenants", {"name": "once"}, x_admin_key=KEY).status, 201)
-        self.assertNotIn("does not lead any more", cluster.all[0].said())
+        self.assertNotRegex(cluster.all[0].said(), "lost leadership|no longer the leader")
         cluster.all[0].restart()
         names = [each["name"] for each in cluster.call("GET", "/api/v1/tenants", x_admin_key=KEY).json["tenants"]]
         self.assertEqual(names.count("once"), 1)
@@ -186,17 +186,17 @@ class EtcdThatRunsAlready(Program):
         head = b"\x01\x00\x00\x00\x7f"
         ask_etcd(etcd, "kv/put", key=b"other/d/head", value=head)
         said = self.run_program("coordinator", "--port", str(free_port()), "--etcd", etcd.url, "--etcd-prefix", "other/", code=1).stderr
-        self.assertIn("written by a later release", said)
+        self.assertIn("written by a newer release", said)
         self.assertEqual(base64.b64decode(ask_etcd(etcd, "kv/range", key=b"other/d/head")["kvs"][0]["value"]), head)
 
 
 class Mistakes(Program):
     def test_options_that_do_not_fit(self) -> None:
         etcd = ["--etcd", f"http://127.0.0.1:{free_port()}", "--port", str(free_port())]
-        for options, words in ((["--lease-time", "5s"], "is for one of several coordinators"), (["--etcd-prefix", "a/"], "belongs to --etcd"),
-                               ([*etcd, "--lease-time", "10ms"], "1s at least"), ([*etcd, "--raft"], "leave out --raft-peers"),
-                               ([*etcd, "--state-dir", "s", "--checkpoint-store", "store"], "name its servers by --nats"),
-                               ([*etcd, "--heartbeat-timeout", "1s"], "twice --heartbeat-interval")):
+        for options, words in ((["--lease-time", "5s"], "requires multiple coordinators"), (["--etcd-prefix", "a/"], "requires --etcd"),
+                               ([*etcd, "--lease-time", "10ms"], "at least 1s"), ([*etcd, "--raft"], "omit --raft-peers"),
+                               ([*etcd, "--state-dir", "s", "--checkpoint-store", "store"], "list external NATS servers in --nats"),
+                               ([*etcd, "--heartbeat-timeout", "1s"], "a timeout at least twice as long")):
             self.assertIn(words, self.run_program("coordinator", *options, code=1).stderr)
 
     def test_the_folder_of_a_single_coordinator(self) -> None:

@@ -86,7 +86,7 @@ class Guide(Program):
 
     def has_settled(self) -> bool:
         """As it has by the time that a person has typed the next command."""
-        return not re.search(r" -> |has not reported|does not reach", self.shell("varpulis cluster status; varpulis cluster status --json"))
+        return not re.search(r" -> |has not sent its first heartbeat|cannot reach", self.shell("varpulis cluster status; varpulis cluster status --json"))
 
     def test_page(self) -> None:
         for command, expected in commands():

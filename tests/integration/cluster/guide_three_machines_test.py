@@ -89,7 +89,7 @@ class Guide(Program):
     def place_as_on_the_page(self) -> None:
         """On a slow machine another worker may have been ready first."""
         def is_there() -> bool:
-            return "paid running first its machine" in self.shell("third", "varpulis cluster status | grep 'paid .* first ' || varpulis cluster move paid first")
+            return "paid running first replicated" in self.shell("third", "varpulis cluster status | grep 'paid .* first ' || varpulis cluster move paid first")
 
         wait_until(is_there, "the pipeline at first", PATIENCE)
 

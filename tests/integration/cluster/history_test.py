@@ -156,9 +156,9 @@ class ChangeOfLeader(Kept):
                 self.cluster.freeze(old)
                 self.cluster.leader()
                 is_out = self.as_user(token, "POST", "/auth/logout") == 200
-                terms = old.said().count("it leads, in term")
+                terms = old.said().count("elected leader for term")
                 self.cluster.thaw(old)
-                self.cluster.wait(lambda: old.said().count("does not lead any more, and stands by") >= terms, "the end of its term")
+                self.cluster.wait(lambda: old.said().count("lost leadership and is now on standby") >= terms, "the end of its term")
                 self.cluster.leader().kill()
                 self.await_alerts(len(self.alerts()) + 5)
             finally:
@@ -190,7 +190,7 @@ class ChangeOfLeader(Kept):
         only = self.cluster.leader()
         self.etcd.kill()
         # A coordinator that has noticed it already stands by.
-        self.assertRegex(refusal(only, "DELETE", "/api/v1/pipelines/none"), "the audit log could not record it|lead|^$")
+        self.assertRegex(refusal(only, "DELETE", "/api/v1/pipelines/none"), "could not be recorded in the audit log|lead|^$")
 
 
 class Away(Kept):
@@ -216,7 +216,7 @@ class Away(Kept):
         self.cluster.wait(lambda: self.has_lost_its_beginning("alerts") and self.has_lost_its_beginning("audit"), "etcd to be trimmed")
 
         away.start()
-        self.cluster.wait(lambda: all(f"has got a copy of the {what}" in away.said() for what in ("stored alerts", "audit log")), "both copies")
+        self.cluster.wait(lambda: all(f"received a full copy of the {what}" in away.said() for what in ("stored alerts", "audit log")), "both copies")
         self.cluster.wait(lambda: not rows_below(self.etcd, "h/alerts/copy"), "the end of the handover")
         other.stop()
         self.assertEqual((self.alerts(), self.audit()), (alerts, entries))
@@ -225,7 +225,7 @@ class Away(Kept):
         away.stop()
         shutil.rmtree(self.path(away.name))
         away.start()
-        self.cluster.wait(lambda: "waits for a copy" in refusal(away, "GET", "/api/v1/audit"), "a refusal")
+        self.cluster.wait(lambda: "waiting for a full copy" in refusal(away, "GET", "/api/v1/audit"), "a refusal")
         self.attempt("meanwhile")
         away.stop()
         away.arguments += ["--history-wait", "1s"]
@@ -234,7 +234,7 @@ class Away(Kept):
         self.assertLess(len(self.alerts()), len(alerts))
         self.cluster.wait(lambda: away.said().count("which has a gap") == 2, "the word of it")
         other.start()
-        self.cluster.wait(lambda: other.said().count("are not those of the cluster") == 2, "its files to be kept")
+        self.cluster.wait(lambda: other.said().count("diverged from the cluster's") == 2, "its files to be kept")
         (kept,) = pathlib.Path(self.path(other.name)).glob("history/audit-before-*/audit-00000001.jsonl")
         self.assertEqual(of_clients([json.loads(line) for line in kept.read_text().split("\n") if line]), entries)
 
@@ -243,10 +243,10 @@ class Options(Program):
     def test_ha_needs_peers_and_a_pod(self) -> None:
         pod = {"KUBERNETES_SERVICE_HOST": "127.0.0.1"}
         shared = ["--ha", "--port", str(free_port()), "--etcd", Etcd(self).url]
-        for options, variables, words in ((["--ha"], pod, "by --raft-peers or --etcd"),
+        for options, variables, words in ((["--ha"], pod, "add --raft-peers or --etcd"),
                                           (shared, {"KUBERNETES_SERVICE_HOST": ""}, "KUBERNETES_SERVICE_HOST is not set"),
                                           ([*shared, "--service-account", "."], pod, "token"),
-                                          (["--history-size", "1"], {}, "one of several")):
+                                          (["--history-size", "1"], {}, "requires multiple coordinators")):
             self.assertIn(words, self.run_program("coordinator", *options, code=1, env=variables).stderr)
 
 

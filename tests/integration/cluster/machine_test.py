@@ -101,10 +101,10 @@ class Machines(Program):
 
         again = Host(self, "again")
         place = (token, *again.options[2:], "--state-dir", "again")
-        self.assertIn(f"say --replace {third.name}", self.refusal("join", *place, "--name", third.name))
-        self.assertIn(f"{third.name} still runs", self.refusal("join", *place, "--name", "again", "--replace", third.name))
-        self.assertIn("no machine with a coordinator is called nobody", self.refusal("join", *place, "--name", "again", "--replace", "nobody"))
-        self.assertIn("runs already", self.refusal("start", "--state-dir", "first"))
+        self.assertIn(f"pass --replace {third.name}", self.refusal("join", *place, "--name", third.name))
+        self.assertIn(f"{third.name} is still running", self.refusal("join", *place, "--name", "again", "--replace", third.name))
+        self.assertIn("no coordinator node is named nobody", self.refusal("join", *place, "--name", "again", "--replace", "nobody"))
+        self.assertIn("is already running", self.refusal("start", "--state-dir", "first"))
 
         third.kill()
         wait_until(lambda: is_free(third.port + 20), "its etcd to end with it")
@@ -112,7 +112,7 @@ class Machines(Program):
         self.await_status(first, lambda status: "trouble" in status["jetstream"], "JetStream to miss it")
         again.launch("join", token, *again.options, "--replace", third.name).await_saying("again runs coordinator 3")
         self.await_status(first, lambda status: is_whole(status, first, second, again), "the successor")
-        third.launch("start").await_saying(f"(?s)again has taken the place of this machine.*{third.name} runs a worker")
+        third.launch("start").await_saying(f"(?s)again has replaced this node.*{third.name} runs a worker")
 
         # One that has lost its disk takes its own place.
         second.kill()
@@ -126,7 +126,7 @@ class Machines(Program):
         first, installed = Host(self, "first"), pathlib.Path(self.path("varpulis"))
         installed.symlink_to(self.program)
         first.launch("init", *first.options, "--worker-options", "--max-pipelines 7", program=str(installed), VARPULIS_API_KEY="of-the-machines")
-        invitation = first.await_saying(r"(?s)On each further machine.*API_KEY=of-the-machines\n")
+        invitation = first.await_saying(r"(?s)On each additional node.*API_KEY=of-the-machines\n")
         self.assertIn(invitation.splitlines()[-1], self.run_program("cluster", "token", "--state-dir", "first").stdout)
         self.assertEqual(os.stat(self.path("first")).st_mode & 0o777, 0o700)
 
@@ -136,7 +136,7 @@ class Machines(Program):
         self.await_status(first, has_worker, "the worker")
         before = first.children()
         os.kill(before["server"], signal.SIGKILL)
-        first.await_saying("the worker was ended by signal 9; it is started again")
+        first.await_saying("the worker was terminated by signal 9; restarting")
         wait_until(lambda: first.children().get("server") not in (None, before["server"]), "another worker")
         self.assertEqual(first.children()["coordinator"], before["coordinator"])
 
@@ -154,13 +154,13 @@ class Machines(Program):
         first.launch("init", VARPULIS_API_KEY="of-another-server")
         self.await_status(first, has_worker, "the worker after the same command")
         self.assertIn(invitation.splitlines()[-1], self.run_program("cluster", "token", "--state-dir", "first").stdout)
-        self.assertNotIn("founded", first.log.read_text())
+        self.assertNotIn("cluster is initialized", first.log.read_text())
 
         other = Host(self, "other")
         taken = (*other.options[:6], "--worker-port", str(first.port + 1), "--state-dir", "other")
-        self.assertRegex(self.refusal("init", *taken), "(?s)is in use already.*the worker has ended with 1")
+        self.assertRegex(self.refusal("init", *taken), "(?s)is already in use.*the worker exited with code 1")
         token = invitation.split()[7]
-        self.assertIn("is a machine of another cluster", self.refusal("join", token, "--state-dir", "other"))
+        self.assertIn("belongs to a node of a different cluster", self.refusal("join", token, "--state-dir", "other"))
         self.assertIn("malformed or truncated", self.refusal("join", token[:-4], "--state-dir", "new"))
 
     def test_a_machine_that_an_earlier_release_has_stored(self) -> None:
@@ -173,22 +173,22 @@ class Machines(Program):
         before = authority.read_text()
         authority.unlink()
         first = Host(self, "first")
-        first.launch("join", printed.split()[7], *first.options, "--engine-port", str(first.port + 20)).await_saying("has lost the data of etcd")
+        first.launch("join", printed.split()[7], *first.options, "--engine-port", str(first.port + 20)).await_saying("has lost its etcd data")
         self.assertEqual(authority.read_text(), before)
 
     def test_wrong_words(self) -> None:
         here = ("--state-dir", "new", "--address", "127.0.0.1")
         for arguments, code, refusal in (
-                (("start", *here), 1, "is no machine of a cluster"),
-                (("token", "--state-dir", "new"), 1, "is no machine of a cluster"),
-                (("join", *here), 1, "join needs the token"),
-                (("init", *here, "--name", "a b"), 1, "a name has letters"),
-                (("init", "--state-dir", "new", "--address", "http://here"), 1, "is no name or number of one machine"),
+                (("start", *here), 1, "is not the state directory of a cluster node"),
+                (("token", "--state-dir", "new"), 1, "is not the state directory of a cluster node"),
+                (("join", *here), 1, "missing join token"),
+                (("init", *here, "--name", "a b"), 1, "invalid node name"),
+                (("init", "--state-dir", "new", "--address", "http://here"), 1, "must be the name or IP address of a single host"),
                 (("init", *here, "--worker-options", "--colour"), 1, "--worker-options: "),
-                (("init", *here, "--replace", "first"), 2, "--replace does nothing for `varpulis cluster init`"),
-                (("init", *here, "--json"), 2, "--json does nothing"),
-                (("init", "now", *here), 2, "it is `varpulis cluster init [OPTIONS]`"),
-                (("status", "--address", "127.0.0.1"), 2, "--address does nothing for `varpulis cluster status`")):
+                (("init", *here, "--replace", "first"), 2, "--replace is not valid for `varpulis cluster init`"),
+                (("init", *here, "--json"), 2, "--json is not valid"),
+                (("init", "now", *here), 2, "Usage: varpulis cluster init [OPTIONS]"),
+                (("status", "--address", "127.0.0.1"), 2, "--address is not valid for `varpulis cluster status`")):
             with self.subTest(arguments):
                 self.assertIn(refusal, self.refusal(*arguments, code=code))
         self.assertIn("etcd is missing", self.run_program("cluster", "init", *here, code=1, env={"VARPULIS_ETCD_SERVER": "nothing"}).stderr)

@@ -82,8 +82,8 @@ class Members(Program):
         shutil.rmtree(self.folder_of(second) / "etcd")
         third.start("/raft/member")
         second.start("/raft/member")
-        cluster.wait(lambda: "it needs a majority" in second.said() or "leader" in self.etcd(third, "maintenance/status", patience=1), "the second to try")
-        self.assertIn("it needs a majority", second.said(), "a majority goes on without a write that was acknowledged")
+        cluster.wait(lambda: "check that a majority" in second.said() or "leader" in self.etcd(third, "maintenance/status", patience=1), "the second to try")
+        self.assertIn("check that a majority", second.said(), "a majority goes on without a write that was acknowledged")
         first.start("/raft/member")
         cluster.wait_until_whole()
         after = self.voters(cluster, first)
@@ -91,7 +91,7 @@ class Members(Program):
             cluster.wait(lambda each=each: "header" in self.etcd(each, "kv/range", {"key": encoded("promise")}), "a read")
             self.assertEqual([row["value"] for row in self.etcd(each, "kv/range", {"key": encoded("promise"), "serializable": True}).get("kvs", [])], [encoded("kept")])
         self.assertEqual([name for name in before if before[name] != after[name]], ["node-2"])
-        self.assertIn("node 2 joins anew", second.said())
+        self.assertIn("node 2 is rejoining", second.said())
         self.check_that_node_one_founds_no_second_cluster(cluster)
         self.check_that_a_node_is_not_there_twice(cluster)
 
@@ -112,12 +112,12 @@ class Members(Program):
         before, port = self.voters(cluster, first), port_block()
         options = ("--raft-node-id", "3", "--raft-join", first.url, "--etcd-server", str(ETCD), "--engine-port", str(port + 50))
         other = Member(self, "other", "coordinator", *options, key="another-key", port=port)
-        cluster.wait(lambda: "their --api-key or --cluster-secret" in other.said(), "the refusal of its certificate")
+        cluster.wait(lambda: "the same --api-key or --cluster-secret" in other.said(), "the refusal of its certificate")
         self.assertEqual(self.etcd(first, "maintenance/status", shows=self.folder_of(other) / "etcd.pem"), {})
         other.kill()
         other.arguments += ["--cluster-secret", KEY]
         other.start("/raft/member")
-        cluster.wait(lambda: "node 3 runs already" in other.said(), "the refusal of its number")
+        cluster.wait(lambda: "node 3 is already running" in other.said(), "the refusal of its number")
         self.assertEqual(self.voters(cluster, first), before)
         # It takes the place of one that is gone, and that one does not take it back.
         self.cut_power(cluster, third)
@@ -125,7 +125,7 @@ class Members(Program):
         self.assertEqual(self.kept(other)["ports"], port + 50)
         after = self.voters(cluster, first)
         third.start("/raft/member")
-        cluster.wait(lambda: "another coordinator has taken the place of this one" in third.said(), "the old one to notice")
+        cluster.wait(lambda: "another coordinator has replaced this one" in third.said(), "the old one to notice")
         self.assertEqual(self.voters(cluster, first), after)
 
     @tries("--certificate-life", "--etcd-compaction")
@@ -175,30 +175,30 @@ class Members(Program):
         (child,) = children
         os.kill(int(child), signal.SIGKILL)
         await_answer("POST", CONNECTORS, connector("Plant"))
-        self.assertIn("etcd was ended by signal 9; it is started again", alone.stop())
+        self.assertIn("etcd was terminated by signal 9; restarting", alone.stop())
         alone.start("/raft/member")
         self.assertEqual(sorted(each["name"] for each in await_answer("GET", CONNECTORS)["connectors"]), ["Bus", "Plant"])
         alone.stop()
-        for options, refusal in ((("--raft-node-id", "2", "--raft-join", alone.url), "belongs to node 1"), (("--cluster-secret", "other"), "is not the one with which")):
+        for options, refusal in ((("--raft-node-id", "2", "--raft-join", alone.url), "belongs to node 1"), (("--cluster-secret", "other"), "differs from the secret that")):
             self.assertIn(refusal, self.run_program(*alone.arguments, *options, code=1).stderr)
         shutil.rmtree(self.path("data"))
         alone.start("/raft/member")
-        wait_until(lambda: "has lost the data of etcd" in alone.said(), "its refusal to begin anew")
+        wait_until(lambda: "has lost its etcd data" in alone.said(), "its refusal to begin anew")
         self.assertFalse(list(pathlib.Path(self.path("data")).glob("etcd/member")))
 
     def test_wrong_options(self) -> None:
         port = port_block()
         peers = ",".join(f"127.0.0.1:{port + each}" for each in range(3))
         for options, refusal in (
-                (f"--raft-peers {peers}", "--raft-node-id is missing"),
+                (f"--raft-peers {peers}", "--raft-node-id is required"),
                 (f"--raft-peers {peers} --raft-node-id 4", "there are 3 coordinators in --raft-peers"),
                 (f"--raft-peers {peers},{peers} --raft-node-id 1", "twice"),
-                (f"--raft-peers {peers} --raft-join {peers} --raft-node-id 1", "no use for --raft-join"),
+                (f"--raft-peers {peers} --raft-join {peers} --raft-node-id 1", "omit --raft-join"),
                 ("--raft-peers ftp://127.0.0.1 --raft-node-id 1", "--raft-peers: ftp://127.0.0.1"),
-                ("--raft --raft-node-id 2", "has to find the others"),
-                ("--raft --certificate-life 1s", "6s at least"),
-                ("--raft --etcd-server nothing", "nothing is no program"),
-                ("--raft-data-dir data", "--raft-data-dir is for a coordinator with --raft")):
+                ("--raft --raft-node-id 2", "has no addresses of other coordinators"),
+                ("--raft --certificate-life 1s", "at least 6s"),
+                ("--raft --etcd-server nothing", "nothing is not an executable file"),
+                ("--raft-data-dir data", "--raft-data-dir requires --raft")):
             with self.subTest(options):
                 self.assertIn(refusal, self.run_program("coordinator", "--port", str(port), *options.split(), code=1).stderr)
 

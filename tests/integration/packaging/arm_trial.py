@@ -117,7 +117,7 @@ class State(Both):
                 folder = pathlib.Path(self.path(name))
                 folder.mkdir()
                 self.run_live(first, folder, [("a", 1), ("a", 2), ("b", 10), ("b", 20), ("b", 30)], [60])
-                self.assertRegex(self.by(second, "state", "show", str(folder / "state")), r"behind the newest checkpoint: \d+ entr\w+ with 5 messages")
+                self.assertRegex(self.by(second, "state", "show", str(folder / "state")), r"after the newest checkpoint: \d+ entr\w+ with 5 messages")
                 self.run_live(second, folder, [("a", 4)], [60, 7])
 
     def test_each_goes_on_from_the_folder_of_a_server_of_the_other(self) -> None:

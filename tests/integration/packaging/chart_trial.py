@@ -119,7 +119,7 @@ class Chart(ContainerTest):
             self.page.follow("Rolling upgrade")
             self.check_upgraded(URL, workers=3)
             for number in range(3):
-                self.assertIn(f"varpulis-worker-{number} is empty", self.kubernetes.containers[f"varpulis-worker-{number}"].log.read_text())
+                self.assertIn(f"varpulis-worker-{number} is drained", self.kubernetes.containers[f"varpulis-worker-{number}"].log.read_text())
             self.check_spread_and_budget()
             self.check_paused_leader()
             self.check_scaling()

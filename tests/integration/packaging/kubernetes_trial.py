@@ -58,7 +58,7 @@ class Lease(Program):
         new = cluster.leader()
         cluster.deploy("stream All = T .emit(v: v)", "second")
         cluster.thaw(old)
-        cluster.wait(lambda: "stands by" in old.said(), "the end of its term")
+        cluster.wait(lambda: "is now on standby" in old.said(), "the end of its term")
         lease = kubernetes.lease()
         self.assertEqual((cluster.leader(), lease["spec"]["holderIdentity"], lease["spec"]["leaseTransitions"], lease["metadata"]["labels"]),
                          (new, new.name, transitions + 1, {"team": "plant"}))
@@ -66,7 +66,7 @@ class Lease(Program):
 
         # The token is read anew, and what it lacks is said.
         kubernetes.use_account("second", has_role=False)
-        cluster.wait(lambda: all("needs a Role" in each.said() and cluster.raft(each).get("state") == "Follower" for each in cluster.all), "the end of all leading")
+        cluster.wait(lambda: all("service account a Role" in each.said() and cluster.raft(each).get("state") == "Follower" for each in cluster.all), "the end of all leading")
         kubernetes.use_account("third", has_role=True)
         cluster.leader()
 

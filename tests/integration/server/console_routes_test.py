@@ -157,7 +157,7 @@ class Live(Program):
         one.inject(program, v=1)
         while first.next("overview")["sums"]["events"] == 0:
             pass
-        self.assertNotIn("not answered", api.stop())
+        self.assertNotIn("did not complete before shutdown", api.stop())
 
 
 class Mending(Program):
@@ -204,7 +204,7 @@ class Mending(Program):
         (letter,) = self.letters(api, program, 1)
         answer = self.mend(api, program, letter, '{"v": eight}')
         self.assertEqual(answer.status, 422)
-        self.assertIn("still no event", answer.json["error"])
+        self.assertIn("still not a valid event", answer.json["error"])
         self.assertEqual(self.letters(api, program, 1), [letter])
         self.assertEqual(self.mend(api, program, letter, '{"v": 7}').status, 200)
         self.letters(api, program, 0)

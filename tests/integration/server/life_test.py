@@ -108,7 +108,7 @@ stream Out = Events .emit(v: v, version: {version}, ballast: range(40000)) .to(H
         driver = self.kind(self, 200)
         driver.start(large(1))
         driver.feed([(v, "a", v) for v in range(50)])  # their rows are more than the sink holds
-        wait_until(lambda: driver.says("Hook: the program waits until it takes rows"), "it says that it waits")
+        wait_until(lambda: driver.says("Hook: the pipeline is blocked until the sink accepts rows"), "it says that it waits")
         wait_until(lambda: any(path.stat().st_size > 10_000_000 for path in driver.checkpoints()), "a checkpoint has the rows")
         time.sleep(DOWN_SECONDS)  # the length of the outage
         self.assertEqual(driver.reload(large(2)), "")
@@ -181,7 +181,7 @@ stream Asked = Events .enrich(Service, key: v, fields: [copies], timeout: 1m)"""
         driver = self.kind(self, HOUR)
         driver.start("stream Ordered = Events .watermark(out_of_order: 10s) .emit(v: v)")
         driver.post([(60, "a", 1), (55, "a", 2), (38, "a", 3)])
-        wait_until(lambda: driver.says("of 2023-11-14T22:13:58Z is late, 12s behind the watermark; from {"), "it is told")
+        wait_until(lambda: driver.says("at 2023-11-14T22:13:58Z is late, 12s behind the watermark; from {"), "it is told")
         self.assertTrue(driver.says("Ordered: Events {") and driver.says("v: 3}"))
 
 

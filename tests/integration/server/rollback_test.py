@@ -37,7 +37,7 @@ class Rollback(Program):
         self.assertEqual(self.versions(), [(n, times(n)) for n in range(4, 14)])
         self.assertEqual(self.api.command("versions", "rules", "--show", "4").stdout, times(4))
         self.assertIn("has no version 3", self.api.command("versions", "rules", "--show", "3", code=1).stderr)
-        self.assertIn("can go back to 4 to 12", self.api.command("rollback", "rules", "--to", "3", code=1).stderr)
+        self.assertIn("choose a version from 4 to 12", self.api.command("rollback", "rules", "--to", "3", code=1).stderr)
         self.api.command("undeploy", "rules")
         self.api.deploy(SUMS)
         self.assertEqual(self.versions(), [(1, SUMS)])
@@ -48,16 +48,16 @@ class Rollback(Program):
         self.reload(times(1000))
         self.api.sums(2)
         self.assertRegex(self.api.command("rollback", "rules").stdout,
-                         r"\AFrom version 2 of rules back to 1:\nstream +state\nSums +changed; goes on with its state\n"
+                         r"\ARollback from version 2 of rules to version 1:\nstream +state\nSums +changed; state preserved\n"
                          r"Pipeline rules rolled back to version 1\.\n\Z")
         self.assertEqual(self.api.sums(4), [7])
-        self.assertRegex(self.api.command("versions", "rules").stdout, r"\n +2 +\S+Z +\+1 -1\n +3 +\S+Z +\+1 -1 +current, the same as 1\n\Z")
+        self.assertRegex(self.api.command("versions", "rules").stdout, r"\n +2 +\S+Z +\+1 -1\n +3 +\S+Z +\+1 -1 +current, same as version 1\n\Z")
 
     def test_what_is_lost_is_told_before_and_asked_for_at_a_terminal(self) -> None:
         self.reload(BY_KEY + "stream Extra = U .window(9) .aggregate(n: count())\n")
         self.api.sums(5, 5)
         told = self.api.command("rollback", "rules", "--dry-run").stdout
-        self.assertRegex(told, r"Sums +begins anew: .*\nExtra +gone, with its state\n\Z")
+        self.assertRegex(told, r"Sums +state reset: .*\nExtra +removed; state discarded\n\Z")
         for reply, code, newest in ((b"n\n", 1, 2), (b"y\n", 0, 3)):
             near, far = pty.openpty()
             self.addCleanup(os.close, near)
@@ -66,7 +66,7 @@ class Rollback(Program):
             done = subprocess.run([self.program, "rollback", "rules", "--server", self.api.url], stdin=far, stderr=far,
                                   stdout=subprocess.PIPE, text=True, timeout=60, check=False)
             self.assertEqual((done.returncode, done.stdout.startswith(told), self.versions()[-1][0]), (code, True, newest))
-            self.assertIn(b"Go on?", os.read(near, 4096))
+            self.assertIn(b"Continue?", os.read(near, 4096))
         self.assertEqual(self.api.sums(1, 2, 4), [7])
 
     def test_it_is_refused_where_the_pipeline_has_changed_since_it_was_told(self) -> None:

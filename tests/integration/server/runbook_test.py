@@ -126,7 +126,7 @@ class OfCluster(Pages):
         cluster = self.cluster
         dead = cluster.owner()
         dead.kill()
-        self.sees(f"! {dead.name} has been silent")
+        self.sees(f"! {dead.name} has sent no heartbeat")
         cluster.wait_until_running(away_from=dead)
         dead.start()
         self.sees("2 of 2 workers are ready")
@@ -137,7 +137,7 @@ class OfCluster(Pages):
         self.shell(self.forget, WORKER=drained.name)
         cluster.kill_engine()
         self.assertIn("JetStream", self.shell(self.engine))
-        self.assertIn("nats-server was ended by signal", cluster.said())
+        self.assertIn("nats-server was terminated by signal", cluster.said())
         self.assertEqual(cluster.sums(3), [6])
 
     def test_a_copy_and_the_way_back_to_it(self) -> None:
@@ -159,7 +159,7 @@ class OfCluster(Pages):
         self.cluster.stop()
         shutil.rmtree(self.path("coordinator/coordinator/nats/data"))
         self.cluster.start()
-        self.sees("! JetStream: it has lost the stream with the journals")
+        self.sees("! JetStream: the stream that stores the journals is missing")
         self.shell(self.give_up)
         self.sees("JetStream is up")
         self.cluster.wait_until_running()
@@ -179,7 +179,7 @@ class OfCluster(Pages):
         whole = {file: file.read_bytes() for file in checkpoints()}
         for file, content in whole.items():
             file.write_bytes(content[:-5])
-        self.sees("cannot be read")
+        self.sees("cannot read checkpoint")
         for file, content in whole.items():
             file.write_bytes(content)
         self.shell(self.resume)

@@ -52,7 +52,7 @@ class Connections(Crowded):
         share = before["varpulis_connections_limit"] // 4
         self.until(lambda: self.metrics(api)['varpulis_connections_refused_total{limit="key"}'] == 10_000 - share)
         self.check_alerts(before, self.metrics(api), "Connections", {"ConnectionsRefused"})
-        self.log_says(api, rf"WARN server: \d+ connections were refused, the last one from 127.0.0.1 of the tenant {slow.id}: one key")
+        self.log_says(api, rf"WARN server: rejected \d+ connections, most recently from 127.0.0.1 \(tenant {slow.id}\): this API key")
 
     @tries("--max-connections-per-key")
     def test_more_keys_give_a_tenant_twice_as_many_at_most(self) -> None:

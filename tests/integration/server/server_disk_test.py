@@ -51,12 +51,12 @@ class Disk(Crowded):
             ready = api.call("GET", "/ready")
             self.assertEqual((ready.status, ready.json["cause"]), (503, {"code": "disk_full"}))
             self.assertNotEqual(api.call("GET", "/health").json["status"], "healthy")
-            self.log_says(api, r"WARN server: the disk of \S+ is full, with \d+ MB free")
+            self.log_says(api, r"WARN server: the disk of \S+ is full \(\d+ MB free\)")
             self.check_alerts({}, self.metrics(api), "Disk", {"DiskLow", "DiskFull"})
 
             self.said = ""
             disk.make_room()
-            self.log_says(api, "has room again")
+            self.log_says(api, "is no longer full")
             self.assertEqual((api.call("GET", "/ready").status, self.metrics(api)["varpulis_disk_full"]), (200, 0))
             self.until(lambda: one.status() == other.status() == "running")
             self.assertIn(one.count() - 1 - seen - acknowledged, range(in_doubt + 1))

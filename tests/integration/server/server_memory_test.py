@@ -55,7 +55,7 @@ class Memory(Crowded):
         api.start()
         self.assertRegex(large.status(), r"^error: .*\d MB")
         self.assertRegex(large.cause()["code"], "_memory_limit$")
-        self.log_says(api, "large has stopped: its state needs")
+        self.log_says(api, "large has stopped: the pipeline's state needs")
         self.assertEqual((other.count(), memory.kills()), (2, 0))
         api.stop()
         memory.limit(2000)

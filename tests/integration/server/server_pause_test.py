@@ -87,7 +87,7 @@ class Pause(Program):
         health = self.api.call("GET", "/health").json
         self.assertEqual((health["status"], health["components"]["pipelines"]), ("healthy", {"up": 1, "degraded": 0, "down": 0}))
         overview = self.api.call("GET", "/api/v1/overview").json
-        self.assertEqual(overview["summary"], "1 pipeline keeps up; 1 paused")
+        self.assertEqual(overview["summary"], "1 pipeline is healthy; 1 paused")
         self.assertEqual([(each["name"], each["health"]) for each in overview["programs"]], [("other", "silent"), ("rules", "paused")])
         with urllib.request.urlopen(self.api.url + "/metrics", timeout=60) as answer:
             own = {name: value for (name, labels), value in parsed(answer.read().decode()).items() if "pipeline=rules" in labels}
@@ -212,8 +212,8 @@ class Pause(Program):
         self.addCleanup(logs.communicate)
         self.addCleanup(logs.kill)
         assert logs.stdout is not None and logs.stderr is not None
-        self.assertIn("gives out from now on", logs.stderr.readline())
-        self.assertIn("it is paused", logs.stderr.readline())
+        self.assertIn("following new output", logs.stderr.readline())
+        self.assertIn("the pipeline is paused", logs.stderr.readline())
         self.assertEqual(self.command("resume", "rules"), "Pipeline rules resumed.\n")
         self.sums(4)
         self.assertEqual(json.loads(logs.stdout.readline())["sum"], 7)

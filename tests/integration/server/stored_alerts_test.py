@@ -225,7 +225,7 @@ class HowLong(Program):
         # Of the 300 that were given up, the first 100 would have been no alerts.
         self.assertEqual((len(alerts(api, limit=1000)), page(api)["kept"]["missed"]), (1000, 200))
         assert api.process.stderr is not None
-        self.assertTrue(any("too many of its matches wait" in line for line in api.process.stderr))
+        self.assertTrue(any("too many matches are buffered" in line for line in api.process.stderr))
 
     @tries("--alert-days")
     def test_old_ones_go(self) -> None:

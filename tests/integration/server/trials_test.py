@@ -148,7 +148,7 @@ class Questions(Served):
 
     def test_questions_that_are_wrong(self) -> None:
         question = {"source": GUESSED, "events": ATTEMPTS, "rule": "Guessed"}
-        for wrong, words in (({"rule": "Other"}, "it has Guessed"), ({"where": "user =="}, "condition"), ({"around": "noon"}, "`around`"),
+        for wrong, words in (({"rule": "Other"}, "use one of Guessed"), ({"where": "user =="}, "condition"), ({"around": "noon"}, "`around`"),
                              ({"span": "10:02"}, "`span`"), ({"source": "stream S ="}, "parse error")):
             self.assertIn(words, self.ask("/trials/whynot", 400, **(question | wrong))["error"])
 
@@ -219,16 +219,16 @@ class Editors(Served):
 
     def test_no_files_and_no_commands(self) -> None:
         editor, program = self.editor(), self.path("other.vpl", "stream Kestrel = T .emit(v: v)\n")
-        self.assertIn("one text", json.dumps(editor.findings(f'import "{program}"\n')))
+        self.assertIn("imports are not supported", json.dumps(editor.findings(f'import "{program}"\n')))
         table = f'connector Names = file(path: "{self.path("table.csv", "v,name")}")\nstream S = T .enrich(Names, key: v, fields: [name]) .emit(v: v)\n'
-        self.assertIn("its own folder", json.dumps(editor.findings(table)))
+        self.assertIn("not inside the tenant's file directory", json.dumps(editor.findings(table)))
         self.assertIn("error", editor.ask("workspace/executeCommand", command="varpulis.explain", arguments=[f"file://{program}"]))
 
     def test_limits_of_documents(self) -> None:
         editor = self.editor()
         for number in range(9):
             editor.tell("textDocument/didOpen", textDocument={"uri": f"file:///{number}.vpl", "version": 1, "text": HOT})
-        self.assertIn("8.vpl is not looked at, since 8 documents", editor.hear("window/showMessage")["params"]["message"])
+        self.assertRegex(editor.hear("window/showMessage")["params"]["message"], r"cannot analyze \S*8\.vpl: the limit of 8 open documents")
         start = {"line": 0, "character": 0}
         for version in (2, 3):
             editor.tell("textDocument/didChange", textDocument={"uri": "file:///0.vpl", "version": version},

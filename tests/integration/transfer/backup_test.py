@@ -105,7 +105,7 @@ class Restore(Base):
         for tenant in (acme, other):
             self.old.sums(100, x_api_key=tenant.key)
         self.assertEqual(acme.call("DELETE", f"/orgs/{acme.id}/api-keys/{leaked['id']}").status, 200)
-        self.assertIn("this server has rules already", self.old.command("restore", "backups", "--tenant", "acme", code=1).stderr)
+        self.assertIn("this server already has rules", self.old.command("restore", "backups", "--tenant", "acme", code=1).stderr)
         self.assertIn("Would restore", self.old.command("restore", "backups", "--tenant", "acme", "--replace", "--dry-run").stdout)
         self.assertEqual(self.old.sums(1000, 1000, x_api_key=acme.key), [1101])
         for backup in self.backups():
@@ -155,13 +155,13 @@ class Restore(Base):
         new.deploy(SUMS)
         new.sums(1, 2)
         chance = random.Random(1)
-        cases = [(whole[:at] + bytes([whole[at] ^ 0x10]) + whole[at + 1:], "damaged") for at in (0, 20, *chance.sample(range(21, len(whole)), 20), len(whole) - 1)]
-        cases += [(whole[:size], "cut off") for size in (0, 10, len(whole) // 2, len(whole) - 9, len(whole) - 1)]
-        cases += [(whole + b"more", "something follows its end"), (whole.replace(b"backup 1", b"backup 2", 1), "newer release"),
+        cases = [(whole[:at] + bytes([whole[at] ^ 0x10]) + whole[at + 1:], "corrupt") for at in (0, 20, *chance.sample(range(21, len(whole)), 20), len(whole) - 1)]
+        cases += [(whole[:size], "truncated") for size in (0, 10, len(whole) // 2, len(whole) - 9, len(whole) - 1)]
+        cases += [(whole + b"more", "unexpected data after the end marker"), (whole.replace(b"backup 1", b"backup 2", 1), "newer release"),
                   (as_of_another_release(whole.replace(release, b"9" + release[1:], 1)), "newer release")]
         for content, reason in cases:
             said = new.command("restore", self.path("bad", content), "--replace", code=1).stderr
-            self.assertRegex(said, f"{reason}.*Nothing has changed")
+            self.assertRegex(said, f"{reason}.*Nothing was changed")
         self.assertEqual(administer(new, "GET", "/api/v1/tenants").json["total"], 1)
         self.assertEqual((new.sums(4), os.listdir(self.path("new/transfers"))), ([7], []))
         new.command("restore", self.path("good", as_of_another_release(whole)), "--replace")
@@ -230,15 +230,15 @@ class Restore(Base):
         self.old.deploy(SUMS)
         self.old.command("backup", "backups")
         self.old.command("move", "rules", "--to", Machine(self, "other", key="first").url)
-        self.assertIn("it would run twice", self.old.command("restore", "backups").stderr)
+        self.assertIn("to avoid running it twice", self.old.command("restore", "backups").stderr)
         self.assertEqual(self.old.pipelines(), {})
 
     def test_only_the_key_of_the_server_opens_them(self) -> None:
         acme = Tenant(self.old, "acme")
         self.old.command("backup", "backups")
         for command in ("backup", "restore"):
-            self.assertIn("for administrators of the server", self.old.command(command, "backups", key=acme.key, code=1).stderr)
-        self.assertIn("no tenant with the name or id who", self.old.command("backup", "backups", "--tenant", "who", code=1).stderr)
+            self.assertIn("requires a server administrator", self.old.command(command, "backups", key=acme.key, code=1).stderr)
+        self.assertIn("no tenant has the name or id who", self.old.command("backup", "backups", "--tenant", "who", code=1).stderr)
         self.assertEqual(len(self.backups()), 1)
 
 
@@ -255,7 +255,7 @@ class Schedule(Base):
             lines = iter(service.stdout.readline, "")
             first = next(lines).split()[1]
             self.old.kill()
-            self.assertIn("next attempt in 1 s", next(line for line in lines if line.startswith("warning: no backup")))
+            self.assertIn("retrying in 1 s", next(line for line in lines if line.startswith("warning: backup failed")))
             self.old.start()
             next(line for line in lines if line == f"Removed {first}.\n")
             service.send_signal(signal.SIGTERM)

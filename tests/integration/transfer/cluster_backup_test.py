@@ -46,8 +46,8 @@ class Restores(Program):
             self.assertEqual(cluster.sums(1, 2, pipeline=name, x_api_key=key), [])
         cluster.post("events", BAD_EVENT, x_api_key=acme.key)
         self.assertEqual(cluster.post("pause", pipeline="paused", x_api_key=acme.key).status, 200)
-        self.assertEqual(cluster.command("cluster", "backup", "all").stdout, "all has 2 tenants and 3 pipelines.\n")
-        self.assertEqual(cluster.command("cluster", "backup", "one", "--tenant", "acme").stdout, "one has 1 tenant and 2 pipelines.\n")
+        self.assertEqual(cluster.command("cluster", "backup", "all").stdout, "all contains 2 tenants and 3 pipelines.\n")
+        self.assertEqual(cluster.command("cluster", "backup", "one", "--tenant", "acme").stdout, "one contains 1 tenant and 2 pipelines.\n")
 
         self.assertEqual(cluster.sums(3, 10, x_api_key=acme.key), [6])
         self.assertEqual(cluster.sums(3, 10, pipeline="others"), [6])
@@ -82,13 +82,13 @@ class Restores(Program):
             (file,) = pathlib.Path(shutil.copytree(self.path(source), self.path(name))).glob(pattern)
             content = file.read_bytes()
             file.write_bytes(content[:-9] if name.startswith("cut") else content.replace(b"Sums", b"Suns"))
-        for words, code, text in ((("backup", "good"), 1, "there is a backup already"), (("backup", "x", "--tenant", "nobody"), 1, "there is no tenant nobody"),
-                                  (("restore", "none"), 1, "no backup of a cluster"), (("restore", "good"), 1, "--yes does that"),
-                                  (("restore", "cut", "--yes"), 1, "it lacks its end; nothing is restored"), (("restore", "changed", "--yes"), 1, "cannot be read"),
-                                  (("restore", "cut-archive", "--yes"), 1, "cut off"), (("restore", "changed-archive", "--yes"), 1, "damaged"),
-                                  (("backup", "backup"), 1, "there is a backup already"),
-                                  (("backup", "x", "--from", "w1"), 1, "w1 has no data of etcd"), (("restore",), 2, "restore DIR"),
-                                  (("status", "--tenant", "default"), 2, "--tenant belongs to")):
+        for words, code, text in ((("backup", "good"), 1, "a backup already exists"), (("backup", "x", "--tenant", "nobody"), 1, "tenant nobody not found"),
+                                  (("restore", "none"), 1, "the location of a completed `varpulis cluster backup`"), (("restore", "good"), 1, "pass --yes to confirm"),
+                                  (("restore", "cut", "--yes"), 1, "the data is truncated; nothing was restored"), (("restore", "changed", "--yes"), 1, "cannot read"),
+                                  (("restore", "cut-archive", "--yes"), 1, "truncated"), (("restore", "changed-archive", "--yes"), 1, "corrupt"),
+                                  (("backup", "backup"), 1, "a backup already exists"),
+                                  (("backup", "x", "--from", "w1"), 1, "w1 contains no etcd data"), (("restore",), 2, "restore DIR"),
+                                  (("status", "--tenant", "default"), 2, "--tenant is valid only for")):
             with self.subTest(words):
                 self.assertIn(text, cluster.command("cluster", *words, code=code).stderr)
         self.assertEqual(cluster.ask("POST", "restore", b"anything").status, 400)
@@ -131,7 +131,7 @@ class Sinks(Program):
 
         cluster.deploy(self.source)
         send(1)
-        self.assertIn("which are on their machines alone: rules.", coordinator.command("cluster", "backup", "saved").stdout)
+        self.assertIn("which is stored only on their nodes: rules.", coordinator.command("cluster", "backup", "saved").stdout)
         for _ in range(3):
             for action in ("pause", "resume"):
                 self.assertEqual(cluster.call("POST", f"/api/v1/pipelines/rules/{action}").status, 200)
@@ -147,7 +147,7 @@ class Sinks(Program):
         coordinator.start()
         cluster.wait(lambda: "belongs to another cluster" in worker.said(), "the worker to be refused")
         coordinator.command("cluster", "restore", "saved")
-        cluster.wait(lambda: "the pipelines here stop" in worker.said(), "the worker to stop")
+        cluster.wait(lambda: "stopping this worker's pipelines" in worker.said(), "the worker to stop")
         cluster.wait_until_running()
         send(3)
         self.assertGreater(cluster.placement()["generation"], known)

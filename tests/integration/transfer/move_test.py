@@ -52,7 +52,7 @@ class Move(Base):
         self.one.sums(1, Idempotency_Key="first")
         self.assertEqual(self.one.post("events", BAD_EVENT).status, 400)
         said = self.one.command("move", "rules", "--to", self.two.url).stdout
-        self.assertRegex(said, rf"\APipeline rules moved to {self.two.url} \(generation 1, [\d,]+ bytes, events waited for \d+ ms\)\.\n\Z")
+        self.assertRegex(said, rf"\APipeline rules moved to {self.two.url} \(generation 1, [\d,]+ bytes, input paused for \d+ ms\)\.\n\Z")
         self.assertEqual((self.one.pipelines(), self.two.pipelines()), ({}, {"rules": "running"}))
         self.assertEqual(self.two.call("GET", "/api/v1/pipelines/rules/dlq").json["total"], 1)
         for machine in (self.one, self.two):
@@ -70,7 +70,7 @@ class Move(Base):
         self.one.deploy(SUMS)
         self.one.sums(1)
         self.one.command("move", "rules", "--to", self.two.url)
-        self.assertRegex(self.one.command("moves").stdout, "rules .* 1 +runs there; events are forwarded, a copy is kept")
+        self.assertRegex(self.one.command("moves").stdout, "rules .* 1 +running on the target; events are forwarded and a local copy is retained")
         self.assertEqual(len(self.folders(self.one)), 1)
         self.two.command("backup", "backups")
         wait_until(lambda: self.one.moves() == ["released"], "the copy is dropped")
@@ -172,13 +172,13 @@ class Move(Base):
         forgetful.options = ()
         forgetful.start()
         self.two.deploy(SUMS)
-        for name, to, reason in (("filed", self.two.url, "it uses local files, which stay on this machine (out/rows.jsonl)"),
-                                 ("rules", self.two.url, "it has a pipeline rules already"),
-                                 ("rules", self.one.url, "it has a pipeline rules already"),
-                                 ("rules", forgetful.url, "start it with --state-dir"),
-                                 ("rules", Machine(self, "locked", key="secret").url, "--to-key names a key"),
-                                 ("rules", f"http://127.0.0.1:{free_port()}", "has not moved, and stays where it is"),
-                                 ("rules", "second:9000", "has to begin with http://"),
+        for name, to, reason in (("filed", self.two.url, "the pipeline uses local files (out/rows.jsonl)"),
+                                 ("rules", self.two.url, "pipeline rules already exists on the target server"),
+                                 ("rules", self.one.url, "pipeline rules already exists on the target server"),
+                                 ("rules", forgetful.url, "start the server with --state-dir"),
+                                 ("rules", Machine(self, "locked", key="secret").url, "API key of the target server with --to-key"),
+                                 ("rules", f"http://127.0.0.1:{free_port()}", "which remains on the source server"),
+                                 ("rules", "second:9000", "the scheme must be http://"),
                                  ("nothing", self.two.url, "pipeline not found")):
             with self.subTest(reason):
                 self.assertIn(reason, self.one.command("move", name, "--to", to, code=1).stderr)
@@ -189,7 +189,7 @@ class Move(Base):
         release = self.one.call("GET", "/health").json["version"].encode()
         between = Between(self, self.two)
         between.change = lambda path, body: body.replace(release, b"9" + release[1:], 1)
-        self.assertIn("it is of an older release", self.one.command("move", "rules", "--to", between.url, code=1).stderr)
+        self.assertIn("the target server runs an older release", self.one.command("move", "rules", "--to", between.url, code=1).stderr)
 
 
 @unittest.skipUnless(IS_HERE, MISSING)
@@ -238,13 +238,13 @@ class Tenants(Program):
         user = {"username": "ada", "password": "correct horse", "role": "viewer"}
         for machine, tenant in ((self.one, self.acme), (self.two, Tenant(self.two, "there"))):
             self.assertEqual(administer(machine, "POST", "/auth/users", user | {"org_id": tenant.id}).status, 201)
-        self.assertIn(f"{self.two.url} says: the user ada stays as this server has it", self.one.command(*move).stderr)
+        self.assertIn(f"{self.two.url} reports: skipped user ada: a user with that name already exists", self.one.command(*move).stderr)
 
     def test_a_tenant_reaches_only_what_its_programs_may_and_brings_no_tenants(self) -> None:
         there = Tenant(self.two, "there")
         move = ("move", "rules", "--to", self.two.url, "--to-key", there.key)
-        self.assertIn("for administrators", self.one.command(*move, "--tenant", "acme", key=self.acme.key, code=1).stderr)
-        self.assertIn("for administrators", self.one.command(*move, "--tenant", "acme", code=1).stderr)
+        self.assertIn("requires a server administrator", self.one.command(*move, "--tenant", "acme", key=self.acme.key, code=1).stderr)
+        self.assertIn("requires a server administrator", self.one.command(*move, "--tenant", "acme", code=1).stderr)
         for machine in (self.one, self.two):
             self.assertIn("is a loopback address", self.one.command(*move, key=self.acme.key, code=1).stderr)
             machine.options += ("--allow-network", "127.0.0.1")
@@ -303,7 +303,7 @@ class Failure(Base):
         self.assertEqual((self.one.pipelines(), self.one.moves(), self.two.pipelines()), ({}, ["moved"], {}))
         with urllib.request.urlopen(f"{self.one.url}/metrics", timeout=60) as metrics:
             self.assertRegex(metrics.read().decode(), r'\nvarpulis_pipeline_up\{[^}]*"rules"[^}]*\} 0\n')
-        self.assertIn("would run nowhere", self.one.command("moves", "--forget", "rules", code=1).stderr)
+        self.assertIn("would leave the pipeline running nowhere", self.one.command("moves", "--forget", "rules", code=1).stderr)
         self.between.before = lambda path: True
         self.assertEqual(self.one.sums(4), [7])
         self.assertEqual(self.two.pipelines(), {"rules": "running"})
@@ -328,7 +328,7 @@ class Failure(Base):
 
         self.between.change, self.between.after = lambda path, body: body.replace(b"false", b"true"), note
         self.between.before = lambda path: True
-        wait_until(lambda: any(b"has decided otherwise" in answer for answer in answers), "the refusal")
+        wait_until(lambda: any(b"reports a different outcome" in answer for answer in answers), "the refusal")
         self.assertEqual(self.two.pipelines(), {})
 
     def test_a_stale_leader_is_not_asked_after_the_source_has_refused(self) -> None:
@@ -363,7 +363,7 @@ class Failure(Base):
         self.cut_decisions()
         self.wait_for_end(self.begin(self.between.url))
         refused = self.one.post("events", {"event_type": "T", "v": 100})
-        self.assertEqual((refused.status, "they were not taken" in refused.json["error"]), (503, True))
+        self.assertEqual((refused.status, "the events were not accepted" in refused.json["error"]), (503, True))
         self.one.command("moves", "--take-back", "rules")
         self.assertEqual(self.one.sums(4), [7])
         self.between.before = lambda path: True
@@ -373,7 +373,7 @@ class Failure(Base):
     def test_a_target_that_was_taken_for_lost_pauses_its_own(self) -> None:
         self.one.command("move", "rules", "--to", self.two.url)
         self.two.kill()
-        self.assertIn("may count twice", self.one.post("events", {"event_type": "T", "v": 100}).json["error"])
+        self.assertIn("may duplicate them", self.one.post("events", {"event_type": "T", "v": 100}).json["error"])
         self.one.command("moves", "--take-back", "rules")
         self.assertEqual(self.one.sums(4), [7])
         self.two.start()
@@ -381,7 +381,7 @@ class Failure(Base):
 
     def test_a_state_that_is_damaged_on_its_way_is_refused(self) -> None:
         self.between.change = lambda path, body: body[:-1] + bytes([body[-1] ^ 1]) if "state" in path and body else body
-        self.assertIn("damaged", self.one.command("move", "rules", "--to", self.between.url, code=1).stderr)
+        self.assertIn("corrupt", self.one.command("move", "rules", "--to", self.between.url, code=1).stderr)
         self.assertEqual(self.one.sums(4), [7])
 
     def test_no_state_that_is_made_up_takes_the_target_down(self) -> None:
@@ -429,7 +429,7 @@ class Failure(Base):
         self.between.before = hold_state
         move = self.begin(self.between.url)
         has_begun.wait(60)
-        self.assertIn("moves to another server", self.one.post("restore", {"checkpoint": checkpoint}).json["error"])
+        self.assertIn("is moving to another server", self.one.post("restore", {"checkpoint": checkpoint}).json["error"])
         self.assertEqual(self.one.sums(4), [7])
         self.one.command("moves", "--forget", "rules")
         may_go_on.set()

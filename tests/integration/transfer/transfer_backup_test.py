@@ -123,7 +123,7 @@ class Formats(Program):
         self.assertIn("out.jsonl", cluster.command("cluster", "restore", "with-files", code=1).stderr)
         self.assertEqual(cluster.pipelines(), {})
         cluster.command("cluster", "restore", "plain")
-        wait_until(lambda: "the pipelines here stop" in cluster.workers["w1"].said(), "the worker to restart")
+        wait_until(lambda: "stopping this worker's pipelines" in cluster.workers["w1"].said(), "the worker to restart")
         cluster.wait_until_running()
         self.assertEqual(cluster.sums(4), [7])
         self.assertEqual(cluster.call("GET", "/api/v1/pipelines", x_api_key="server").status, 401)
