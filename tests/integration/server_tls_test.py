@@ -95,7 +95,7 @@ class Tls(Program):
         pathlib.Path(self.key).write_bytes(first[1])
         api.process.send_signal(signal.SIGHUP)
         self.until(lambda: self.name_of(api) == "first")
-        self.assertRegex(said + api.stop(), r"WARN server: cannot reload the TLS certificate; the previous one remains in use: .*first\.pem.* cannot be used")
+        self.assertRegex(said + api.stop(), r"WARN server: cannot reload the TLS certificate; the previous one remains in use: .*cannot load .*first\.pem")
 
 
 class Settings(Program):

@@ -101,7 +101,7 @@ class Client(Program):
         self.assertEqual((counts["traces"], counts["logs"]), ((2, 0), (1, 0)))
         self.assertEqual([path for path, _ in collector.requests].count("/v1/traces"), 3)
         self.assertIn("returned 503", done.stderr)
-        self.assertIn("traces reach", done.stderr)
+        self.assertRegex(done.stderr, r"export of traces to \S+ has recovered")
 
     def test_what_it_refuses_is_counted_and_told(self) -> None:
         refusing = self.collector((400, {}, "no"))

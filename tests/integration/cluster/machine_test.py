@@ -191,7 +191,7 @@ class Machines(Program):
                 (("status", "--address", "127.0.0.1"), 2, "--address is not valid for `varpulis cluster status`")):
             with self.subTest(arguments):
                 self.assertIn(refusal, self.refusal(*arguments, code=code))
-        self.assertIn("etcd is missing", self.run_program("cluster", "init", *here, code=1, env={"VARPULIS_ETCD_SERVER": "nothing"}).stderr)
+        self.assertIn("the etcd executable was not found", self.run_program("cluster", "init", *here, code=1, env={"VARPULIS_ETCD_SERVER": "nothing"}).stderr)
 
 
 if __name__ == "__main__":

@@ -34,7 +34,7 @@ class Memory(Crowded):
         reason = r".* 1\d\d MB.* 100 MB.*--max-program-memory.*Hoard"
         self.assertRegex(self.feed(greedy, 900), reason)
         self.assertRegex(greedy.status(), reason)
-        self.log_says(api, "ERROR programs: greedy has stopped: " + reason)
+        self.log_says(api, "ERROR programs: pipeline greedy has stopped: " + reason)
         self.until(lambda: self.metrics(api)["varpulis_memory_used_bytes"] < 100 * MB)
         self.check_alerts({}, self.metrics(api), "Memory", {"MemoryStoppedProgram"})
         self.assertEqual((other.count(), api.call("GET", "/ready").status), (2, 200))

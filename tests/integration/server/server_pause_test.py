@@ -87,7 +87,7 @@ class Pause(Program):
         health = self.api.call("GET", "/health").json
         self.assertEqual((health["status"], health["components"]["pipelines"]), ("healthy", {"up": 1, "degraded": 0, "down": 0}))
         overview = self.api.call("GET", "/api/v1/overview").json
-        self.assertEqual(overview["summary"], "1 pipeline is healthy; 1 paused")
+        self.assertEqual(overview["summary"], "1 pipeline healthy; 1 paused")
         self.assertEqual([(each["name"], each["health"]) for each in overview["programs"]], [("other", "silent"), ("rules", "paused")])
         with urllib.request.urlopen(self.api.url + "/metrics", timeout=60) as answer:
             own = {name: value for (name, labels), value in parsed(answer.read().decode()).items() if "pipeline=rules" in labels}
